@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { RedisLockError } from './errors.js';
+import { isHashOrUuid } from './key-ids.js';
 import { CONTROL_CHARACTERS } from './text.js';
 
 /** Name of the resource when no rule and no segment gives one. */
@@ -17,8 +18,6 @@ const MAX_STARS = 2;
 const MAX_MATCHED_LENGTH = 1024;
 const CUT_HASH_DIGITS = 8;
 const EVERY_CONTROL_CHARACTER = new RegExp(`[${CONTROL_CHARACTERS}]`, 'g');
-/** A hash or a UUID. As a resource name it would create one resource per lock. */
-const RANDOM_NAME = /^(?:[0-9a-f]{32,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i;
 
 /** One rule: keys that match `pattern` belong to the resource `name`. */
 export interface ResourceRule {
@@ -194,7 +193,7 @@ function segmentAfterPrefix(
   const end = key.indexOf(':', prefix.length);
   if (end >= 0 && end < key.length - 1) {
     const segment = key.slice(prefix.length, end);
-    return RANDOM_NAME.test(segment) ? DEFAULT_RESOURCE : segment;
+    return isHashOrUuid(segment) ? DEFAULT_RESOURCE : segment;
   }
   const rest = key.slice(prefix.length);
   return listed.has(rest) ? rest : DEFAULT_RESOURCE;

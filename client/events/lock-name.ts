@@ -1,5 +1,5 @@
+import { includesRandomId, replaceIds } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
-import { includesRandomId, replaceRandomIds } from '../../contract/random-ids.js';
 import {
   cleanResourceName,
   createResourceClassifier,
@@ -154,11 +154,7 @@ export class LockNames {
 
 /** Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids. */
 export function resourceGroupOf({ resource, batchKey, key }: LockName): string {
-  if (batchKey?.guessedResource === undefined) return resource;
-  const words = replaceRandomIds(String(key)).split(/[^\p{L}\d]/u);
-  return words
-    .map((word) => (/^[\da-f]{4,}$|^\d|\d\D/i.test(word) ? '*' : word.replace(/\d+/, '*')))
-    .join(' ');
+  return batchKey?.guessedResource === undefined ? resource : replaceIds(String(key));
 }
 
 /** Makes `classifyChosen`. A segment after the user's prefix counts as chosen unless it has a random id. */

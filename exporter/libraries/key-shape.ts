@@ -1,20 +1,19 @@
-import { includesRandomId, replaceRandomIds } from '../../contract/random-ids.js';
+import {
+  includesRandomId,
+  isPrefixedId,
+  replaceIds,
+  SEGMENT_SEPARATOR,
+  WRAPPING,
+} from '../../contract/key-ids.js';
 import { DEFAULT_RESOURCE } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { isJavaString, unwrapped } from '../model/serialized.js';
-import { replaceSessionIds } from '../model/session-ids.js';
 
-/** Separators between the segments of a key name, and those between the words of a segment too. */
-export const SEGMENT_SEPARATOR = /([:/|#{}])/;
+/** Separators between the words of a key name, including those between its segments. */
 export const WORD_SEPARATOR = /([:/|#{}._\- =])/;
 
 /** Django puts the version of its cache before each key. It is no id. */
 const CACHE_VERSION = /^:\d+:/;
-/** An e-mail address, also as in a URL, or characters that a pattern, a rule or a comment cannot contain. */
-const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
-const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
-/** The wildcard for Java's header, or JSON's quote, at the start of a shape. */
-const WRAPPING = /^[*"]/;
 const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
 /** The digits of a whole word, which change no shape. Django's version and `%40` do. */
@@ -38,8 +37,7 @@ const cachedShapeOf = cached(MAX_CACHED, findShape);
 function findShape(name: string): string {
   const text = Buffer.from(name, 'latin1').toString();
   const [version = ''] = CACHE_VERSION.exec(text) ?? [];
-  const segments = text.slice(version.length).split(SEGMENT_SEPARATOR);
-  const shape = tidy(replaceSessionIds(version + segments.map(segmentShape).join(''), () => '*'));
+  const shape = tidy(version + replaceIds(text.slice(version.length)));
   const parts = shape.split('*');
   const few = parts.length > MAX_STARS + 1 ? [...parts.slice(0, MAX_STARS), parts.at(-1)].join('*') : shape;
   return few.length > MAX_SHAPE_LENGTH ? tidy(`${[...few].slice(0, MAX_SHAPE_LENGTH).join('')}*`) : few;
@@ -48,38 +46,6 @@ function findShape(name: string): string {
 /** Joins neighbouring wildcards, as those of a date. Spaces at the ends would be trimmed from a setting. */
 export function tidy(shape: string): string {
   return shape.replace(/[,<]|^\s+|\s+$/g, '*').replace(/\*(?:[:._\- ]?\*)+/g, '*');
-}
-
-function segmentShape(segment: string): string {
-  const rest = replaceRandomIds(segment);
-  if (UNWRITABLE.test(segment) || isRandom(rest.replace(WRAPPING, ''))) {
-    // Only this suffix tells the lock of a PHP session from its data.
-    return segment.endsWith('_LOCK') ? '*_LOCK' : '*';
-  }
-  return rest.replace(/[A-Za-z\d]+/g, wordShape);
-}
-
-function wordShape(word: string): string {
-  if (isRandom(word) || /^(?=.*\d)[\da-f]{6,}$/i.test(word)) return '*';
-  if (!/\d/.test(word) || TERM_WITH_DIGITS.test(word)) return word;
-  return `${/^([A-Za-z]+)\d+$/.exec(word)?.[1] ?? ''}*`;
-}
-
-/** Random base64 changes between capitals, small letters and digits far more often than camel case does. */
-function isRandom(text: string): boolean {
-  if (text.length < 16 || !/^[\w+=-]+$/.test(text) || !/[A-Z]/.test(text)) return false;
-  const runs = text.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
-  const words = runs.filter((run) => /^(?:[A-Z]?[a-z]{4,}|[A-Z]{5,})$/.test(run));
-  return (
-    runs.length >= text.length / 4 &&
-    words.join('').length < text.length / 2 &&
-    !/^[A-Z_\d-]+[_-]\d+$/.test(text)
-  );
-}
-
-/** Whether a name contains a secret or a hash, as names of sessions and tokens do. */
-export function hasRandomId(name: string): boolean {
-  return /[0-9a-f]{16}|[0-9a-f]{4}-[0-9a-f]{12}/i.test(name) || name.split(SEGMENT_SEPARATOR).some(isRandom);
 }
 
 function wordsOf(text: string): readonly string[] {
@@ -134,16 +100,20 @@ export function withoutRandomIds(resource: string): string {
 }
 
 /**
- * The name of a key if a segment that is mostly a random id with capitals is left out whole: `shop` for `shop:cart_ULID`.
- * Settings may refer to it, because older exporters gave it. Undefined without such a segment.
+ * The resource of a key that nothing else names. Prefixed ids at its start stand for a tenant, and give the name only
+ * if nothing follows: `org_ID:invoice:lock` is `invoice`, and `cart_ID:lock` is `cart`.
  */
-export function widerName(name: string): string | undefined {
-  const segments = name.split(SEGMENT_SEPARATOR).map((segment) => {
-    const rest = /^(?=.*[A-Z])[\w+=-]{16,}$/.test(segment) ? replaceRandomIds(segment) : segment;
-    return rest !== '*' && rest.length < segment.length / 2 ? '*' : segment;
-  });
-  const wider = segments.join('');
-  return (wider !== name && steadyName(shapeOf(wider))) || undefined;
+export function nameOfKey(name: string): string {
+  const segments = name.split(SEGMENT_SEPARATOR);
+  const at = segments.findIndex(isPrefixedId);
+  const isTenant = at >= 0 && resourceNameOf(shapeOf(segments.slice(0, at).join(''))) === '';
+  return (isTenant && nameOfKey(segments.with(at, '*').join(''))) || steadyName(shapeOf(name));
+}
+
+/** The names that older exporters gave a key, to which settings may refer: `shop:cart` and `shop` for `shop:cart_ID`. */
+export function formerNames(name: string): string[] {
+  const wider = name.split(SEGMENT_SEPARATOR).map((segment) => (isPrefixedId(segment) ? '*' : segment));
+  return [name, wider.join('')].flatMap((one) => steadyName(shapeOf(one)) || []);
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
-import { shapeOf, steadyName, widerName, withoutIds, withoutRandomIds } from './key-shape.js';
+import { formerNames, nameOfKey, withoutIds, withoutRandomIds } from './key-shape.js';
 import {
   type KeyPattern,
   type LockKeys,
@@ -187,11 +187,11 @@ export class LiveSelection {
       const mayJoin = hasSiblings && !given.resources.includes(found);
       const joined = mayJoin ? bySiblings(key) : DEFAULT_RESOURCE;
       if (joined !== DEFAULT_RESOURCE) return joined;
-      if (isGiven || (found !== DEFAULT_RESOURCE && given.resources.includes(found))) return found;
+      if (isGiven) return found;
       // A queue may be named "default", or by an id alone.
-      const resource = found === DEFAULT_RESOURCE ? cleanResourceName(steadyName(shapeOf(name))) : found;
-      const wider = listsAny && !isListed(resource) ? widerName(name) : undefined;
-      return cap.admit(wider !== undefined && isListed(wider) ? wider : resource);
+      const own = found === DEFAULT_RESOURCE ? cleanResourceName(nameOfKey(name)) : found;
+      const resource = (listsAny && own === nameOfKey(name) && formerNames(name).find(isListed)) || own;
+      return given.resources.includes(resource) ? resource : cap.admit(resource);
     });
     return (key) => classify(key.toString('latin1'));
   }
@@ -201,17 +201,22 @@ export class LiveSelection {
 function givenClassifier(given: GivenSelection): Classify {
   const classify = createLockClassifier(given);
   const byRule = createResourceClassifier(given.resourceRules, []);
-  const isListed = listedMatcher(given);
-  const safe = cached(MAX_CACHED, (name) => {
-    const short = withoutRandomIds(name);
-    const isNeeded = given.resources.includes(name) || (isListed(name) && !isListed(short));
-    return isNeeded ? name : short;
-  });
+  const rename = renamer(given);
+  const safe = cached(MAX_CACHED, (name) => rename(name, withoutRandomIds(name)));
   return (key) => {
     const resource = classify(key);
     const short = safe(resource);
     return short === resource || byRule(key) === resource ? resource : short;
   };
+}
+
+/** Chooses between a name and a better one. The name stays if it has a policy, or if its locks would lose their team. */
+export function renamer(listed: ListedResources): (name: string, better: string) => string {
+  const isListed = listedMatcher(listed);
+  return (name, better) =>
+    name === better || listed.resources.includes(name) || (isListed(name) && !isListed(better))
+      ? name
+      : better;
 }
 
 function listedMatcher({ resources, teamResources = [] }: ListedResources): (resource: string) => boolean {

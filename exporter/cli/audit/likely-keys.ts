@@ -1,7 +1,8 @@
+import { mayHaveSecret } from '../../../contract/key-ids.js';
 import type { ClientCommand } from '../../inference/trace/events.js';
 import { operationsOf } from '../../inference/trace/rules/operations.js';
 import { isRandom } from '../../inference/trace/rules/tokens.js';
-import { dataWordOf, hasRandomId, saysLock, shapeOf } from '../../libraries/key-shape.js';
+import { dataWordOf, saysLock, shapeOf } from '../../libraries/key-shape.js';
 import { copyOf } from '../../model/cached.js';
 import { maskedKeyOf } from '../../model/session-ids.js';
 import { isCall } from './script-grouping.js';
@@ -39,7 +40,7 @@ export class LikelyKeys {
       const pattern = shapeOf(key);
       const isLock = saysLock(pattern);
       if (!isLock && dataWordOf(pattern) !== undefined) continue;
-      const example = TYPABLE.test(key) && !maskedKeyOf(key) && (isLock || !hasRandomId(key)) ? key : null;
+      const example = TYPABLE.test(key) && !maskedKeyOf(key) && (isLock || !mayHaveSecret(key)) ? key : null;
       const seen = byShape.get(pattern) ?? { pattern, example, commands: 0 };
       byShape.set(pattern, { ...seen, commands: seen.commands + count });
     }

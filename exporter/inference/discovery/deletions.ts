@@ -1,4 +1,5 @@
-import { dataWordOf, hasRandomId } from '../../libraries/key-shape.js';
+import { mayHaveSecret } from '../../../contract/key-ids.js';
+import { dataWordOf } from '../../libraries/key-shape.js';
 import { findHelper } from '../../libraries/recognizer.js';
 import type { DeletedHold } from '../trace/events.js';
 import { isLikeToken } from './judge.js';
@@ -67,7 +68,7 @@ export class Deletions {
       keys: [Object.assign(new KeyHistory(key), counts)],
     };
     // A one-time code is also read and then deleted.
-    const mayBeCode = isLikeToken(family) || (hasRandomId(key) && !this.#isKeyReused);
+    const mayBeCode = isLikeToken(family) || (mayHaveSecret(key) && !this.#isKeyReused);
     return { ...family, release: mayBeCode ? 'plain' : this.release };
   }
 }

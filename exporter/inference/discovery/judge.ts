@@ -1,4 +1,5 @@
-import { clearlySaysLock, dataWordOf, hasRandomId, saysLeader, saysLock } from '../../libraries/key-shape.js';
+import { mayHaveSecret } from '../../../contract/key-ids.js';
+import { clearlySaysLock, dataWordOf, saysLeader, saysLock } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { type KeyFamily, type KeyHistory, total } from './seen-keys.js';
 import { GUESSABLE } from './token-traits.js';
@@ -109,7 +110,7 @@ function isProven({ category, keys }: KeyFamily): boolean {
   // if its TTL is short or its values are new.
   if (isReused && (leaseMs <= SHORT_LEASE_MS || (releases >= 3 && total(keys, 'regranted') >= 2)))
     return true;
-  const hasRandomNames = keys.some(({ name }) => hasRandomId(name));
+  const hasRandomNames = keys.some(({ name }) => mayHaveSecret(name));
   // Nearly all keys must have been released, because many one-time tokens expire unused.
   const isAllReleased =
     releases >= 5 && keys.filter(({ released }) => released > 0).length >= keys.length * 0.8;

@@ -1,4 +1,5 @@
-import { SEGMENT_SEPARATOR, tidy, WORD_SEPARATOR } from '../../libraries/key-shape.js';
+import { SEGMENT_SEPARATOR } from '../../../contract/key-ids.js';
+import { tidy, WORD_SEPARATOR } from '../../libraries/key-shape.js';
 import { groupBy } from '../../model/basics.js';
 import { isFoundByDeletions, type KeyFamily } from './seen-keys.js';
 

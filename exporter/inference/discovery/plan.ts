@@ -1,7 +1,8 @@
+import { SEGMENT_SEPARATOR } from '../../../contract/key-ids.js';
 import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { Teams } from '../../config/teams.js';
-import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../../libraries/key-shape.js';
+import { saysLock, shapeOf } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { MAX_INNER_STARS, matcherOf, toRegExp } from '../../libraries/patterns.js';

@@ -5,7 +5,7 @@ import {
   DEFAULT_RESOURCE_CAP,
   type ResourceRule,
 } from '../../../contract/resource.js';
-import { resourceNameOf, shapeOf, steadyName } from '../../libraries/key-shape.js';
+import { nameOfKey, resourceNameOf, shapeOf, steadyName } from '../../libraries/key-shape.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { createLockClassifier, type KeySelection } from '../../libraries/selection.js';
@@ -23,7 +23,7 @@ export interface Resource {
   readonly isOfLibrary: boolean;
   /** Neither their names nor their releases tell the keys from data, so a late DEL proves nothing. Default false. */
   readonly isLikeData?: boolean;
-  /** The keys may be data, so their losses give findings and tickets, but no page. Default false. */
+  /** The keys may be data, so they never page, and a late DEL gives only a finding. Default false. */
   readonly mayBeData?: boolean;
 }
 
@@ -84,16 +84,15 @@ function ruleFor(lock: Lock, names: readonly string[]): ResourceRule | undefined
 export function stableRuleFor({ family, library }: Lock): ResourceRule | undefined {
   const scheme = family.library && new LibraryNames(family.library);
   if (family.keys.every(({ name }) => scheme?.resourceOf(name) !== undefined)) return undefined;
-  const [name, ...others] = new Set(family.keys.map((key) => steadyName(shapeOf(key.name))));
-  return ruleOf(
-    family.shape,
-    (others.length === 0 ? name : steadyName(family.shape)) || (library?.id ?? 'locks'),
-  );
+  return ruleOf(family.shape, resourceNameFor(family, library));
 }
 
 /** Resource name for locks that no resource rule covers: the fixed part of their key names, or their library's id. */
-export function resourceNameFor({ shape, library }: KeyFamily): string {
-  return cleanResourceName(steadyName(shape) || (library?.id ?? 'locks'));
+export function resourceNameFor(family: KeyFamily, library = family.library): string {
+  const [name, ...others] = new Set(family.keys.map((key) => nameOfKey(key.name)));
+  return cleanResourceName(
+    (others.length === 0 ? name : steadyName(family.shape)) || (library?.id ?? 'locks'),
+  );
 }
 
 /** Rules that move keys which may be data out of the resource of a lock, because that resource pages. */
@@ -102,7 +101,7 @@ export function separatingRules(families: readonly KeyFamily[]): ResourceRule[] 
   if (doubtful.length === 0) return [];
   const locks = groupBy(
     families.filter((family) => !doubtful.includes(family)),
-    resourceNameFor,
+    (family) => resourceNameFor(family),
   );
   return doubtful.flatMap((family) => {
     const resource = resourceNameFor(family);

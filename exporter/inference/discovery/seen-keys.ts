@@ -1,7 +1,8 @@
+import { SEGMENT_SEPARATOR } from '../../../contract/key-ids.js';
 import { ownerDigest } from '../../../contract/lock-id.js';
 import type { KeyReading, LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { LIBRARIES } from '../../libraries/all.js';
-import { SEGMENT_SEPARATOR, saysLock, shapeOf } from '../../libraries/key-shape.js';
+import { saysLock, shapeOf } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { LockRecognizer, type RecognisedLock } from '../../libraries/recognizer.js';

@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { SESSION } from '../../../contract/key-ids.js';
 import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import { OPTIONS } from '../../config/options.js';
@@ -9,7 +10,6 @@ import { storeOfDatabase } from '../../config/settings.js';
 import { CAUSES } from '../../findings/causes.js';
 import { type LateHolderSigns, lateHolderSigns } from '../../libraries/late-holder.js';
 import { selectedPatterns } from '../../libraries/selection.js';
-import { SESSION } from '../../model/session-ids.js';
 import { aclLine, DISCOVER_RIGHTS, type Purpose } from '../../redis/rights.js';
 import type { KeysRead } from '../../redis/scan.js';
 import { choosePrefixes, MAX_PREFIXES } from '../watch/watched-prefixes.js';

@@ -1,11 +1,6 @@
+import { SEGMENT_SEPARATOR } from '../../../contract/key-ids.js';
 import type { ResourceRule } from '../../../contract/resource.js';
-import {
-  clearlySaysLock,
-  resourceNameOf,
-  SEGMENT_SEPARATOR,
-  steadyName,
-  tidy,
-} from '../../libraries/key-shape.js';
+import { clearlySaysLock, resourceNameOf, steadyName, tidy } from '../../libraries/key-shape.js';
 import { groupBy } from '../../model/basics.js';
 import { ruleOf } from './resources.js';
 

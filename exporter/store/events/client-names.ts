@@ -1,5 +1,5 @@
+import { includesRandomId } from '../../../contract/key-ids.js';
 import { lockId } from '../../../contract/lock-id.js';
-import { includesRandomId } from '../../../contract/random-ids.js';
 import {
   createResourceClassifier,
   DEFAULT_KEY_PREFIX,
@@ -9,10 +9,9 @@ import {
 import type { BatchKey, Hold } from '../../../contract/wire/batch.js';
 import type { Note } from '../../../contract/wire/note.js';
 import { discovers, type Settings, selectionOf } from '../../config/settings.js';
-import { teamOf } from '../../config/teams.js';
 import { isFixedName } from '../../libraries/fixed-names.js';
 import { withoutRandomIds } from '../../libraries/key-shape.js';
-import { type FoundSelection, LiveSelection } from '../../libraries/live-selection.js';
+import { type FoundSelection, LiveSelection, renamer } from '../../libraries/live-selection.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { cached } from '../../model/cached.js';
 import type { Observation } from '../../model/events.js';
@@ -52,13 +51,14 @@ export class ClientNames {
   readonly #settings: Settings;
   readonly #selection: LiveSelection;
   readonly #isIgnored: (key: string) => boolean;
+  readonly #rename: ReturnType<typeof renamer>;
   readonly #listed: ReadonlyMap<string, string>;
   readonly #cache = new Map<string, KeyNames>();
   /** Older clients send no key for a word without digits after `lock:`, although some random ids have no digit. */
   readonly #ofPlainWord = cached(MAX_CACHED, (word) =>
-    /\d/.test(word) || !includesRandomId(word) || this.#isSet(word)
+    /\d/.test(word) || !includesRandomId(word)
       ? word
-      : this.#selection.classify(Buffer.from(`${DEFAULT_KEY_PREFIX}${word}:0`)),
+      : this.#rename(word, this.#selection.classify(Buffer.from(`${DEFAULT_KEY_PREFIX}${word}:0`))),
   );
   #sidecarNames: ClientNames | undefined;
 
@@ -68,6 +68,7 @@ export class ClientNames {
     this.#settings = settings;
     this.#selection = new LiveSelection({ ...selectionOf(settings), discover }, found);
     this.#isIgnored = matcherOf(settings.ignore);
+    this.#rename = renamer(selectionOf(settings));
     this.#listed = listLocks(settings);
   }
 
@@ -141,26 +142,12 @@ export class ClientNames {
   /** The name for a resource that a client has guessed. Where the exporter has none, the guess only loses its id. */
   #replacementOf(guessed: string, names: KeyNames): string {
     if (this.#mayReplace(guessed, names)) return names.resource;
-    const short = /^\d+$/.test(guessed) ? DEFAULT_RESOURCE : withoutRandomIds(guessed);
-    const isNeeded = () =>
-      this.#settings.policies.has(guessed) || (this.#isSet(guessed) && !this.#isSet(short));
-    return short === guessed || isNeeded() ? guessed : short;
+    return this.#rename(guessed, /^\d+$/.test(guessed) ? DEFAULT_RESOURCE : withoutRandomIds(guessed));
   }
 
-  #isSet(resource: string): boolean {
-    const { policies, teams } = this.#settings;
-    return policies.has(resource) || teamOf(resource, { teams }) !== undefined;
-  }
-
-  /** A name that has a policy or a team in the settings stays. */
-  #mayReplace(guessed: string | undefined, { resource }: KeyNames): boolean {
-    const { policies } = this.#settings;
-    if (guessed === undefined || resource === DEFAULT_RESOURCE || resource === OTHER_RESOURCE) return false;
-    return (
-      guessed === DEFAULT_RESOURCE ||
-      !this.#isSet(guessed) ||
-      (!policies.has(guessed) && this.#isSet(resource))
-    );
+  #mayReplace(guessed: string, { resource }: KeyNames): boolean {
+    if (resource === DEFAULT_RESOURCE || resource === OTHER_RESOURCE) return false;
+    return guessed === DEFAULT_RESOURCE || this.#rename(guessed, resource) === resource;
   }
 
   /** Names the resource only for a guess, because the number of names is limited. */

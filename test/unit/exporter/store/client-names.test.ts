@@ -81,6 +81,25 @@ it.each([
   expect(keys.filter((key) => nameOf(key) !== name).length).toBeLessThanOrEqual(1);
 });
 
+it.each([
+  ['org_ID:invoice:lock', 'invoice'],
+  ['org_ID:payout:lock', 'payout'],
+  ['{cus_ID}:invoice:17', 'invoice'],
+  ['locks:team_ID:export', 'export'],
+  ['org_ID:user_ID:import', 'import'],
+  ['org_ID:invoice_ID', 'invoice'],
+  ['cart_ID:lock', 'cart'],
+  ['billing:cus_ID', 'billing:cus'],
+])('with prefixed ids, keys like %s are %s, but for 2 in 100 of each id', (form, name) => {
+  const { nameOf } = pod();
+  for (const id of [IDS.ULID, IDS.KSUID, IDS.nanoid, () => draw(BASE62, 14)]) {
+    const keys = Array.from({ length: 1000 }, () => form.replaceAll('ID', id));
+    expect(keys.filter((key) => nameOf(key) !== name).length, keys[0]).toBeLessThanOrEqual(
+      20 * (form.split('ID').length - 1),
+    );
+  }
+});
+
 describe('a name stays', () => {
   it.each([
     'SendWelcomeMailToUser',
@@ -112,6 +131,10 @@ describe('a name stays', () => {
     [`resources: { t_${ULID}: { team: a } }`, `lock:t_${ULID}:1`, `t_${ULID}`],
     ['resources: { shop: { page: false } }', `shop:cart_${ULID}`, 'shop'],
     ['resources: { shop: { team: a } }', `shop:cart_${ULID}`, 'shop'],
+    ['resources: { org: { team: a } }', `org_${ULID}:invoice:lock`, 'org'],
+    ['resources: { org: { page: false }, invoice: { team: b } }', `org_${ULID}:invoice:lock`, 'org'],
+    ['resources: { invoice: { team: b } }', `org_${ULID}:invoice:lock`, 'invoice'],
+    ['resources: { shop: { team: a } }', 'order_17:sync', 'order'],
     ['resources: { shop: { team: a } }', 'shop:cart_17', 'shop:cart'],
     ['resources: { shop: { team: a }, "shop:cart": { team: b } }', `shop:cart_${ULID}`, 'shop:cart'],
   ])('with %s: %s is %s', (config, key, name) => {

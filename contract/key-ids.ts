@@ -1,4 +1,15 @@
-// Finds random ids in a name by their text alone, so that every process gives a key the same resource.
+// Decides which parts of a key are ids, for the lock client and the exporter. It reads only the text of one key, so
+// that every process gives that key the same resource.
+
+/** Separators between the segments of a key. */
+export const SEGMENT_SEPARATOR = /([:/|#{}])/;
+/** The start of a serialized key: the wildcard that stands for Java's header, or JSON's quote. */
+export const WRAPPING = /^[*"]/;
+/** An e-mail address, also as in a URL, or characters that a pattern, a rule or a comment cannot contain. */
+const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
+const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
+/** A short word before an id in mixed case, as in `cus_NffrFeUfNV2Hib`. */
+const ID_PREFIX = /^[a-z]+(?=_(?=.*[a-z])(?=.*[A-Z])[A-Za-z\d]{10,}$)/;
 
 /** For each letter from a to z, the letters that often follow it in words. About half of all random pairs are missing. */
 const FOLLOWERS = [
@@ -45,8 +56,61 @@ const labelled = (id: string) => new RegExp(`^((?:${LABEL}[_-])*)${id}((?:[_-]${
 const NANOID = labelled(`.{${NANOID_LENGTH}}`);
 const NANOID_WITHOUT_WORD = labelled(`.{${NANOID_LENGTH}}(?<![_-][a-z]{4,})`);
 
+/** Replaces each id in a key with `*`: numbers, e-mail addresses and random ids. `order:17:lock` gives `order:*:lock`. */
+export function replaceIds(key: string): string {
+  return replaceSessionIds(key.split(SEGMENT_SEPARATOR).map(replaceInSegment).join(''), () => '*');
+}
+
+/** Whether a segment is mostly a random id with capitals, beside a word: `org_2NNEqL2nrIRdJ194ndJqAHwEfxC`. */
+export function isPrefixedId(segment: string): boolean {
+  if (!/^(?=.*[A-Z])[\w+=-]{16,}$/.test(segment) || !(includesRandomId(segment) || isLikeBase64(segment)))
+    return false;
+  const rest = replaceInSegment(segment);
+  return rest !== '*' && rest.replace(/[*_-]/g, '').length < segment.length / 2;
+}
+
+/** Whether the whole text is a hash or a UUID. */
+export function isHashOrUuid(text: string): boolean {
+  return text.length >= 32 && text.replace(HEX_ID, '*') === '*';
+}
+
+/** Whether a key may contain a secret or a hash, as the keys of sessions and tokens do. */
+export function mayHaveSecret(key: string): boolean {
+  return (
+    /[0-9a-f]{16}|[0-9a-f]{4}-[0-9a-f]{12}/i.test(key) || key.split(SEGMENT_SEPARATOR).some(isLikeBase64)
+  );
+}
+
+function replaceInSegment(segment: string): string {
+  const rest = replaceRandomIds(segment);
+  if (!UNWRITABLE.test(segment) && !isLikeBase64(rest.replace(WRAPPING, '')))
+    return rest.replace(/[A-Za-z\d]+/g, replaceInWord);
+  const [prefix = ''] = ID_PREFIX.exec(segment) ?? [];
+  if (isWord(prefix)) return `${prefix}_*`;
+  // Only this suffix tells the lock of a PHP session from its data.
+  return segment.endsWith('_LOCK') ? '*_LOCK' : '*';
+}
+
+function replaceInWord(word: string): string {
+  if (isLikeBase64(word) || /^(?=.*\d)[\da-f]{6,}$/i.test(word)) return '*';
+  if (!/\d/.test(word) || TERM_WITH_DIGITS.test(word)) return word;
+  return `${/^([A-Za-z]+)\d+$/.exec(word)?.[1] ?? ''}*`;
+}
+
+/** Random base64 changes between capitals, small letters and digits far more often than camel case does. */
+function isLikeBase64(text: string): boolean {
+  if (text.length < 16 || !/^[\w+=-]+$/.test(text) || !/[A-Z]/.test(text)) return false;
+  const runs = text.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
+  const words = runs.filter((run) => /^(?:[A-Z]?[a-z]{4,}|[A-Z]{5,})$/.test(run));
+  return (
+    runs.length >= text.length / 4 &&
+    words.join('').length < text.length / 2 &&
+    !/^[A-Z_\d-]+[_-]\d+$/.test(text)
+  );
+}
+
 /** Replaces each UUID, hash, ULID, cuid, nanoid and similar id with `*`, and keeps the words beside it: `cart_*`. */
-export function replaceRandomIds(text: string): string {
+function replaceRandomIds(text: string): string {
   return text.length < MIN_LENGTH ? text : text.replace(HEX_ID, '*').replace(RUN, replaceInRun);
 }
 
@@ -137,4 +201,27 @@ function kindOf(character: string): 'small' | 'capital' | 'digit' | 'other' {
   if (character >= 'a' && character <= 'z') return 'small';
   if (character >= 'A' && character <= 'Z') return 'capital';
   return character >= '0' && character <= '9' ? 'digit' : 'other';
+}
+
+/** Names of sessions in general, and those of oauth2-proxy, Symfony and ASP.NET. */
+export const SESSION =
+  /(?<!pos|ob)session|sessid|(?<![a-z])(?:sess|sid)(?![a-z])|oauth2?[_-]proxy|(?<![a-z])sf_s|\}_write_lock/i;
+const MIN_SESSION_ID = 16;
+const SESSION_RUN = new RegExp(`[\\w+,=%-]{${MIN_SESSION_ID},}`, 'g');
+const PLAIN_WORD = /^(?:[_-]|[A-Z]{2,15}|(?:[a-z]{2,15})?(?:[A-Z][a-z]{1,14}){0,6}|oauth2)$/;
+const SHORT_NUMBER = /^[a-z]?\d{1,10}$/;
+/** An id that follows the prefix of sessions without a separator. */
+const JOINED_SESSION_ID = /^(?:session|s).{22}/;
+
+/** Replaces each long id in a key whose name says that it belongs to a session. */
+export function replaceSessionIds(name: string, replacement: () => string): string {
+  if (!SESSION.test(name)) return name;
+  return name.replace(SESSION_RUN, (run) => {
+    const parts = run.split(/([_-])/);
+    if (parts.every((part) => PLAIN_WORD.test(part) || SHORT_NUMBER.test(part))) return run;
+    const isOfId = (part: string) => !PLAIN_WORD.test(part);
+    const id = parts.slice(parts.findIndex(isOfId), parts.findLastIndex(isOfId) + 1).join('');
+    const isOfSession = JOINED_SESSION_ID.test(id) || SESSION.test(name.replace(id, ''));
+    return id.length >= MIN_SESSION_ID && isOfSession ? run.replace(id, replacement) : run;
+  });
 }
