@@ -37,10 +37,10 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
     state.note(hold.lock, entryOfObserved(end, state.clock.wallMs()), end.key);
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
   const isListed = state.losses.isListed(hold.owner);
-  if (!isListed) countOutcome(state, hold, outcome, evidence);
+  if (!isListed) countOutcome(state, hold, evidence);
   countLength(state, hold, evidence);
   if (isListed) state.findings.amendNote(hold.lock, hold.owner, beyondNote(hold, evidence));
-  else updateFinding(state, hold, outcome, evidence);
+  else updateFinding(state, hold, evidence);
 }
 
 /** The fields of a finding that Redis shows and a note lacks. */
@@ -66,16 +66,13 @@ function isFirst({ counted }: UnreleasedHold, tally: Tally): boolean {
   return true;
 }
 
-function countOutcome(
-  state: StoreState,
-  hold: UnreleasedHold,
-  outcome: Outcome,
-  evidence: HoldEvidence,
-): void {
-  const { metrics, policies } = state;
+function countOutcome(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
+  const outcome = outcomeOf(hold.facts);
+  const { metrics } = state;
   const { facts, resource } = hold;
   if (outcome === 'lost' && isFirst(hold, 'lost')) state.losses.addSeen(hold, evidence);
-  const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !policies.mayBeData(resource));
+  // A cached value that is deleted just after its expiry looks the same, and must open no ticket.
+  const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !state.policies.mayBeData(resource));
   if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
   if (outcome === 'dropped' || outcome === 'removed') countUnknownEnd(state, hold);
   // Also beside a loss, so that the count does not depend on which evidence came first.
@@ -117,12 +114,8 @@ function countLength(state: StoreState, hold: UnreleasedHold, { late, released }
   leaseUse.add(end, clock.wallMs());
 }
 
-function updateFinding(
-  state: StoreState,
-  hold: UnreleasedHold,
-  outcome: Outcome,
-  evidence: HoldEvidence,
-): void {
+function updateFinding(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
+  const outcome = outcomeOf(hold.facts);
   const { findings, findingLog, clock } = state;
   const { end, late, parties } = evidence;
   const { finding: before, facts, lock } = hold;
