@@ -153,26 +153,11 @@ export class Timelines {
 type NotedFinding = Exclude<Finding, OverlapOther>;
 
 /** The event fields that an entry shows. Fields that share an entry field never occur in the same event. */
-interface ReportedEvent {
-  readonly kind: LockEvent['kind'];
-  readonly atMs: number;
-  readonly serverUs?: number | undefined;
-  readonly serverId?: string | undefined;
-  readonly outcome?: string;
+interface ReportedEvent extends TimelineEntry {
   readonly by?: string;
-  readonly reason?: string | undefined;
-  readonly owner?: string | undefined;
-  readonly fence?: number | undefined;
-  readonly latestFence?: number | undefined;
-  readonly latestGrantUs?: number | undefined;
-  readonly settledUs?: number | undefined;
-  readonly leaseMs?: number;
   readonly waitMs?: number;
   readonly holdMs?: number;
   readonly sinceGrantMs?: number;
-  readonly attempts?: number;
-  readonly loopDelayMs?: number;
-  readonly traceId?: string | undefined;
 }
 
 export function entryOfEvent(

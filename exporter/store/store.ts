@@ -16,7 +16,6 @@ import { ClientEvents } from './events/client-events.js';
 import { ClientNames } from './events/client-names.js';
 import { KeyJoin } from './events/key-join.js';
 import { NoteIntake } from './events/note-intake.js';
-import { NotedLosses } from './events/noted-losses.js';
 import { RedisEvents } from './events/redis-events.js';
 import { ReportedLosses } from './events/reported-losses.js';
 import { heldKeysPort, samplePort } from './events/samples.js';
@@ -62,7 +61,7 @@ export class Store {
     this.redisEvents = new RedisEvents(state, this.reportedLosses);
     this.clientEvents = new ClientEvents(state, this.redisEvents.unreleased);
     const { startedMs = state.clock.monoMs() } = context;
-    this.#notes = new NoteIntake(state, new NotedLosses(state, startedMs));
+    this.#notes = new NoteIntake(state, startedMs);
     this.#gauges = new StateGauges(state);
     this.#saved = new SavedWatch(state);
     this.stateFile = stateFileOf(state, this.#saved);

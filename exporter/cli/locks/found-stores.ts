@@ -2,7 +2,7 @@ import type { Settings } from '../../config/settings.js';
 import type { FindsAnswer } from '../../http/answers.js';
 import { type FoundSelection, NOTHING_FOUND } from '../../libraries/live-selection.js';
 import { CommandError, type CommandTools } from '../command.js';
-import { type CommandLine, chosenStores } from '../command-line.js';
+import { type CommandLine, chosenStores, readSettings } from '../command-line.js';
 import { ExporterClient } from '../exporter-client.js';
 
 /** A database to read, with the locks that a running exporter has found in it. */
@@ -19,10 +19,10 @@ export interface FoundStore {
  */
 export async function withFinds(
   line: CommandLine,
-  given: Settings,
   exporter: string | undefined,
   tools: CommandTools,
 ): Promise<{ readonly top: Settings; readonly stores: readonly FoundStore[] }> {
+  const given = readSettings(line, tools);
   const finds = await askForFinds(new ExporterClient(exporter, given, tools));
   const databases = finds.map(({ store, database: db }) => ({
     ...given,

@@ -10,7 +10,6 @@ import {
   helpEntry,
   orEmpty,
   readCommandLine,
-  readSettings,
   switchFlag,
   valueFlag,
 } from '../command-line.js';
@@ -74,12 +73,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);
     const given = readListOptions(line);
-    const { top, stores: chosen } = await withFinds(
-      line,
-      readSettings(line, tools),
-      line.flags.exporter,
-      tools,
-    );
+    const { top, stores: chosen } = await withFinds(line, line.flags.exporter, tools);
     const options = { ...given, hasStores: top.stores.length > 0, width: tools.width };
     const stores = chosen.map((one) => new ListStore(one, top, line.flags.exporter, tools));
     try {

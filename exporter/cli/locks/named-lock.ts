@@ -5,7 +5,7 @@ import { MASK } from '../../model/session-ids.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { keysPrintedAs, keyText } from '../../text/plain.js';
 import { CommandError, type CommandTools } from '../command.js';
-import { type CommandLine, exporterStore, readSettings, switchFlag, valueFlag } from '../command-line.js';
+import { type CommandLine, exporterStore, switchFlag, valueFlag } from '../command-line.js';
 import { EXPORTER_ADDRESS, findExporter, type OptionalExporter } from '../exporter-client.js';
 import { type FoundLock, helperProblemOf, queueKeysOf } from './found-lock.js';
 import { withFinds } from './found-stores.js';
@@ -50,12 +50,7 @@ export async function withNamedLock(
   tools: CommandTools,
   use: (named: NamedLock) => Promise<void>,
 ): Promise<void> {
-  const { top, stores: chosen } = await withFinds(
-    line,
-    readSettings(line, tools),
-    line.flags.exporter,
-    tools,
-  );
+  const { top, stores: chosen } = await withFinds(line, line.flags.exporter, tools);
   const stores = chosen.map(({ settings, found }) => ({
     settings,
     inspection: tools.inspect(settings, found),

@@ -14,9 +14,9 @@ import {
   WAIT_SECONDS,
 } from './spec.js';
 
-const RESOURCE = ['store', 'resource'] as const;
+export const RESOURCE = ['store', 'resource'] as const;
 
-const COUNT = {
+export const COUNT = {
   sources: ['client'],
   created: 'eager',
   unit: 'count',

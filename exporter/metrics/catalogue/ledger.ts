@@ -1,16 +1,9 @@
 import { MS_PER_SECOND } from '../../model/basics.js';
 import { LAST_EVENT_METRIC } from '../../model/paging-events.js';
+import { COUNT, RESOURCE } from './events.js';
 import { type FamilyTable, OVERLAP_SECONDS } from './spec.js';
 
-const RESOURCE = ['store', 'resource'] as const;
-
-const EAGER = {
-  sources: ['client'],
-  created: 'eager',
-  unit: 'count',
-  labels: RESOURCE,
-} as const;
-const LAZY = { ...EAGER, created: 'lazy' } as const;
+const LAZY = { ...COUNT, created: 'lazy' } as const;
 const GAUGE = { ...LAZY, type: 'gauge' } as const;
 const HOT = { ...GAUGE, labels: [...RESOURCE, 'lock'] } as const;
 const HOT_OR_WATCHED = { ...HOT, sources: ['client', 'trace_always', 'watch'] } as const;
@@ -37,7 +30,7 @@ export const LEDGER_FAMILIES = {
   },
   split_brains_total: {
     type: 'counter',
-    ...EAGER,
+    ...COUNT,
     labels: ['store', 'certain'],
     seeds: [['true'], ['false']],
     help: "Times that two masters of the store granted the same lock to two holders: an old master still answers some clients. certain true: the order of the servers' answers proves it. false: only likely, since the clocks of the two servers may differ by more than the overlap was long; one that is proven only later counts as both.",
@@ -45,7 +38,7 @@ export const LEDGER_FAMILIES = {
   },
   ghost_holders_total: {
     type: 'counter',
-    ...EAGER,
+    ...COUNT,
     help: 'Locks that a client reported as held after Redis had lost them: found by a sample on the master before the client knew. Once per hold.',
     on: { ghost_holder: (_, series) => series.get().inc() },
   },
@@ -81,7 +74,7 @@ export const LEDGER_FAMILIES = {
   },
   abandoned_total: {
     type: 'counter',
-    ...EAGER,
+    ...COUNT,
     labels: [...RESOURCE, 'taken_over'],
     seeds: [['false'], ['true']],
     help: 'Holds whose client fell silent and stayed so beyond the end of the lease, without a release or a shutdown; not where the key was seen gone before the lease ended. taken_over true: another was granted the lock meanwhile, and the key was seen shortly before the lease ended, so that it was not given back; never without sampling. A hold that is taken over only after it was counted as false counts as true as well, so the two are not to be added. A dead client and one that cannot reach the exporter look alike.',
@@ -89,7 +82,7 @@ export const LEDGER_FAMILIES = {
   },
   fence_regressions_total: {
     type: 'counter',
-    ...EAGER,
+    ...COUNT,
     help: "Grants whose fence is not above that of an earlier grant, ordered by Redis's clock within one server.",
     on: { fence_regression: (_, series) => series.get().inc() },
   },

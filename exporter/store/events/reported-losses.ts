@@ -1,6 +1,7 @@
 import { lockId, ownerDigest } from '../../../contract/lock-id.js';
 import { ResourceCap } from '../../../contract/resource.js';
 import { type Settings, selectionOf } from '../../config/settings.js';
+import type { ReportedLoss } from '../../findings/findings.js';
 import { matchReport } from '../../findings/loss-report.js';
 import type { ReportFacts, ShownFinding } from '../../findings/shown-finding.js';
 import type { TimelineEntry } from '../../findings/timeline.js';
@@ -26,10 +27,8 @@ export interface LossReport {
   readonly leaseMs: number | undefined;
 }
 
-interface PendingReport extends Pick<LossReport, 'key' | 'holder'> {
-  readonly lock: string;
-  readonly resource: string;
-  readonly facts: ReportFacts;
+interface PendingReport extends ReportedLoss {
+  readonly key: string;
   readonly dueMs: number;
 }
 

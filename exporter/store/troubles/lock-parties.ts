@@ -10,13 +10,7 @@ const MAX_NAMED = 10;
 const SUBSCRIBING_MS = 2000;
 
 /** A caller that waits for a lock, as seen in MONITOR. */
-export interface Waiter {
-  /** Digest of the caller's token. */
-  readonly owner: string;
-  readonly ownerInfo: OwnerInfo | undefined;
-  readonly address: string;
-  readonly waitedMs: number;
-}
+export type Waiter = Pick<TracedWaiter, 'owner' | 'ownerInfo' | 'address' | 'waitedMs'>;
 
 /** A lock's holder and waiters, from its keys and from MONITOR. `docs/reference/http-api.md` describes the fields. */
 export interface LockParties {
