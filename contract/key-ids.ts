@@ -61,6 +61,13 @@ export function replaceIds(key: string): string {
   return replaceSessionIds(key.split(SEGMENT_SEPARATOR).map(replaceInSegment).join(''), () => '*');
 }
 
+/** As {@link replaceIds}, but also replaces short words that only may be ids, such as `abcd` or `a1b`. For grouping keys. */
+export function replacePossibleIds(key: string): string {
+  return replaceIds(key).replace(/[A-Za-z\d]+\*?/g, (word) =>
+    /^[a-f]{4,}$|^[a-f]+\*|\d/i.test(word) ? '*' : word,
+  );
+}
+
 /** Whether a segment is mostly a random id with capitals, beside a word: `org_2NNEqL2nrIRdJ194ndJqAHwEfxC`. */
 export function isPrefixedId(segment: string): boolean {
   if (!/^(?=.*[A-Z])[\w+=-]{16,}$/.test(segment) || !(includesRandomId(segment) || isLikeBase64(segment)))

@@ -1,4 +1,4 @@
-import { includesRandomId, replaceIds } from '../../contract/key-ids.js';
+import { includesRandomId, replacePossibleIds } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
 import {
   cleanResourceName,
@@ -154,7 +154,7 @@ export class LockNames {
 
 /** Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids. */
 export function resourceGroupOf({ resource, batchKey, key }: LockName): string {
-  return batchKey?.guessedResource === undefined ? resource : replaceIds(String(key));
+  return batchKey?.guessedResource === undefined ? resource : replacePossibleIds(String(key));
 }
 
 /** Makes `classifyChosen`. A segment after the user's prefix counts as chosen unless it has a random id. */

@@ -18,6 +18,8 @@ const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
 /** The digits of a whole word, which change no shape. Django's version and `%40` do. */
 const NUMBER = /(?<![A-Za-z\d%]|^:)\d+(?![A-Za-z\d])/g;
+/** Bounds the work for a key with very many ids. */
+const MAX_NAMING_PARTS = 32;
 const MAX_CACHED = 5000;
 
 /**
@@ -100,20 +102,17 @@ export function withoutRandomIds(resource: string): string {
 }
 
 /**
- * The resource of a key that nothing else names. Prefixed ids at its start stand for a tenant, and give the name only
- * if nothing follows: `org_ID:invoice:lock` is `invoice`, and `cart_ID:lock` is `cart`.
+ * Names a key by its text. In `own`, a prefixed id at the start stands for a tenant if more follows: `org_ID:invoice`
+ * is `invoice`. Settings may refer to the names of older exporters: `plain` keeps all such prefixes, and `wider` none.
  */
-export function nameOfKey(name: string): string {
-  const segments = name.split(SEGMENT_SEPARATOR);
+export function namesOfKey(name: string): { own: string; plain: string; wider?: string } {
+  const plain = steadyName(shapeOf(name));
+  const segments = name.split(SEGMENT_SEPARATOR, MAX_NAMING_PARTS);
   const at = segments.findIndex(isPrefixedId);
-  const isTenant = at >= 0 && resourceNameOf(shapeOf(segments.slice(0, at).join(''))) === '';
-  return (isTenant && nameOfKey(segments.with(at, '*').join(''))) || steadyName(shapeOf(name));
-}
-
-/** The names that older exporters gave a key, to which settings may refer: `shop:cart` and `shop` for `shop:cart_ID`. */
-export function formerNames(name: string): string[] {
-  const wider = name.split(SEGMENT_SEPARATOR).map((segment) => (isPrefixedId(segment) ? '*' : segment));
-  return [name, wider.join('')].flatMap((one) => steadyName(shapeOf(one)) || []);
+  if (at < 0) return { own: plain, plain };
+  const rest = namesOfKey(segments.with(at, '*').join(''));
+  const isTenant = resourceNameOf(shapeOf(segments.slice(0, at).join(''))) === '';
+  return { own: (isTenant && rest.own) || plain, plain, wider: rest.wider ?? rest.plain };
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
-import { formerNames, nameOfKey, withoutIds, withoutRandomIds } from './key-shape.js';
+import { namesOfKey, withoutIds, withoutRandomIds } from './key-shape.js';
 import {
   type KeyPattern,
   type LockKeys,
@@ -186,11 +186,13 @@ export class LiveSelection {
       const found = safe(isGiven ? byGiven(key) : byFound(key));
       const mayJoin = hasSiblings && !given.resources.includes(found);
       const joined = mayJoin ? bySiblings(key) : DEFAULT_RESOURCE;
-      if (joined !== DEFAULT_RESOURCE) return joined;
-      if (isGiven) return found;
-      // A queue may be named "default", or by an id alone.
-      const own = found === DEFAULT_RESOURCE ? cleanResourceName(nameOfKey(name)) : found;
-      const resource = (listsAny && own === nameOfKey(name) && formerNames(name).find(isListed)) || own;
+      if (isGiven) return joined === DEFAULT_RESOURCE ? found : joined;
+      const { own, plain, wider } = namesOfKey(name);
+      if (joined !== DEFAULT_RESOURCE && (joined !== plain || own === plain)) return joined;
+      // A queue may be named "default", or by an id alone. A found rule may be named after the prefix of a tenant's id.
+      const isByKey = [DEFAULT_RESOURCE, plain, own].includes(found);
+      const listed = [isByKey ? plain : found, wider].find((one) => listsAny && one && isListed(one));
+      const resource = cleanResourceName(listed ?? (isByKey ? own : found));
       return given.resources.includes(resource) ? resource : cap.admit(resource);
     });
     return (key) => classify(key.toString('latin1'));

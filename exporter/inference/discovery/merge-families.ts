@@ -1,5 +1,5 @@
 import { SEGMENT_SEPARATOR } from '../../../contract/key-ids.js';
-import { tidy, WORD_SEPARATOR } from '../../libraries/key-shape.js';
+import { namesOfKey, tidy, WORD_SEPARATOR } from '../../libraries/key-shape.js';
 import { groupBy } from '../../model/basics.js';
 import { isFoundByDeletions, type KeyFamily } from './seen-keys.js';
 
@@ -57,10 +57,13 @@ function mergeBy(
   return [...left, ...merged];
 }
 
-/** All variants of the keys' name pattern with one more part replaced by `*`. The first part with letters is kept. */
+/** All variants of the keys' pattern with one more part replaced by `*`. The first word after any tenant's id is kept. */
 function variantsOf(family: KeyFamily, separator: RegExp, least: number) {
   const parts = family.shape.split(separator);
-  const firstText = parts.findIndex((part) => /\p{L}/u.test(part));
+  const { own, plain } = namesOfKey(family.keys[0]?.name ?? '');
+  const firstText = parts.findIndex(
+    (part) => /\p{L}/u.test(part) && (own === plain || !part.startsWith(plain)),
+  );
   return parts.flatMap((part, at) => {
     if (at % 2 === 1 || at <= firstText || part === '') return [];
     const shape = tidy(parts.with(at, '*').join(''));

@@ -5,7 +5,7 @@ import {
   DEFAULT_RESOURCE_CAP,
   type ResourceRule,
 } from '../../../contract/resource.js';
-import { nameOfKey, resourceNameOf, shapeOf, steadyName } from '../../libraries/key-shape.js';
+import { namesOfKey, resourceNameOf, shapeOf, steadyName } from '../../libraries/key-shape.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { createLockClassifier, type KeySelection } from '../../libraries/selection.js';
@@ -89,7 +89,7 @@ export function stableRuleFor({ family, library }: Lock): ResourceRule | undefin
 
 /** Resource name for locks that no resource rule covers: the fixed part of their key names, or their library's id. */
 export function resourceNameFor(family: KeyFamily, library = family.library): string {
-  const [name, ...others] = new Set(family.keys.map((key) => nameOfKey(key.name)));
+  const [name, ...others] = new Set(family.keys.map((key) => namesOfKey(key.name).own));
   return cleanResourceName(
     (others.length === 0 ? name : steadyName(family.shape)) || (library?.id ?? 'locks'),
   );

@@ -78,9 +78,10 @@ export class ClientEvents implements ReportPort {
 
   /** Counts, lists and logs findings of the ledger. A client that has stated its loss has not abandoned the lock. */
   publish(found: readonly Finding[]): void {
-    const { losses } = this.#state;
+    const { losses, ledger } = this.#state;
     for (const finding of found) {
-      if (finding.kind === 'ghost_holder') losses.addSample(finding);
+      if (finding.kind === 'ghost_holder')
+        losses.addSample(finding, ledger.leaseOf(finding.holder.owner ?? ''));
       else if (finding.kind !== 'abandoned' || !losses.isConfirmed(finding.holder.owner))
         this.#state.addFinding(finding);
     }

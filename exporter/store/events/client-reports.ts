@@ -2,7 +2,6 @@ import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { ReportDelivery } from '../records/delivery.js';
-import type { LossRecord } from './losses.js';
 
 /** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
 const MAX_ENDS = 10_000;
@@ -17,6 +16,13 @@ const CLOCKS_MS = 1000;
  * - `end`: its release or its loss.
  */
 export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
+
+export interface LossRecord {
+  readonly countedBy?: 'post' | 'note' | 'sample' | 'report' | 'redis';
+  /** The lock client itself has stated the loss, in a post or a note. */
+  readonly isConfirmed?: true;
+  readonly isSampled?: true;
+}
 
 /**
  * The reports of lock clients by owner, over all stores of the process, because an older client may report to another

@@ -1,21 +1,27 @@
+import type { Clock } from '../../../contract/clock.js';
 import type { LostEvent } from '../../../contract/wire/event.js';
 import type { GhostHolder, Loss } from '../../findings/finding.js';
-import type { ReportedLoss } from '../../findings/findings.js';
+import type { Findings, ReportedLoss } from '../../findings/findings.js';
+import type { FindingLog } from '../../findings/log.js';
 import { isCountedAsLost, spanOfLoss } from '../../findings/loss-report.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
-import { entryOfEvent } from '../../findings/timeline.js';
+import { entryOfEvent, type TimelineEntry } from '../../findings/timeline.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { FailoverEffect } from '../../model/events.js';
-import type { StoreState } from '../state.js';
 import type { HoldEvidence, UnreleasedHold } from '../unreleased/hold.js';
 import { causeOf, failoverOf } from '../unreleased/outcome.js';
+import type { ClientReports, LossRecord } from './client-reports.js';
+import type { Incidents } from './incidents.js';
 
-type LossSource = 'post' | 'note' | 'sample' | 'report' | 'redis';
-
-export interface LossRecord {
-  readonly countedBy?: LossSource;
-  /** The lock client itself has stated the loss, in a post or a note. */
-  readonly isConfirmed?: true;
-  readonly isSampled?: true;
+interface LossState {
+  readonly clock: Clock;
+  readonly metrics: StoreMetrics;
+  readonly reports: ClientReports;
+  readonly incidents: Incidents;
+  readonly findings: Findings;
+  readonly findingLog: FindingLog;
+  addFinding(finding: Loss | GhostHolder): void;
+  note(lock: string, entry: TimelineEntry, key?: string): void;
 }
 
 interface NoteFacts {
@@ -34,9 +40,9 @@ interface NoteFacts {
  * The first source counts the loss, and the later ones only add their details to its finding.
  */
 export class Losses {
-  readonly #state: StoreState;
+  readonly #state: LossState;
 
-  constructor(state: StoreState) {
+  constructor(state: LossState) {
     this.#state = state;
   }
 
@@ -83,8 +89,8 @@ export class Losses {
   }
 
   /** Adds a hold whose key a sample found gone, while its client still reports it as held. */
-  addSample(ghost: GhostHolder): void {
-    const { findings, incidents, ledger } = this.#state;
+  addSample(ghost: GhostHolder, leaseMs: number | undefined): void {
+    const { findings, incidents } = this.#state;
     const { owner = '', grantUs: sinceUs = ghost.seenUs } = ghost.holder;
     const proven = findings.provenLoss({ lock: ghost.lock, owner }, { sinceUs, endUs: ghost.seenUs });
     const counts = !this.isConfirmed(owner) && !this.#isCounted('sample', owner, proven);
@@ -92,7 +98,7 @@ export class Losses {
     if (!counts) findings.join(ghost, proven);
     else {
       this.#state.addFinding(ghost);
-      incidents.classify({ ...ghost, leaseMs: ledger.leaseOf(owner) });
+      incidents.classify({ ...ghost, leaseMs });
     }
   }
 
@@ -118,7 +124,7 @@ export class Losses {
   }
 
   /** Whether another source has counted this loss. A source drops its own repeats, because some libraries reuse tokens. */
-  #isCounted(source: LossSource, owner: string | undefined, finding: ShownFinding | undefined): boolean {
+  #isCounted(source: LossRecord['countedBy'], owner?: string, finding?: ShownFinding): boolean {
     const { losses, freed } = this.#state.reports;
     // A report has no token, so only the finding remembers it.
     if (finding?.report) return true;

@@ -134,6 +134,7 @@ export class CountHistory {
       const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, delivery, grantedMs } = record;
       const isUncounted = record.isUncounted && !record.hasClient;
       const steps = allSteps.get(resource) ?? [];
+      const released = sumOf(steps, 'released');
       return {
         store,
         resource,
@@ -144,6 +145,9 @@ export class CountHistory {
         ...knownCounts(steps, sources),
         ...(record.isMarked && delivery.isUnheard && { isUnheard: true }),
         ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
+        // The watch also counts the releases of holds that were too short to show whose they are.
+        ...(record.showsUnpublished &&
+          released > sumOf(steps, 'releasedInTime') && { releasedInTime: released }),
         ...(isUncounted && {
           isUncounted,
           holds: sumOf(steps, 'holds') || null,
@@ -184,8 +188,6 @@ function withUnpublished(step: ResourceTotals): ResourceTotals {
   const both = [step, step.unpublished ?? {}];
   return {
     ...step,
-    // The watch also counts the releases of holds that were too short to show whose they are.
-    releasedInTime: Math.max(step.releasedInTime ?? 0, step.released ?? 0),
     holds: sumOf(both, 'holds'),
     renewals: sumOf(both, 'renewals'),
     leaseUse: leaseUseOf(both),
