@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 
 /** Only ends a script that hangs, because vitest cannot interrupt a synchronous call. */
 const LIMIT_MS = 300_000;
@@ -15,10 +14,11 @@ export function runNodeScript(
   imports: Readonly<Record<string, string>>,
   flags: readonly string[] = [],
 ): string {
-  const folder = fileURLToPath(new URL('../../', import.meta.url));
-  const hooks = `import { register } from 'node:module'; register('./scripts/typescript-hooks.mjs', 'file://${folder}');`;
+  const folder = new URL('../../', import.meta.url);
+  const urlOf = (path: string) => JSON.stringify(new URL(path, folder));
+  const hooks = `import { register } from 'node:module'; register(${urlOf('scripts/typescript-hooks.mjs')});`;
   const lines = Object.entries(imports).map(
-    ([path, names]) => `const { ${names} } = await import('file://${folder}${path}');`,
+    ([path, names]) => `const { ${names} } = await import(${urlOf(path)});`,
   );
   const args = [...flags, '--input-type=module', '-e', [hooks, ...lines, script].join('\n')];
   return execFileSync(process.execPath, args, { cwd: folder, encoding: 'utf8', timeout: LIMIT_MS });

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { spawnNode } from '../../support/holder-process.js';
 import { livingChildren, reapChildren, spawnChild } from '../../support/processes.js';
@@ -6,8 +7,8 @@ import { commandOf, findMarked } from '../../support/run-mark.js';
 import { signalProcess } from '../../support/signal-process.js';
 import { waitFor } from '../../support/wait-for.js';
 
-const echoChild = new URL('./fixtures/echo-child.mjs', import.meta.url).pathname;
-const dyingParent = new URL('./fixtures/dying-parent.mjs', import.meta.url).pathname;
+const echoChild = fileURLToPath(new URL('./fixtures/echo-child.mjs', import.meta.url));
+const dyingParent = fileURLToPath(new URL('./fixtures/dying-parent.mjs', import.meta.url));
 const shell = requireBinary('sh', 'dash');
 
 afterEach(async () => {

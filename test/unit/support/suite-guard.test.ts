@@ -1,10 +1,11 @@
 import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ChildHandle, spawnChild } from '../../support/processes.js';
 import { commandOf } from '../../support/run-mark.js';
 import { makeTempDir, type TempDir } from '../../support/temp-dir.js';
 
-const script = new URL('./fixtures/run-fixtures.mjs', import.meta.url).pathname;
+const script = fileURLToPath(new URL('./fixtures/run-fixtures.mjs', import.meta.url));
 
 /** What each broken fixture must be told. */
 const broken: Record<string, RegExp> = {
