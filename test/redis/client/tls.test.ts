@@ -81,7 +81,9 @@ test.each([
       const [first] = await Promise.all(${JSON.stringify(names)}.map(take));
       first.signal.addEventListener('abort', () => { ${end}; });
       process.on('exit', () => { process.exitCode = 0; });
-      await new Promise((done) => setTimeout(done, 20));
+      // The connection is idle once every reply has arrived and that turn of the event loop is over.
+      await redis.ping();
+      await new Promise(setImmediate);
       pause();
       if (${isBusy}) redis.info('server');
       first.isValid();`;
