@@ -18,7 +18,7 @@ import { runCli } from '../unit/exporter/cli/run-cli.js';
 const dir = makeTempDir('web');
 afterAll(() => dir.remove());
 const authority = makeAuthority(dir.path);
-const server = authority.issue('server');
+const server = authority.issue('server', 'IP:127.0.0.1', 'rsa');
 const client = authority.issue('client', 'DNS:client');
 const read = (path: string) => readFileSync(path, 'utf8');
 const ca = read(authority.ca);

@@ -13,26 +13,41 @@ export interface Authority {
   /** Path of its own certificate, which servers and clients trust. */
   readonly ca: string;
   /** Makes a certificate in `<name>.pem` and `<name>.key`. @param names default `IP:127.0.0.1`; a host is `DNS:name` */
-  issue(name: string, names?: string): CertificateFiles;
+  issue(name: string, names?: string, keyType?: keyof typeof NEW_KEY): CertificateFiles;
 }
 
 const TWO_DAYS = ['-days', '2'];
+/** The default is an elliptic-curve key, because it is much faster to generate. */
+const NEW_KEY = {
+  ec: ['req', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'],
+  rsa: ['req', '-newkey', 'rsa:2048', '-nodes'],
+};
 
 /** Makes an authority whose files lie in the folder. @param parent makes it an intermediate one */
 export function makeAuthority(dir: string, name = 'ca', parent?: Authority): Authority {
   const ca = join(dir, `${name}.pem`);
   const caKey = join(dir, `${name}.key`);
-  const newKey = ['req', '-newkey', 'rsa:2048', '-nodes'];
   const signer = parent ? ['-CA', parent.ca, '-CAkey', parent.ca.replace(/pem$/, 'key')] : [];
-  openssl([...newKey, '-x509', ...signer, '-keyout', caKey, '-out', ca, ...TWO_DAYS, '-subj', `/CN=${name}`]);
-  const issue = (subject: string, names = 'IP:127.0.0.1'): CertificateFiles => {
+  openssl([
+    ...NEW_KEY.ec,
+    '-x509',
+    ...signer,
+    '-keyout',
+    caKey,
+    '-out',
+    ca,
+    ...TWO_DAYS,
+    '-subj',
+    `/CN=${name}`,
+  ]);
+  const issue: Authority['issue'] = (subject, names = 'IP:127.0.0.1', keyType = 'ec') => {
     const [cert, key, request] = ['pem', 'key', 'csr'].map((end) => join(dir, `${subject}.${end}`)) as [
       string,
       string,
       string,
     ];
     const about = ['-subj', `/CN=${subject}`, '-addext', `subjectAltName=${names}`];
-    openssl([...newKey, '-keyout', key, '-out', request, ...about]);
+    openssl([...NEW_KEY[keyType], '-keyout', key, '-out', request, ...about]);
     const by = ['-CA', ca, '-CAkey', caKey, '-CAcreateserial', '-copy_extensions', 'copy'];
     openssl(['x509', '-req', '-in', request, ...by, '-out', cert, ...TWO_DAYS]);
     return { cert, key };

@@ -27,7 +27,7 @@ export interface ExporterProgram {
 
 /**
  * Starts `redis-lock-exporter` with these flags and waits until it says where it listens: on free ports, unless the
- * flags say both addresses. Its end waits for no scrape, unless the flags say so. Build first.
+ * flags say both addresses. Its end waits for no scrape or batch, unless the flags say so. Build first.
  *
  * @throws Error with its output when it ends before.
  */
@@ -37,9 +37,9 @@ export async function startExporterProcess(
 ): Promise<ExporterProcess> {
   const free = ['--metrics-listen', '127.0.0.1:0', '--local-listen', '127.0.0.1:0'];
   const listen = flags.includes('--metrics-listen') ? [] : free;
-  const quick = flags.some((flag) => flag.startsWith('--final-scrape-wait'))
-    ? []
-    : ['--final-scrape-wait=0s'];
+  const quick = ['--final-scrape-wait', '--shutdown-grace']
+    .filter((wait) => !flags.some((flag) => flag.startsWith(wait)))
+    .map((wait) => `${wait}=0s`);
   const child = await spawnChild(program, { args: [...args, ...listen, ...quick, ...flags], env });
   const line = await child.stdout
     .next(/"msg":"listening"/, { what: 'the exporter to listen' })
