@@ -18,8 +18,9 @@ const SLOW_UNITS = [
   'test/unit/client/**/{invariants,mutants,overflow}.test.ts',
   'test/unit/exporter/cli/audit/{excerpts,saved-files}.test.ts',
   'test/unit/exporter/inference/discovery/discovered-locks.test.ts',
-  'test/unit/exporter/inference/{contention,enough-evidence,one-follower,overload/giving-up}.test.ts',
+  'test/unit/exporter/inference/{blocked-work,contention,enough-evidence,one-follower,overload/giving-up}.test.ts',
   'test/unit/exporter/findings/state-file.test.ts',
+  'test/unit/exporter/web/counts.test.ts',
   'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',
   'test/unit/exporter/inference/trace/**/{auto,habits,many-keys,shared-connections,tracing}.test.ts',
   'test/unit/exporter/store/{beside-sidecars,client-names,evicted-resources,evidence,hot-series,limits,long-holds,published-keys,reported-keys,reported-losses,restart,unreleased-holds,uses,watched-locks}.test.ts',
@@ -59,13 +60,19 @@ const PROJECTS: readonly Project[] = [
     // In the background they may get no CPU for minutes.
     testTimeout: 1_800_000,
   },
-  // Chromium takes every core to draw dashboards, and the live chain of alerts needs its scrapes in time.
-  // The others let real leases run out, and an exporter that is held up for half a second cannot tell how they ended.
+  // These let real leases run out, and an exporter that is held up for half a second cannot tell how they ended.
+  // They use little CPU, so they can run beside each other.
+  {
+    name: 'alone:waiting',
+    include: [
+      'test/e2e/{alerts-live,failover-expiry,late-or-dead,listed-resources,migration-guide,sidecar}.test.ts',
+    ],
+    maxWorkers: 3,
+  },
+  // These need the CPU for themselves: they run Chromium, or flood Redis or the exporter.
   {
     name: 'alone',
-    include: [
-      'test/e2e/{alerts-live,dashboards-live,failover-expiry,full-cache,late-or-dead,listed-resources,migration-guide,pages,sidecar,traced-libraries}.test.ts',
-    ],
+    include: ['test/e2e/{dashboards-live,field-cases,full-cache,pages,traced-libraries}.test.ts'],
     maxWorkers: 1,
   },
   {

@@ -55,7 +55,7 @@ export const ALL_STAGES = [
     [...REDIS, ...PROMETHEUS, 'vmalert', 'java', 'javac', 'openssl', 'browser'],
     ['--project=long'],
   ),
-  vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone']),
+  vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone*']),
   { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
   { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], ['--project=proofs']), onlyComputes: true },
   vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
