@@ -1,5 +1,5 @@
 // `npm test`: the checks, the quick unit tests, and one pass on a real Redis. `-- --all`: every stage, as in CI.
-// `-- --stage NAME`: one stage. `-- FILE…`: the checks, then these files. The last line reads "N passed, N failed".
+// `-- --stage NAME…`: these stages. `-- FILE…`: the checks, then these files. The last line reads "N passed, N failed".
 import { constants } from 'node:os';
 import { fail, requireNode } from './setup.mjs';
 import { provide } from './testing/needs.mjs';
@@ -41,9 +41,10 @@ function chooseStages(args) {
   if (first === undefined) return QUICK_STAGES;
   if (['--all', '--all-versions'].includes(first) && rest.length === 0) return ALL_STAGES;
   if (!args.some((arg) => /^--(all|stage)\b/.test(arg))) return stagesFor(args);
-  const stage = ALL_STAGES.find(({ name }) => first === '--stage' && rest.length === 1 && name === rest[0]);
-  const names = ALL_STAGES.map(({ name }) => name).join(', ');
-  return stage ? [stage] : fail(`Give --all, or test files, or --stage with one of: ${names}.`);
+  const names = ALL_STAGES.map(({ name }) => name);
+  if (first !== '--stage' || rest.length === 0 || rest.some((name) => !names.includes(name)))
+    fail(`Give --all, or test files, or --stage with one or more of: ${names.join(', ')}.`);
+  return ALL_STAGES.filter(({ name }) => rest.includes(name));
 }
 
 /** @type {(queue: Stage[], options: { inBackground: boolean }) => Promise<void>} */

@@ -109,7 +109,7 @@ export function needsOfTests(args) {
 }
 
 /** @type {(folder: string) => string[]} */
-function testFiles(folder) {
+export function testFiles(folder) {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : testFiles(path);

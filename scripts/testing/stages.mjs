@@ -1,5 +1,5 @@
 // The stages of `npm test`, in their order. vitest.config.ts says which files each project has.
-import { needsOfTests } from './needs.mjs';
+import { needsOfTests, testFiles } from './needs.mjs';
 import { build, prepareProgram } from './program.mjs';
 import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
 
@@ -21,17 +21,27 @@ const CHECKS = {
 const REDIS = ['redis-server', 'test/peers'];
 const PROMETHEUS = ['prometheus', 'promtool', 'prometheus-alertmanager', 'amtool'];
 
+/**
+ * Tests in test/redis/ whose subject is our own process: its timers, sockets, budgets and exit. The other files there
+ * send the same commands and scripts to each server.
+ */
+const SAME_ON_EVERY_SERVER = [
+  /client\/(busy-process|close|every-call-settles|many-callers|reconnect-pace|tls|tracing)\.test/,
+  /client\/(forms\/nested-entries|moving-from-.*)\.test/,
+  /trace\/(busy-cache|slow-link)\.test/,
+];
+
 /** The tests that depend on the server's version. */
 const REDIS_TESTS = [
-  'test/redis/',
+  ...testFiles('test/redis').filter((file) => !SAME_ON_EVERY_SERVER.some((pattern) => pattern.test(file))),
   ...e2e('operation-guide', 'sampling-causes', 'split-brain', 'traced-libraries', 'watched-libraries'),
 ];
 
 /** The tests that depend most on Node.js: sockets, signals, files, the worker thread and the client. */
 const NODE_TESTS = [
   'test/behaviour/',
-  ...e2e('exporter-in-process', 'forms', 'http-api', 'last-scrape', 'listeners', 'operation', 'pages'),
-  ...e2e('release-command', 'saved-findings', 'set-up', 'stores', 'traced-libraries', 'watched-libraries'),
+  ...e2e('exporter-in-process', 'forms', 'http-api', 'last-scrape', 'listeners', 'operation'),
+  ...e2e('set-up', 'traced-libraries'),
 ];
 
 /**
@@ -71,7 +81,7 @@ export const ALL_STAGES = [
   },
   {
     name: 'node-24',
-    needs: ['node-24', ...REDIS, 'prometheus', 'browser'],
+    needs: ['node-24', ...REDIS, 'prometheus'],
     run: async (options) => {
       const node = options.env.NODE_24_BIN;
       const env = { ...options.env, RLX_TEST_PROGRAM: await prepareProgram(node) };

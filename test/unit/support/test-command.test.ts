@@ -55,6 +55,13 @@ describe('a stage that cannot run is a failure', () => {
     );
   });
 
+  it('and the next stage still runs', async () => {
+    expect((await npmTest(['--stage', 'redis-8', 'valkey'])).lastLines).toEqual([
+      expect.stringMatching(/^FAILED: valkey/),
+      '0 passed, 2 failed',
+    ]);
+  });
+
   it('where the installation fails', async () => {
     program('micromamba', 'echo first >&2; echo "no such package" >&2; exit 1');
     expect(await npmTest(['--stage=redis-8'])).toEqual(
@@ -80,6 +87,14 @@ describe('a stage that cannot run is a failure', () => {
     expect(await npmTest(['--stage', 'short'], variables)).toEqual(
       failure('short: CI tests with Redis 7.0, but .*my-redis is version 7.2.4'),
     );
+  });
+});
+
+it('no stage runs if one name is wrong', async () => {
+  expect(await npmTest(['--stage', 'checks', 'shrot'])).toEqual({
+    code: 1,
+    lastLines: [],
+    errors: [expect.stringContaining('one or more of: checks, short')],
   });
 });
 
