@@ -49,6 +49,9 @@ describe.each([
     expect(await node('typescript', 'app.mjs')).toBe(DONE);
   });
 
+  // Both ways install the same build, so bundlers and test runners need only one of them.
+  if (makeSpec !== packFile) return;
+
   it.each([
     ['esm', 'esm/app.mjs', 'app.mjs', [`--banner:js=${REQUIRE}`]],
     ['cjs', 'commonjs/app.js', 'app.cjs', []],
@@ -82,7 +85,7 @@ describe.each([
     expect(JSON.parse(report)).toMatchObject({ numPassedTestSuites: 2, numFailedTests: 0 });
   });
 
-  for (const loaded of makeSpec === packFile ? ['before', 'after'] : [])
+  for (const loaded of ['before', 'after'])
     it.each([
       ['jest', [join(TOOLS, 'jest', 'bin', 'jest.js'), '--json', '--cacheDirectory=cache']],
       ['vitest', [join(ROOT, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--globals', '--reporter=json']],

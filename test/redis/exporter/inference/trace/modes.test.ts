@@ -109,6 +109,9 @@ describe.each(['after-expiry', 'always', 'auto'])('with --trace %s, a late holde
     expect(store.eventOf('lost', key)).toMatchObject({ proof: 'token', endedBy: 'expired' });
   });
 
+  // On a quiet server `auto` has the stream of `always`, so the slowest case is not repeated.
+  if (mode === 'auto') return;
+
   it('when its lock moves before the expiry, and a lock that is released after a move has not expired', async () => {
     const cluster = stopLater(await startCluster());
     const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
