@@ -69,10 +69,10 @@ const PROJECTS: readonly Project[] = [
     ],
     maxWorkers: 3,
   },
-  // These need the CPU for themselves: they run Chromium, or flood Redis or the exporter.
+  // These need the CPU for themselves: they run Chromium, or keep Redis or the exporter busy.
   {
     name: 'alone',
-    include: ['test/e2e/{dashboards-live,field-cases,full-cache,pages,traced-libraries}.test.ts'],
+    include: ['test/e2e/{dashboards-live,discovering,field-cases,full-cache,pages,traced-libraries}.test.ts'],
     maxWorkers: 1,
   },
   {
