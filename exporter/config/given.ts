@@ -27,7 +27,7 @@ export function orProblem<T>(problems: string[], subject: string, read: () => T)
     return read();
   } catch (error) {
     if (!(error instanceof InvalidValue)) throw error;
-    problems.push(`${subject} ${error.message}`);
+    problems.push(`${subject} ${error.message}`.trimStart());
     return undefined;
   }
 }

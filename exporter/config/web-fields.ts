@@ -1,3 +1,4 @@
+import { orProblem } from './given.js';
 import { InvalidValue, quote, suggest } from './values.js';
 
 /** One section of the web configuration. Every scalar is text. */
@@ -53,11 +54,5 @@ export function listOf(fields: Fields, name: string): string[] | undefined {
 
 /** Runs a reader, and notes its problem, so that one run names them all. */
 export function collect<T>(problems: string[], read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (!(error instanceof InvalidValue)) throw error;
-    problems.push(error.message);
-    return undefined;
-  }
+  return orProblem(problems, '', read);
 }

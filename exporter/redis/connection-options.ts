@@ -1,16 +1,13 @@
 import { checkServerIdentity } from 'node:tls';
 import type { RedisOptions } from 'ioredis';
 import type { Clock, Random } from '../../contract/clock.js';
+import type { HostPort } from '../config/redis-url.js';
 import { askingFor, type RedisTls, verifying } from './certificate.js';
 
 /** Shown by CLIENT LIST. The name of every connection of the exporter begins with it. */
 export const CONNECTION_NAME = 'redis-lock-exporter';
 
-/** Host name or IP address, and port. */
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
-}
+export type { HostPort };
 
 /** One server: a fixed address, or one that is resolved through the Sentinels at each connect. */
 export type ServerAddress =

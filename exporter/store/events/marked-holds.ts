@@ -57,17 +57,9 @@ export class MarkedHolds {
   }
 
   /** Whether a release with `holdAtLeastMs` may have set this expiry. */
-  mayBeMinimumHold({
-    reports,
-    source,
-    isLeaseCertain,
-    mayBeMinimumHold,
-    isUnseen,
-    resource,
-    leaseMs,
-    owner,
-  }: ExpiredEvent): boolean {
-    if (mayBeMinimumHold) return true;
+  mayBeMinimumHold(expiry: ExpiredEvent): boolean {
+    const { reports, source, isLeaseCertain, isUnseen, resource, leaseMs, owner } = expiry;
+    if (expiry.mayBeMinimumHold) return true;
     // The tokens of older clients do not show `holdAtLeastMs`.
     if (reports !== 'yes' || source === 'trace' || isLeaseCertain || isUnseen) return false;
     const isUsual = this.#state.coverage.of(resource).isUsualLease(leaseMs);
@@ -111,14 +103,11 @@ export class MarkedHolds {
     // Nobody reports the grants of a Redlock that got no majority.
     const shouldBeReported =
       !hasClient || (grant.source === 'watch' && !libraryById(grant.library)?.isOnManyMasters);
-    if (grant.owner !== undefined && shouldBeReported && delivery.needsGrant(clock.monoMs()))
-      reports.await(delivery, grant.owner, clock.monoMs());
-    if (
-      grant.owner !== undefined &&
-      grant.owner === delivery.awaited?.owner &&
-      reports.of(grant.owner) !== 'nothing'
-    )
-      reports.heard(grant.owner, clock.wallMs());
+    const { owner } = grant;
+    if (owner && shouldBeReported && delivery.needsGrant(clock.monoMs()))
+      reports.await(delivery, owner, clock.monoMs());
+    if (owner && owner === delivery.awaited?.owner && reports.of(owner) !== 'nothing')
+      reports.heard(owner, clock.wallMs());
     if (this.#awaitingNext.delete(grant.key)) this.#later(() => findings.holderSeen(grant));
   }
 

@@ -1,6 +1,6 @@
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
-import { sum } from '../../model/basics.js';
+import { sum, sumBy } from '../../model/basics.js';
 import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../../model/counts.js';
 import type { Source } from '../../model/events.js';
 import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../../model/figures.js';
@@ -174,14 +174,12 @@ export function sumOf(
   steps: readonly ResourceTotals[],
   name: CountName | 'holds' | 'releasedInTime',
 ): number {
-  return steps.reduce((sum, step) => sum + (step[name] ?? 0), 0);
+  return sumBy(steps, (step) => step[name] ?? 0);
 }
 
 /** Number of holds in each bucket of {@link PEAK_USE_RATIO}, plus one overflow bucket. */
 export function leaseUseOf(steps: readonly ResourceTotals[]): number[] {
-  return [...PEAK_USE_RATIO, Infinity].map((_, at) =>
-    steps.reduce((sum, step) => sum + (step.leaseUse?.[at] ?? 0), 0),
-  );
+  return [...PEAK_USE_RATIO, Infinity].map((_, at) => sumBy(steps, (step) => step.leaseUse?.[at] ?? 0));
 }
 
 function withUnpublished(step: ResourceTotals): ResourceTotals {
