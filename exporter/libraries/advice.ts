@@ -15,14 +15,20 @@ export function libraryAdvice(
   return [hold?.renewals ? fixIfRenewed : fix, logAdvice(library)].filter(Boolean).join(' ');
 }
 
-/** Advice for the session locks of phpredis, which are known only by the default prefix in their resource's name. */
+/**
+ * Advice for a session lock of phpredis, which is recognised only by the default prefix `PHPREDIS_SESSION` in the
+ * resource name. Undefined for any other resource.
+ */
 export function sessionAdvice(resource = ''): string | undefined {
   return resource.includes('PHPREDIS_SESSION')
     ? 'Raise `redis.session.lock_expire` above the slowest request, or call `session_write_close()` before slow work.'
     : undefined;
 }
 
-/** The sentence that names the errors of a late holder. Undefined for a library without any. */
+/**
+ * Builds the sentence that says which errors to search the application's logs for. The library raises these errors when
+ * a holder uses a lock that has expired. Undefined if the library has no such errors.
+ */
 export function logAdvice(library: string | null | undefined): string | undefined {
   const logs = libraryById(library ?? undefined)?.advice.logs;
   if (logs === undefined) return undefined;
@@ -36,7 +42,11 @@ export function logAdvice(library: string | null | undefined): string | undefine
     : `${start} ${search(logs.gone)} (the lock was gone) and ${taken}.`;
 }
 
-/** Whether others write the same locks as a library that the user has not named. @param named the user's `--locks-of` */
+/**
+ * Whether attributing a lock to this library is only a guess. It is if other libraries write locks that look the same,
+ * and the user has not named this library.
+ * @param named the user's `--locks-of`
+ */
 export function isGuess(id: string | undefined, named: readonly string[]): boolean {
   const library = libraryById(id);
   if (library === undefined || named.includes(library.id)) return false;

@@ -15,7 +15,7 @@ export function libraryById(id = ''): Library | undefined {
   return BY_ID.get(id);
 }
 
-/** See `hasNoExpiry` in {@link Library}. */
+/** Whether this library's locks normally have no TTL. See `hasNoExpiry` in {@link Library}. */
 export function worksWithoutExpiry(id?: string): boolean {
   return libraryById(id)?.hasNoExpiry ?? false;
 }

@@ -3,23 +3,33 @@ import { libraryById } from './all.js';
 import { resourceNameOf, shapeOf } from './key-shape.js';
 import type { SelectionSettings } from './selection.js';
 
-/** More names than this under one word are taken for ids, such as the names of users. */
+// A fixed name is a lock key that contains no id, such as `jobs:backup`. Unrelated locks with fixed names can end up in
+// one resource, and then share their metrics. This file finds those keys, and suggests rules that separate them.
+
+/** If more keys than this share their first word, the part that differs is assumed to be an id, such as a user name. */
 const MAX_UNDER_ONE_WORD = 20;
 const MAX_LISTED = 100;
 
-/** Whether a resource collects unrelated keys, because their names give them no resource of their own. */
+/**
+ * Whether a resource is a catch-all: the default resource, or one named after a library. A catch-all collects unrelated
+ * keys from whose names no resource could be derived.
+ */
 export function isCatchAll(resource: string): boolean {
   return resource === DEFAULT_RESOURCE || libraryById(resource) !== undefined;
 }
 
-/** Whether a key has no id, and so is its own pattern in a rule. @param name one character for each byte */
+/**
+ * Whether a key contains no id, so that a resource rule can match it literally, without a wildcard.
+ * @param name one character for each byte
+ */
 export function isFixedName(name: string): boolean {
   return !shapeOf(name).includes('*');
 }
 
 /**
- * The fixed names that a user may want to separate: those of a catch-all, or a few that share their first word, such as
- * `jobs:backup` and `jobs:payroll`. A key that a rule or a key prefix has named is where the user put it.
+ * Selects the fixed names of a resource that the user may want to move to resources of their own. These are the keys of
+ * a catch-all, or a few keys that share their first word, such as `jobs:backup` and `jobs:payroll`. In the second case
+ * a key is left out if a rule or a key prefix gave it its resource, because the user chose that resource.
  */
 export function sharedNames<Name extends { readonly key: string }>(
   resource: string,
@@ -34,9 +44,9 @@ export function sharedNames<Name extends { readonly key: string }>(
 }
 
 /**
- * The lines of a settings file that give each key with a fixed name its own resource. They use rules, because an entry
- * under `resources` would also replace the policy that was discovered.
- * @param resources the names that are taken
+ * Builds the lines of a settings file that give each key its own resource. The lines use `resource-rule`, because an
+ * entry under `resources` would also replace the policy that the exporter has discovered.
+ * @param resources resource names that are already in use
  */
 export function namingLines(keys: readonly string[], resources: readonly string[]): string[] {
   const taken = new Set(resources);

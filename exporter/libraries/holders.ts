@@ -14,10 +14,16 @@ export interface Holder extends OwnerInfo {
   readonly token: string;
 }
 
-/** Reads the holders of a lock; undefined when the content is not what the library writes, and none when it is free. */
+/**
+ * Parses the holders out of a key's content. Returns an empty list if the lock is free, and undefined if the content is
+ * not in the library's format.
+ */
 export type ReadHolders = (content: KeyContent) => readonly Holder[] | undefined;
 
-/** Reads a string as one holder. Groups named in {@link HOLDER_TEXTS} describe it; group `started` is an ISO time. */
+/**
+ * Creates a reader for a string key whose value matches `pattern` and is the only holder. Capture groups with the names
+ * in {@link HOLDER_TEXTS} describe the holder, and the group `started` is the hold's start as an ISO time.
+ */
 export function valueLike(pattern: RegExp): ReadHolders {
   return (content) => {
     const holder = content.type === 'string' ? readToken(content.value, pattern) : undefined;
@@ -25,7 +31,7 @@ export function valueLike(pattern: RegExp): ReadHolders {
   };
 }
 
-/** Each field of a hash that matches is a holder. Others are ignored. */
+/** Creates a reader for a hash. Each field whose name matches `pattern` is a holder, and other fields are ignored. */
 export function fieldsLike(
   pattern: RegExp,
   readValue: (value: string) => Partial<Holder> = () => ({}),
@@ -84,7 +90,7 @@ function readToken(token: string, pattern: RegExp): Holder | undefined {
   if (!match) return undefined;
   const { groups } = match;
   if (!groups) return { token };
-  // The application chooses a `name` freely, and may put anything there.
+  // Keep only the parts of `name` that are safe to show, because the application may put anything there.
   const known: typeof groups = { ...groups, name: nameIn(groups.name ?? '') ?? '' };
   const texts = HOLDER_TEXTS.filter((name) => known[name]).map((name) => [name, known[name]]);
   const startedAtMs = Date.parse(groups.started ?? '');
@@ -100,7 +106,7 @@ function matchedHolders(holders: readonly (Holder | undefined)[]): readonly Hold
   return known.length > 0 ? known : undefined;
 }
 
-/** The holder of a token of no known format. */
+/** Builds the holder for a token of unknown format, with a name if the token contains a readable one. */
 export function holderOf(token: string): Holder {
   const name = nameIn(unwrapped(token));
   return name === undefined ? { token } : { token, name };

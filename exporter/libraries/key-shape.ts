@@ -9,16 +9,22 @@ import { DEFAULT_RESOURCE } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { isJavaString, unwrapped } from '../model/serialized.js';
 
+// Derives patterns and resource names from key names. The shape of a key is its name with `*` in place of each id, such
+// as `order:*:lock`. Segments are the parts of a name between separators such as `:`.
+
 /** Separators between the words of a key name, including those between its segments. */
 export const WORD_SEPARATOR = /([:/|#{}._\- =])/;
 
-/** Django puts the version of its cache before each key. It is no id. */
+/** The cache version that Django puts before each key, such as `:1:`. It must not be replaced like an id. */
 const CACHE_VERSION = /^:\d+:/;
 const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
-/** The digits of a whole word, which change no shape. Django's version and `%40` do. */
+/**
+ * Matches a number that is a whole word. Its digits can be replaced with zeros without changing the key's shape.
+ * Django's cache version and escapes such as `%40` are excluded, because their digits do affect the shape.
+ */
 const NUMBER = /(?<![A-Za-z\d%]|^:)\d+(?![A-Za-z\d])/g;
-/** Bounds the work for a key with very many ids. */
+/** Most parts into which `namesOfKey` splits a key. This bounds the work for a key with very many ids. */
 const MAX_NAMING_PARTS = 32;
 const MAX_CACHED = 5000;
 
@@ -28,12 +34,13 @@ const MAX_CACHED = 5000;
  * @param name one character for each byte
  */
 export function shapeOf(name: string): string {
-  // Java's header has the length of the key, so only a wildcard matches it.
+  // A key that Java has serialized begins with a binary header. The header contains the key's length, which varies, so
+  // the shape has a wildcard in its place.
   const plain = isJavaString(name) ? `*${unwrapped(name)}` : name;
   return cachedShapeOf(plain.replace(NUMBER, (digits) => '0'.repeat(digits.length)));
 }
 
-/** Keys that differ only in their numbers share an entry. */
+/** Caches shapes. `shapeOf` replaces numbers with zeros first, so keys that differ only in digits share an entry. */
 const cachedShapeOf = cached(MAX_CACHED, findShape);
 
 function findShape(name: string): string {
@@ -45,7 +52,10 @@ function findShape(name: string): string {
   return few.length > MAX_SHAPE_LENGTH ? tidy(`${[...few].slice(0, MAX_SHAPE_LENGTH).join('')}*`) : few;
 }
 
-/** Joins neighbouring wildcards, as those of a date. Spaces at the ends would be trimmed from a setting. */
+/**
+ * Cleans up a shape for use as a setting. Merges neighbouring wildcards, such as the `*-*-*` of a date. Replaces `,`,
+ * `<` and spaces at either end with a wildcard; those spaces would be trimmed when the setting is read.
+ */
 export function tidy(shape: string): string {
   return shape.replace(/[,<]|^\s+|\s+$/g, '*').replace(/\*(?:[:._\- ]?\*)+/g, '*');
 }
@@ -61,7 +71,10 @@ export function saysLock(name: string): boolean {
   return wordsOf(name).some((word) => LOCK_WORD.test(word) && !OTHER_WORD.test(word));
 }
 
-/** Stricter than {@link saysLock}, which any word that ends in "lock" satisfies. */
+/**
+ * Whether a name contains the word "lock", "redlock" or "mutex". This is stricter than {@link saysLock}, which accepts
+ * nearly any word that ends in "lock".
+ */
 export function clearlySaysLock(name: string): boolean {
   return wordsOf(name).some((word) => /^(?:(?:red)?locks?|mutex)$/.test(word));
 }
@@ -70,15 +83,18 @@ const DATA_WORD =
   /^(?:sess|sid|(?:session|cache|token|etag|nonce|ticket|captcha|checksum|digest|hash|heartbeat)e?s?|cached|[cx]srf|otp|jwt|o?auth|idem(?:poten(?:t|cy))?|ratelimit|presence|online)$/;
 
 /**
- * The word by which a shape calls its keys something else than locks. Only whole segments and the last word count,
- * because frameworks put their locks under the prefix of their cache, such as `laravel_cache:`.
+ * Finds a word in a shape that suggests that its keys are data and not locks, such as `session` or `cache`. Only whole
+ * segments and the last word count, because frameworks also put locks under their cache prefix, such as
+ * `laravel_cache:`.
  */
 export function dataWordOf(shape: string): string | undefined {
   const segments = shape.replace(WRAPPING, '').toLowerCase().split(SEGMENT_SEPARATOR);
   return [...segments, ...wordsOf(shape).slice(-1)].find((word) => DATA_WORD.test(word));
 }
 
-/** A short resource name for a shape: `report` for `:1:report:*`. Empty when the shape has no telling text. */
+/**
+ * A short resource name for a shape: `report` for `:1:report:*`. Empty if the shape has only ids and words like "lock".
+ */
 export function resourceNameOf(shape: string): string {
   return shape
     .replace(CACHE_VERSION, '')
@@ -102,8 +118,11 @@ export function withoutRandomIds(resource: string): string {
 }
 
 /**
- * Names a key by its text. In `own`, a prefixed id at the start stands for a tenant if more follows: `org_ID:invoice`
- * is `invoice`. Settings may refer to the names of older exporters: `plain` keeps all such prefixes, and `wider` none.
+ * Derives resource names from a key. They differ in how they treat an id with a prefix, such as `org_ID`:
+ * - `own` is the name to use. It drops a leading prefixed id as a tenant if more follows: `org_ID:invoice` gives
+ *   `invoice`.
+ * - `plain` keeps the prefixes of all ids, and `wider` drops them all. Older exporters used these two names, so a
+ *   user's settings may still refer to them.
  */
 export function namesOfKey(name: string): { own: string; plain: string; wider?: string } {
   const plain = steadyName(shapeOf(name));
@@ -116,11 +135,13 @@ export function namesOfKey(name: string): { own: string; plain: string; wider?: 
 }
 
 /**
- * A resource name that needs no other key to be right: the first segment, and the one before an id. Any other segment
- * may be an id without digits, such as the name of a user.
+ * Derives a resource name from one shape, without comparing it with other keys. It uses the first segment and the
+ * segment before the first id: `shop:eu:order:*` gives `shop:order`. Other segments are left out, because they may be
+ * ids without digits, such as user names.
  */
 export function steadyName(shape: string): string {
-  // The segment with Java's header names a resource only if no other does, because settings refer to those names.
+  // A leading `*` before a letter stands for Java's serialization header. Use that first segment only if the other
+  // segments give no name, because users' settings refer to the names that were derived without it.
   if (/^\*\p{L}/u.test(shape))
     return steadyName(shape.replace(/^[^:/|#{}]+/, '*')) || steadyName(shape.slice(1));
   const [head = '', ...rest] = shape.split('*');
@@ -130,7 +151,7 @@ export function steadyName(shape: string): string {
   return last !== '' && (isBeforeId || saysLeader(last)) ? `${first}:${last}` : first;
 }
 
-/** Whether a name speaks of a leader or an election. A leaderboard, a selection and electricity do not. */
+/** Whether a name refers to a leader or an election. "Leaderboard", "selection" and "electricity" do not count. */
 export function saysLeader(name: string): boolean {
   const words = name.replace(/([a-z])([A-Z])/g, '$1 $2');
   return /leader(?![-_. ]?board)|(?<!s)elect(?!r|iv|ora)/i.test(words);

@@ -1,16 +1,21 @@
 import type { Library } from './library.js';
 
-/** The ways in which the holder of an expired lock can show that it worked on. */
+/** The kinds of evidence that can show, for one library, that a holder kept working after its lock had expired. */
 export interface LateHolderSigns {
-  /** It sends its token again, which the trace sees. */
+  /** The holder sends its token when it releases the lock, and MONITOR shows that command. */
   readonly token: boolean;
-  /** Its locks name its process, which may use a lock again. */
+  /**
+   * The lock's value identifies the holder's process, so a later use of a lock by that process shows that it is alive.
+   */
   readonly process: boolean;
-  /** Its connection closes when it dies. */
+  /** The holder's connection closes when the holder dies, so an open connection suggests that it is alive. */
   readonly connections: boolean;
 }
 
-/** A library that is not known is taken to have a random token and a connection of its own. */
+/**
+ * Returns the evidence that is available for a library. For an unknown library, each holder is assumed to have a random
+ * token and a connection of its own.
+ */
 export function lateHolderSigns(library: Library | undefined): LateHolderSigns {
   return {
     token: !library?.trace?.releasesByDelete,

@@ -1,70 +1,102 @@
 import type { HolderText, ReadHolders } from './holders.js';
 import type { Unlock } from './unlock.js';
 
-/** Everything that the exporter knows of a library. No code outside this folder names one. */
+/**
+ * Describes a lock library: how it names and stores its locks, how to unlock them, and what to advise its users. Code
+ * outside this folder uses these descriptions, and never refers to a specific library.
+ */
 export interface Library {
-  /** Name of the library in `--locks-of`, answers and metrics. */
+  /** Name of the library in `--locks-of`, HTTP responses and metrics. */
   readonly id: string;
   /** Display name. */
   readonly title: string;
   readonly language: string;
   /** Patterns of its keys with default settings, in which `*` is any text. Empty: the application names each lock. */
   readonly keys: readonly string[];
-  /** Other libraries use the same key names, so the names count only if this library was selected. Default false. */
+  /**
+   * Other libraries use the same key names, so a name points to this library only if it was selected. Default false.
+   */
   readonly hasCommonNames?: boolean;
-  /** Nobody else uses such names, so any string under them is its lock, whichever version wrote it. Default false. */
+  /**
+   * Only this library uses such key names. So any string key with a matching name counts as its lock, even if another
+   * version of the library wrote a value that `read` rejects. Default false.
+   */
   readonly hasUniqueNames?: boolean;
-  /** Another library writes the same names and tokens, so it is a guess unless the user names it. Default false. */
+  /**
+   * Another library writes the same key names and tokens. So attributing a lock to this library is only a guess, unless
+   * the user names it in `--locks-of`. Default false.
+   */
   readonly isImitated?: boolean;
   /**
-   * Matches its names if the application has replaced the prefix. Such a key counts only if `read` accepts it.
-   * Match the literal end first and look behind from there, because a leading wildcard is quadratic in a long name.
+   * Matches the library's key names when the application uses a custom prefix. Such a key counts only if `read` accepts
+   * its content. Write the expression to match the literal end first and look behind from there, because a leading
+   * wildcard takes quadratic time on a long name.
    */
   readonly shape?: RegExp;
-  /** `read` accepts nearly anything, so under other names it applies only if no other library is selected. Default false. */
+  /**
+   * `read` accepts nearly any content. So a key without the library's usual name is attributed to this library only if
+   * no other library is selected. Default false.
+   */
   readonly readsAnything?: boolean;
   /** Extracts the group `resource` from a key name without its namespace. The resource defaults to the library's id. */
   readonly name?: RegExp;
   readonly read: ReadHolders;
-  /** No other library writes such content, so that it is recognised under any name. Default false. */
+  /** No other library writes content in this format, so the locks are recognised under any key name. Default false. */
   readonly isDistinct?: boolean;
   /**
-   * The token identifies a process or thread, and is reused for successive holds. A later expiry may then mean a
-   * renewal or a new hold. Default false.
+   * The token identifies a process or thread, and is reused for successive holds. If a key's expiry moves later while
+   * its token stays the same, that may be a renewal or a new hold. Default false.
    */
   readonly isTokenReused?: boolean;
-  /** `process` is a random id of one run of a process, unlike a pid or a host name, which a restart may reuse. Default false. */
+  /**
+   * The holder's `process` is a random id that changes with each restart, unlike a pid or a host name. Default false.
+   */
   readonly hasRunId?: boolean;
   /**
-   * An open connection does not show that a holder is alive: it outlives a request, as in PHP, belongs to a sidecar,
-   * or the lock is handed to another process. Default false.
+   * An open connection does not show that a holder is alive. The connection may outlive the request, as in PHP, or
+   * belong to a sidecar, or the lock may be handed to another process. Default false.
    */
   readonly hasNoOwnConnection?: boolean;
   /** For a lock that is a hash: whether these fields admit only one holder. Default: not known. */
   readonly isExclusiveHash?: (fields: ReadonlyMap<string, string>) => boolean;
-  /** With Sentinels it gives up a grant that no replica confirms, and leaves the key behind. Default false. */
+  /**
+   * With Sentinel, the library treats an acquire as failed if no replica acknowledges it, but leaves the key in Redis.
+   * Default false.
+   */
   readonly waitsForReplica?: boolean;
   /** Each lock is also stored on other, independent masters. Default false. */
   readonly isOnManyMasters?: boolean;
-  /** For a lock with several keys: the key that represents it. */
+  /** For a lock that consists of several keys: maps each of them to the one key under which the lock is tracked. */
   readonly mainKeyOf?: (key: string) => string;
   /** A release may only shorten the TTL, so an expired key does not mean a lost lock. Default false. */
   readonly staysAfterRelease?: boolean;
-  /** It is normally used without expiries, so a lock without one is no trouble. Default false. */
+  /** The library's locks normally have no TTL, so a lock without one is not a problem. Default false. */
   readonly hasNoExpiry?: boolean;
-  /** Matches the names of its locks that are held from a job's enqueueing until it is done, however long it waits. */
+  /**
+   * Matches the keys of locks that are held from the time a job is enqueued until it is done, however long it is
+   * queued.
+   */
   readonly markers?: RegExp;
-  /** Matches the names that look as if they had an id, although each is another task. */
+  /**
+   * Matches key names that seem to contain an id, although each is the permanent name of one task. An example is the
+   * hash in the key of a scheduled Laravel task.
+   */
   readonly fixedNames?: RegExp;
-  /** The key has no TTL, and the lock ends with the last of its holders. Default false. */
+  /** The key has no TTL. Each holder has its own end time, and the lock ends with the latest of them. Default false. */
   readonly endsWithHolders?: boolean;
-  /** Its locks are fields of a hash that also holds other data, so a large hash may hide them. Default false. */
+  /**
+   * The locks are fields of a hash that also holds other data, so they may be missed if the hash is too large to read.
+   * Default false.
+   */
   readonly sharesHash?: boolean;
   readonly helpers?: readonly HelperKeys[];
   readonly companions?: readonly Companion[];
   /** The channels on which processes wait for the lock with this key. */
   readonly channelsOf?: (lockKey: string) => readonly string[];
-  /** How `release` frees its locks: `PLAIN` if it only deletes the key. Undefined: not known, so `release` refuses. */
+  /**
+   * How the `release` command frees the library's locks: `PLAIN` if deleting the key is enough. If undefined, the way
+   * to unlock is not known, and the command refuses.
+   */
   readonly unlock: Unlock | undefined;
   readonly trace?: TraceHints;
   readonly discover?: DiscoverHints;
@@ -76,42 +108,58 @@ export interface Library {
   readonly expiry: string;
   /** Advice for a lock that expired while its holder was working. */
   readonly advice: Advice;
-  /** The field of a hash beside the lock that has a readable name for the holder's `process`. */
+  /** Where the library stores a readable name for the holder's `process`: the key of a hash, and the field in it. */
   readonly processName?: { readonly keyOf: (lockKey: string) => string; readonly field: string };
-  /** The version that this row was compared with: `run` with the real library, or only `read` in its source. */
+  /**
+   * The library version against which this description was checked: `run` if the real library was run, `read` if only
+   * its source was read.
+   */
   readonly checked:
     | { readonly run: string; readonly read?: string }
     | { readonly run?: never; readonly read: string };
-  /** For the docs, and for the trace's rules about calls. Undefined: nobody has compared the trace with this library. */
+  /**
+   * What MONITOR can show for this library. Used by the docs, and by the rules that detect acquire calls in MONITOR's
+   * output. Undefined if that was never checked for this library.
+   */
   readonly traced?: Traced;
   /** Remark for the docs. */
   readonly note?: string;
 }
 
-/** The trace's support for a library, beyond grants, renewals and hold times. */
+/** What the exporter can detect through MONITOR for a library, besides grants, renewals and hold times. */
 interface Traced {
-  /** `run` with the real library, or only compared with the commands that were `read` in its source. */
+  /** How this was checked: `run` with the real library, or `read` if only the commands in its source were compared. */
   readonly checked: 'run' | 'read';
-  /** `likely`: its holders come back without a token. */
+  /** Whether lost locks are detected. `likely`: a loss cannot be proven, because holders release without a token. */
   readonly losses: 'yes' | 'likely' | 'no';
   readonly failedCalls: 'yes' | 'no' | 'unless it retries' | 'none: a job has one worker';
 }
 
-/** Parts of the errors that a late holder gets. Its logs would show one of each list. */
+/**
+ * Substrings of the errors that a holder gets when it uses a lock that has expired. The entries of a list are
+ * alternatives, of which the application's logs would show one.
+ */
 type LateErrors = {
-  /** The call that fails, if a failed acquire has the same error. */
+  /** The library call that raises the error. Given only if a failed acquire raises the same error. */
   readonly from?: string;
 } & (
   | { readonly goneOrTaken: readonly string[] }
-  /** `gone`: nobody holds the lock; empty if that is no error. `taken`: another holder has it by then. */
+  /**
+   * `gone` lists the errors for a lock that nobody holds, and is empty if that causes no error. `taken` lists the
+   * errors for a lock that another holder has acquired meanwhile.
+   */
   | { readonly gone: readonly string[]; readonly taken: readonly string[] }
 );
 
-/** Advice in a library's own words. Its settings and methods are in backticks. */
+/** Advice to users, in the terms of one library. Names of its settings and methods are in backticks. */
 interface Advice {
-  /** Left out if the library neither throws nor logs an error for a late holder. */
+  /**
+   * Errors to search the logs for. Left out if the library neither throws nor logs when a holder uses an expired lock.
+   */
   readonly logs?: LateErrors;
-  /** One sentence that names the setting to change. A library that always renews by itself is not told to renew. */
+  /**
+   * One sentence that names the setting to change. It must not suggest renewing if the library always renews by itself.
+   */
   readonly fix: string;
   /** Replaces `fix` for a hold that was renewed, which shows that the library's renewal is turned on. */
   readonly fixIfRenewed?: string;
@@ -119,30 +167,35 @@ interface Advice {
 
 /** Keys of a library that are never locks, even if a pattern selects them. */
 export interface HelperKeys {
-  /** Matches the name. A leading `^` also matches after a namespace. */
+  /** Matches the key name. A leading `^` also matches after a namespace that the application adds, such as `shop:`. */
   readonly name: RegExp;
-  /** Must match the value too. For names that other keys may also have. */
+  /** If given, the key's value must match too. Use it if unrelated keys may have the same name. */
   readonly value?: RegExp;
   readonly problem?: HelperProblem;
 }
 
-/** How a helper key does harm once its lock is gone. The commands then show it. */
+/** A problem that a helper key causes if it remains after its lock is gone. The CLI commands report such keys. */
 export interface HelperProblem {
-  /** `queue_without_lock`: dead waiters block new callers. `leftover`: without expiry, it stays forever. */
+  /** `queue_without_lock`: dead waiters block new callers. `leftover`: the key has no TTL, and so stays forever. */
   readonly kind: 'queue_without_lock' | 'leftover';
   /** Pattern of these keys with default settings. */
   readonly keys: string;
-  /** All names that its lock may have, the likeliest first. */
+  /** Returns the possible keys of the lock that a helper key belongs to, the likeliest first. */
   readonly lockKeysOf: (helperKey: string) => readonly string[];
-  /** For a queue that is no sorted set: the one whose scores are the times in ms at which its waiters are dropped. */
+  /**
+   * For a queue that is not itself a sorted set: returns the key of the sorted set with the waiters' deadlines. Each
+   * score is the time in ms at which the library drops that waiter.
+   */
   readonly deadlinesOf?: (helperKey: string) => string;
 }
 
 /** A separate key with more information about a lock. */
 export interface Companion {
   /**
-   * `waiters`: its length is the number of callers that wait. `expiry`: it has the Unix time at which the lock ends.
-   * `check`: it passes if the reply is `expected`.
+   * What the key shows about the lock:
+   * - `waiters`: its length is the number of waiting callers.
+   * - `expiry`: its value is the Unix time at which the lock ends.
+   * - `check`: whether a condition holds, which it does if the reply to `command` equals `expected`.
    */
   readonly says: 'waiters' | 'expiry' | 'check';
   readonly command: 'LLEN' | 'ZCARD' | 'GETRANGE' | 'PTTL';
@@ -160,55 +213,77 @@ export interface ScriptCall {
   readonly args: readonly string[];
 }
 
-/** Habits of a library that the trace cannot learn from its commands. The functions are tried on all keys and scripts. */
+/**
+ * Hints for interpreting a library's commands in MONITOR's output, where the commands alone are not enough. The
+ * functions are called for all keys and scripts, including those of other libraries.
+ */
 interface TraceHints {
-  /** The purpose of one of its scripts; undefined for any other script. */
+  /** Returns what a call of one of the library's scripts does to the lock; undefined for any other script. */
   readonly roleOf?: (script: ScriptCall) => ScriptRole | undefined;
-  /** All keys that the lock may have whose waiters listen on this channel or list. Empty for any other name. */
+  /**
+   * Given a channel or list on which callers wait, returns the possible keys of their lock. Empty for any other name.
+   */
   readonly locksOfChannel?: (channel: string) => readonly string[];
-  /** The name that the application gave to the lock with this key, where they differ. Selecting it selects the key. */
+  /**
+   * Returns the name that the application gave to a lock, if it differs from the key. A pattern that selects this name
+   * also selects the key.
+   */
   readonly nameOf?: (key: string) => string | undefined;
-  /** It never retries, so each refused attempt is a failed call. Default false. */
+  /** The library never retries an acquire, so each refused attempt is a failed call. Default false. */
   readonly triesOnce?: boolean;
-  /** It releases with a plain DEL, from any connection. Default: learnt from the stream. */
+  /** The library releases with a plain DEL, from any connection. Default: learnt from MONITOR's output. */
   readonly releasesByDelete?: boolean;
-  /** Matches the keys that it releases with a plain DEL, although its other releases have a token. */
+  /**
+   * Matches the keys that the library releases with a plain DEL, although it sends a token to release its other locks.
+   */
   readonly deletedKeys?: RegExp;
-  /** It sends a release after a refused attempt. Default false. */
+  /** The library sends a release even after a refused attempt to acquire. Default false. */
   readonly cleansUp?: boolean;
-  /** Each retry of a call has a new token. Default false. */
+  /** Each retry within one acquire call uses a new token. Default false. */
   readonly hasTokenPerAttempt?: boolean;
-  /** A second script sets the lease right after the grant, and is no renewal. Default false. */
+  /** A second script sets the lease right after the grant, and must not count as a renewal. Default false. */
   readonly setsLeaseAfterGrant?: boolean;
-  /** Its renewal sets a missing key again. Default: learnt from the stream. */
+  /** The library's renewal recreates the key if it is missing. Default: learnt from MONITOR's output. */
   readonly retakesOnRenewal?: boolean;
-  /** Its refusals cannot be told from its other scripts, so failed calls and waits are unknown. Default false. */
+  /**
+   * A refused acquire looks like the library's other script calls, so failed calls and wait times are unknown. Default
+   * false.
+   */
   readonly hidesCalls?: boolean;
 }
 
 export interface TokenForm {
   readonly length: number;
-  /** It has the version and the variant of a UUID without dashes. */
+  /** The token has the version and variant digits of a UUID that is written without dashes. */
   readonly hasUuidVersion: boolean;
 }
 
-/** Locks with names of one shape, as `discover` saw them. */
+/** A group of locks whose key names differ only in their ids, as `discover` saw them. */
 export interface SeenLocks {
-  /** Their name with `*` for each id. */
+  /** The key name with `*` in place of each id, such as `order:*:lock`. */
   readonly shape: string;
-  /** The last token of each key. */
+  /** The format of the latest token of each key. */
   readonly tokens: readonly TokenForm[];
   /** One token was seen in several holds. */
   readonly isTokenReused: boolean;
 }
 
-/** Habits of a library that `discover` cannot learn from its keys. */
+/** Facts about a library that `discover` needs, and cannot learn by reading the library's keys. */
 interface DiscoverHints {
-  /** Whether it wrote these locks, which `read` accepts. Needed if another library writes tokens of the same form. */
+  /**
+   * Decides whether this library wrote a group of locks whose content `read` has accepted. Needed if another library
+   * writes tokens of the same format.
+   */
   readonly fits?: (seen: SeenLocks) => boolean;
-  /** Matches those of its tokens that other data seldom has, unlike a value that is merely random. */
+  /**
+   * Matches a token format that is typical of this library. Other data seldom has this format, so a match is stronger
+   * evidence of a lock than a value that merely looks random.
+   */
   readonly ownToken?: RegExp;
-  /** Its lock elects a leader, and is renewed too seldom for a short watch to see that. Default false. */
+  /**
+   * The library's lock elects a leader. It is renewed too seldom for `discover` to detect that in a short observation.
+   * Default false.
+   */
   readonly isLeader?: boolean;
   /** Matches the names of its locks that are meant to expire, and are never released. */
   readonly neverReleased?: RegExp;

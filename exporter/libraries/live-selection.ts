@@ -20,9 +20,12 @@ import {
 import { type KeyRecognizer, LockRecognizer } from './recognizer.js';
 import { createLockClassifier, type SelectionSettings, selectedPatterns } from './selection.js';
 
-/** Found resources that get series of their own. They come on top of the limit for all others. */
+// Combines two sets of settings that select lock keys and name their resources. In this file, "given" means set by the
+// user, and "found" means added by `--discover` while the exporter runs.
+
+/** Most discovered resources that get series of their own. They do not count toward the limit for other resources. */
 export const MAX_FOUND_RESOURCES = 100;
-/** Keys whose resource is remembered: those of about a second at the highest rates. */
+/** Size of the caches of resource names. It covers the keys of about one second at the highest lock rates. */
 const MAX_CACHED = 4096;
 
 /** The user's settings. */
@@ -41,17 +44,28 @@ export interface FoundSelection {
   readonly keyPatterns: readonly string[];
   readonly locksOf: readonly string[];
   readonly resourceRules: readonly ResourceRule[];
-  /** Rules that join resources whose keys differ in one word. They come first, and also apply under the default prefix. */
+  /**
+   * Rules that merge resources whose keys differ in only one word, such as `acme:import:*` and `globex:import:*`. They
+   * take precedence over the other discovered rules, and also apply to keys under the default prefix.
+   */
   readonly siblings: readonly ResourceRule[];
-  /** Keys that a found pattern matches, and that turned out to be no locks. */
+  /** Keys to exclude, because they match a discovered pattern but turned out not to be locks. */
   readonly ignore: readonly string[];
-  /** Key prefixes to watch for the patterns that begin with `*`. They select no keys. */
+  /**
+   * Key prefixes for which to request change notifications, on behalf of patterns that begin with `*` and so have no
+   * prefix of their own. These prefixes do not select any keys as locks.
+   */
   readonly prefixes?: readonly string[];
-  /** Some lock keys are serialized by Java, so the keys with its header are watched. */
+  /**
+   * Some lock keys are serialized Java strings, so change notifications must cover keys with Java's serialization
+   * header.
+   */
   readonly hasJavaKeys?: true;
-  /** Patterns of keys whose values may be secrets, such as one-time codes, and so name no holder. */
+  /**
+   * Patterns of keys whose values may be secrets, such as one-time codes. No holder name is taken from those values.
+   */
   readonly secret?: readonly string[];
-  /** Resources that have priority within {@link MAX_FOUND_RESOURCES}. */
+  /** Resources that get their own series first, before others use up {@link MAX_FOUND_RESOURCES}. */
   readonly admitted?: readonly string[];
 }
 
@@ -72,10 +86,10 @@ type Classify = (key: Buffer) => string;
 export class LiveSelection {
   /** The user's patterns, highest priority first. */
   readonly patterns: readonly KeyPattern[];
-  /** Both follow every change. */
+  /** `lockKeys` and `recognizer` always use the current settings, so callers can keep a reference to them. */
   readonly lockKeys: LockKeys;
   readonly recognizer: KeyRecognizer;
-  /** Whether the user selected this key. The default prefix is selected without the user's doing. */
+  /** Whether the user explicitly selected this key. Matching only the default key prefix does not count. */
   readonly isChosen: (name: string) => boolean;
   /** Whether the user selected this key, or gave a rule for it. */
   readonly isNamedByUser: (name: string) => boolean;
@@ -112,7 +126,10 @@ export class LiveSelection {
     return selectedPatterns({ ...this.#found, keyPrefixes: [] });
   }
 
-  /** The found patterns, followed by the known prefixes of those that begin with `*`. */
+  /**
+   * The discovered patterns for which change notifications are needed. The list ends with the known key prefixes of the
+   * patterns that begin with `*`.
+   */
   get foundToWatch(): readonly KeyPattern[] {
     const { prefixes = [], hasJavaKeys } = this.#found;
     return [
@@ -132,12 +149,12 @@ export class LiveSelection {
     return this.#now.classify;
   }
 
-  /** Whether this key is a lock without any find. */
+  /** Whether the user's settings, including the default prefix, select this key without the help of `--discover`. */
   isGiven(name: string): boolean {
     return this.#givenKeys.matches(name);
   }
 
-  /** The resource of a key, if a rule for siblings has named it. */
+  /** The resource of a key, if one of the merging rules in `FoundSelection.siblings` named it. Otherwise undefined. */
   joinedResourceOf(name: string): string | undefined {
     const resource = this.classify(Buffer.from(name, 'latin1'));
     return this.#found.siblings.some((rule) => rule.name === resource) ? resource : undefined;
@@ -167,7 +184,10 @@ export class LiveSelection {
     return { patterns, keys, recognizer, classify };
   }
 
-  /** Nobody has checked the names that come from a library's keys or from the default prefix, so their ids are removed. */
+  /**
+   * Builds the function that maps a key to its resource when `--discover` is on. It removes ids from resource names
+   * that come from a library's key format or from the default prefix, because the user has not reviewed those names.
+   */
   #classifierWith(locksOf: readonly string[]): Classify {
     const given = this.#given;
     const bySiblings = createResourceClassifier(this.#found.siblings, []);
@@ -189,7 +209,9 @@ export class LiveSelection {
       if (isGiven) return joined === DEFAULT_RESOURCE ? found : joined;
       const { own, plain, wider } = namesOfKey(name);
       if (joined !== DEFAULT_RESOURCE && (joined !== plain || own === plain)) return joined;
-      // A queue may be named "default", or by an id alone. A found rule may be named after the prefix of a tenant's id.
+      // Derive the name from the key itself if `found` is no better. It is the default resource for a queue that is
+      // named "default" or only by an id. It equals `plain` if a discovered rule was named after a tenant id's prefix,
+      // as `org`.
       const isByKey = [DEFAULT_RESOURCE, plain, own].includes(found);
       const listed = [isByKey ? plain : found, wider].find((one) => listsAny && one && isListed(one));
       const resource = cleanResourceName(listed ?? (isByKey ? own : found));
@@ -199,7 +221,10 @@ export class LiveSelection {
   }
 }
 
-/** Names keys by the user's settings. A random id stays in a name only if a rule, a policy or a team needs it. */
+/**
+ * Builds the function that maps a key to its resource by the user's settings alone. It removes random ids from a
+ * resource name, unless a rule, a policy or a team depends on the full name.
+ */
 function givenClassifier(given: GivenSelection): Classify {
   const classify = createLockClassifier(given);
   const byRule = createResourceClassifier(given.resourceRules, []);
@@ -212,7 +237,10 @@ function givenClassifier(given: GivenSelection): Classify {
   };
 }
 
-/** Chooses between a name and a better one. The name stays if it has a policy, or if its locks would lose their team. */
+/**
+ * Builds a function that replaces a resource name with a better one. The old name is kept if it has a policy, or if it
+ * has a team and the better name has neither a team nor a policy.
+ */
 export function renamer(listed: ListedResources): (name: string, better: string) => string {
   const isListed = listedMatcher(listed);
   return (name, better) =>

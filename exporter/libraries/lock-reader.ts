@@ -8,33 +8,40 @@ import { currentHolders, type KeyRecognizer, leftMsOf, type RecognisedLock } fro
 
 /** Facts about a lock from its key's content. They include no random tokens, so they are safe to keep. */
 export interface LockFacts {
-  /** Undefined: not known. */
+  /** Id of the library that wrote the lock; undefined if that is not known. */
   readonly library: string | undefined;
   readonly holders: number;
   /** Details of the owner; undefined when the content has only a token. */
   readonly owner: OwnerInfo | undefined;
-  /** See `isTokenReused` in {@link Library}. */
+  /** The library uses one token for successive holds. See `isTokenReused` in {@link Library}. */
   readonly isOwnerReused: boolean;
-  /** See {@link Library}. */
+  /** The library may leave the key in Redis after a release, until it expires. See {@link Library}. */
   readonly staysAfterRelease: boolean;
-  /** See {@link Library}. Default false. */
+  /** The key is a hash that admits only one holder at a time. See {@link Library}. Default false. */
   readonly isExclusiveHash?: boolean;
   /** Whether a client reports events about this lock. */
   readonly reports: RecognisedLock['reports'];
-  /** Our lock client took it with `holdAtLeastMs`. Default false. */
+  /** Our lock client acquired the lock with `holdAtLeastMs`, so its key may stay after the release. Default false. */
   readonly hasMinimumHold?: boolean;
   readonly companions: readonly Companion[];
-  /** See {@link RecognisedLock}. */
+  /** No holder was found, and the content was too large to read in full. See {@link RecognisedLock}. */
   readonly isTooLarge: boolean;
-  /** The facts were saved without the details of the owner, so the next reading replaces them. Default false. */
+  /**
+   * These facts were restored from saved state, which lacks the owner's details, so the next read of the key replaces
+   * them. Default false.
+   */
   readonly isPartial?: boolean;
 }
 
-/** A lock as it was read. `owner`: digest of one of the holders; `null` when the content has none. */
+/**
+ * A lock as it was read. `owner` is the digest of one holder's token, or `null` if the content identifies no holder.
+ */
 export interface ReadLock {
   readonly owner: string | null;
   readonly facts: LockFacts;
-  /** Replaces the TTL of the key, for a lock that ends with its holders. */
+  /**
+   * Time until the last holder's lease ends. Replaces the key's TTL if the library stores an end time for each holder.
+   */
   readonly leftMs?: number | null;
 }
 
@@ -53,7 +60,9 @@ export const UNREAD: LockFacts = {
 /** Reads locks of all libraries. */
 export class LockReader {
   readonly #recognizer: KeyRecognizer;
-  /** Most locks store only a token. Those of one library share one facts object, to save memory. */
+  /**
+   * Shared facts objects, to save memory. Most locks store only a token, so within one library their facts are equal.
+   */
   readonly #plainFacts = new Map<string, LockFacts>();
 
   constructor(recognizer: KeyRecognizer) {
@@ -61,10 +70,10 @@ export class LockReader {
   }
 
   /**
-   * Returns undefined for a key that is not a lock.
+   * Parses a key that was read from Redis into a lock. Returns undefined for a key that is not a lock.
    * @param name one character for each byte
-   * @param nowMs wall time: holds that ended before are left out
-   * @param before the last reading of the same key. As long as its owner is among the holders, it stays the owner
+   * @param nowMs wall time; holders whose lease ended before it are left out
+   * @param before the previous result for this key. Its owner is kept as the owner while it is still among the holders
    */
   read(name: string, live: LiveKey, nowMs: number, before?: ReadLock): ReadLock | undefined {
     const { owner } = live;
@@ -103,7 +112,7 @@ export class LockReader {
     return this.#recognizer.isHelper(name);
   }
 
-  /** The key that represents a lock with several keys. */
+  /** For a lock that consists of several keys: maps each of them to the one key under which the lock is tracked. */
   mainKeyOf(name: string): string {
     return this.#recognizer.mainKeyOf(name);
   }
@@ -118,7 +127,10 @@ export class LockReader {
   }
 }
 
-/** A digest is a slice of a longer string, which V8 would retain. That would triple its memory. */
+/**
+ * Copies a digest into a string of its own. The original is a slice of a longer string that V8 would keep alive, which
+ * would triple the memory used.
+ */
 function flatDigest(digest: string | undefined): string | undefined {
   return digest && Buffer.from(digest, 'latin1').toString('latin1');
 }

@@ -3,12 +3,18 @@ import { type KeyPattern, prefixOf, readPattern, toRegExp } from './patterns.js'
 
 /** A namespace is any text that ends in a separator: `shop:`, `{shop}`, `shop_`, or Django's `:1:`. */
 const AFTER_NAMESPACE = '(?<![A-Za-z0-9])';
-/** A shorter beginning, such as `l:`, occurs in too many other names. */
+/**
+ * Shortest library prefix that is also recognised after a namespace. Shorter ones, such as `l:`, occur in too many
+ * keys.
+ */
 const MIN_NAMESPACED_PREFIX = 3;
-/** The key `lock:rq:job:7` is somebody's lock of a job, not a job in the namespace `lock:`. */
+/**
+ * A key is not a library's helper key if its namespace contains one of these words. For example, `lock:rq:job:7` is an
+ * application's lock on a job, and not RQ's job data in the namespace `lock:`.
+ */
 const LOCK_WORD = /(?<![a-z])locks?(?![a-z])|mutex/i;
 
-/** The names of one library's locks, under its default prefix and under any other. */
+/** Matches the key names of one library's locks, both with the default prefix and with a namespace or custom prefix. */
 export class LibraryNames {
   readonly library: Library;
   readonly #defaults: readonly RegExp[];
@@ -29,17 +35,17 @@ export class LibraryNames {
     return [...this.#defaults, ...this.#namespaced.map(({ names }) => names), ...(shape ? [shape] : [])];
   }
 
-  /** Whether `--locks-of` alone selects this key. */
+  /** Whether the key matches one of the library's default patterns, so that `--locks-of` alone selects it. */
   isDefault(name: string): boolean {
     return this.#defaults.some((names) => names.test(name));
   }
 
-  /** Whether the name shows the library, whatever the content. */
+  /** Whether the key name alone identifies the library, whatever the key's content. */
   isOwn(name: string): boolean {
     return this.isDefault(name) || (this.library.hasUniqueNames === true && this.#isNamespaced(name));
   }
 
-  /** Whether the name is like the library's, so that content of the library confirms it. */
+  /** Whether the key name resembles the library's names. The key's content must then confirm the library. */
   isAlike(name: string): boolean {
     return this.#isNamespaced(name) || (this.library.shape?.test(name) ?? false);
   }
@@ -73,7 +79,9 @@ export class LibraryNames {
   }
 }
 
-/** The names of one kind of helper keys, under any namespace. */
+/**
+ * Matches one kind of helper key under any namespace. A helper key belongs to a library but is not a lock.
+ */
 export class HelperNames {
   readonly library: Library;
   readonly helper: HelperKeys;
@@ -85,7 +93,7 @@ export class HelperNames {
     this.expression = afterNamespace(helper.name, { mayBeTag: false });
   }
 
-  /** @param value that of a string, else empty */
+  /** @param value the key's value if it is a string key, otherwise empty */
   matches(name: string, value: string): boolean {
     const at = name.search(this.expression);
     if (at < 0 || !(this.helper.value?.test(value) ?? true)) return false;
@@ -93,7 +101,7 @@ export class HelperNames {
   }
 }
 
-/** One expression for many, so that most keys are ruled out in a single test. */
+/** Combines the expressions into one that matches if any of them does, so that a single test rules out most keys. */
 export function anyOf(expressions: readonly RegExp[]): RegExp {
   return new RegExp(expressions.map(({ source }) => `(?:${source})`).join('|'), 's');
 }

@@ -50,11 +50,11 @@ function toBytes(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
 
-/** Selects the keys that may be locks: those that match one of the patterns, except fence keys. */
+/** Selects the keys that may be locks: those that match one of the patterns, except keys that store fencing tokens. */
 export interface LockKeys {
   /** SCAN MATCH pattern that finds all selected keys in one pass, and few others. */
   readonly pattern: Buffer;
-  /** The patterns for Lua; empty if SCAN finds no other keys. */
+  /** Lua patterns that filter the results of SCAN further. Empty if `pattern` already matches only the wanted keys. */
   readonly luaPatterns: readonly Buffer[];
   /** Literal prefixes of the patterns, which may appear in an error of Redis. */
   readonly prefixes: readonly Buffer[];
@@ -64,16 +64,16 @@ export interface LockKeys {
 
 export const ANY_KEY: KeyPattern = ['', ''];
 
-/** Selects every key except fence keys. */
+/** Selects every key, except keys that store fencing tokens. */
 export const ALL_KEYS = lockKeys([ANY_KEY]);
 
-/** Whether a name matches one of these patterns, as a user writes them. */
+/** Builds a test for whether a name matches any of these patterns, in which `*` stands for any text. */
 export function matcherOf(patterns: readonly string[]): (name: string) => boolean {
   const expressions = patterns.map(readPattern).map(toRegExp);
   return (name) => expressions.some((expression) => expression.test(name));
 }
 
-/** {@link LockKeys.matches} alone, for any number of patterns. */
+/** Builds only the {@link LockKeys.matches} function. Unlike `lockKeys`, it also accepts an empty list of patterns. */
 export function lockMatcher(
   patterns: readonly KeyPattern[],
   ignore: readonly string[] = [],

@@ -8,11 +8,11 @@ import type { Library } from './library.js';
 import { anyOf, HelperNames, LibraryNames } from './names.js';
 
 export interface RecognisedLock {
-  /** Undefined: no library is known to store locks like this. */
+  /** The library that wrote the lock; undefined if it could not be identified. */
   readonly library: Library | undefined;
   /** Empty when the content identifies no holder. */
   readonly holders: readonly Holder[];
-  /** Undefined: too large, or the user may not read it. */
+  /** Undefined if the content is too large to read, or the Redis user lacks the ACL permission to read it. */
   readonly content: KeyContent | undefined;
   /** Whether a client reports events about this lock. */
   readonly reports: ReturnType<typeof reportsEvents>;
@@ -31,7 +31,7 @@ const UNKNOWN_LOCK: RecognisedLock = {
 /** Redis types that are not locks. The exception is a set whose members are recognised. */
 const HELPER_TYPES: ReadonlySet<string | null> = new Set(['list', 'set', 'stream']);
 
-/** In a hand-written reentrant lock, the value of a hash field is the holder's entry count. */
+/** Matches the value of a hash field in a hand-written reentrant lock: how many times the holder has acquired it. */
 const COUNT = /^[1-9]\d{0,8}$/;
 
 const HELPERS = LIBRARIES.flatMap((library) =>
@@ -45,8 +45,9 @@ type Reading = Pick<RecognisedLock, 'library' | 'holders'>;
 export type KeyRecognizer = Pick<LockRecognizer, 'recognise' | 'isHelper' | 'mainKeyOf'>;
 
 /**
- * Recognises the library of a lock: by the key name under any prefix if the library chooses it, or by content that no
- * other library writes. A generic token such as a UUID is attributed only to a library that the user selected.
+ * Identifies the library that wrote a lock. The evidence is either a key name in the library's format, under any
+ * prefix, or content that no other library writes. A generic token such as a UUID is attributed only to a library that
+ * the user selected.
  */
 export class LockRecognizer {
   readonly #named: readonly LibraryNames[];
@@ -55,7 +56,7 @@ export class LockRecognizer {
   readonly #distinct: readonly Library[];
   readonly #unnamed: readonly Library[];
   readonly #bare: readonly Library[];
-  /** Selected libraries that have names of their own. */
+  /** The selected libraries that define their own key names, instead of letting the application name each lock. */
   readonly #selectedNamed: readonly Library[];
   readonly #given: readonly string[];
   readonly #isOneSelected: boolean;
@@ -83,7 +84,7 @@ export class LockRecognizer {
     return findHelper(name, content) !== undefined;
   }
 
-  /** The key that represents a lock with several keys. */
+  /** For a lock that consists of several keys: maps each of them to the one key under which the lock is tracked. */
   mainKeyOf(name: string): string {
     return this.#withManyKeys.find((names) => names.isOwn(name))?.library.mainKeyOf?.(name) ?? name;
   }
@@ -113,7 +114,10 @@ export class LockRecognizer {
     );
   }
 
-  /** A key whose holders may be in the unread content. A set counts only if a library names its locks like this. */
+  /**
+   * Classifies a key that was too large to read in full, so that its holders may be in the unread part. A set counts as
+   * a possible lock only if its name is specific to a library's locks.
+   */
   #tooLarge(name: string, type: string | null): RecognisedLock | undefined {
     const byName = this.#named.filter((names) => names.isOwn(name)).map(({ library }) => library);
     if (HELPER_TYPES.has(type) && byName.every(({ hasCommonNames }) => hasCommonNames)) return undefined;
@@ -146,9 +150,13 @@ export class LockRecognizer {
     return holders && { library: unique, holders };
   }
 
-  /** Reads a key of the user's own patterns, if exactly one selected library writes such content. */
+  /**
+   * Reads a key that lacks any library's usual name, such as one that the user's own pattern selects. Succeeds only if
+   * exactly one selected library accepts the content.
+   */
   #readRenamed(name: string, content: KeyContent): Reading | undefined {
-    // The default prefix is selected without the user's doing, so it says nothing about the library.
+    // Try a library that accepts any content only if it is the only one selected, and not under the default prefix.
+    // Keys under that prefix are selected automatically, so the user has not implied that they belong to the library.
     const mayBeAnything = this.#isOneSelected && !name.startsWith(DEFAULT_KEY_PREFIX);
     const libraries = this.#selectedNamed.filter((library) => this.#mayOwn(library, name));
     const readings = libraries.flatMap((library) => {
@@ -159,8 +167,8 @@ export class LockRecognizer {
   }
 
   /**
-   * Whether a library may have written a key that lacks its usual name. Having discovered it says nothing about that,
-   * because applications share a Redis.
+   * Whether a library may have written a key that lacks its usual name: the user named the library, or its `fits` hint
+   * accepts the key. That the library was discovered on other keys is not enough, because applications share a Redis.
    */
   #mayOwn({ id, discover }: Library, name: string): boolean {
     return (
@@ -176,14 +184,17 @@ export class LockRecognizer {
   }
 }
 
-/** The kind of helper key that this is; undefined for any other key. */
+/** Finds the kind of helper key (a library's key that is not a lock) that matches this key; undefined if none does. */
 export function findHelper(name: string, content: KeyContent | undefined): HelperNames | undefined {
   if (!ANY_HELPER.test(name)) return undefined;
   const value = content?.type === 'string' ? content.value : '';
   return HELPERS.find((helper) => helper.matches(name, value));
 }
 
-/** Time until a lock ends: 0 if it has ended but its key stays, `null` without expiry. @param ttlMs that of its key */
+/**
+ * Time until a lock ends: 0 if it has ended but its key stays, `null` without expiry.
+ * @param ttlMs the TTL of the lock's key
+ */
 export function leftMsOf(
   { library, holders }: RecognisedLock,
   ttlMs: number | null,
@@ -205,7 +216,7 @@ function reportsOf(content: KeyContent, holders: readonly Holder[]): RecognisedL
   return holders.some(({ token }) => reportsEvents(token) === 'yes') ? 'yes' : 'no';
 }
 
-/** Holders of a lock that no known library wrote. A set is a list of waiters more often than a lock. */
+/** Reads the holders of a lock that no known library wrote. A set is rejected, because it more often holds waiters. */
 function readUnknown(content: KeyContent): readonly Holder[] | undefined {
   switch (content.type) {
     case 'string':

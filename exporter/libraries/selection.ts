@@ -9,7 +9,10 @@ import type { Library } from './library.js';
 import { LibraryNames } from './names.js';
 import { type KeyPattern, prefixOf, prefixPattern, readPattern, toRegExp } from './patterns.js';
 
-/** Under a pattern of the user, the key may be another library's, and have an id where this library has a name. */
+/**
+ * Matches text that looks like an id and so must not become a resource name: only digits, or at least four digits. A
+ * key that the user's own pattern selects may come from another library, and have an id where a name is expected.
+ */
 const ID = /^(?:\d+$|(?:\D*\d){4})/;
 
 /** Settings that select the lock keys. */

@@ -4,14 +4,17 @@ import { type Held, leaseByType, removeHolder, type Unlock, UnlockRefused } from
 
 const OWN_WAY = 'Name the library with --locks-of, or use the unlock of the application';
 
-/** Libraries with longer key names come first, because `lock:owner:*` says more than `lock:*`. */
+/**
+ * The unlock procedures of all libraries, in the order in which they are tried. Longer key patterns come first, because
+ * `lock:owner:*` is more specific than `lock:*`.
+ */
 const UNLOCKS = LIBRARIES.toSorted((a, b) => (b.keys[0]?.length ?? 0) - (a.keys[0]?.length ?? 0)).flatMap(
   ({ unlock }) => unlock ?? [],
 );
 
 export const UNKNOWN_LIBRARY: Unlock = {
   does: 'Deletes a string, or removes the only member of a hash or sorted set. Refuses a value that looks like a count, and a collection with more members.',
-  // The score of an unknown sorted set may not be a time.
+  // To detect a renewal of a sorted set, check the key's TTL too, because an unknown library's score may not be a time.
   lease: (held) => (held.type === 'zset' ? [...leaseByType(held), ['PTTL', held.key]] : leaseByType(held)),
   writes: async (held) => {
     const { key, type, read } = held;
@@ -25,13 +28,19 @@ export const UNKNOWN_LIBRARY: Unlock = {
   },
 };
 
-/** Chooses the unlock for a lock that was not recognised. Some libraries need more than a removal, and leave signs. */
+/**
+ * Chooses how to unlock a lock whose library was not recognised. Some libraries need more than the removal of the
+ * holder, such as waking a waiter, so each library's `fitsUnknown` first checks whether the key looks like its own.
+ */
 export async function guessUnlock(held: Held): Promise<Unlock> {
   for (const unlock of UNLOCKS) if (await unlock.fitsUnknown?.(held)) return unlock;
   return UNKNOWN_LIBRARY;
 }
 
-/** Many hand-written locks have the value 1. */
+/**
+ * Whether the value may be a semaphore's counter: a number of up to three characters, or any number if Redisson's set
+ * of permits exists for the key. The value 1 alone does not count, because many hand-written locks store it.
+ */
 async function isCount({ key, token, peek }: Held): Promise<boolean> {
   if (!/^-?\d+$/.test(token)) return false;
   return (token !== '1' && token.length <= 3) || (await peek('TYPE', permitsKey(key)))[0] === 'zset';

@@ -1,15 +1,26 @@
 import type { Words, Write } from '../../lua/exporter/free-lock.js';
 
-/** A holder's lock in Redis. Texts have one character for each byte, and a reply is a list, which is empty for nil. */
+// Building blocks for the `release` command, which frees a lock on behalf of its holder. An `Unlock` first reads the
+// lock's keys and returns a list of writes. The command runs those writes only if the data read has not changed since.
+
+/**
+ * The lock and the holder to release, with methods to read from Redis. Strings have one character for each byte. Each
+ * reply is returned as a list, which is empty for nil.
+ */
 export interface Held {
   readonly key: string;
   readonly type: string | null;
   readonly token: string;
-  /** The lock had other holders when it was shown. */
+  /** The lock had other holders too when the command showed it to the user. */
   readonly isShared: boolean;
-  /** The writes run only while this read has the same reply. PTTL answers with the Unix time of the end, in ms. */
+  /**
+   * Runs a read command and makes its reply a precondition: the writes run only if the command still gives the same
+   * reply. For PTTL, the result is the expiry as a Unix time in ms instead of the remaining time.
+   */
   read(...command: Words): Promise<readonly string[]>;
-  /** A read that may change before the writes. Its reply is empty if Redis refuses it. */
+  /**
+   * Runs a read command without making its reply a precondition of the writes. The reply is empty if Redis refuses it.
+   */
   peek(...command: Words): Promise<readonly string[]>;
   /** Redis's clock. */
   nowMs(): Promise<number>;
@@ -23,13 +34,19 @@ export interface Unlock {
   readonly writes: (held: Held) => Promise<readonly Write[]> | readonly Write[];
   /** Whether the holder has the lock. Default: its token is the value, a field or a member. */
   readonly isHeld?: (held: Held) => Promise<boolean>;
-  /** Reads whose replies change when this holder renews the lock or is granted it again. Default: {@link leaseByType}. */
+  /**
+   * Returns the read commands whose replies change when this holder renews the lock or acquires it again. Default:
+   * {@link leaseByType}.
+   */
   readonly lease?: (held: Held) => Promise<readonly Words[]> | readonly Words[];
   /** Other keys of the same lock. Each is unlocked in a step of its own, because they may be on different nodes. */
   readonly otherKeys?: (key: string) => readonly string[];
   /** Whether a lock that was not recognised needs this unlock. Only for unlocks that do more than remove the holder. */
   readonly fitsUnknown?: (held: Held) => Promise<boolean> | boolean;
-  /** The version of the real library whose next caller got the lock after `release`. Undefined: its source was only read. */
+  /**
+   * The library version with which this unlock was tested: after `release`, the library's next caller got the lock.
+   * Undefined if the library's source was only read.
+   */
   readonly ranWith?: string;
 }
 
@@ -50,13 +67,16 @@ export function optionalWrite(...command: Words): Write {
 }
 
 export async function hasToken({ key, type, token, read }: Held): Promise<boolean> {
-  // One byte more than the token, so that a longer value differs.
+  // Read one byte more than the token has, so that a longer value that begins with the token does not match.
   if (type === 'string') return (await read('GETRANGE', key, '0', String(token.length)))[0] === token;
   if (type === 'zset') return (await read('ZSCORE', key, token)).length > 0;
   return (await read(type === 'hash' ? 'HEXISTS' : 'SISMEMBER', key, token))[0] === '1';
 }
 
-/** A member of a sorted set has its own time. Other holders have only the key's expiry. */
+/**
+ * Returns the read commands that reveal a renewal. In a sorted set, that is the holder's score. For other types it is
+ * the key's expiry, and for a hash also the holder's field.
+ */
 export function leaseByType({ key, type, token }: Held): readonly Words[] {
   if (type === 'zset') return [['ZSCORE', key, token]];
   const expiry: Words = ['PTTL', key];
@@ -70,7 +90,10 @@ export function removeHolder({ key, type, token }: Held): readonly Write[] {
   return [write(type === 'zset' ? 'ZREM' : 'SREM', key, token)];
 }
 
-/** For a sorted set whose scores are the ends of the leases. The key lives `extraMs` longer than the last of them. */
+/**
+ * Returns the writes that remove members from a sorted set whose scores are the ends of their leases. The key is set to
+ * expire `extraMs` after the last remaining lease.
+ */
 export async function removeMembers(
   { key, read }: Held,
   members: string[],
@@ -87,9 +110,12 @@ export function pairsOf(reply: readonly string[]): Map<string, string> {
   return new Map(reply.flatMap((name, at) => (at % 2 === 0 ? [[name, reply[at + 1] ?? ''] as const] : [])));
 }
 
-/** The name of a key beside the lock, under the same prefix. @throws UnlockRefused */
+/**
+ * Derives the name of a related key by replacing `part` of the lock's key with `otherPart`, keeping any prefix.
+ * @throws UnlockRefused if the key does not contain `part`
+ */
 export function keyBeside({ key }: Held, part: string, otherPart: string, ownWay: string): string {
-  // The first match, because the application's name for the lock follows.
+  // Replace the first occurrence, because a later one would be part of the name that the application gave to the lock.
   const at = key.search(new RegExp(`(?<![A-Za-z0-9])${part}`));
   if (at >= 0) return key.slice(0, at) + otherPart + key.slice(at + part.length);
   throw new UnlockRefused(`the key has no "${part}", so the lock's other keys are not known. Use ${ownWay}`);

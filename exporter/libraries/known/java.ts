@@ -51,10 +51,11 @@ export const JAVA: readonly Library[] = [
       writes: async ({ key, peek }) => {
         const channels = springChannels(key);
         const listeners = pairsOf(await peek('PUBSUB', 'NUMSUB', ...channels));
-        // A login needs no right to a channel without listeners. But those on other nodes of a cluster are not counted.
+        // If a channel has no subscribers, the PUBLISH may fail, so that the Redis user needs no ACL permission for it.
+        // It is still sent, because NUMSUB does not count subscribers on other nodes of a cluster.
         const announce = (channel: string) =>
           (Number(listeners.get(channel)) > 0 ? write : optionalWrite)('PUBLISH', channel, key);
-        // Newer versions listen on a pattern, whose listeners Redis does not count for a channel.
+        // Always try the key's own channel too. Newer versions subscribe to it by pattern, which NUMSUB does not count.
         const ofKey = channels.map((channel) => optionalWrite('PUBLISH', `${channel}:${key}`, key));
         return [...channels.map(announce), ...ofKey, write('DEL', key)];
       },
@@ -93,7 +94,10 @@ export const JAVA: readonly Library[] = [
   },
 ];
 
-/** A key is `registry:name`, and both parts may contain colons. So each beginning may be the registry. */
+/**
+ * Lists the channels that the registry of this key may use. A key is `registry:name`, and both parts may contain
+ * colons, so the text before any colon may be the registry.
+ */
 function springChannels(key: string): string[] {
   return [...key.matchAll(/:/g)].map(({ index }) => `${key.slice(0, index)}-channel`);
 }

@@ -4,10 +4,13 @@ import type { Library } from '../library.js';
 import { PLAIN, removeHolder, type Unlock, write } from '../unlock.js';
 import { isRedisPy } from './python.js';
 
-/** The application may add a suffix. */
+/** A token of redis-semaphore: a UUID, to which the application may add a suffix that names the holder. */
 const SEMAPHORE_TOKEN = new RegExp(`^${UUID}(?:-(?<name>.+))?$`, 's');
 
-/** The queue follows `bull:`. Under another prefix it comes before the job's id, which has colons if the job repeats. */
+/**
+ * Extracts the queue name from the key of a job's lock. With the default prefix, the queue is the segment after
+ * `bull:`. With a custom prefix, it is the segment before the job id; the id of a repeating job itself contains colons.
+ */
 const BULL_QUEUE = /(?:^bull:|:(?=[^:]+:(?:repeat:.+|[^:]+):lock$))(?<resource>[^:]+):.+:lock$/s;
 
 const JOB_LOCK: Unlock = {
@@ -68,7 +71,7 @@ export const NODE: readonly Library[] = [
       does: 'Deletes a mutex. Of a semaphore, it removes all permits of the holder.',
       writes: async (held) => {
         const { key, type, token, read } = held;
-        // The permits of a MultiSemaphore are numbered from 0.
+        // A MultiSemaphore stores a holder's permits as `<identifier>_0`, `<identifier>_1` and so on. Remove them all.
         const [, identifier] = /^(.+)_\d+$/s.exec(token) ?? [];
         if (type !== 'zset' || identifier === undefined) return removeHolder(held);
         const permits = new Set([token]);
@@ -90,13 +93,14 @@ export const NODE: readonly Library[] = [
     name: BULL_QUEUE,
     read: valueLike(new RegExp(`^(?<process>${UUID}|${HEX_32}):\\d+$`)),
     trace: {
-      // Bull has the same scripts. Those that move a job out of the active list end its lock.
+      // Scripts that renew or release a job's lock get the `:stalled` key. If a script also gets the `:active` list, it
+      // moves the job out of that list and releases the lock. This applies to Bull too, which has the same scripts.
       roleOf: ({ keys }) => {
         if (!keys.some((key) => key.endsWith(':stalled'))) return undefined;
         return keys.some((key) => key.endsWith(':active')) ? 'release' : 'renew';
       },
     },
-    // Jobs, states and counters of queues.
+    // These keys hold the jobs, states and counters of queues, and are not locks.
     helpers: [{ name: /^(?:bull|bullmq|BULL|BULLMQ)\}?:[^:]+:(?!.*:lock$)/s }, { name: /:stalled-check$/s }],
     shows: ['process'],
     hasRunId: true,
@@ -105,7 +109,7 @@ export const NODE: readonly Library[] = [
       logs: { gone: ['Missing lock for job'], taken: ['Lock mismatch for job'] },
       fix: 'Raise `lockDuration` of the worker, or move work that blocks the event loop into a sandboxed processor.',
     },
-    // `processedBy` of the job, which is the option `name` of the worker.
+    // The field `pb` (`processedBy`) of the job's hash contains the worker's `name` option.
     processName: { keyOf: (key) => key.replace(/:lock$/, ''), field: 'pb' },
     note: 'With another prefix of the queue, select its locks with `--key-pattern "myprefix:*:lock"`.',
     unlock: { ...JOB_LOCK, ranWith: '6.9.0' },
@@ -118,7 +122,7 @@ export const NODE: readonly Library[] = [
     traced: { checked: 'run', losses: 'yes', failedCalls: 'none: a job has one worker' },
     keys: ['bull:*:lock'],
     hasUniqueNames: true,
-    // A plain UUID under any other prefix may as well be a hand-written lock.
+    // Require "bull" in a custom prefix, because any other key with a plain UUID could be a hand-written lock.
     shape: /:lock$(?<=(?:[Bb]ull|BULL)[^:]*:[^:]+:.+:lock)/s,
     name: BULL_QUEUE,
     read: valueLike(new RegExp(`^(?<process>${UUID})$`)),

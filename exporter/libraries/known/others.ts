@@ -5,15 +5,18 @@ import { PLAIN, removeHolder, removeMembers } from '../unlock.js';
 
 const DISTRIBUTED_LOCK = new RegExp(`^(?<host>.+)_(?<process>\\d+)_${HEX_32}$`, 's');
 
-/** Keys of one lock with a KeyMajority of 8; the default is 2. */
+/** Most keys of one rueidislock lock that are unlocked. This covers a `KeyMajority` of up to 8; the default is 2. */
 const MAX_RUEIDIS_KEYS = 15;
 const SYMFONY_WRITER = '__write__';
 
-/** A UUID, a hash or a ULID. */
+/** Matches an id in a Laravel key: a UUID, a hash or a ULID. */
 const LARAVEL_ID = `(?:${UUID}|[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|0[0-9A-Za-z]{25})(?![0-9a-f])`;
-/** A letter of a class name, or a digit as in `S3` and `Sync2fa`. */
+/** Matches one character of a class name. A digit counts only where it is part of a word, as in `S3` and `Sync2fa`. */
 const LARAVEL_LETTER = String.raw`(?:[A-Za-z_]|(?<=[A-Z])\d(?!\d)|\d{1,2}(?=[A-Za-z]{2}))`;
-/** The class of a job. Laravel 8 appends the id without a colon, and a job with a `displayName` has only a hash. */
+/**
+ * Extracts the job's class name from a Laravel lock key, as the resource. Laravel 8 appends the id to the class name
+ * without a colon. The key of a job with a `displayName` has a hash instead of the class name, and does not match.
+ */
 const LARAVEL_JOB = new RegExp(
   String.raw`(?:laravel_unique_job|laravel-queue-overlap):(?!${LARAVEL_ID})(?<resource>(?:\w+\\)*[A-Za-z_]${LARAVEL_LETTER}*?)(?=_?(?:${LARAVEL_ID}|(?!${LARAVEL_LETTER})))`,
 );
@@ -49,7 +52,8 @@ export const OTHERS: readonly Library[] = [
     traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: valueLike(/^[\w-]{22}(?<name>.*)$/s),
-    // With metadata, nearly any value would fit.
+    // Discovery accepts only bare tokens of 22 characters, because a token with metadata appended could be nearly any
+    // value.
     discover: { fits: ({ tokens }) => tokens.every((token) => token.length === 22) },
     shows: ['name'],
     expiry: 'given by the caller, refreshed by hand',
@@ -118,14 +122,14 @@ export const OTHERS: readonly Library[] = [
     checked: { read: 'commit dcfe373' },
     traced: { checked: 'read', losses: 'yes', failedCalls: 'yes' },
     keys: ['redlock:*'],
-    // By Python's pottery.
+    // The Python library pottery writes the same key names and tokens.
     isImitated: true,
     name: /^redlock:(?<resource>[^:]+):/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
     trace: { retakesOnRenewal: true, cleansUp: true },
     expiry: 'given by the caller, renewed at half of it',
     advice: {
-      // Its renewal sets a missing key again.
+      // A lock that is merely gone causes no error, because RedLock.net's renewal recreates a missing key.
       logs: { gone: [], taken: ['Failed to extend lock'] },
       fix: 'Raise `expiryTime` of `CreateLockAsync`, and look for a starved thread pool or a pause, which delay the timer that extends the lock.',
     },

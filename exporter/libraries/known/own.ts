@@ -21,7 +21,10 @@ const COMMON = {
   },
 } as const;
 
-/** A missing queue does not mean zero waiters, because it has another name under an ioredis `keyPrefix`. */
+/**
+ * The sorted set in which callers wait for a lock. If the key is missing, the number of waiters is unknown rather than
+ * zero, because the queue has another name when the client uses an ioredis `keyPrefix`.
+ */
 const QUEUE: Companion = {
   says: 'waiters',
   command: 'ZCARD',
@@ -56,7 +59,10 @@ const NOTES: Readonly<Record<LockForm, string>> = {
   redlock: 'An exporter or a command sees only the master that it is connected to.',
 };
 
-/** The locks of this package's client. The plain lock comes last, because its pattern can match other forms too. */
+/**
+ * The lock types of this package's own client. The plain lock comes last, because its token pattern can also match the
+ * tokens of the other lock types.
+ */
 export const OWN: readonly Library[] = [
   ...LOCK_FORMS.map(libraryOf),
   {
@@ -65,7 +71,7 @@ export const OWN: readonly Library[] = [
     title: 'The lock client of this package',
     read: valueLike(new RegExp(`^${REPORTING_MARK}`)),
     trace: {
-      // The script of the other forms gets its purpose as the first argument.
+      // All lock types except the plain lock use a script whose first argument names the operation, such as `renew`.
       roleOf: ({ keys, args: [verb] }) =>
         keys.some((key) => key.includes(FENCE_MARKER)) ? VERBS.find((one) => one === verb) : undefined,
     },

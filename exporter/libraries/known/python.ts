@@ -6,13 +6,18 @@ import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, 
 const redisPyToken = valueLike(new RegExp(`^${HEX_32}$`));
 const ANY_VALUE = /^/;
 
-/** The value counts the holders, who have no tokens. The last one leaves 0. */
+/**
+ * Reads a Dramatiq limiter. Its value is the number of holders, who have no tokens, and is 0 after the last release.
+ */
 const readDramatiqCount: ReadHolders = (content) =>
   content.type === 'string' && /^(?:0|[1-9]\d{0,2})$/.test(content.value)
     ? Array.from({ length: Number(content.value) }, () => ({ token: '1' }))
     : undefined;
 
-/** Jobs, queues, registries and workers. The `clean_` keys are throttles, which nobody releases. */
+/**
+ * Matches RQ's keys that are not locks: jobs, queues, registries and workers. It includes the `clean_` keys, because
+ * they only throttle and are never released.
+ */
 const RQ_DATA =
   /^rq\}?:(?:(?:job|queue|worker|execution|group|result|scheduler)s?|wip|started|finished|failed|deferred|scheduled|canceled|suspended|cron\w*|clean_\w+)(?::(?!.*lock$)|$)/s;
 
@@ -35,7 +40,7 @@ export const PYTHON: readonly Library[] = [
       fixIfRenewed: 'Renew the lock more often, or raise its `timeout`.',
     },
     note: 'django-redis puts its key prefix and a version before the name, such as `:1:report`.',
-    // A UUID of version 1, without dashes.
+    // redis-py's token is a version 1 UUID without dashes.
     discover: { fits: isRedisPy, ownToken: /^[0-9a-f]{12}1[0-9a-f]{3}[89ab][0-9a-f]{15}$/ },
     unlock: { ...PLAIN, ranWith: '8.2.1' },
   },
@@ -60,7 +65,8 @@ export const PYTHON: readonly Library[] = [
       },
     ],
     trace: {
-      // Both scripts get a number: the renewal a lease in seconds, the release the life of the signal in ms.
+      // The renewal and release scripts both get the signal key and a number. For a renewal the number is the lease in
+      // seconds. For a release it is the signal's TTL in ms, which is 1000 by default.
       roleOf: ({ keys, args }) => {
         if (!keys[1]?.startsWith('lock-signal:')) return undefined;
         return args.length === 1 || args[1] === '1000' ? 'release' : undefined;
@@ -181,7 +187,7 @@ export const PYTHON: readonly Library[] = [
     keys: ['distributed-mutex*'],
     read: readDramatiqCount,
     isTokenReused: true,
-    // Messages, acknowledgements and heartbeats of the broker.
+    // These keys hold the broker's messages, acknowledgements and heartbeats, and are not locks.
     helpers: [{ name: /^dramatiq:(?:__|.*\.(?:msgs|DQ|XQ)$)/s }],
     expiry: '15 minutes, from the last acquire or release',
     advice: { fix: 'Raise `ttl` of the `ConcurrentRateLimiter` above the slowest work.' },
@@ -213,7 +219,7 @@ export const PYTHON: readonly Library[] = [
     isTokenReused: true,
     sharesHash: true,
     trace: { triesOnce: true },
-    // Results of tasks, queues and schedules.
+    // These keys hold task results, queues and schedules, and are not locks.
     helpers: [{ name: /^huey\.(?:r\.(?!.*\.lock\.)|redis\.|schedule\.)/s }],
     shows: ['job'],
     hasNoExpiry: true,
@@ -225,7 +231,7 @@ export const PYTHON: readonly Library[] = [
       lease: async (held) => {
         if (held.type !== 'hash') return leaseByType(held);
         const expiry = ['HPTTL', held.key, 'FIELDS', '1', held.token] as const;
-        // Fields cannot expire before Redis 7.4 and Valkey 9.
+        // Use the field's TTL only if HPTTL works, because hash fields cannot expire before Redis 7.4 and Valkey 9.
         return (await held.peek(...expiry)).length > 0 ? [expiry] : [];
       },
       writes: removeHolder,
@@ -262,7 +268,7 @@ export const PYTHON: readonly Library[] = [
     traced: { checked: 'run', losses: 'likely', failedCalls: 'none: a job has one worker' },
     keys: ['arq:in-progress:*'],
     hasUniqueNames: true,
-    // Its value is 1, which says nothing under any other name.
+    // arq's locks are recognised by key name only, because their value is always 1, which any other key may have too.
     read: () => undefined,
     helpers: [{ name: /^arq:(?:(?:job|result|retry):|.*:health-check$)/s }],
     isTokenReused: true,
@@ -299,7 +305,10 @@ async function countOf({ key, read }: Held): Promise<number> {
   return Number((await read('GETRANGE', key, '0', '19'))[0]);
 }
 
-/** redis-py writes the digits of a UUID, and Django puts a version before the name. */
+/**
+ * Whether these locks look like redis-py's: all tokens are UUIDs without dashes, or the key begins with Django's cache
+ * version, such as `:1:`.
+ */
 export function isRedisPy({ shape, tokens }: SeenLocks): boolean {
   return /^:\d+:/.test(shape) || tokens.every((token) => token.hasUuidVersion);
 }

@@ -13,16 +13,21 @@ import {
   write,
 } from '../unlock.js';
 
-/** A writer's field ends in `:write`. The field `mode` is not a holder. */
+/**
+ * Reads the holders of a Redisson lock, which is a hash with one field `<process UUID>:<thread id>` for each holder. A
+ * writer's field ends in `:write`. The field `mode` is not a holder.
+ */
 export const redissonHolders = fieldsLike(new RegExp(`^(?<process>${UUID}):(?<thread>\\d+)(?::write)?$`));
 
 const REDISSON_CHANNEL = /redisson_(?:lock__channel|rwlock):(?<name>.+)$/s;
-/** Each waiter of a fair lock has a channel of its own. */
+/** Matches the waiter's id at the end of a channel name. Each waiter of a fair lock has a channel of its own. */
 const FAIR_WAITER = new RegExp(`:${UUID}:\\d+$`);
 
 /** The id of a permit is 16 random bytes, which older versions write in hex. */
 const readPermitIds = membersLike(new RegExp(`^(?:.{16}|${HEX_32})$`, 's'), 'endsAtMs');
-/** Scores are times in ms. A permit without a lease has the upper bound. */
+/**
+ * Range of a permit's score, which is its expiry as a Unix time in ms. A permit without a lease has the score `never`.
+ */
 const PERMIT_END_MS = { earliest: 1e12, never: 922_337_203_685_477 } as const;
 
 const readPermits: ReadHolders = (content) => {
@@ -33,10 +38,13 @@ const readPermits: ReadHolders = (content) => {
   );
 };
 
-/** The first message wakes one waiter, the second also all readers. */
+/**
+ * Messages that Redisson publishes on unlock. `UNLOCKED` wakes one waiter, and `WRITER_UNLOCKED` also wakes all
+ * readers.
+ */
 const [UNLOCKED, WRITER_UNLOCKED] = ['0', '1'];
 
-/** Bounds the waiters of a fair lock, and the entries of a reader, that are read. */
+/** Most items that an unlock reads: waiters in a fair lock's queue, or reentrant acquisitions of one reader. */
 const MAX_ITEMS = 1000;
 
 export const REDISSON_UNLOCK: Unlock = {
@@ -53,7 +61,7 @@ export const REDISSON_UNLOCK: Unlock = {
     const fields = pairsOf(await read('HGETALL', key));
     const mode = fields.get('mode');
     fields.delete('mode');
-    // A thread that writes may also read.
+    // The thread that holds the write lock may hold the read lock too, so remove both.
     const thread = token.replace(/:write$/, '');
     const leases = readerKeys(key, thread, mode && fields.get(thread)).map((name) => write('DEL', name));
     const others = [...fields].filter(([field]) => field !== thread && field !== `${thread}:write`);
@@ -88,7 +96,8 @@ export const REDISSON: readonly Library[] = [
         problem: {
           kind: 'queue_without_lock',
           keys: 'redisson_lock_queue:*',
-          // The braces may be Redisson's, or part of the lock's name.
+          // Try the lock's name with and without braces, because Redisson may have added them or they may be part of
+          // it.
           lockKeysOf: (key) => [
             key.replace(/redisson_lock_queue:(?:\{([^{]*)\}$)?/s, '$1'),
             key.replace('redisson_lock_queue:', ''),
@@ -111,7 +120,8 @@ export const REDISSON: readonly Library[] = [
     channelsOf: redissonChannels,
     trace: {
       roleOf: ({ keys }) => {
-        // Only a release publishes. Of the scripts of a fair lock, the other one with the queue is the acquire.
+        // A script that gets the lock's channel is a release, because only a release publishes. Any other script that
+        // gets the queue of a fair lock is an acquire.
         if (keys.some((key) => REDISSON_CHANNEL.test(key))) return 'release';
         return keys[1]?.includes('redisson_lock_queue:') ? 'acquire' : undefined;
       },
@@ -181,7 +191,7 @@ export const REDISSON: readonly Library[] = [
   },
 ];
 
-/** The channels of a lock and of a read/write lock. */
+/** The channels on which waiters of this key may subscribe: one for a plain lock, and one for a read/write lock. */
 export function redissonChannels(key: string): string[] {
   return [`redisson_lock__channel:${tagged(key)}`, `redisson_rwlock:${tagged(key)}`];
 }
@@ -196,12 +206,14 @@ export function permitsKey(semaphore: string): string {
   return `${tagged(semaphore)}:timeout`;
 }
 
-/** Waiters listen on a sharded channel in a cluster of Redis 7 or later. */
+/** Publishes with both PUBLISH and SPUBLISH, because in a cluster of Redis 7 or later waiters use sharded channels. */
 function publish(channel: string, message: string): Write[] {
   return [write('PUBLISH', channel, message), optionalWrite('SPUBLISH', channel, message)];
 }
 
-/** Each entry of a reader has a key that expires with its lease. */
+/**
+ * Lists a reader's timeout keys. Redisson writes one for each reentrant acquisition, and it expires with that lease.
+ */
 function readerKeys(key: string, reader: string, entries = '0'): string[] {
   const length = Math.min(Number(entries), MAX_ITEMS);
   return Array.from({ length }, (_, at) => `${tagged(key)}:${reader}:rwlock_timeout:${at + 1}`);
@@ -214,7 +226,10 @@ async function expireWithReaders({ key, read }: Held, readers: [string, string][
   return lastMs > 0 ? [write('PEXPIREAT', key, String(lastMs))] : [];
 }
 
-/** Each waiter of a fair lock has a channel of its own. Waiters that have timed out leave the queue first. */
+/**
+ * Returns the writes that wake the next waiter. For a fair lock, they remove the timed-out waiters at the head of the
+ * queue, and publish on the own channel of the first remaining waiter.
+ */
 async function wakeNext({ key, read, nowMs }: Held): Promise<Write[]> {
   const channel = `redisson_lock__channel:${tagged(key)}`;
   const [queue, timeouts] = [`redisson_lock_queue:${tagged(key)}`, `redisson_lock_timeout:${tagged(key)}`];
@@ -231,7 +246,9 @@ async function wakeNext({ key, read, nowMs }: Held): Promise<Write[]> {
   return removals;
 }
 
-/** The permits in `{a}:timeout` belong to the counter `a` or `{a}`. */
+/**
+ * Finds the key that counts a semaphore's free permits. For the permits in `{a}:timeout`, that is either `a` or `{a}`.
+ */
 async function semaphoreOf({ key, read }: Held): Promise<string> {
   const stem = key.replace(/:timeout$/, '');
   const counters: string[] = [];

@@ -3,7 +3,10 @@ import { either, fieldsLike, fromSeconds, type Holder, type ReadHolders, valueLi
 import type { Library } from '../library.js';
 import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, write } from '../unlock.js';
 
-/** One holder in several fields; its acquirer id is `rql:acq:<pid>/<thread>/<fiber>/<ractor>/<random>`. */
+/**
+ * Reads a lock of redis_queued_locks: a hash whose fields all describe one holder. The field `acq_id` is
+ * `rql:acq:<pid>/<thread>/<fiber>/<ractor>/<random>`.
+ */
 const readQueuedLock: ReadHolders = (content) => {
   if (content.type !== 'hash') return undefined;
   const { fields } = content;
@@ -13,7 +16,7 @@ const readQueuedLock: ReadHolders = (content) => {
   return [{ token, ...(process && thread ? { process, thread } : {}), ...startOf(fields.get('ts')) }];
 };
 
-/** Life of the signal that wakes a waiter, as in sidekiq-unique-jobs. */
+/** TTL of the list that wakes a waiter after an unlock. sidekiq-unique-jobs uses the same value. */
 const SIDEKIQ_SIGNAL_MS = '5000';
 
 const expiryKey = (held: Held) => keyBeside(held, 'lock:owner:', 'lock:expire:', 'unlock of Redis::Lock');
@@ -123,7 +126,7 @@ export const RUBY: readonly Library[] = [
     read: valueLike(new RegExp(`^${UUID}$`)),
     expiry: 'given by the caller, extended by hand',
     advice: { fix: 'Raise `ttl` of `lock` above the slowest work.' },
-    // Too many others write a plain UUID.
+    // Discovery never attributes a lock to this library, because too many other libraries also write a plain UUID.
     discover: { fits: () => false },
     unlock: PLAIN,
   },
@@ -170,7 +173,10 @@ export const RUBY: readonly Library[] = [
   },
 ];
 
-/** Up to version 8 a field has the time of the grant, since version 9 a JSON object. */
+/**
+ * Parses the value of a job's field in a sidekiq-unique-jobs lock. Up to version 8 the value is the time of the grant.
+ * Since version 9 it is a JSON object with that time and the worker.
+ */
 function readSidekiqJob(value: string): Partial<Holder> {
   if (!value.startsWith('{')) return startOf(value);
   try {
