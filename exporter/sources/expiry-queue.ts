@@ -1,7 +1,10 @@
 /** Deadlines are rounded up to a multiple of this. */
 const SLOT_MS = 100;
 
-/** Key names by the time of their next reading. With one deadline per key, the number of held locks bounds its size. */
+/**
+ * Queue of lock keys, ordered by the time at which each must next be read from Redis. A key has only one deadline, so
+ * the number of held locks bounds the size.
+ */
 export class ExpiryQueue {
   readonly #slots = new Map<number, Set<string>>();
   readonly #slotOf = new Map<string, number>();
@@ -21,14 +24,14 @@ export class ExpiryQueue {
     return this.#slotOf.has(name);
   }
 
-  /** Whether a deadline has passed, or may lie before this time. */
+  /** Whether any key may be due by `untilMs`, including keys that are already overdue. */
   hasAnyBy(untilMs: number): boolean {
     for (let slot = this.#next; slot <= Math.ceil(untilMs / SLOT_MS); slot += 1)
       if (this.#slots.has(slot)) return true;
     return false;
   }
 
-  /** Replaces an earlier deadline of the key. */
+  /** Sets the key's deadline, replacing any that it had. */
   set(name: string, dueMs: number): void {
     this.delete(name);
     const slot = Math.max(this.#next, Math.ceil(dueMs / SLOT_MS));

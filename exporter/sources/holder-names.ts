@@ -15,7 +15,7 @@ export interface HolderNamesOptions {
   readonly clock: Pick<Clock, 'monoMs'>;
   /** Whether MONITOR is used (`--trace`). Only MONITOR shows a holder's address, which is looked up in CLIENT LIST. */
   readonly isTraced: boolean;
-  /** Of this exporter's connections. */
+  /** The name that this exporter's own connections have in CLIENT LIST. */
   readonly connectionName?: string | undefined;
   readonly onInternalError: (error: unknown) => void;
 }
@@ -33,7 +33,7 @@ const MIN_INTERVAL_MS = { list: 5000, process: 1000, exporters: 60_000 };
 const MAX_PROCESSES = 2000;
 const MAX_CLOSED = 5000;
 const MAX_SERVERS = 100;
-/** Enough for the longest name that our lock client gives its connection. */
+/** Names are truncated to this length, which fits the longest name that our lock client gives its connection. */
 const MAX_NAME = 140;
 
 /**
@@ -41,7 +41,7 @@ const MAX_NAME = 140;
  * its lock. An unknown holder is looked up in the background, so only its later events have the name.
  */
 export class HolderNames {
-  /** As of the last CLIENT LIST. */
+  /** Whether other exporters are connected to this Redis, according to the last CLIENT LIST. */
   otherExporters: OtherExporters | undefined;
   #searchedMs = Number.NEGATIVE_INFINITY;
   readonly #options: HolderNamesOptions;
@@ -78,7 +78,7 @@ export class HolderNames {
     return this.#processes.get(owner?.process ?? '')?.name || undefined;
   }
 
-  /** Updates `otherExporters` in the background, from the master of this key. */
+  /** Updates `otherExporters` in the background, by sending CLIENT LIST to the master that has this key. */
   searchExporters(key: string): void {
     const { clock, onInternalError } = this.#options;
     if (clock.monoMs() - this.#searchedMs < MIN_INTERVAL_MS.exporters) return;

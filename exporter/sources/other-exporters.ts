@@ -3,7 +3,10 @@ import { type Settings, sampledBy } from '../config/settings.js';
 import type { ListedClient } from '../redis/client-list.js';
 import { CONNECTION_NAME } from '../redis/connection-options.js';
 
-/** The other exporters on a Redis, the closest first. A `twin` reads the same locks; `some` may be sidecars. */
+/**
+ * Whether other exporters are connected to the same Redis, from the most to the least overlap with this one. `twin`:
+ * another exporter reads the same locks. `some`: there are others, but they may be only sidecars.
+ */
 export const OTHER_EXPORTERS = ['twin', 'some', 'none'] as const;
 export type OtherExporters = (typeof OTHER_EXPORTERS)[number];
 
@@ -13,10 +16,16 @@ export const TWIN = {
     'Run one exporter beside Redis, and give --sample-mode held to sidecars and shards. During an upgrade, this ends when the old exporter stops.',
 };
 
-/** The name of a connection for commands: `NAME`, `NAME:RUN`, or `NAME:RUN:WORK` if it reads all locks of a store. */
+/**
+ * Parses an exporter's connection name in CLIENT LIST: `NAME`, `NAME:RUN` or `NAME:RUN:WORK`. `RUN` identifies the
+ * process. `WORK` is a digest of its key selection, and is present only if the exporter scans for all locks.
+ */
 const NAME = new RegExp(`^${CONNECTION_NAME}(?::(\\w+))?(?::(\\w+))?$`);
 
-/** Adds to the name of a run's connections a digest of the locks that one of its stores reads. */
+/**
+ * Appends a digest of the database number and the key selection to a connection name, so that two exporters can see
+ * that they read the same locks. The name is unchanged if this exporter does not scan.
+ */
 export function nameWithWork(name: string, settings: Settings): string {
   if (sampledBy(settings) !== 'sweep') return name;
   const { redisUrl, keyPrefixes, keyPatterns, locksOf, ignore } = settings;

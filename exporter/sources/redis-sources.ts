@@ -20,16 +20,19 @@ import type { Sampler } from './sweep/sampler.js';
 import { makeSweep, type Sweeping } from './sweep/setup.js';
 import { UnusedKeys } from './sweep/unused-keys.js';
 
-/** Mode `held` does not select keys by pattern. */
+// Builds and connects the sources of one store. A store is the exporter's state for one monitored Redis database, and a
+// source is a component that reads from that database, such as the periodic SCAN (`sweep` in identifiers).
+
+/** The empty key selection for `--sample-mode held`, which reads only keys that clients report and uses no patterns. */
 const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };
 
-/** Connects the sources to their store. */
+/** The callbacks through which the sources report to their store and query it. */
 export interface SourcePorts extends Pick<ConnectionContext, 'onIncident'> {
   readonly emit: EmitEvent;
   readonly port: SamplePort;
   readonly heldKeys: HeldKeys;
   readonly heldPort: HeldSamplePort & LeaseEndPort;
-  /** Builds the sources of the inference, if the store has one. */
+  /** Builds the sources that use change notifications and MONITOR. Returns undefined if the store does not use them. */
   readonly connectFollowers: (redis: SampledRedis) => Followers | undefined;
   readonly shortestLeaseMs: (resource: string) => number | undefined;
   /** Whether a lock of this library was seen. */
@@ -38,7 +41,7 @@ export interface SourcePorts extends Pick<ConnectionContext, 'onIncident'> {
   readonly countDropped: (table: 'interrupted') => void;
 }
 
-/** The sweep's connections and keys, which further sources share. */
+/** The connections and the known keys of the periodic SCAN, which the other sources share. */
 export interface SampledRedis
   extends Pick<LiveSelection, 'patterns' | 'lockKeys'>,
     Pick<SourcesContext, 'clock' | 'log' | 'onInternalError' | 'emit'> {
@@ -50,7 +53,7 @@ export interface SampledRedis
   readonly sweepSoon: () => void;
 }
 
-/** Sources that follow locks between two sweeps. */
+/** The sources that track locks between two scans, through change notifications and MONITOR. */
 export interface Followers {
   /** Gets each change of the known keys, and passes it on to the store. */
   readonly emit: EmitEvent;
@@ -60,9 +63,9 @@ export interface Followers {
   stop(): Promise<void>;
 }
 
-/** Everything by which the sources reach Redis and the time. */
+/** External dependencies of the sources: the means to connect to Redis, the clock and the scheduler. */
 export interface Surroundings extends ConnectionContext {
-  /** Schedules the sweeps. Default {@link cronSchedule}, which reads the machine's clock. */
+  /** Schedules the periodic SCAN. Default {@link cronSchedule}, which reads the machine's clock. */
   readonly scheduleSweeps?: typeof cronSchedule;
 }
 
@@ -76,7 +79,10 @@ export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
   readonly blocks: Pick<BlockWatch, 'refusals' | 'deadQueues' | 'granted'>;
   readonly names: HolderNames;
-  /** Undefined for a sidecar or a shard, which reads no notes. */
+  /**
+   * Reads the Redis stream in which lock clients record lost locks. Undefined with `--sample-mode held`, which sidecars
+   * and shards use.
+   */
   readonly notes: Pick<NoteStream, 'state' | 'read' | 'retry'> | undefined;
   readonly view: KeyspaceView;
   readonly holdsReported: Sweeping['holdsReported'];
@@ -84,15 +90,25 @@ export interface RedisSources {
   selects(name: string): boolean;
   /** Whether the user selected this key, or gave a rule for it. */
   isNamedByUser(name: string): boolean;
-  /** The resource of a key whose name is one of many siblings. Undefined for any other key. */
+  /**
+   * The resource of a key, if `--discover` has merged it with keys that differ in only one word. Otherwise undefined.
+   */
   joinedResourceOf(name: string): string | undefined;
   /** The resource of a key, by the present settings. */
   resourceOf(name: string): string;
-  /** Passes the open holds to the sources that replace these, before those start. Without any, their ends are unknown. */
+  /**
+   * Passes the open holds to `next`, the sources that replace these. Call it before `next` starts. If `next` is
+   * undefined, the holds are reported as having ended in an unknown way.
+   */
   handOver(next: RedisSources | undefined): void;
-  /** Names further keys by these listed resources. Returns false if a known key now belongs to another resource. */
+  /**
+   * Updates the resources that have a policy or a team, which affects the resource names of keys seen from now on.
+   * Returns false if an already known key would now belong to another resource.
+   */
   nameResources(resources: ListedResources): boolean;
-  /** Also samples the locks that `--discover` has found. Those that are followed already have no gap. */
+  /**
+   * Applies the key selection that `--discover` has found. Locks that stay selected are tracked without interruption.
+   */
   setFound(found: FoundSelection): void;
   start(): void;
   /** Waits for the running samples. Never rejects. */
@@ -132,7 +148,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     lastError,
     onSwept: () => followers?.swept(),
     onChange: () => {
-      // A server that hangs causes no error of the connection.
+      // Report a command timeout as an incident here, because a server that hangs causes no connection error.
       if (sweep.sampler.state().reason === 'command_timeout') context.onIncident?.();
       unused.check();
     },

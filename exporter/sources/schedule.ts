@@ -13,12 +13,17 @@ export type StartSchedule = (tick: () => Promise<void>) => Schedule;
 
 /** An idle exporter wakes only at the multiples of this time, at which all its sources do their checks together. */
 export const SLOW_TICK_MS = 500;
-/** The same for a source that waits for something, such as a new connection or a late holder. */
+/**
+ * Shorter interval between checks while the exporter waits for something, such as a new connection or a late release.
+ */
 export const FAST_TICK_MS = 100;
 
 /** UTC has no daylight saving time, so no hour is skipped or repeated. */
 const TIME_ZONE = 'Etc/UTC';
-/** Spreads out exporters with the same schedule. A longer delay would surprise the user who chose the time. */
+/**
+ * Longest random delay of cron ticks, which spreads out exporters with the same schedule. A longer delay would surprise
+ * the user who chose the time.
+ */
 const MAX_PHASE_MS = 5000;
 /** A jump of the wall clock is noticed within this time. */
 const MAX_SLEEP_MS = 10_000;
@@ -90,14 +95,17 @@ class CronSchedule implements Schedule {
 }
 
 /**
- * Ms until the next multiple of the interval, at least one. Timers that are set this way fire together, so that many
- * stores wake the process no more often than one.
+ * Ms until the next multiple of the interval, at least 1. Timers that are set this way fire together, so monitoring
+ * many Redis databases wakes the process no more often than monitoring one.
  */
 export function msToMultiple(nowMs: number, intervalMs: number): number {
   return intervalMs - (Math.floor(nowMs) % intervalMs);
 }
 
-/** The multiple of the interval that lies nearest to one interval after `lastMs`. Checks that use it are due together. */
+/**
+ * The time about one interval after `lastMs`, rounded to a multiple of the interval so that different checks run
+ * together.
+ */
 export function nextMultiple(lastMs: number, intervalMs: number): number {
   return (Math.round(lastMs / intervalMs) + 1) * intervalMs;
 }
@@ -124,7 +132,7 @@ export function intervalSchedule(intervalMs: number, clock: Clock, random?: Rand
   };
 }
 
-/** Ticks at the slow tick, and at the fast one while something is due soon. */
+/** A schedule that ticks every `SLOW_TICK_MS`, or every `FAST_TICK_MS` while something is due soon. */
 export class PacedSchedule {
   readonly #clock: Clock;
   readonly #isSoon: () => boolean;
@@ -150,7 +158,7 @@ export class PacedSchedule {
     };
   };
 
-  /** Call it when something may have become due soon. */
+  /** Schedules the next tick sooner if `isSoon` is now true. Call it when something may have become due soon. */
   review(): void {
     if (this.#tick && this.#dueMs - this.#clock.monoMs() > FAST_TICK_MS && this.#isSoon()) this.#arm();
   }

@@ -2,14 +2,20 @@ import { serverKey } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
 import { DutyBudget } from '../redis/duty-budget.js';
 
-/** Each kind of sample has a budget of its own. */
+// One exporter can monitor several Redis databases, called stores. All stores share one limit on known lock keys.
+// Stores on the same server also share the budgets of server time that sampling may use (`--sample-duty`).
+
+/**
+ * The kinds of sample, each with its own budget: the periodic SCAN, reads of the keys that clients hold, and reads of
+ * keys whose leases are about to end.
+ */
 type SampleKind = 'sweep' | 'held' | 'lease_end';
 
 /** One store's use of {@link SharedServers}. */
 export interface ServerShare {
-  /** Call it once for each kind. */
+  /** Creates this store's budget of server time for one kind of sample. Call it once for each kind. */
   duty(kind: SampleKind): DutyBudget;
-  /** Safe to repeat. */
+  /** Removes this store from the shared budgets. Safe to repeat. */
   leave(): void;
 }
 

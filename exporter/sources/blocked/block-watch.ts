@@ -8,19 +8,22 @@ import { type DeadQueue, DeadQueues, type DeadQueuesContext } from './dead-queue
 import { ServerRefusals } from './refusals.js';
 
 const READ_EVERY_MS = 5000;
-/** The watch reads INFO every second, and its latest reading is new enough. */
+/** Oldest cached INFO reply that is reused. The reader of change notifications already requests INFO every second. */
 const MAX_INFO_AGE_MS = 1200;
 
 export interface BlockWatchOptions extends DeadQueuesContext {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
   readonly clock: Clock;
   readonly random: Random;
-  /** While samples fail, Redis is not asked anything else. */
+  /** Whether sampling of the lock keys currently works. While it fails, this class sends nothing to Redis. */
   readonly isReadable: () => boolean;
   readonly onInternalError: (error: unknown) => void;
 }
 
-/** Reads on each master what keeps callers from a lock that nobody holds: refused writes, and dead waiters. */
+/**
+ * Polls each master for two problems that keep callers from acquiring a free lock: Redis refuses writes, or dead
+ * waiters block the lock's queue.
+ */
 export class BlockWatch {
   readonly #options: BlockWatchOptions;
   readonly #masters = new PerMaster<{ readonly server: ServerRefusals; readonly queues: DeadQueues }>();
@@ -41,7 +44,9 @@ export class BlockWatch {
     return this.#samples.stop();
   }
 
-  /** One for each cause: that of the master that has refused longest. */
+  /**
+   * Lists why writes are refused, one entry for each cause. Of several masters, it reports the one refusing longest.
+   */
   refusals(): Refusal[] {
     const all = [...this.#masters.values()].flatMap(({ server }) => server.refusals);
     const byCause = all.sort((a, b) => a.risingMs - b.risingMs).map((one) => [one.cause, one] as const);
@@ -52,7 +57,10 @@ export class BlockWatch {
     return [...this.#masters.values()].flatMap(({ queues }) => queues.dead);
   }
 
-  /** A lock was granted. @param key one character for each byte */
+  /**
+   * Records a grant, which shows that the key's master accepts writes and that the lock's queue is not blocked.
+   * @param key one character for each byte
+   */
   granted(key: string): void {
     const master = this.#masters.of(key);
     master?.server.granted();

@@ -5,7 +5,7 @@ import { MS_PER_SECOND } from '../../model/basics.js';
 import type { BatchCommand } from '../../redis/connection.js';
 import type { SampledNode } from '../../redis/deployment.js';
 
-/** A live waiter takes a free lock within milliseconds. */
+/** Waiters count as dead once their lock has been free this long. A live waiter would take it within milliseconds. */
 const DEAD_AFTER_MS = 30_000;
 /** Each reading scans at most 10,000 keys for queues, in steps that take Redis well below a millisecond. */
 const SCAN = { count: 500, steps: 20 } as const;
@@ -19,7 +19,7 @@ const QUEUES = LIBRARIES.flatMap(({ id, helpers = [] }) =>
 
 /** A lock that nobody gets, because the first waiters in its queue are dead. */
 export interface DeadQueue {
-  /** Of the lock; one character for each byte. */
+  /** The key of the lock, not of its queue, with one character for each byte. */
   readonly key: string;
   readonly waiters: number;
   /** Monotonic time since which the lock is known to be free. */
@@ -28,7 +28,7 @@ export interface DeadQueue {
 
 export interface DeadQueuesContext {
   readonly clock: Pick<Clock, 'monoMs'>;
-  /** Whether the store has locks of this library. Otherwise its queues are not searched for. */
+  /** Whether this library is in use on the monitored Redis. Only then are its queues searched for. */
   readonly usesLibrary: (id: string) => boolean;
   readonly selects: (key: string) => boolean;
 }
@@ -40,14 +40,17 @@ interface Queue {
   freeSinceMs: number | undefined;
 }
 
-/** Finds the queues of fair locks on one master, and reads them until they are gone. */
+/** Finds the queues of fair locks on one master, and polls those that have waiters although their lock is free. */
 export class DeadQueues {
   readonly #node: Pick<SampledNode, 'redis'>;
   readonly #context: DeadQueuesContext;
-  /** By the name of the queue. */
+  /** The queues that are being polled, by the queue's key. */
   readonly #queues = new Map<string, Queue>();
   readonly #cursors = new Map<HelperProblem, string>();
-  /** Nothing more is sent on this connection, because each refusal fills the server's ACL LOG. */
+  /**
+   * Number of the connection on which Redis replied NOPERM. Nothing more is sent until a reconnect, because each
+   * refused command adds to the server's ACL LOG.
+   */
   #refusedOn: number | undefined;
 
   constructor(node: Pick<SampledNode, 'redis'>, context: DeadQueuesContext) {
@@ -62,12 +65,15 @@ export class DeadQueues {
     );
   }
 
-  /** A busy lock may happen to be free at each reading. */
+  /**
+   * Records a grant, which resets the time for which the lock counts as free. Otherwise a busy lock that happens to be
+   * free at every poll would look blocked.
+   */
   granted(key: string): void {
     for (const queue of this.#queues.values()) if (queue.key === key) queue.freeSinceMs = undefined;
   }
 
-  /** Never rejects. */
+  /** Scans for new queues, and checks all known ones. Never rejects. */
   async read(): Promise<void> {
     for (const { id, problem } of QUEUES) if (this.#context.usesLibrary(id)) await this.#scan(problem);
     await Promise.all([...this.#queues].map(([name, queue]) => this.#check(name, queue)));
@@ -90,7 +96,9 @@ export class DeadQueues {
       this.#queues.set(name, { problem, key, waiters: 0, freeSinceMs: undefined });
   }
 
-  /** Forgets a queue that blocks nobody. The next scan finds it again. */
+  /**
+   * Checks whether a queue has waiters although its lock is free. If not, it is forgotten until a scan finds it again.
+   */
   async #check(name: string, queue: Queue): Promise<void> {
     const { lockKeysOf, deadlinesOf } = queue.problem;
     const waiting = Buffer.from(deadlinesOf?.(name) ?? name, 'latin1');
@@ -100,7 +108,7 @@ export class DeadQueues {
       ['ZRANGE', waiting, -1, -1, 'WITHSCORES'],
       ...lockKeysOf(name).map((key): BatchCommand => ['PTTL', Buffer.from(key, 'latin1')]),
     ]);
-    // The next caller removes the waiters whose time is over.
+    // If even the last waiter's deadline has passed, the queue blocks nobody, because the next caller removes them all.
     const isOver = deadlinesOf !== undefined && !(numberAt(last, 1) > numberAt(time, 0) * MS_PER_SECOND);
     if (typeof waiters !== 'number' || waiters === 0 || isOver || locks.some((ttl) => ttl !== NO_KEY)) {
       this.#queues.delete(name);

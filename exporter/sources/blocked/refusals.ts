@@ -3,9 +3,12 @@ import type { Refusal, RefusalCause } from '../../model/refusals.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import type { Info } from '../../redis/info.js';
 
-/** Refusals still count as rising after a pause of this length. */
+/** Redis still counts as refusing writes for this long after its error counter last increased. */
 const PAUSE_MS = 60_000;
-/** A full Redis frees buffers now and then, so its memory is often just below the limit. */
+/**
+ * Share of `maxmemory` above which Redis may be refusing writes. It is below 1 because a full Redis frees buffers now
+ * and then, so its memory use is often just below the limit.
+ */
 const NEARLY_FULL = 0.9;
 
 /** `certain`: every write is refused. `possible`: only a rising count of errors shows whether writes are. */
@@ -14,11 +17,12 @@ type State = 'certain' | 'possible' | undefined;
 /** For each cause, its error in `INFO errorstats`, and the state of the server that leads to it. */
 const CAUSES: Readonly<Record<RefusalCause, { readonly error: string; stateOf(info: Info): State }>> = {
   out_of_memory: { error: 'OOM', stateOf: memoryState },
-  // An exporter may be pointed at a replica on purpose.
+  // A replica is a problem only if READONLY errors increase, because an exporter may be pointed at one on purpose.
   readonly: { error: 'READONLY', stateOf: (info) => (info.isReplica ? 'possible' : undefined) },
   no_replicas: {
     error: 'NOREPLICAS',
-    // The field is there only with `min-replicas-to-write`, whose value INFO does not show.
+    // INFO has `min_slaves_good_slaves` only if `min-replicas-to-write` is set, and does not show the required number.
+    // So refusals are certain only when there is no good replica at all.
     stateOf: (info) => {
       const good = info.number('min_slaves_good_slaves');
       if (good === undefined || info.isReplica) return undefined;
@@ -29,7 +33,7 @@ const CAUSES: Readonly<Record<RefusalCause, { readonly error: string; stateOf(in
     error: 'MISCONF',
     stateOf: (info) => {
       if (info.id('aof_last_write_status') === 'err' && !info.isReplica) return 'certain';
-      // It refuses only with `stop-writes-on-bgsave-error`.
+      // After a failed BGSAVE, Redis refuses writes only if `stop-writes-on-bgsave-error` is on.
       return info.id('rdb_last_bgsave_status') === 'err' ? 'possible' : undefined;
     },
   },
@@ -38,7 +42,9 @@ const CAUSE_NAMES = Object.keys(CAUSES) as readonly RefusalCause[];
 
 interface ErrorCount {
   readonly count: number;
-  /** Monotonic times of the first rise since the last grant, and of the last rise. */
+  /**
+   * Monotonic times at which `count` first increased since the last lock was granted, and at which it last increased.
+   */
   firstMs: number | undefined;
   readonly lastMs: number;
 }
@@ -49,7 +55,9 @@ export class ServerRefusals {
   readonly #clock: Pick<Clock, 'monoMs'>;
   #errors = new Map<RefusalCause, ErrorCount>();
   #causes: readonly RefusalCause[] = [];
-  /** A refused INFO is not sent again on this connection, because it would fill the server's ACL LOG. */
+  /**
+   * Number of the connection on which INFO got NOPERM. INFO is not sent again on it, so that ACL LOG does not fill up.
+   */
   #refusedOn: number | undefined;
 
   constructor(node: Pick<SampledNode, 'redis' | 'info'>, clock: Pick<Clock, 'monoMs'>) {
@@ -57,7 +65,7 @@ export class ServerRefusals {
     this.#clock = clock;
   }
 
-  /** Empty while the server does not answer. */
+  /** The reasons why the server currently refuses writes. Empty while the server does not reply. */
   get refusals(): Refusal[] {
     return this.#causes.map((cause) => {
       const { firstMs, lastMs = 0 } = this.#errors.get(cause) ?? {};
@@ -65,12 +73,15 @@ export class ServerRefusals {
     });
   }
 
-  /** The server has granted a lock. */
+  /** Records that the server has granted a lock, which resets the time for which it counts as refusing writes. */
   granted(): void {
     for (const errors of this.#errors.values()) errors.firstMs = undefined;
   }
 
-  /** Never rejects. @param maxAgeMs of the reading of INFO */
+  /**
+   * Reads INFO and updates `refusals`. Never rejects.
+   * @param maxAgeMs a cached INFO reply up to this age is reused
+   */
   async read(maxAgeMs = 0): Promise<void> {
     const state = await this.#ask(maxAgeMs);
     const suspects = CAUSE_NAMES.filter((cause) => state && CAUSES[cause].stateOf(state));
@@ -86,7 +97,8 @@ export class ServerRefusals {
   }
 
   #count(cause: RefusalCause, info: Info, nowMs: number): ErrorCount {
-    // A Redis that cannot save refuses PING too, which the watch, Sentinels and health checks send.
+    // Subtract refused PINGs, which are not writes. A Redis that cannot save refuses PING too, and this exporter,
+    // Sentinels and health checks all send it.
     const pings = cause === 'cannot_save' ? info.rejectedCalls('ping') : 0;
     const count = info.errors(CAUSES[cause].error) - pings;
     const before = this.#errors.get(cause) ?? { count, firstMs: undefined, lastMs: -Infinity };
@@ -105,7 +117,10 @@ export class ServerRefusals {
   }
 }
 
-/** A cache that may evict every key refuses nothing. With a `volatile-` policy it may run out of keys to evict. */
+/**
+ * Whether Redis refuses writes for lack of memory. With an `allkeys-` policy it evicts keys instead. With a `volatile-`
+ * policy refusals are possible, because it may run out of keys to evict.
+ */
 function memoryState(info: Info): State {
   const [policy, max] = [info.id('maxmemory_policy'), info.number('maxmemory')];
   if (!max || policy?.startsWith('allkeys') || info.isReplica) return undefined;

@@ -1,18 +1,24 @@
 import { DROP_REASONS } from '../../../contract/wire/outcomes.js';
 
+// A producer is a lock client that sends its events to the exporter in batches with consecutive sequence numbers. This
+// file detects resent and missing batches, and counts the events that a producer says it has dropped.
+
 /**
- * How many numbers are remembered per producer. A client has one batch in flight, so that a few would do; 64
- * also suffices for emitters that send in parallel and for proxies that hold a request back.
+ * How many recent sequence numbers are remembered for each producer. Our client has only one batch in flight, so a few
+ * would do. 64 also covers clients that send in parallel, and proxies that delay a request.
  */
 export const SEQ_WINDOW = 64;
 
-/** A larger jump means new numbering, not lost batches. It equals 7 hours at four batches a second. */
+/**
+ * If the sequence number jumps by more than this, the producer is assumed to have renumbered its batches, and the
+ * skipped numbers do not count as lost. The value equals 7 hours at four batches a second.
+ */
 const MAX_STEP = 100_000;
 
 /**
- * The numbers of one producer's batches seen lately. Within the window, late and reordered batches are not mistaken for
- * resends. A hole is counted as a gap once it leaves the window, so that reordering makes no false gap. Numbers below
- * the first one seen are not gaps.
+ * Sliding window over the recent sequence numbers of one producer. Within the window, a late or reordered batch is not
+ * mistaken for a resend. A missing number counts as a gap (a lost batch) only once it leaves the window, because until
+ * then the batch may still arrive. Numbers below the first one seen are not gaps.
  */
 export class SeqWindow {
   readonly #seen: boolean[];
@@ -36,14 +42,14 @@ export class SeqWindow {
     return seq > this.#highest || (seq > this.#highest - this.#size && !this.#seen[seq % this.#size]);
   }
 
-  /** Records a new batch. Returns the number of holes that left the window and are now gaps. */
+  /** Records a new batch. Returns how many missing numbers have now left the window, and so count as lost batches. */
   add(seq: number): number {
     const gaps = seq > this.#highest ? this.#advance(seq) : 0;
     this.#seen[seq % this.#size] = true;
     return gaps;
   }
 
-  /** The holes still open, for when the producer is forgotten. */
+  /** Counts the numbers that are still missing within the window. They count as lost when the producer is forgotten. */
   openGaps(): number {
     let gaps = 0;
     for (let seq = this.#oldest(); seq <= this.#highest; seq += 1) {
@@ -77,7 +83,7 @@ export class SeqWindow {
   }
 }
 
-/** Growth of one reason's count. A reason that this version does not know is `other`. */
+/** How many more events a producer has dropped for one reason. A reason that this version does not know is `other`. */
 export type DropIncrement = readonly [reason: string, events: number];
 
 /**

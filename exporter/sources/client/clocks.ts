@@ -2,12 +2,16 @@ import type { AcquireEvent, LockEvent } from '../../../contract/wire/event.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { BatchFacts } from './read-batch.js';
 
-/** Longest step that counts in full. Ticks come every second: a longer step means that this process stood still. */
+/**
+ * Most time that one call of `AwakeTime.advance` adds. It is called at least every second, so a longer interval means
+ * that the exporter's process was paused.
+ */
 const MAX_STEP_MS = 2500;
 
 /**
- * Monotonic time of this process without its own pauses. Silence is measured by it: after a pause of the exporter itself the
- * batches that came meanwhile are still unread, and every client would look silent.
+ * Awake time: the exporter's monotonic time, not counting pauses of its own process. It measures how long a lock client
+ * has been silent. With ordinary time every client would look silent after a pause of the exporter, because the batches
+ * that arrived meanwhile are still unread.
  */
 export class AwakeTime {
   #lastMonoMs: number | undefined;
@@ -24,9 +28,9 @@ export class AwakeTime {
 }
 
 /**
- * Tracks up to which time the current batch is complete. A client sends its events in order, and not always all: a long
- * queue takes several batches, and while a set of holds is sent in parts, events wait behind it. So a hold whose
- * release is not in a batch may have been released before that was built.
+ * Tracks up to which time a client's events have all arrived, as of the current batch. A client sends events in order,
+ * but a batch may not contain all that are queued. A long queue takes several batches, and events also wait while the
+ * client sends its full list of holds in parts. So a hold may already be released although the batch has no release.
  */
 export class EmittedUntil {
   #isAll = true;
@@ -34,14 +38,17 @@ export class EmittedUntil {
   #us = Number.NEGATIVE_INFINITY;
   #serverId: string | undefined = undefined;
 
-  /** A batch begins, without events and without a part of a set so far. */
+  /** Resets the state for a new batch. */
   begin(): void {
     this.#isAll = true;
     this.#isPart = false;
     this.#us = Number.NEGATIVE_INFINITY;
   }
 
-  /** The batch carries an event: there may be more to come. @param serverId of the event's time */
+  /**
+   * Records an event of the batch. If a batch has events, the client may have more queued.
+   * @param serverId the Redis server whose clock gave the event's time
+   */
   applyEvent({ serverUs }: LockEvent, serverId: string | undefined): void {
     this.#isAll = false;
     if (serverUs === undefined) return;
@@ -49,23 +56,28 @@ export class EmittedUntil {
     this.#serverId = serverId;
   }
 
-  /** The batch carries a part of a set that was begun in an earlier batch, or goes on in a later one. */
+  /**
+   * Records that the batch has only a part of the client's full list of holds, so events may be queued behind the list.
+   */
   applyPart(): void {
     this.#isPart = true;
   }
 
-  /** Nothing waited when the batch was built. */
+  /** Whether the client certainly had no events queued when it built the batch. */
   get isAll(): boolean {
     return this.#isAll && !this.#isPart;
   }
 
-  /** Whether all events before this time of that server have arrived. A full set of holds makes up for lost events. */
+  /**
+   * Whether the client has sent all its events from before the time `us` on this server's clock. Events that were lost
+   * on the way are not considered, because the client's full list of holds makes up for them.
+   */
   isAfter(us: number, serverId: string): boolean {
     return !this.#isPart && this.#serverId === serverId && this.#us >= us;
   }
 }
 
-/** Bounds of what must be added to a time of another clock to get this process's monotonic one, in ms. */
+/** Lower and upper bound of a clock's offset, in ms. A time on that clock plus the offset is our monotonic time. */
 export interface Offset {
   readonly leastMs: number;
   readonly mostMs: number;
@@ -75,35 +87,39 @@ const UNKNOWN: Offset = Object.freeze({
   leastMs: Number.NEGATIVE_INFINITY,
   mostMs: Number.POSITIVE_INFINITY,
 });
-/** Clients send whole milliseconds of their wall clock. */
+/** Rounding error of a client's timestamps, which are whole milliseconds. */
 const ROUNDING_MS = 1;
-/** The fastest that NTP slews a clock. */
+/** Assumed drift of a clock, in ms for each ms. It is the fastest rate at which NTP slews a clock. */
 const DRIFT = 0.0005;
-/** More servers than that in one deployment's life are a sign of forged events. */
+/** Most Redis servers that are remembered. More server ids than this in one deployment suggest forged events. */
 const MAX_SERVERS = 256;
 
 /**
- * Bounds on one client's wall clock, and on the clock of the server it talks to.
+ * Computes bounds for the offsets of one client's wall clock, and of the clock of the Redis server that it uses.
  *
- * A batch was built before it came, and after the batch before it had been answered here. A grant was given between the
- * call and its outcome. Both are bounds, not estimates: a slow network or a pause makes them wider, and never wrong.
+ * Two facts give the bounds. The client built a batch after the exporter had responded to the previous one, and before
+ * the batch arrived. Redis granted a lock between the start and the end of the client's acquire call. A slow network or
+ * a pause makes these bounds wider, but never wrong.
  */
 export class ClientClock {
   #receivedMs = Number.NEGATIVE_INFINITY;
   #client = UNKNOWN;
   #serverId: string | undefined;
-  /** From the server's clock to the client's. */
+  /** Bounds of the offset that converts a time on the server's clock to the client's clock. */
   #leastMs = 0;
   #mostMs = 0;
 
-  /** Records the arrival of a batch. @param isNext no batch before it is missing */
+  /**
+   * Records the arrival of a batch.
+   * @param isNext whether the batch directly follows the previous one, with none missing in between
+   */
   hear({ sentAtMs, receivedMonoMs }: BatchFacts, isNext: boolean): void {
     const builtAfterMs = isNext ? this.#receivedMs : Number.NEGATIVE_INFINITY;
     this.#client = { leastMs: builtAfterMs - sentAtMs - ROUNDING_MS, mostMs: receivedMonoMs - sentAtMs };
     this.#receivedMs = receivedMonoMs;
   }
 
-  /** Records a grant of the current batch. */
+  /** Updates the offset between the server's clock and the client's, from a grant in the current batch. */
   granted({ atMs, waitMs, serverUs }: AcquireEvent, serverId: string | undefined): void {
     if (serverUs === undefined) return;
     const serverMs = serverUs / US_PER_MS;
@@ -112,7 +128,7 @@ export class ClientClock {
     this.#mostMs = atMs + ROUNDING_MS - serverMs;
   }
 
-  /** Passes on the bounds for the server of the last grant. */
+  /** Reports to `clocks` the offset between our monotonic clock and the server that made this client's latest grant. */
   shareWith(clocks: ServerClocks, nowMs: number): void {
     if (this.#serverId === undefined) return;
     const { leastMs, mostMs } = this.#client;
@@ -120,11 +136,14 @@ export class ClientClock {
   }
 }
 
-/** How the clocks of the Redis servers differ, from what all clients report. */
+/** The offset of each Redis server's clock from our monotonic clock, combined from the reports of all clients. */
 export class ServerClocks {
   readonly #known = new Map<string, Offset & { readonly atMs: number }>();
 
-  /** Narrows the bounds of a server's clock. Bounds that exclude each other say that a clock was set: both are kept. */
+  /**
+   * Intersects the known bounds of a server's offset with new ones. If the two ranges do not overlap, a clock was
+   * changed, and the bounds are widened to cover both.
+   */
   learn(serverId: string, offset: Offset, nowMs: number): void {
     if (!this.#known.has(serverId) && this.#known.size >= MAX_SERVERS) return;
     const before = this.offsetOf(serverId, nowMs);
@@ -138,7 +157,7 @@ export class ServerClocks {
     });
   }
 
-  /** The bounds now: they grow with the time since the last report. */
+  /** The current bounds of a server's offset. They widen with the time since the last report, to allow for drift. */
   offsetOf(serverId: string, nowMs: number): Offset {
     const known = this.#known.get(serverId);
     if (known === undefined) return UNKNOWN;
@@ -147,7 +166,7 @@ export class ServerClocks {
   }
 }
 
-/** When each Redis server was first heard of. Servers beyond the bound count as known from the beginning. */
+/** Remembers when each Redis server's id first appeared. Servers beyond `MAX_SERVERS` count as known from the start. */
 export class ServerHistory {
   readonly #firstMs = new Map<string, number>();
   #last: string | undefined;
@@ -159,7 +178,7 @@ export class ServerHistory {
     if (!this.#firstMs.has(serverId) && this.#firstMs.size < MAX_SERVERS) this.#firstMs.set(serverId, nowMs);
   }
 
-  /** Whether a server was first named after this awake time. */
+  /** Whether a server's id first appeared after the time `ms`, which is an {@link AwakeTime}. */
   isNewerThan(serverId: string, ms: number): boolean {
     return (this.#firstMs.get(serverId) ?? Number.NEGATIVE_INFINITY) > ms;
   }

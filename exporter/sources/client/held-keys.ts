@@ -9,17 +9,17 @@ export interface ReportedLock {
   /** Name of the key, one character for each byte. */
   readonly name: string;
   readonly resource: string;
-  /** Its client may use another database. Default false. */
+  /** It is not confirmed that the lock's client uses the Redis database that the exporter reads. Default false. */
   readonly isDatabaseUnknown?: boolean;
 }
 
-/** The locks whose keys are sampled by name. */
+/** The locks that clients report as held. The exporter reads their keys by name, without a SCAN. */
 export interface ReportedLocks {
-  /** Their lock ids. */
+  /** Returns the ids of the locks whose keys should be read. */
   list(): readonly string[];
   /** Undefined once the lock is released, and when the reported key does not match the lock id. */
   find(lock: string): ReportedLock | undefined;
-  /** Holds evicted since the start, whose keys are no longer sampled. */
+  /** Number of holds evicted from the exporter's table since it started. Their keys are no longer read. */
   readonly evicted: number;
 }
 
@@ -31,13 +31,16 @@ export type HeldKeyReading = {
   /** Redis's clock at the reading; comparable only within one `serverId`, which is `null` where it is not known. */
   readonly serverUs: number;
   readonly serverId: string | null;
-  /** Another database of the server has keys. Only asked for a client whose database is unknown. Default false. */
+  /**
+   * Another database of the server has keys, so a missing lock key may be there. This is checked only if a client's
+   * database is unknown. Default false.
+   */
   readonly hasOtherDatabases?: boolean;
 } & (
   | { readonly state: 'gone' }
   | {
       readonly state: 'there';
-      /** `null`: without expiry. */
+      /** The key's TTL; `null` if it has none. */
       readonly leftMs: number | null;
       /** Digest of the value; `null` when it is no string, or too large to read. */
       readonly owner: string | null;
@@ -47,7 +50,7 @@ export type HeldKeyReading = {
 /** A key in Redis as it was read. */
 export interface SeenKey {
   readonly owner: string | null;
-  /** Life left now; `null`: without expiry. */
+  /** The key's remaining TTL now; `null` if it has none. */
   readonly leftMs: number | null;
   /** Redis's clock at the reading. */
   readonly seenUs: number;
@@ -55,17 +58,17 @@ export interface SeenKey {
   readonly expiresUs: number | null;
 }
 
-/** A lock key as a sweep saw it. */
+/** A lock key as the periodic SCAN saw it. */
 export interface SweptKey {
   readonly resource: string;
-  /** Whether a client reports events about this lock, by the owner's token. */
+  /** Whether the owner's token shows that its client reports events about this lock. */
   readonly reports: 'yes' | 'no' | 'unknown';
-  /** Life left now, counted from the last reading; `null`: without expiry. */
+  /** The key's remaining TTL now, estimated from the last read; `null` if it has none. */
   readonly leftMs: number | null;
   readonly owner: string | null;
   /** Redis's clock at the last reading. */
   readonly lastSeenUs: number;
-  /** The same clock at the key's expiry; `null`: without expiry. */
+  /** Redis's clock at the key's expiry; `null`: without expiry. */
   readonly expiresUs: number | null;
 }
 
@@ -74,7 +77,10 @@ export interface SweptKey {
  */
 export type KeyStanding = 'held' | 'orphan' | 'foreign';
 
-/** After this many samples without the key, its holder is dead or will report the loss itself. */
+/**
+ * A key is no longer read after this many samples in a row found it gone. By then its holder is dead, or will report
+ * the loss itself.
+ */
 const MAX_GONE_SAMPLES = 12;
 
 /** The keys that clients have reported with their holds. */
@@ -104,7 +110,9 @@ export class HeldKeys implements ReportedLocks {
     return undefined;
   }
 
-  /** The key of a lock, with one character for each byte, if a remembered hold has it. */
+  /**
+   * The key of a lock, with one character for each byte, if a client reported it with a hold that is still remembered.
+   */
   keyOf(lock: string): string | undefined {
     for (const hold of this.#table.holdsOf(lock)) {
       const name = this.#checkedKey(hold);
@@ -126,7 +134,10 @@ export class HeldKeys implements ReportedLocks {
         hold.goneSamples = state === 'gone' ? hold.goneSamples + 1 : 0;
   }
 
-  /** A key that does not match the lock id is dropped, because a forged event could make the exporter read any key. */
+  /**
+   * Returns the key that the client reported with a hold, after checking that it hashes to the lock id. A key that does
+   * not is discarded, because otherwise a forged event could make the exporter read any key.
+   */
   #checkedKey(hold: Hold): string | undefined {
     if (hold.keyBase64 === undefined) return undefined;
     const key = Buffer.from(hold.keyBase64, 'base64');
@@ -139,7 +150,10 @@ export class HeldKeys implements ReportedLocks {
   }
 }
 
-/** A hold that ended without a release is still read, because its key may stay or be renewed. */
+/**
+ * Whether the hold's key should be read from Redis. This includes a hold that ended without a release, because its key
+ * may stay or still be renewed.
+ */
 function isToRead(hold: Hold): boolean {
   return hold.keyBase64 !== undefined && !hold.is('settled') && hold.goneSamples < MAX_GONE_SAMPLES;
 }

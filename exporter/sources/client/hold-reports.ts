@@ -24,7 +24,7 @@ export class HoldReports {
   readonly #overlaps: Overlaps;
   readonly #splitBrains: SplitBrains;
   readonly #ghosts: Ghosts;
-  /** Awake time of the current report. */
+  /** Arrival time of the report being applied. It is monotonic, and does not count pauses of the exporter's process. */
   #nowMs = 0;
 
   constructor(table: HoldTable, overlaps: Overlaps, splitBrains: SplitBrains, ghosts: Ghosts) {
@@ -34,7 +34,10 @@ export class HoldReports {
     this.#ghosts = ghosts;
   }
 
-  /** @param serverId source of the event's times and fences */
+  /**
+   * Applies one event of a lock client, and returns the problems that it reveals.
+   * @param serverId the Redis server from which the event's times and fencing tokens come
+   */
   applyEvent(
     event: LockEvent,
     producer: Producer,
@@ -70,7 +73,7 @@ export class HoldReports {
     return notOwned ? this.#notOwned(notOwned, producer, serverId) : NOTHING;
   }
 
-  /** Applies one hold of a full set. */
+  /** Applies one entry of the list in which a client reports all its current holds. */
   applyHold(
     report: ReportedHold,
     producer: Producer,
@@ -91,13 +94,16 @@ export class HoldReports {
     return hold;
   }
 
-  /** Nobody reports the hold any more. */
+  /** Ends a hold, because it was released or its client no longer reports it. */
   end(hold: Hold): void {
     this.#ghosts.clear(hold);
     this.#table.end(hold);
   }
 
-  /** The first report, whatever its kind, sets the lease, which decides how long the client may be silent. */
+  /**
+   * Finds a hold, or adds it. The first report with a lease sets `leaseMs`, whatever its kind, because the lease
+   * decides how long the client may send nothing before it counts as silent.
+   */
   #holdOf(facts: HoldFacts & { readonly leaseMs?: number }, producer: Producer): Hold {
     const hold = this.#table.find(facts.owner) ?? this.#table.add(facts, producer, this.#nowMs);
     if (hold.leaseMs === 0) hold.leaseMs = facts.leaseMs ?? 0;
@@ -128,8 +134,8 @@ export class HoldReports {
   }
 
   /**
-   * A hold that first appears in an out-of-order batch may have been released since, in a batch that went to an earlier
-   * run of the exporter. If it was not, the client's next full set revives it.
+   * Ends a hold that first appears in an out-of-order batch, because its release may have gone to the exporter before a
+   * restart. If the lock is still held, the client's next full list of holds revives the hold.
    */
   #reportedOutOfOrder(hold: Hold): void {
     if (hold.state === 'unknown') this.#table.end(hold);
@@ -148,7 +154,8 @@ export class HoldReports {
     }
     hold.grant(grantUs, serverId, fence);
     hold.leaseEndUs ??= grantUs + hold.leaseMs * 1000;
-    // Nothing to compare it with, as with most grants.
+    // Skip the detectors if the grant came after all other holds of the lock, on the same server. That is the usual
+    // case.
     if (hold.isFront && !hold.history?.isOnSeveralServers) return NOTHING;
     const found = findings ?? [];
     this.#splitBrains.compare(hold, this.#nowMs, found);
@@ -159,7 +166,7 @@ export class HoldReports {
 
   #renewed(event: RenewEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
-    // Only the watchdog's renewals are scheduled, so only they report lateness.
+    // A renewal with `lateMs` came from a watchdog, because only a scheduled renewal can be late.
     if (event.lateMs !== undefined) hold.mark('watchdog');
     if (producer.isOutOfOrder) this.#reportedOutOfOrder(hold);
     if (producer.isOutOfOrder || hold.is('settled') || hold.is('givenUp')) return NOTHING;
@@ -196,7 +203,10 @@ export class HoldReports {
     if (hold.state !== 'ended') hold.state = 'lost';
   }
 
-  /** Applies a not-owned answer. The work was still running, unless the answer was to a release. */
+  /**
+   * Applies an event that shows that the holder no longer owns its lock. Unless the event is a release, the holder was
+   * still working at that time.
+   */
   #notOwned(event: NotOwnedEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
     const findings: Finding[] = [];
@@ -238,7 +248,7 @@ export class HoldReports {
   }
 }
 
-/** A second grant with the same token, by another server. */
+/** Whether the event is a second grant of this hold's token by another server, as happens with a Redlock. */
 function isOfAnotherMaster(
   { serverId: first, grantUs }: Hold,
   event: AcquireEvent,

@@ -4,7 +4,7 @@ import { LinkedList } from '../../model/linked-list.js';
 import { Hold, type HoldFacts, LockHistory, partyOf } from './hold.js';
 import type { Producer } from './producers.js';
 
-/** Bounds of a ledger. The oldest is evicted first. */
+/** Limits on the holds and lock clients that the exporter remembers. Above a limit, the oldest entry is evicted. */
 export interface LedgerLimits {
   /** Most holds that have not ended. */
   readonly maxHolds: number;
@@ -20,32 +20,40 @@ export interface Evicted {
   producers: number;
 }
 
-/** Holds of one lock that are remembered, those that have ended included. */
+/** Most holds that are remembered for one lock, including those that have ended. */
 export const HOLDS_PER_LOCK = 12;
-/** A lock with readers or reentrant entries keeps up to this number, as long as none has ended. */
+/**
+ * Higher limit for a lock that has many holds at once (readers or reentrant holds). It applies while none has ended.
+ */
 const SHARED_HOLDS_PER_LOCK = 128;
-/** Holds that have not ended may exceed their limit by this share before they are cut back to it, since that walks over all. */
+/**
+ * Active holds may exceed their limit by this share before eviction starts. They are evicted in bulk, because each
+ * eviction iterates over the table.
+ */
 const EVICT_SHARE = 1 / 16;
 /** An ended hold is remembered this long after its lease, unless it is evicted: late reports and samples refer to it. */
 const KEEP_ENDED_MS = 600_000;
-/** Ended holds whose age is checked in one second. */
+/** Most ended holds that one call of `age` checks. It is called once a second. */
 const MAX_CHECKS = 1000;
 
-/** More names of resources are a sign of forged events. */
+/** Most resource names that are interned. More distinct names than this suggest forged events. */
 const MAX_SHARED = 1024;
 
 const NO_HOLDS: readonly Hold[] = Object.freeze([]);
 
-/** All holds, by owner and by lock. A hold is active, and listed with its client, until it has ended. */
+/**
+ * The holds that lock clients (`Producer`) have reported, indexed by owner and by lock. A hold is active until it has
+ * ended, and active holds are also indexed by client.
+ */
 export class HoldTable {
   #limits: LedgerLimits;
-  /** In the order in which they became known. */
+  /** All holds by the digest of their token, in the order in which they were first reported. */
   readonly #byOwner = new Map<string, Hold>();
-  /** The youngest first. Most locks have one hold, which needs no list. */
+  /** The holds of each lock, the newest first. Most locks have one hold, which is stored without an array. */
   readonly #byLock = new Map<string, Hold | Hold[]>();
   readonly #resources = new Map<string, string>();
   readonly #active = new Map<Producer, LinkedList<Hold>>();
-  /** In the order in which they ended, except for holds that {@link age} moved to the end. */
+  /** The ended holds, in the order in which they ended, except for holds that {@link age} moved to the back. */
   readonly #ended = new LinkedList<Hold>();
   /** Cache of the last lookup, because consecutive events are often about the same hold. */
   #found: Hold | undefined = undefined;
@@ -75,7 +83,7 @@ export class HoldTable {
     return this.#evicted.holds;
   }
 
-  /** Order of the youngest hold. */
+  /** The sequence number (`Hold.order`) of the hold that was added last. */
   get lastOrder(): number {
     return this.#order;
   }
@@ -107,7 +115,7 @@ export class HoldTable {
     return holds instanceof Hold ? [holds] : holds;
   }
 
-  /** Ids of the locks that have such a hold. */
+  /** Ids of the locks that have at least one hold for which `isWanted` is true. */
   locksWith(isWanted: (hold: Hold) => boolean): string[] {
     const locks: string[] = [];
     this.#byLock.forEach((holds, lock) => {
@@ -116,7 +124,7 @@ export class HoldTable {
     return locks;
   }
 
-  /** Later holds of its lock that were evicted while this one was active. */
+  /** Holders that were granted the lock after `hold` and before `untilUs`, but were evicted while `hold` was active. */
   forgottenDuring(hold: Hold, serverId: string | undefined, untilUs: number): Others {
     return this.#forgottenGrants.during(hold, serverId, untilUs);
   }
@@ -135,7 +143,7 @@ export class HoldTable {
     return hold;
   }
 
-  /** The hold has ended. It is remembered, as the last one that ended. */
+  /** Marks a hold as ended, and moves it to the back of the list of ended holds. */
   end(hold: Hold): void {
     hold.state = 'ended';
     if (hold.is('forgotten')) return;
@@ -149,7 +157,7 @@ export class HoldTable {
     this.#evictActive();
   }
 
-  /** An ended hold is reported again as held. */
+  /** Makes an ended hold active again, because its client has reported that it still holds the lock. */
   revive(hold: Hold, producer: Producer): void {
     if (hold.is('forgotten')) return;
     hold.producer = producer;
@@ -157,12 +165,15 @@ export class HoldTable {
     this.#evictActive();
   }
 
-  /** The client is forgotten, and its holds have ended. */
+  /** Removes a client from the index. The caller must have ended its holds. */
   removeProducer(producer: Producer): void {
     this.#active.delete(producer);
   }
 
-  /** Forgets holds that ended long ago, the first that ended first. One with a long lease is put back behind the others. */
+  /**
+   * Removes ended holds after `KEEP_ENDED_MS`, starting with the hold that ended first. A hold whose lease is still
+   * running is moved to the back of the list, so that it does not block the others.
+   */
   age(nowMs: number): void {
     let checks = Math.min(this.#ended.size, MAX_CHECKS);
     for (const hold of this.#ended) {
@@ -227,7 +238,7 @@ export class HoldTable {
     const oldest = holds.length - 1;
     let index = oldest;
     while (index > 0 && holds[index]?.state !== 'ended') index -= 1;
-    // Never the youngest, which has just been added.
+    // If no older hold has ended, evict the oldest. Never evict the hold at index 0, which was just added.
     if (index === 0) index = oldest;
     const evicted = holds[index];
     if (!evicted) return;
@@ -255,10 +266,15 @@ export class HoldTable {
 }
 
 const NONE: Others = Object.freeze({ others: [], moreOthers: 0 });
-/** Grants that are counted by their times, beyond those that are named. */
+/**
+ * Most evicted grants of which only the time is kept, after the first `MAX_OTHERS` that keep their holder's details.
+ */
 const MAX_TIMES = 256;
 
-/** Later holds of a lock: the first by their names, more by the times of their grants, the rest as a number. */
+/**
+ * The evicted grants that followed one hold, in decreasing detail: the first few with their holders (`named`), further
+ * ones only as times (`grantsUs`), and the `rest` only as a count.
+ */
 interface LaterGrants {
   readonly named: Party[];
   readonly grantsUs: number[];
@@ -266,14 +282,14 @@ interface LaterGrants {
 }
 
 /**
- * Holds that were evicted from the history of their lock while one granted before them had not ended. Should the earlier
- * one turn out to have overlapped them, its suspect window begins with the first of them. Nothing is kept as long as
- * the oldest hold of a lock has ended, as nearly all have.
+ * Summarises holds that were evicted while an earlier hold of the same lock was still active. If the earlier hold later
+ * turns out to have overlapped them, the summary shows when the overlap began and who else had the lock. It is usually
+ * empty, because a lock's oldest hold has nearly always ended.
  */
 class ForgottenGrants {
   readonly #byHold = new Map<Hold, LaterGrants>();
 
-  /** `later` is evicted; `hold` became known before it and has not ended. */
+  /** Records the grant of `later`, which is being evicted, for the older and still active `hold`. */
   add(hold: Hold, later: Hold): void {
     const { grantUs } = later;
     if (grantUs === undefined || !isGrantedAfter(later, hold) || later.sharesWith(hold)) return;
@@ -287,7 +303,10 @@ class ForgottenGrants {
     else grants.rest += 1;
   }
 
-  /** Forgotten grants by the server of `hold` after its own and before this time, the first forgotten first. */
+  /**
+   * The evicted grants that the server of `hold` made after `hold` and before `untilUs`, in the order of their
+   * eviction.
+   */
   during(hold: Hold, serverId: string | undefined, untilUs: number): Others {
     const grants = this.#byHold.get(hold);
     if (!grants || hold.serverId !== serverId) return NONE;
@@ -297,7 +316,7 @@ class ForgottenGrants {
     return { others, moreOthers: timed + (timed === MAX_TIMES ? rest : 0) };
   }
 
-  /** The hold itself is evicted. */
+  /** Drops the grants that were recorded for a hold, because that hold is itself being removed. */
   delete(hold: Hold): void {
     if (this.#byHold.size > 0) this.#byHold.delete(hold);
   }

@@ -2,11 +2,15 @@ import type { Party, SuspectWindow } from '../../findings/finding.js';
 import type { Linked, LinkedList } from '../../model/linked-list.js';
 import type { Producer } from './producers.js';
 
-/** Facts that are true or not, as bits of one number: fields of their own would take a quarter of the memory of a hold. */
+// State of the holds that lock clients report. A hold lasts from the grant of a lock until its holder is done, and its
+// "work" is the application code that runs under the lock. Times in µs are on a Redis server's clock. "Awake time" is
+// the exporter's monotonic time, not counting pauses of its own process.
+
+/** Boolean flags of a hold, packed into one number. Separate fields would take a quarter of a hold's memory. */
 const MARKS = {
-  /** The work has settled. */
+  /** The holder's work has finished, successfully or not. */
   settled: 1,
-  /** `workedUntilUs` is the end of the work, to one round trip, and not just a lower bound. */
+  /** `workedUntilUs` is the real end of the work, accurate to one round trip, and not just a lower bound. */
   endKnown: 2,
   /** Its owner sent a release, or shut down. */
   givenUp: 4,
@@ -16,13 +20,15 @@ const MARKS = {
   watchdog: 16,
   /** Its client stopped renewing at `maxHoldMs`. */
   reachedMaxHold: 32,
-  /** Several masters granted it, with one token: a majority lock, which does so on purpose. */
+  /** Several masters granted the lock with the same token, which a majority lock such as Redlock does on purpose. */
   onManyMasters: 64,
-  /** Its key was gone before its lease ended: it was given back, though no report says so. */
+  /**
+   * The key was gone before its lease ended, so the lock counts as released although the client did not report that.
+   */
   freed: 128,
-  /** Its key was still there when its lease was about to end: it was not given back. A renewal removes this mark. */
+  /** The key still existed just before its lease ended, so the lock was not released. A renewal clears this flag. */
   keptToEnd: 256,
-  /** Findings that were reported of this hold. */
+  /** The flags from here to `splitBrain` record which problems were already reported for this hold. */
   overlap: 512,
   loss: 1024,
   abandoned: 2048,
@@ -30,9 +36,9 @@ const MARKS = {
   regression: 8192,
   likelySplitBrain: 16_384,
   splitBrain: 32_768,
-  /** Evicted from the table, and kept only until an overlap is measured or a suspicion dropped. */
+  /** The hold was evicted from the table. A detector may still refer to it, for an `openOverlap` or a `suspicion`. */
   forgotten: 65_536,
-  /** Its key matches its lock id. */
+  /** The key that the client reported was checked, and matches the lock id. */
   keyChecked: 131_072,
 } as const;
 type HoldMark = keyof typeof MARKS;
@@ -57,39 +63,44 @@ interface Suspicion {
   /** Digest of the other owner. */
   readonly found: string | undefined;
   /**
-   * One batch that was built after the sample still reported the hold. A second is needed, because a paused client may
-   * send a batch before it reads the pending answer to its release.
+   * One batch that was built after the sample still reported the hold. A second such batch is needed to prove a loss,
+   * because a paused client may send a batch before it reads the pending reply to its release.
    */
   isStillHeld: boolean;
 }
 
-/** An overlap that was reported without its length. */
+/**
+ * An overlap (another holder got the lock during this hold's work) that was reported, but whose length is not yet
+ * known.
+ */
 interface OpenOverlap {
-  /** The suspect window as it was reported last. */
+  /** The period of the overlap and the other holders, as they were last reported. */
   window: SuspectWindow;
-  /** Awake times at which it was reported, and at which the holder's end became known. */
+  /** Awake times at which the overlap was reported, and at which the exporter learnt that this hold had ended. */
   readonly reportedMs: number;
   endedMs: number | undefined;
 }
 
 /**
- * One hold of one lock, merged from reports in whatever order they arrive. A token is never shared and never reused, so its
- * digest identifies the hold.
+ * One hold of one lock, merged from reports in whatever order they arrive. A token is never shared or reused, so its
+ * digest (`owner`) identifies the hold. The states are:
  *
- * A hold is `unknown` until a report says that its client has the lock: a grant, a renewal or a full set of holds makes it `live`.
- * It is `lost` as soon as client or exporter know that the lock is gone while the work goes on, and `silent` when its client
- * sends nothing beyond the lease; a silent one is live again with the client's next batch. Each of them has `ended` when the work
- * settled, or when nobody reports the hold any more. In the latter case a later renewal or set of holds revives it.
+ * - `unknown`: no report has said yet that the client has the lock.
+ * - `live`: a grant, a renewal or the client's full list of holds has said so.
+ * - `lost`: the client or the exporter knows that the lock is gone, while the work goes on.
+ * - `silent`: the client has sent nothing until after the lease ended. Its next batch makes the hold `live` again.
+ * - `ended`: the work has finished, or the client no longer reports the hold. In the second case, a later renewal or
+ *   list of holds revives it.
  */
 export class Hold implements Linked<Hold> {
   readonly lock: string;
   readonly owner: string;
   readonly resource: string;
-  /** Undefined for a plain lock. */
+  /** The lock type, such as `read` or `reentrant`. Undefined for a plain lock. */
   readonly form: string | undefined;
-  /** Rises with each hold that becomes known. */
+  /** Sequence number of the hold, in the order in which holds were first reported. */
   readonly order: number;
-  /** Awake time at which it became known, in whole ms. */
+  /** Awake time at which the hold was first reported, in whole ms. */
   readonly knownMs: number;
   producer: Producer;
   #state: HoldState = 'unknown';
@@ -99,21 +110,21 @@ export class Hold implements Linked<Hold> {
   goneSamples = 0;
   traceId: string | undefined = undefined;
   fence: number | undefined = undefined;
-  /** The server that granted it, and its clock at the grant and at the end of the lease. */
+  /** The server that granted the lock. `grantUs` and `leaseEndUs` are on that server's clock. */
   serverId: string | undefined = undefined;
   grantUs: number | undefined = undefined;
   leaseEndUs: number | undefined = undefined;
   leaseMs = 0;
   #leaseEndMs = 0;
-  /** The work went on until then at least, by the clock of this server. */
+  /** The holder was working at least until this time, on the clock of `workedServer`. */
   workedUntilUs: number | undefined = undefined;
   workedServer: string | undefined = undefined;
-  /** Redis's clock when it answered the release. */
+  /** Redis's clock when it replied to the release. */
   releasedUs: number | undefined = undefined;
   /** Worst delay of the client's event loop during the hold, in whole ms. */
   loopDelayMs: number | undefined = undefined;
 
-  /** Undefined: it is the only hold of its lock. */
+  /** Summary of all remembered holds of the same lock. Undefined if this is the lock's only hold. */
   history: LockHistory | undefined = undefined;
   suspicion: Suspicion | undefined = undefined;
   openOverlap: OpenOverlap | undefined = undefined;
@@ -150,7 +161,7 @@ export class Hold implements Linked<Hold> {
     this.producer.countLive(this.resource, wasLive ? -1 : 1);
   }
 
-  /** Awake time at which the lease is over at the latest, counted from the receipt, in whole ms. */
+  /** Latest possible end of the lease, in whole ms of awake time. The lease is counted from when its report arrived. */
   get leaseEndMs(): number {
     return this.#leaseEndMs;
   }
@@ -160,19 +171,24 @@ export class Hold implements Linked<Hold> {
     if (awakeMs < this.producer.leasesEndFromMs) this.producer.leasesEndFromMs = awakeMs;
   }
 
-  /** No known fact about the other holds of its lock can make a finding with it. */
+  /**
+   * Whether this hold began after all known activity of the lock's other holds, so that it cannot conflict with them.
+   */
   get isFront(): boolean {
     return this.history === undefined || this.history.isFront(this);
   }
 
-  /** Whether both may have the lock at the same time: two readers, or two entries of one owner, which have the same fence. */
+  /**
+   * Whether both holds may have the lock at the same time. That is true for two readers, and for two reentrant holds of
+   * one owner, which have the same fencing token.
+   */
   sharesWith(other: Hold): boolean {
     if (this.form !== other.form) return false;
     if (this.form !== 'reentrant') return this.form === 'read';
     return this.fence === undefined || other.fence === undefined || this.fence === other.fence;
   }
 
-  /** Its grant becomes known. */
+  /** Records the time, the server and the fencing token of the grant. */
   grant(grantUs: number, serverId: string | undefined, fence: number | undefined): void {
     this.grantUs = grantUs;
     this.serverId = serverId;
@@ -180,13 +196,13 @@ export class Hold implements Linked<Hold> {
     this.history?.granted(this);
   }
 
-  /** Its fence becomes known, if it was not. */
+  /** Records the fencing token, unless it is already known. */
   learnFence(fence: number | undefined): void {
     this.fence ??= fence;
     this.history?.fenced(this.fence);
   }
 
-  /** Its work went on until then. */
+  /** Records that the holder was working until `untilUs`, on the clock of `serverId`. */
   work(untilUs: number, serverId: string): void {
     this.workedUntilUs = untilUs;
     this.workedServer = serverId;
@@ -207,28 +223,35 @@ export class Hold implements Linked<Hold> {
 }
 
 /**
- * A summary of the remembered holds of one lock, from the second hold on. It knows the latest time that any of them
- * reported, so that a hold that was granted after all of these times need not be compared with each of them. On a busy
- * lock that is nearly every hold.
+ * Summary of the remembered holds of one lock, created when the lock gets its second hold. It tracks the latest time
+ * that any of the holds reported. A hold that was granted after that time need not be compared with each of the others,
+ * and on a busy lock that is nearly every hold.
  */
 export class LockHistory {
   readonly #holds: Hold[];
-  /** Several servers may have granted its holds. */
+  /** The lock's holds may have been granted by more than one server. */
   isOnSeveralServers = false;
-  /** The hold that began after all the others, by one server's clock: no known fact about them affects it. */
+  /**
+   * The hold that was granted after all known activity of the other holds, on one server's clock, if there is such a
+   * hold.
+   */
   #front: Hold | undefined = undefined;
-  /** The server of the last grant, and the latest grant or work by its clock. */
+  /**
+   * The server that made the last grant. `#latestUs` is the latest time of any grant or work on that server's clock.
+   */
   #serverId: string | undefined = undefined;
   #latestUs = Number.NEGATIVE_INFINITY;
   #highestFence = Number.NEGATIVE_INFINITY;
 
-  /** @param holds of the lock, of which there is one so far. The list is shared with the table */
+  /** @param holds the lock's holds, only one so far. `HoldTable` shares this array, and adds further holds to it */
   constructor(holds: Hold[]) {
     this.#holds = holds;
     this.#changeServer(holds[0]?.serverId);
   }
 
-  /** Whether this hold can neither overlap nor have too low a fence, as far as the others are known. */
+  /**
+   * Whether the summary already shows that this hold overlaps no known hold, and that its fencing token is not too low.
+   */
   isFront(hold: Hold): boolean {
     return hold === this.#front;
   }
@@ -237,7 +260,7 @@ export class LockHistory {
     return this.#holds.length;
   }
 
-  /** The hold is evicted. */
+  /** Removes a hold that is being evicted. */
   remove(hold: Hold): void {
     if (hold === this.#front) this.#front = undefined;
     if (hold === this.#holds.at(-1)) this.#holds.pop();
@@ -254,7 +277,7 @@ export class LockHistory {
     const isLater = grantUs >= this.#latestUs && (fence === undefined || fence > this.#highestFence);
     this.#front = isLater ? hold : undefined;
     this.#latestUs = Math.max(this.#latestUs, grantUs);
-    // The report of its end may have come first.
+    // Include the end of the hold's work, which may have been reported before its grant.
     if (hold.workedServer === this.#serverId) this.worked(hold);
     this.fenced(fence);
   }
@@ -264,8 +287,8 @@ export class LockHistory {
   }
 
   /**
-   * Records how long the work of a hold ran. A time from another server's clock cannot be compared, so it clears the
-   * front.
+   * Records how long the work of a hold ran. A time from another server's clock cannot be compared with the summary, so
+   * it clears `#front`, and the holds are then compared one by one.
    */
   worked({ workedUntilUs = Number.NEGATIVE_INFINITY, workedServer }: Hold): void {
     if (workedServer !== this.#serverId) this.#front = undefined;
@@ -286,7 +309,7 @@ export class LockHistory {
   }
 }
 
-/** The hold as a side of a finding. */
+/** Describes the holder for the report of a problem, such as one of the two holders in an overlap. */
 export function partyOf({ owner, fence, grantUs, serverId, producer, traceId }: Hold): Party {
   const { name, app, instance } = producer;
   return { owner, fence, grantUs, serverId, producer: name, app, instance, traceId };

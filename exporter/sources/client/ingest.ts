@@ -7,13 +7,16 @@ import { DropCounts, type DropIncrement, SeqWindow } from './batch-counts.js';
 import { ProducerTable, SAME_START_MS } from './producers.js';
 import { type BatchFacts, type EventsRead, type HoldsPart, readEnvelope, readEvents } from './read-batch.js';
 
+// Receives the batches of events that lock clients send over HTTP. A producer is one sending client, which numbers its
+// batches (`seq`). A store is one monitored Redis database with its own state; each batch is for one store.
+
 /** Receives each accepted batch: its events in order, then its holds, then the heartbeat. */
 export interface ReportPort {
   applyEvents(events: readonly LockEvent[], batch: BatchFacts): void;
   /** Not called for a batch without `holds`. */
   applyHolds(part: HoldsPart, batch: BatchFacts): void;
   heartbeat(batch: BatchFacts): void;
-  /** Requests to the client that go into the answer. */
+  /** Returns the requests to include in the HTTP response, such as asking the client for its full list of holds. */
   wishes(batch: BatchFacts): Wishes;
 }
 
@@ -36,32 +39,41 @@ type IngestCounter =
 export interface IngestOptions {
   readonly epoch: string;
   readonly clock: Clock;
-  /** By store; it may change. If a call throws, only the report of that call is lost. */
+  /**
+   * The receiver of each store, by store name. The map may change at runtime. If a receiver's method throws, only the
+   * data of that call is lost.
+   */
   readonly ports: Pick<ReadonlyMap<string, ReportPort>, 'get' | 'keys'>;
-  /** The store of a database, for a client whose user chose none. Undefined: the store that the batch names. */
+  /**
+   * Finds the store for a Redis database number, for clients that have no store configured. If it returns undefined,
+   * the batch goes to the store that it names.
+   */
   readonly portOfDatabase?: (db: number) => StorePort | undefined;
-  /** @param labels values in the order of the catalogue */
+  /** Increases a counter. @param labels label values, in the order in which the metric catalogue lists the labels */
   readonly count: (counter: IngestCounter, amount: number, ...labels: readonly string[]) => void;
-  /** Called with an error that the port threw, which is a bug of this program and no problem of the batch. */
+  /** Called when a `ReportPort` throws. That means a bug in the exporter, not an invalid batch. */
   readonly onInternalError: (error: unknown) => void;
   readonly limits?: Partial<typeof DEFAULT_LIMITS>;
 }
 
-/** The answer to a batch. A refusal is final: the same body would be refused again. */
+/** The HTTP response to a batch. A refusal is final: the same body would be refused again. */
 export type IngestResult =
   | { readonly status: 200; readonly answer: Answer }
   | { readonly status: 400; readonly refusal: Refusal };
 
 const DEFAULT_LIMITS = {
-  /** About 3 KB each. */
+  /** Most producers that are remembered. Each takes about 3 KB. */
   maxProducers: 10_000,
-  /** A client that holds nothing and does nothing sends nothing; after an hour its resends are over for sure. */
+  /**
+   * A producer is forgotten after this long without a batch, when it can no longer be resending any. It need not be
+   * dead, because an idle client that holds no locks sends nothing.
+   */
   idleMs: 3_600_000,
 };
 
-/** The numbering and the drop counts of one run of a client. */
+/** The sequence numbers and the counts of dropped events of one producer, since the producer last started. */
 interface ProducerRun {
-  /** Includes the store, because an emitter may use one name for several. */
+  /** The store's name and the producer's name, because a client may use one producer name for several stores. */
   readonly name: string;
   /** The store that got its last batch. */
   store: string;
@@ -154,7 +166,9 @@ export class Ingest {
     return { ...this.#answer(events, false), ...wishes };
   }
 
-  /** A resend has the same body, so it is answered alike. */
+  /**
+   * Responds to a resent batch without applying it. Its events are validated again, to give the same result as before.
+   */
   #answerDuplicate(envelope: Envelope): Answer {
     const events = readEvents(envelope.events);
     const received = events.accepted.length + events.reasons.length;
@@ -198,7 +212,9 @@ export class Ingest {
     return { status: 400, refusal: { error: { id, message } } };
   }
 
-  /** Short, since clients quote it in their warnings. */
+  /**
+   * Builds the error message for a batch of an unknown store. It is short, because clients quote it in their warnings.
+   */
   #describeStores(other: string): string {
     const [store, ...more] = this.#options.ports.keys();
     if (more.length > 0)
@@ -226,17 +242,24 @@ function nameOf({ store, producer }: Envelope): string {
 function createRun(envelope: Envelope): ProducerRun {
   const { store, startedAtMs, seq, dropped } = envelope;
   const drops = new DropCounts();
-  // Drops before the first batch seen here are the baseline, because another exporter may have counted them.
+  // If this is not the producer's first batch, take its totals of dropped events as the baseline without counting them,
+  // because another exporter may have counted them already.
   if (seq > 1) drops.advance(dropped);
   return { name: nameOf(envelope), store, startedAtMs, window: new SeqWindow(seq), drops, seenMonoMs: 0 };
 }
 
-/** An emitter that keeps its name across a restart numbers from 1 again. Its batches are not duplicates. */
+/**
+ * Whether the producer has restarted under the same name. It then numbers from 1 again, and its batches are not
+ * resends.
+ */
 function isOfLaterRun(envelope: Envelope, known: ProducerRun): boolean {
   return envelope.startedAtMs - known.startedAtMs >= SAME_START_MS && envelope.seq <= known.window.highest;
 }
 
-/** A batch with the next number is of the known run: the emitter recomputed its start after its clock was set back. */
+/**
+ * Whether this is a late batch from before the producer's restart, as an earlier start time suggests. A batch with the
+ * next sequence number is not: its producer only recomputed its start time after its clock was set back.
+ */
 function isOfEarlierRun(envelope: Envelope, known: ProducerRun): boolean {
   return (
     known.startedAtMs - envelope.startedAtMs >= SAME_START_MS && envelope.seq !== known.window.highest + 1

@@ -27,13 +27,13 @@ export interface ClientHold extends Pick<Party, 'owner' | 'app' | 'instance' | '
 /** Holders of one resource. */
 export interface HolderCount {
   readonly resource: string;
-  /** Holds that a client believes in, the unsure ones included. */
+  /** Number of holds that clients believe they have, including those counted in `unsure`. */
   holders: number;
-  /** Holds of clients whose full set is not known, after a restart of the exporter or a gap. */
+  /** Number of holds whose client's reports may be incomplete, because the exporter restarted or events were lost. */
   unsure: number;
 }
 
-/** How full a ledger is. */
+/** Numbers of entries in the tables of a {@link Ledger}. */
 export interface LedgerSize {
   /** Holds that have not ended. */
   readonly holds: number;
@@ -45,7 +45,7 @@ export interface LedgerSize {
   readonly evicted: Readonly<Evicted>;
 }
 
-/** About 500 bytes for each hold. */
+/** Default sizes of the tables. Each hold takes about 500 bytes. */
 export const DEFAULT_LEDGER_LIMITS: LedgerLimits = {
   maxHolds: 120_000,
   maxEnded: 30_000,
@@ -65,7 +65,7 @@ const NO_WISHES: Wishes = Object.freeze({});
 const WANTS_HOLDS: Wishes = Object.freeze({ wantsHolds: true });
 const WANTS_BEAT: Wishes = Object.freeze({ wantsBeat: true });
 
-/** A hold whose lock a person freed. */
+/** A hold whose lock an operator has released manually. */
 export interface FreedHold {
   readonly lock: string;
   readonly resource: string;
@@ -74,8 +74,11 @@ export interface FreedHold {
 }
 
 /**
- * Tracks the holds that clients report, compares them with each other and with samples of Redis, and returns findings.
- * Pure: no clock and no I/O; callers pass the time. Never throws.
+ * Tracks the holds that lock clients report, compares them with each other and with samples of Redis, and returns the
+ * problems that it detects (findings). Pure: no clock and no I/O; callers pass the time. Never throws.
+ *
+ * A producer is one reporting client. It sends batches of events, and on request its "full set": the list of all its
+ * current holds, which may span several batches. An owner is the digest of a hold's token, and identifies the hold.
  */
 export class Ledger {
   readonly heldKeys: HeldKeys;
@@ -135,12 +138,14 @@ export class Ledger {
       this.#servers.name(serverId, this.#nowMs);
       producer.nameInSet(this.#reports.applyHold(report, producer, serverId, this.#nowMs, findings));
     }
-    // Without its first part, a set does not prove that other holds have ended.
+    // End the unlisted holds only if the set was received from its first part. A missed part may have listed them.
     if (isLast && producer.pendingSet) this.#completeSet(producer);
     return findings;
   }
 
-  /** Ends a batch, which shows that the producer is alive and still has its holds. */
+  /**
+   * Finishes a batch. Any batch also acts as a heartbeat: it shows that the producer is alive and still has its holds.
+   */
   heartbeat(batch: BatchFacts): readonly Finding[] {
     const producer = this.#enter(batch);
     this.#servers.name(batch.serverId, this.#nowMs);
@@ -159,7 +164,10 @@ export class Ledger {
     return findings;
   }
 
-  /** Requests for the producer's next batch. Call it after {@link heartbeat}. */
+  /**
+   * What to request from the producer in the HTTP response: its full set if reports are missing, or another heartbeat
+   * if one of its holds may be lost. Call it after {@link heartbeat}.
+   */
   wishes(batch: BatchFacts): Wishes {
     const producer = this.#enter(batch);
     if (!producer.hasFullSet) return producer.pendingSet ? NO_WISHES : WANTS_HOLDS;
@@ -183,7 +191,7 @@ export class Ledger {
     return findings;
   }
 
-  /** Call it after the last part of a sample. */
+  /** Records that a sample of the held keys is complete. Call it after the sample's last {@link heldKeysRead}. */
   heldSampleEnded(nowMonoMs: number): void {
     this.#ghosts.heldSampleEnded(this.#time.advance(nowMonoMs));
   }
@@ -194,7 +202,7 @@ export class Ledger {
     return this.#leaseEnds.locks(this.#nowMs);
   }
 
-  /** Whether {@link endingLocks} may name any within this time. */
+  /** Whether {@link endingLocks} may return any lock within the next `ms`. */
   mayEndWithin(ms: number, nowMonoMs: number): boolean {
     this.#nowMs = this.#time.advance(nowMonoMs);
     return this.#leaseEnds.mayHaveAnyBy(this.#nowMs + ms);
@@ -205,7 +213,10 @@ export class Ledger {
     this.#leaseEnds.keysRead(readings);
   }
 
-  /** Judges one key of a sweep. */
+  /**
+   * Classifies a key that the periodic SCAN found as held, orphan or foreign, and checks for renewals after its
+   * release.
+   */
   judgeKey(key: SeenKey, nowMonoMs: number): { standing: KeyStanding; finding: Finding | undefined } {
     this.#nowMs = this.#time.advance(nowMonoMs);
     const finding = this.#zombies.see(key, this.#moment(nowMonoMs));
@@ -226,7 +237,7 @@ export class Ledger {
     return findings;
   }
 
-  /** A sample found the key of this owner gone before its lease ended. */
+  /** Records that a sample found this owner's key gone before its lease ended. */
   freed(owner: string): void {
     const hold = this.#table.find(owner);
     if (hold === undefined) return;
@@ -235,8 +246,8 @@ export class Ledger {
   }
 
   /**
-   * A person freed the lock of this owner, so its client's loss is expected. Returns the hold, for the timeline;
-   * undefined when it is not known here.
+   * Records that an operator has manually released this owner's lock, so the loss that its client will see is expected.
+   * Returns the hold for the lock's timeline, or undefined if the hold is not known.
    */
   freedByPerson(owner: string, nowMonoMs: number): FreedHold | undefined {
     const hold = this.#table.find(owner);
@@ -252,18 +263,21 @@ export class Ledger {
     return this.#table.find(owner) !== undefined;
   }
 
-  /** Whether this process has posted here within the last hour. */
+  /** Whether this client process has sent a batch to this exporter within the last hour. */
   hasSender({ app, instance }: Sender): boolean {
     for (const one of this.#producers.values()) if (one.instance === instance && one.app === app) return true;
     return false;
   }
 
-  /** The owner gave the lock back, whatever became of the key. */
+  /** Whether the owner's client has reported a successful release, even if the key still exists. */
   hasReturned(owner: string): boolean {
     return this.#table.find(owner)?.is('returned') ?? false;
   }
 
-  /** The hold was given back or freed by a person, or a finding that pages has shown its loss. */
+  /**
+   * Whether the end of this owner's hold is already accounted for: its client or an operator released it, or its loss
+   * was reported in a finding that triggers a paging alert.
+   */
   explainsEnd(owner: string): boolean {
     const hold = this.#table.find(owner);
     return hold !== undefined && (hold.is('returned') || hold.is('loss') || hold.is('overlap'));
@@ -280,7 +294,7 @@ export class Ledger {
     return hold && describeLoss(hold, event, event.serverId ?? batch.serverId);
   }
 
-  /** The hold with this owner digest, as a side of a finding. */
+  /** Describes the holder with this owner digest, in the format that findings use. */
   holderOf(owner: string): Party | undefined {
     const hold = this.#table.find(owner);
     return hold && partyOf(hold);
@@ -327,7 +341,7 @@ export class Ledger {
     return { monoMs, awakeMs: this.#nowMs };
   }
 
-  /** The producer of a batch; the first call for a batch records that it came. */
+  /** Returns the producer of a batch. The first call for each batch also records the batch's arrival. */
   #enter(batch: BatchFacts): Producer {
     if (batch === this.#batch && this.#producer) return this.#producer;
     this.#nowMs = this.#time.advance(batch.receivedMonoMs);
@@ -360,7 +374,7 @@ export class Ledger {
   }
 }
 
-/** Describes the holds that have not ended. @param nowMs awake time */
+/** Describes the holds that have not ended. @param nowMs monotonic time without the exporter's own pauses */
 function clientHolds(holds: readonly Hold[], nowMs: number): ClientHold[] {
   return holds
     .filter(({ state }) => state !== 'ended')
@@ -372,7 +386,7 @@ function clientHolds(holds: readonly Hold[], nowMs: number): ClientHold[] {
     });
 }
 
-/** Counts the holds that clients believe in, by resource. */
+/** Counts the holds that clients believe they have, by resource. */
 function countHolders(table: HoldTable): readonly HolderCount[] {
   const counts = new Map<string, HolderCount>();
   for (const { liveHolds, hasFullSet } of table.producers()) {

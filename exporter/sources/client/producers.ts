@@ -1,13 +1,20 @@
 import { ClientClock } from './clocks.js';
 import type { BatchFacts } from './read-batch.js';
 
-/** Start times within this tolerance are one run, because some emitters recompute theirs for each batch. */
+// A producer is a lock client that sends numbered batches of events to the exporter. Its "full set" is the list of all
+// its current holds, which may span several batches. "Awake time" is the exporter's monotonic time, not counting pauses
+// of its own process.
+
+/**
+ * A client counts as restarted only if the start time that it reports changes by at least this much, because some
+ * clients recompute their start time for each batch.
+ */
 export const SAME_START_MS = 1000;
 
 /** `evicted`: the table was full. `ended`: the client was idle for too long, or has restarted. */
 export type ForgetReason = 'evicted' | 'ended';
 
-/** Bounded state by client, least recently heard from first. Ingest and the ledger each have one. */
+/** Bounded table of state for each client, the least recently active first. `Ingest` and `Ledger` each have one. */
 export class ProducerTable<State extends { readonly name: string }> {
   readonly #known = new Map<string, State>();
   readonly #limit: number;
@@ -54,11 +61,13 @@ export class Producer {
   readonly app: string;
   readonly instance: string;
   readonly startedAtMs: number;
-  /** Longest time that it reports a hold after it sent its release. */
+  /**
+   * The client's timeout for Redis commands. It may still report a hold for this long after it has sent the release.
+   */
   readonly commandTimeoutMs: number;
   readonly clock = new ClientClock();
   lastSeq = 0;
-  /** Awake time of its last batch in order. */
+  /** Awake time at which the client's latest batch arrived. Out-of-order batches do not count. */
   heardMs = NEVER;
   /** The present batch was built after this awake time; -Infinity when that is not known. */
   builtAfterMs = NEVER;
@@ -67,17 +76,25 @@ export class Producer {
   /** All its holds are known: no batch or event is missing since its first batch or its last full set. */
   hasFullSet = false;
   closed = false;
-  /** Its locks are known to be in the database that is sampled: it says so, or one of them was seen there. */
+  /**
+   * The client is known to use the Redis database that the exporter reads: it said so, or one of its locks was seen
+   * there.
+   */
   isInDatabase = false;
   /** Some of its holds are marked `silent`. */
   hasSilent = false;
-  /** Number of its live holds by resource. Zeros are removed when they are read, because most holds are short. */
+  /**
+   * Number of live holds by resource. An entry that drops to 0 is removed only when the counts are read, because most
+   * holds are short and the entry would soon be added again.
+   */
   readonly liveHolds = new Map<string, number>();
-  /** Awake time before which no lease of its holds ends. */
+  /** Lower bound for the earliest end of a lease among the client's holds, in awake time. */
   leasesEndFromMs = Number.POSITIVE_INFINITY;
-  /** While a full set arrives in parts: the `order` of each hold that it has named so far. */
+  /**
+   * While a full set arrives in parts: the sequence number (`order`) of each hold that the parts have listed so far.
+   */
   pendingSet: Set<number> | undefined = undefined;
-  /** Order of the youngest hold known when that set began. */
+  /** Sequence number of the newest hold that was known when `pendingSet` began. */
   pendingOrder = 0;
 
   constructor({ producer, app, instance, startedAtMs, commandTimeoutMs }: BatchFacts) {
@@ -115,15 +132,15 @@ export class Producer {
     return Math.abs(startedAtMs - this.startedAtMs) >= SAME_START_MS;
   }
 
-  /** A full set of its holds begins. @param lastOrder of the youngest hold known */
+  /** Starts receiving a full set. @param lastOrder sequence number of the newest known hold */
   beginSet(lastOrder: number): void {
     this.pendingSet = new Set();
     this.pendingOrder = lastOrder;
   }
 
   /**
-   * Records that the pending set names a hold. Holds newer than the set are skipped, because it cannot end them. This
-   * bounds the memory of a set that is never completed.
+   * Records that the pending set lists a hold, so that the hold is not ended when the set is complete. Holds newer than
+   * the set are not ended anyway, and are skipped. This bounds the memory of a set that is never completed.
    */
   nameInSet({ order }: { readonly order: number }): void {
     if (order <= this.pendingOrder) this.pendingSet?.add(order);

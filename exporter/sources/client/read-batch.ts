@@ -18,6 +18,9 @@ import { PAIR_COLUMNS, type Pair, pairSchema } from '../../../contract/wire/pair
 import { EVENTS_PER_PAIR } from '../../../contract/wire/pair-bounds.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
 
+// Validates the batches that lock clients (producers) send over HTTP. The envelope is everything in a batch except its
+// events. A pair is a compact array that stands for two events: an acquire and its release.
+
 /** Metadata of a batch, shared by its events, holds and heartbeat. */
 export interface BatchFacts extends Partial<Pick<Envelope, 'store' | 'db' | 'keys'>> {
   readonly producer: string;
@@ -29,24 +32,26 @@ export interface BatchFacts extends Partial<Pick<Envelope, 'store' | 'db' | 'key
   readonly startedAtMs: number;
   /** Wall time at which the batch was built, by the producer's clock. */
   readonly sentAtMs: number;
-  /** The Redis server that times and fences belong to, where an event or a hold names none. */
+  /** The Redis server from which times and fencing tokens come, unless an event or a hold names its own server. */
   readonly serverId: string | undefined;
   /** Monotonic time of the receipt, by this process's clock. */
   readonly receivedMonoMs: number;
-  /** Longest time that a hold is reported after its release was sent. */
+  /**
+   * The client's timeout for Redis commands. It may still report a hold for this long after it has sent the release.
+   */
   readonly commandTimeoutMs: number;
-  /** Events of the producer were lost since the batch before: dropped there, or refused here. */
+  /** Events were lost since the previous batch, because the client dropped them or the exporter rejected them. */
   readonly eventsLost: boolean;
   /** The producer is shutting down cleanly. */
   readonly closing: boolean;
 }
 
-/** The part of a producer's full set of holds that one batch carries. */
+/** One batch's part of the list in which a client reports all its current holds. A long list spans several batches. */
 export interface HoldsPart {
   readonly holds: readonly Hold[];
-  /** Continues a set that an earlier batch began. */
+  /** This part continues a list that an earlier batch began. */
   readonly isContinued: boolean;
-  /** Nothing of the set is left. */
+  /** This is the last part of the list. */
   readonly isLast: boolean;
 }
 
@@ -67,7 +72,10 @@ type Reader<T> = (value: unknown) => Read<T>;
 /** A batch whose envelope could be read, or what is wrong with it in one sentence. */
 type EnvelopeRead = { envelope: Envelope } | { message: string };
 
-/** A batch has few reasons for drops: more are nonsense, and would be costly to check one by one. */
+/**
+ * Most entries in a batch's `dropped` counts. Real clients have few reasons to drop events, and validating very many
+ * entries would be costly.
+ */
 const MAX_DROP_REASONS = 64;
 const MAX_LISTED_PROBLEMS = 3;
 
@@ -89,7 +97,10 @@ export function readEnvelope(body: unknown): EnvelopeRead {
   return { message: `The batch cannot be read: ${listed}${more}` };
 }
 
-/** zod skips a key `__proto__`. Under another unknown name, its drops are checked and counted. */
+/**
+ * Renames the key `__proto__` in `dropped`, which zod would skip, so that its count is validated and counted like that
+ * of any other unknown reason.
+ */
 function withoutProtoReason(body: { dropped?: unknown }): object {
   const { dropped } = body;
   if (!(dropped instanceof Object) || !Object.hasOwn(dropped, '__proto__')) return body;
@@ -106,7 +117,9 @@ function versionProblem({ v }: { v?: unknown }): string | undefined {
   return `The batch is of version ${v} of the event contract, this exporter reads version ${CONTRACT_VERSION}: upgrade the ${older}`;
 }
 
-/** Checked before the schema, which would check every entry first. */
+/**
+ * Returns an error message if a list is too long. It runs before the schema, which would validate every entry first.
+ */
 function sizeProblem(batch: {
   events?: unknown;
   holds?: unknown;
@@ -125,12 +138,12 @@ function sizeProblem(batch: {
   return undefined;
 }
 
-/** The events of a batch. A pair is its two events. */
+/** The result of validating a batch's events. Each pair is expanded into its two events. */
 export interface EventsRead {
   readonly accepted: readonly LockEvent[];
-  /** One for each entry that was refused. */
+  /** Index and error of each invalid entry. An entry is an event or a pair. */
   readonly rejected: readonly RejectedEvent[];
-  /** One for each event that was refused, in the order of `rejected`: a pair has its reason twice. */
+  /** The reason for each rejected event, in the order of `rejected`. A rejected pair adds its reason twice. */
   readonly reasons: readonly RejectReason[];
 }
 
@@ -138,7 +151,7 @@ const READERS = new Map<unknown, Reader<LockEvent>>(
   EVENT_KINDS.map((kind: EventKind) => [kind, createReader<LockEvent>(EVENT_SCHEMAS[kind])]),
 );
 
-/** Checks each entry on its own. Pure: the same entries give the same answer. Never throws. */
+/** Validates each entry on its own. Pure: the same entries give the same result. Never throws. */
 export function readEvents(entries: readonly unknown[]): EventsRead {
   const accepted: LockEvent[] = [];
   const rejected: RejectedEvent[] = [];
@@ -188,7 +201,7 @@ type Released = Extract<ReleaseEvent, { outcome: 'released' }>;
 
 const readColumns = createReader(pairSchema);
 
-/** Turns a pair into the two ordinary events that it stands for. Nothing behind this function knows pairs. */
+/** Expands a pair into its acquire and release events, so that no later code has to handle pairs. */
 function readPair(entry: readonly unknown[]): Read<readonly [Granted, Released]> {
   if (entry.length !== PAIR_COLUMNS.length) {
     const message = `must hold ${PAIR_COLUMNS.length} values, as a pair does`;
@@ -247,7 +260,7 @@ function grantAtMs(pair: Pair): number {
 
 type Issue = z.core.$ZodIssue;
 
-/** Bounds a path, because the sender chooses the names in `dropped`. */
+/** Longest field path in an error message. A path can contain a key of `dropped`, which the sender chooses freely. */
 const MAX_PATH_LENGTH = 100;
 const TYPE_WORDS: Readonly<Record<string, string>> = {
   string: 'text',
@@ -268,7 +281,7 @@ function describeIssue(issue: Issue | undefined, input: unknown): Problem {
 
 function describeValue(issue: Issue, value: unknown): Omit<Problem, 'path'> {
   if (value === undefined) return { reason: 'missing_field', message: 'is missing' };
-  // The contract's own message, where it has one: zod's begin with these words.
+  // Use the schema's custom message if there is one. zod's default messages are recognised by these first words.
   const ownMessage = /^(Invalid|Too|Unrecognized)/.test(issue.message) ? undefined : issue.message;
   switch (issue.code) {
     case 'invalid_type': {

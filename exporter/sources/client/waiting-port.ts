@@ -1,9 +1,12 @@
 import type { ReportPort } from './ingest.js';
 
-/** A store opens within milliseconds, unless its disk hangs. */
+/** Number of buffered calls at which the buffer is full. A store opens within milliseconds, unless its disk hangs. */
 const MAX_CALLS = 600;
 
-/** Keeps batches for a store that is being opened. */
+/**
+ * Buffers the batches of lock clients while their store (the exporter's state for one Redis database) is being opened.
+ * `passTo` then replays them.
+ */
 export class WaitingPort implements ReportPort {
   readonly #calls: ((port: ReportPort) => void)[] = [];
 

@@ -3,7 +3,7 @@ import type { KnownKey } from './known-key.js';
 
 /** Monotonic time at which the last stall and the last failover of one server ended, or will end. */
 export type Disturbances = Partial<Record<Disturbance, number>> & {
-  /** Length of that stall. */
+  /** Duration of the last stall. */
   stallMs?: number;
   /** The time until which the new master of the last failover may lack a replica in sync. */
   unsyncedMs?: number;
@@ -30,13 +30,15 @@ export function disturbedBy(
   ended: Disturbances = {},
 ): Disturbance | undefined {
   const writtenMs = hold?.extendedMs ?? firstSeen.monoMs - MAX_SWEEP_DELAY_MS;
-  // A thread whose release was lost re-enters that hold at its next call, which looks like a renewal.
+  // A lock that names a thread may be reentrant. If a failover lost its release, the thread's next acquire re-enters
+  // the old hold and looks like a renewal. So any failover since the start of the hold counts.
   const mayReenter = facts.owner?.thread !== undefined;
   const sinceMs = {
     stall: writtenMs,
     failover: mayReenter ? Math.min(writtenMs, heldSince.monoMs) : writtenMs,
   };
-  // Such a lock is probably Redisson's, which gives up a grant that no replica confirms.
+  // A lock that names a thread is probably Redisson's. Redisson abandons a grant that no replica acknowledges, so blame
+  // the failover if the hold began before the new master had a replica in sync.
   if (mayReenter && sinceMs.failover <= (ended.unsyncedMs ?? Number.NEGATIVE_INFINITY)) return 'failover';
   return (['failover', 'stall'] as const).find(
     (kind) => sinceMs[kind] <= (ended[kind] ?? Number.NEGATIVE_INFINITY) + BACKLOG_MS,

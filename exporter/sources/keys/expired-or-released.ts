@@ -13,7 +13,10 @@ import type { KnownKey, LockReading, ReadingTime } from './known-key.js';
 export interface ChangeTime extends ReadingTime {
   /** Redis's clock up to which the key is known to have been unchanged. */
   readonly notBeforeUs: number;
-  /** Time after `notBeforeUs` in which the exporter chose to send no ping, and which is therefore no delay. Default 0. */
+  /**
+   * Time after `notBeforeUs` during which the exporter deliberately sent no PING to check for pending notifications. It
+   * does not count toward `LATE_MS`. Default 0.
+   */
   readonly unaskedMs?: number;
   /** Redis's clock at the last change notification before the key was read; at the read itself if there was none. */
   readonly heardUs: number;
@@ -140,7 +143,10 @@ export function mayBeRelease({ facts, hold }: KnownKey): boolean {
   return facts.staysAfterRelease && (hold?.state !== 'granted' || hold.renewals > 0);
 }
 
-/** Whether our lock client has last set the expiry without prolonging it, which is its release with `holdAtLeastMs`. */
+/**
+ * Whether the key may remain from a release by our lock client with `holdAtLeastMs`. Such a release shortens the TTL
+ * instead of deleting the key, so this is true if the last write shortened the TTL.
+ */
 export function mayBeKept({ facts, hold }: KnownKey): boolean {
   return isOfOurClient(facts) && hold?.shortenedToMs !== undefined;
 }
@@ -153,7 +159,9 @@ export function mayBeMinimumHold({ facts, hold }: KnownKey): boolean {
   return facts.hasMinimumHold === true && !hold?.isLeaseCertain;
 }
 
-/** Whether the token has one of the marks of our lock client. */
+/**
+ * Whether the token shows that our lock client wrote it: it is tagged as reporting events, or as using `holdAtLeastMs`.
+ */
 export function isOfOurClient(facts: KnownKey['facts']): boolean {
   return facts.reports === 'yes' || facts.hasMinimumHold === true;
 }

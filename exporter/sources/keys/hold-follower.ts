@@ -26,7 +26,10 @@ export type DropCause = Pick<DroppedEvent, 'cause' | 'failover' | 'outageMs' | '
 
 type HoldEnd = 'released' | 'expired';
 
-/** A release with `holdAtLeastMs` that reaches Redis late moves the expiry too, but by less than this share of the lease. */
+/**
+ * A write is certainly a renewal only if it extends the expiry by more than this share of the lease. A release with
+ * `holdAtLeastMs` sets a TTL too, and can extend the expiry slightly if it reaches Redis late.
+ */
 const MIN_RENEWED_SHARE = 0.1;
 
 /** Most free locks whose last owner is remembered. At the limit all are forgotten; busy locks are soon added again. */
@@ -135,7 +138,8 @@ export class HoldFollower {
   /** Reports a release or expiry seen through a change notification. */
   ended(key: KnownKey, how: HoldEnd, time: ChangeTime): void {
     const disturbance = how === 'expired' ? disturbedBy(key, time.disturbances) : undefined;
-    // One write is the expiry. Another may be a release just before it.
+    // The expiry itself counts as one write. With `holdAtLeastMs`, a second write may have been a release just before
+    // it.
     if (key.facts.hasMinimumHold && time.writes > 1) this.mayBeRewritten(key);
     this.#emitEnd(key, how, watchedEnd(key, how, time), disturbance);
     key.hold = undefined;
@@ -182,7 +186,9 @@ export class HoldFollower {
     key.hold = undefined;
   }
 
-  /** Reports that a lock was released, unless Redis has evicted it. */
+  /**
+   * Reports a lock that vanished before its expiry while Redis was evicting keys, so it was either released or evicted.
+   */
   mayBeEvicted(key: KnownKey, time: ChangeTime): void {
     const release = { kind: 'release', outcome: 'released', ...watchedEnd(key, 'released', time) } as const;
     const early = { release, goneUs: time.isShared ? undefined : time.serverUs };
@@ -250,10 +256,14 @@ export class HoldFollower {
   }
 }
 
-/** Whether the write that moved the expiry from `expiredMs` was no release with `holdAtLeastMs`. */
+/**
+ * Whether the write that extended the expiry from `expiredMs` was certainly a renewal. The alternative is a release
+ * with `holdAtLeastMs`, which sets a TTL instead of deleting the key.
+ */
 function isCertainRenewal(key: KnownKey, expiredMs: number): boolean {
   const marginMs = MIN_RENEWED_SHARE * key.longestLeftMs;
-  // The release of a busy process can move the expiry further, but sets only the rest of the minimum time.
+  // A busy process may send its release so late that the expiry moves by more than the margin. But a release sets only
+  // the rest of the minimum hold time, so also require a TTL close to the full lease.
   if (key.facts.hasMinimumHold && (key.leftMs ?? 0) < key.longestLeftMs - marginMs) return false;
   return (expiryMonoMs(key) ?? 0) - expiredMs > marginMs;
 }

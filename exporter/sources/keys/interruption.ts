@@ -56,7 +56,10 @@ export const INTERRUPTED_MS = 90_000;
  * broke off. After a longer gap, the exporter alone may have been cut off at first, while holders released their locks.
  */
 const RESTART_MS = 30_000;
-/** A shorter break at a failover is only the exporter's own time to reconnect: the new master was there already. */
+/**
+ * Shortest break during a failover that counts as an outage. A shorter break is only the time that the exporter needs
+ * to reconnect to a new master that was already available.
+ */
 const OUTAGE_MS = 2000;
 /** Error of a server's start time, because INFO reports the uptime in whole seconds. */
 const UPTIME_ERROR_MS = 1100;
@@ -84,8 +87,9 @@ export function continuityOf(
 }
 
 /**
- * Whether a server that was already running, and does not say that it was a replica, can be the successor of a master.
- * Some services hide that. In a cluster that would show it, such a server has only been given the slot.
+ * Whether a server that was already running may have replaced the master, although INFO does not show it as a promoted
+ * replica. Some Redis services hide promotions. But if a cluster node does show its replication state and was not
+ * promoted, the slot was only migrated to it.
  */
 function maySucceed({ isReplica, migrations, replication }: DataSet): boolean {
   const isCluster = migrations !== undefined;

@@ -47,7 +47,7 @@ const WATCH_LAG_MS = 5000;
  * notifications resume. Further locks are left to the periodic SCAN.
  */
 const MAX_INTERRUPTED = 10_000;
-/** Upper bound for the replication offset of a grant until an offset is read after that grant. */
+/** Placeholder for a grant's replication offset until the real offset is read. It is higher than any real offset. */
 export const UNREAD_OFFSET = Number.MAX_SAFE_INTEGER;
 
 /**
@@ -180,7 +180,10 @@ export class KeyspaceView {
     return key;
   }
 
-  /** Records the grant of a free lock that another source has shown, and follows its hold from there. */
+  /**
+   * Records a grant of a free lock that another source, such as MONITOR, has reported, and tracks the hold from then
+   * on.
+   */
   followShown(part: KeyspacePart, name: string, grant: LockReading, time: ChangeTime): KnownKey {
     const key = newKey({ name, resource: this.resourceOf(name), part, sweep: part.sweep }, grant);
     this.#keys.set(name, key);
@@ -393,7 +396,7 @@ export class KeyspaceView {
     return this.#keys.values();
   }
 
-  /** One of {@link values}, by its name. */
+  /** Looks up a key by name. Undefined if the key is unknown, or if {@link values} hides it. */
   find(name: string): KnownKey | undefined {
     const key = this.#keys.get(name);
     return key && isValid(key) ? key : undefined;
@@ -408,7 +411,10 @@ export class KeyspaceView {
     return this.#reader.read(name, live, serverUs / US_PER_MS, known);
   }
 
-  /** Undefined for a key that only accompanies a lock. */
+  /**
+   * Creates the state for a lock whose content was never read. Undefined for a library's helper key, which is not a
+   * lock.
+   */
   #unreadKey(part: KeyspacePart, name: string, time: ReadingTime): KnownKey | undefined {
     if (this.#reader.isHelper(name)) return undefined;
     const unread = { type: null, leftMs: null, owner: null, facts: UNREAD, time };

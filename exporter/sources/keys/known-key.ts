@@ -97,7 +97,7 @@ export interface ReadingTime {
   readonly serverId?: string | undefined;
   /** The replication offset of a master that has replicas. It is read only after change notifications. */
   readonly offset?: number | undefined;
-  /** Set if `offset` was read long after the change: the least that it was then. */
+  /** Lower bound of the replication offset at the time of the change. Set only if `offset` was read long after it. */
   readonly leastOffset?: number | undefined;
 }
 
@@ -117,7 +117,10 @@ interface FollowedHold {
   /** The replication offset just after the grant or the last renewal. */
   offset?: number | undefined;
   renewals: number;
-  /** Of our lock client: no write since its grant or renewal can have been a release that keeps the key. */
+  /**
+   * The key's TTL is certainly a running lease: no write since the grant or renewal can have been a release that keeps
+   * the key (`holdAtLeastMs`). Set only for locks of our own client.
+   */
   isLeaseCertain?: boolean;
   /** The remaining TTL, if the last write shortened it. */
   shortenedToMs?: number | undefined;

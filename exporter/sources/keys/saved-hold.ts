@@ -44,8 +44,9 @@ export type SavedHold = z.infer<typeof savedHoldSchema>;
 type Clocks = Pick<Clock, 'monoMs' | 'wallMs'>;
 
 /**
- * Converts a held lock to its form for `--state-dir`. Undefined if an expiry would not show a loss, as for a lock
- * without TTL. After a restart the periodic SCAN finds those locks again.
+ * Converts a held lock to the format saved in `--state-dir`. Returns undefined for a lock whose expiry would not
+ * indicate a loss, or that has no TTL. Those locks are not saved, and the periodic SCAN finds them again after a
+ * restart.
  */
 export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks): SavedHold | undefined {
   const { name, owner, type, facts, leftMs, hold } = key;

@@ -5,31 +5,40 @@ import type { Deployment, SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isCommandRefused, isLastingRefusal, redisReasonOf } from '../../redis/errors.js';
 import { readTimeUs } from '../../redis/metered-commands.js';
 
-/** Lock clients keep the stream below 1 MB. A far larger one is not read, because no command cuts an entry short. */
+// When a lock client loses a lock, it writes a "note" about the loss to a Redis stream, besides reporting it over HTTP.
+// This file polls that stream.
+
+/**
+ * A stream larger than this is not read, because Redis has no command that returns only part of a huge entry. Lock
+ * clients keep the stream below 1 MB.
+ */
 const MAX_STREAM_BYTES = 16 * 2 ** 20;
-/** Pause after a refusal. It is long, because each refused command adds to ACL LOG. */
+/** How long to stop polling after Redis refuses the read. It is long, because each refused command adds to ACL LOG. */
 const REFUSED_MS = 900_000;
-/** Two readings of one expiry differ by less than this. */
+/** The stream's expiry time counts as unchanged if two reads of it differ by no more than this. */
 const SAME_EXPIRY_MS = 20;
 
-/** A reason why notes cannot be read, which lasts until somebody acts. */
+/** A reason why the stream cannot be read, which persists until an operator fixes it. */
 export type NoteProblem = 'refused' | 'wrong_type' | 'too_large';
 
 export interface StreamEntry {
   readonly id: string;
-  /** Undefined if the entry lacks the field. */
+  /** The note as JSON. Undefined if the entry has no field `NOTE_FIELD`. */
   readonly json: Buffer | undefined;
   /** Time since it was written, by Redis's clock. Negative if its id is ahead of that clock. */
   readonly ageMs: number;
-  /** It was found on a new connection, so a failover may just have happened. */
+  /** The entry was read shortly after a reconnect, so a failover may just have happened. */
   readonly isAfterReconnect: boolean;
 }
 
-/** Progress on one connection. Another connection may lead to another server, whose ids need not continue these. */
+/**
+ * How far the stream was read on one connection. It is reset after a reconnect, because the new connection may lead to
+ * another server with different entry ids.
+ */
 interface Position {
   readonly node: SampledNode;
   readonly connection: number;
-  /** Monotonic time at which it replaced another connection. */
+  /** Monotonic time at which this connection replaced the previous one; -Infinity for the first connection. */
   readonly reconnectedMs: number;
   /** The lowest id that was not read yet. Undefined before the first reading. */
   nextId?: string;
@@ -40,12 +49,18 @@ interface Position {
   refusedUntilMs?: number;
 }
 
-/** The watch has noticed a failover within this time after a reconnect. */
+/** If a failover caused a reconnect, the reader of change notifications detects the failover within this time. */
 export const RECONNECT_MS = 3000;
 
-/** Reads the stream of loss notes on its master. While there is no stream, a reading is one command. */
+/**
+ * Reads the stream of notes from the master that has its key. While the stream does not exist, a poll costs one
+ * command.
+ */
 export class NoteStream {
-  /** `unknown` before the first answer, and while another node has the stream. An outage does not change it. */
+  /**
+   * Whether the stream can be read. It is `unknown` before the first reply, and while Redis redirects the key to
+   * another node. An outage does not change it.
+   */
   state: 'unknown' | 'ok' | NoteProblem = 'unknown';
   readonly #deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   readonly #clock: Clock;
@@ -56,19 +71,22 @@ export class NoteStream {
     this.#clock = clock;
   }
 
-  /** Ends the pause after a refusal. */
+  /** Lets the next poll try again at once, if polling is paused because Redis refused the read. */
   retry(): void {
     if (this.state === 'refused') this.#position = undefined;
   }
 
-  /** The new entries, the oldest first. After a reconnect or a change of the ids, earlier entries come again. */
+  /**
+   * Returns the new entries, oldest first. Entries may be repeated after a reconnect, or if the stream seems recreated.
+   */
   async read(): Promise<StreamEntry[]> {
     const position = await this.#locate();
     if (position === undefined || this.#clock.monoMs() < (position.refusedUntilMs ?? -Infinity)) return [];
     const size = await sizeOf(position);
     if (size instanceof Error) return this.#failed(size, position);
     const bytes = typeof size === 'number' ? size : undefined;
-    // The first reading goes on without a stream, because it shows whether the user has the right.
+    // Skip the read if the stream does not exist. The first poll reads anyway, to test the Redis user's ACL
+    // permissions.
     if (size === null && this.state === 'ok' && position.nextId === '-') return [];
     if (this.state === 'wrong_type' && bytes !== undefined && bytes === position.bytes) return [];
     if ((bytes ?? 0) <= MAX_STREAM_BYTES) return this.#readEntries(position, bytes);
@@ -78,7 +96,7 @@ export class NoteStream {
 
   async #locate(): Promise<Position | undefined> {
     const node = (await this.#deployment.knownNodes().catch(ignoreFailure))?.masterOf(NOTES_KEY);
-    // After a refused SELECT, the connection would read another database.
+    // Do not use a connection with a known error, because after a refused SELECT it would read the wrong database.
     if (node === undefined || node.redis.errorReason() !== undefined) return undefined;
     const [before, connection] = [this.#position, node.redis.connections()];
     if (before?.node !== node || before.connection !== connection)
@@ -101,7 +119,8 @@ export class NoteStream {
     const entries = reply.flatMap((entry) => entryOf(entry) ?? []).reverse();
     const last = entries.at(-1);
     position.expiresMs = Number(leftMs) > 0 ? nowMs + Number(leftMs) : 0;
-    // A stream that has changed without a higher id was deleted, and its ids may have started again.
+    // If the size or expiry has changed without a new entry, the stream was deleted and may have been recreated with
+    // lower ids. Then read it from the start next time.
     const hasChanged = bytes !== bytesBefore || Math.abs(position.expiresMs - expiryBefore) > SAME_EXPIRY_MS;
     if (last) position.nextId = idAfter(last.id);
     else position.nextId = hasChanged ? '-' : nextId;
@@ -121,7 +140,10 @@ export class NoteStream {
   }
 }
 
-/** The reply to MEMORY USAGE. Undefined if the server refuses that command, so that the stream is read unmeasured. */
+/**
+ * Returns the reply to MEMORY USAGE for the stream. Undefined if the server refuses that command; the stream is then
+ * read without a size check.
+ */
 async function sizeOf(position: Position): Promise<unknown> {
   if (position.isSizeRefused) return undefined;
   const [reply] = await position.node.redis.batch([['MEMORY', 'USAGE', NOTES_KEY, 'SAMPLES', MAX_NOTES]]);
@@ -137,7 +159,7 @@ function entryOf(reply: unknown): Pick<StreamEntry, 'id' | 'json'> | undefined {
   return { id: String(id), json: Buffer.isBuffer(json) ? json : undefined };
 }
 
-/** Servers before Redis 6.2 have no exclusive ranges. */
+/** The next possible stream id after `id`. It is needed because Redis before 6.2 has no exclusive ranges. */
 function idAfter(id: string): string {
   const [ms = '', sequence = ''] = id.split('-');
   const next = BigInt(sequence) + 1n;

@@ -4,10 +4,13 @@ import type { RejectReason } from '../../../contract/wire/refusals.js';
 import { parseJson } from '../../findings/state-format.js';
 import { createReader } from '../client/read-batch.js';
 
-/** Compiled for the first note, because most exporters never see one. */
+/** The validator for notes. It is compiled only when the first note arrives, because most exporters never see one. */
 let reader: ReturnType<typeof createReader<Note>> | undefined;
 
-/** Checks a note like a posted event. Never throws. */
+/**
+ * Parses a note: the record of a lost lock that a client writes to a Redis stream. Validates it like an event that
+ * arrives over HTTP, and returns the reason if it is invalid. Never throws.
+ */
 export function readNote(json: Buffer | undefined): Note | RejectReason {
   if (json === undefined) return 'missing_field';
   if (json.length > MAX_NOTE_BYTES) return 'out_of_range';
@@ -16,6 +19,6 @@ export function readNote(json: Buffer | undefined): Note | RejectReason {
   reader ??= createReader(noteSchema);
   const read = reader(value);
   if ('problem' in read) return read.problem.reason;
-  // A hold that is given up at `maxHoldMs` is no loss, and must not page.
+  // Reject a note about a hold that the client gave up at `maxHoldMs`. That is not a loss, and must not page anybody.
   return read.data.event.by === 'max_hold' ? 'unknown_word' : read.data;
 }

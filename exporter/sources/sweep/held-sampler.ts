@@ -15,7 +15,7 @@ import type { NodeFailure } from './sample.js';
 export interface HeldSamplePort {
   /** Receives the readings of one reply. Keys whose state is unknown are left out. */
   heldKeysRead(readings: readonly HeldKeyReading[]): void;
-  /** All held keys were read, except those on servers that did not answer. */
+  /** Called when a sample has read all held keys, except those on servers that did not reply. */
   heldSampleEnded(): void;
 }
 
@@ -23,11 +23,11 @@ export interface HeldSampleResult {
   readonly costUs: number;
   /** Distinct reasons of failures. */
   readonly errors: readonly RedisReason[];
-  /** Empty if the nodes could not be determined. */
+  /** The nodes that failed, each with its reason. Empty if the list of nodes itself could not be fetched. */
   readonly failures: readonly NodeFailure[];
   readonly hasFailed: boolean;
   readonly counts: Readonly<Record<KeyReading['state'], number>>;
-  /** Redis's clock at the last answer; undefined without one. */
+  /** Redis's clock at the last reply; undefined if there was no reply. */
   readonly serverUs: number | undefined;
 }
 
@@ -37,7 +37,10 @@ export interface HeldSamplerOptions {
   readonly clock: Clock;
   readonly port: HeldSamplePort;
   readonly duty: DutyBudget;
-  /** False if the readings cannot make a ghost of a hold, so that other databases do not matter. Default true. */
+  /**
+   * Whether the results are used to find ghosts: holds that a client reports although their key is gone. Only then does
+   * the sample check whether a missing key could be in another database. Default true.
+   */
   readonly findsGhosts?: boolean;
 }
 
@@ -97,7 +100,7 @@ async function readKeys(
   return { ...sample.sums, errors: [...errors], failures, hasFailed };
 }
 
-/** Passes the readings on, and adds them up. */
+/** One running sample. Forwards the results of each reply to the callbacks, and totals the key counts and the cost. */
 class HeldSample {
   readonly sums = {
     costUs: 0,
@@ -133,7 +136,7 @@ class HeldSample {
       this.#onReading(held, reading, time);
       if (reading.state !== 'there' && reading.state !== 'gone') continue;
       const { lock, resource } = held;
-      // The spread comes last, because V8 creates a hidden class for each object that begins with one.
+      // The spreads come last, because V8 creates a separate hidden class for each object literal that begins with one.
       reports.push({ lock, resource, serverUs, serverId, ...server, ...reading });
     }
     port.heldKeysRead(reports);
@@ -165,7 +168,7 @@ async function readDatabases(node: SampledNode): Promise<ServerFacts> {
   return databases.some((db) => db !== node.redis.settings.db) ? { hasOtherDatabases: true } : {};
 }
 
-/** Returns why the node failed, if it did. */
+/** Reads the keys of these locks from one node. Returns why the node failed, or undefined on success. */
 async function readNode(
   node: SampledNode,
   locks: readonly ReportedLock[],

@@ -56,7 +56,11 @@ export class HeldSource implements SampleSource {
     this.#part.end = { kind: 'failed' };
   }
 
-  /** A lock that its client has released is no longer read, so it vanishes from the view before its expiry. */
+  /**
+   * Summarises how a sample ended, and whether the keys that it no longer saw count as released or expired
+   * (`isExplained`). A key is no longer read once its client reports the release, so it vanishes from the view before
+   * its expiry.
+   */
   #endOf({ errors, hasFailed, counts, serverUs }: HeldSampleResult): PartEnd {
     const { clock, heldKeys } = this.#options;
     const { evicted } = heldKeys;
@@ -70,7 +74,9 @@ export class HeldSource implements SampleSource {
   }
 }
 
-/** If the nodes could not be determined, there is one reason and no node name. */
+/**
+ * Builds the outcome of a failed sample. If the list of nodes could not be fetched, it has a reason but names no node.
+ */
 function failedHeldSample({ errors, failures }: HeldSampleResult): SampleOutcome {
   return failures.length > 0 ? failedSample(failures) : { kind: 'failed', reason: errors[0] ?? 'other' };
 }

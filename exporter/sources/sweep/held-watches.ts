@@ -10,7 +10,10 @@ interface HeldWatchOptions extends HeldSourceOptions, RepeatOptions {
   readonly samples: Pick<SamplePort, 'sampleError' | 'sampleSkipped'>;
 }
 
-/** Samples held keys between two sweeps, and updates the view. A failure withdraws nothing; only sweeps do that. */
+/**
+ * Reads the keys that clients hold between two periodic SCANs, and updates their known state. A failure is counted, but
+ * unlike a failed SCAN it does not withdraw the published sample.
+ */
 export function watchHeldKeys(options: HeldWatchOptions): RepeatedSample {
   const { samples, view, heldKeys } = options;
   const sampler = new HeldSampler(options);
@@ -32,11 +35,14 @@ export function watchHeldKeys(options: HeldWatchOptions): RepeatedSample {
   });
 }
 
-/** Asks for readings of keys whose leases are about to end. */
+/** Supplies the locks whose leases are about to end, and receives the results of reading their keys. */
 export interface LeaseEndPort {
   /** Lock ids of the keys to read now. */
   endingLocks(): readonly string[];
-  /** Whether there may be any before the next slow tick. Default always. */
+  /**
+   * Whether `endingLocks` may return a lock before the next poll at the idle rate (`SLOW_TICK_MS`). Default always
+   * true.
+   */
   mayEndSoon?(): boolean;
   leaseEndsRead(readings: readonly HeldKeyReading[]): void;
 }
@@ -62,7 +68,8 @@ export function watchLeaseEnds(options: LeaseEndWatchOptions): RepeatedSample {
     ...options,
     findsGhosts: false,
     port: { heldKeysRead: (some) => void readings.push(...some), heldSampleEnded: () => {} },
-    // Ten times a second is too often to ask a cluster for its slots. Other samples ask every few seconds.
+    // Use the cached cluster topology unless there were errors, because this sample runs up to ten times a second. The
+    // other samples refresh the topology every few seconds.
     deployment: { nodes: () => (hadErrors ? deployment.nodes() : deployment.knownNodes()) },
   });
   return new RepeatedSample(options, async () => {

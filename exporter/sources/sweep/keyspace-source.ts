@@ -14,13 +14,13 @@ import { NO_COUNTS, type SweepCounts, type SweepLimits, type SweepOutcome } from
 
 interface KeyspaceOptions extends SweeperOptions {
   readonly deployment: Pick<Deployment, 'nodes'>;
-  /** Limits of one sample; the keys are divided among the nodes. */
+  /** Limits of one sample. `maxKeys` is divided equally among the nodes. */
   readonly limits: SweepLimits;
-  /** Is charged with the cost of the node that a sample cost most. */
+  /** Budget of Redis server time. Each sample is charged the time that it took on its most expensive node. */
   readonly duty: DutyBudget;
 }
 
-/** Sweeps the whole keyspace: all nodes in parallel, each at its own pace. */
+/** Scans the whole keyspace for lock keys: all nodes in parallel, each at its own pace. */
 export class KeyspaceSource implements SampleSource {
   readonly view: KeyspaceView;
   readonly #options: KeyspaceOptions;
@@ -59,7 +59,10 @@ export class KeyspaceSource implements SampleSource {
     this.#dropSweepersExcept([]);
   }
 
-  /** The keys of a removed node have moved, so they do not count as released. */
+  /**
+   * Stops scanning all nodes that are not in `nodes`. Their keys do not count as released, because they have only
+   * moved.
+   */
   #dropSweepersExcept(nodes: readonly SampledNode[]): void {
     const names = new Set(nodes.map(({ name }) => name));
     for (const [name, sweeper] of this.#sweepers) {
@@ -82,12 +85,15 @@ export class KeyspaceSource implements SampleSource {
       this.#sweepers.set(node.name, sweeper);
       return sweeper.sweep(node, nodeLimits, signal);
     });
-    // Even if one sweep rejects, wait for the others, so that none runs into the next sample.
+    // Even if one node's scan rejects, wait for the others, so that none is still running when the next sample starts.
     await Promise.allSettled(sweeps);
     return Promise.all(sweeps);
   }
 
-  /** Probes with a key. A cluster that is down refuses only commands with keys, so a sweep that finds no locks succeeds. */
+  /**
+   * Checks whether the cluster is down, by reading a key. The scan alone may not show it: such a cluster refuses only
+   * commands with keys, so a scan that finds no locks succeeds.
+   */
   async #isClusterDown([node]: readonly SampledNode[]): Promise<boolean> {
     const query = node?.query(this.#options.lockKeys.prefixes.slice(0, 1));
     const failure = await query?.then(() => undefined, readFailure);
@@ -105,7 +111,8 @@ export class KeyspaceSource implements SampleSource {
     const faults = failures.map(({ reason }) => reason);
     if (counts.moved > 0 && missing !== 'moved') faults.push('moved');
     if (missing !== undefined) faults.push(missing);
-    // A key that has become unreadable cannot be distinguished from a deleted one.
+    // If more keys are unreadable than before, do not count missing keys as released. They may only have become
+    // unreadable.
     const isHidden = counts.unreadable > this.#unreadable;
     this.#unreadable = counts.unreadable;
     if (faults.length > 0 || isHidden)

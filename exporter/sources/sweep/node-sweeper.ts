@@ -17,16 +17,14 @@ export interface SweeperOptions {
 }
 
 /**
- * Sweeps one node repeatedly. Between two sweeps it is in one of two states:
+ * Runs the periodic SCAN on one node. A sweep is one scheduled run. A round is one full SCAN through all keys, and
+ * takes several sweeps if a time or key limit cuts them short.
  *
- * - **At the beginning** (`cursor` is 0): the next sweep begins a new round through the keys.
- * - **Cut**: a limit ended the last sweep, and the next one continues the round at `cursor`.
+ * After a sweep that hit a limit, the next one continues at `#cursor`. A stopped sweep changes nothing. The cursor
+ * returns to 0 when a sweep reaches the end or fails, and when the server's data was replaced, which invalidates it.
  *
- * A sweep that reaches a limit leads to cut, and a stopped sweep changes nothing. The sweeper returns to the beginning
- * when a sweep reaches the end or fails, and when the server's data was replaced, which invalidates the cursor.
- *
- * The sweeper is also **steady** after a complete round, as long as the same server answers everything over the same
- * connection and keeps its data. Only then do vanished keys count: see `whyVanished`.
+ * `#isSteady` is true after a complete round, for as long as the same server replies to everything over the same
+ * connection and keeps its data. Only then does a missing key count as released or expired: see `whyVanished`.
  */
 export class NodeSweeper {
   readonly part = new KeyspacePart();
@@ -39,9 +37,9 @@ export class NodeSweeper {
   #isSteady = false;
   /** Number of the connection at the end of the last sweep. */
   #connection = -1;
-  /** The server's data at the beginning of the last sweep. */
+  /** The server's identity and counters at the start of the last sweep, kept to detect that its data was replaced. */
   #data: DataSet | undefined;
-  /** Calls of MIGRATE at the end of the last round. */
+  /** The server's count of MIGRATE calls at the end of the last round. */
   #migrations: number | undefined;
 
   constructor(options: SweeperOptions) {
@@ -67,12 +65,15 @@ export class NodeSweeper {
     this.#isSteady &&= connection === this.#connection && !hasMigrated;
     this.#connection = connection;
     const ended = this.#end(node, outcome);
-    // A key that moved after this round saw it is missing only in the next round.
+    // Distrust the next round too, because a key that migrated after this round saw it will be missing only then.
     if (hasMigrated) this.#isSteady = false;
     return ended;
   }
 
-  /** Keys that vanished in the last sweep do not count: another node failed, or slots moved. */
+  /**
+   * Keeps the keys that the last sweep no longer found from counting as released or expired. Called when another node
+   * failed, or slots moved.
+   */
   ignoreVanishedKeys(): void {
     const { end } = this.part;
     if (end.kind === 'done') this.part.end = { ...end, isExplained: false };
@@ -83,7 +84,10 @@ export class NodeSweeper {
     this.part.end = { kind: 'left' };
   }
 
-  /** Does not use a connection with a known error, because after a failed SELECT it would read the wrong database. */
+  /**
+   * Scans the node, then reads related keys of its locks, such as queues of waiters. Fails at once if the connection
+   * has a known error, because after a failed SELECT it would read the wrong database.
+   */
   async #sweep(node: SampledNode, limits: SweepLimits, signal: AbortSignal): Promise<SweepOutcome> {
     const known = node.redis.errorReason();
     const reason = known ?? (await this.#compareData(node).catch(readFailure))?.reason;
@@ -99,7 +103,10 @@ export class NodeSweeper {
     return { ...outcome, counts: { ...outcome.counts, costUs } };
   }
 
-  /** A key that moves during a sweep can be missed on both nodes, without a redirection on either. */
+  /**
+   * Whether the node may have migrated keys since the last round. A key that moves during a scan can be missed on both
+   * nodes, and neither replies with a redirection.
+   */
   async #hasMigrated(node: SampledNode): Promise<boolean> {
     const before = this.#migrations ?? this.#data?.migrations;
     if (before === undefined) return false;

@@ -20,17 +20,17 @@ export interface SampleReport {
   /** Wall time of the sample's end. */
   readonly takenAtMs: number;
   readonly durationMs: number;
-  /** This sample did not read every key: it hit a limit, resumed a sweep that had hit one, or partly failed. */
+  /** This sample did not read every key: it hit a limit, continued a scan that had hit one, or partly failed. */
   readonly truncated: boolean;
   /** Why it is truncated; empty when it is not. */
   readonly incomplete: readonly IncompleteReason[];
-  /** Servers of a cluster that did not answer. */
+  /** Number of cluster nodes that did not reply. */
   readonly failedNodes: number;
   /** Lock keys to which the server denied access. */
   readonly unreadableKeys: number;
   /** Keys that are named like locks, but whose type or content shows that they are not. */
   readonly ignoredKeys: number;
-  /** Lock keys by library, or `unknown`. */
+  /** Number of lock keys by library id. Keys of no recognised library are counted under `unknown`. */
   readonly libraries: Readonly<Record<string, number>>;
   readonly resources: Iterable<SampledResource>;
 }
@@ -45,9 +45,12 @@ export type SkipReason = 'duty' | 'busy';
 export interface SamplePort {
   /** Replaces the last sample. */
   publishSample(report: SampleReport): void;
-  /** The last sample is out of date, or there is none yet. Also called once at start. */
+  /**
+   * Stops publishing the last sample, because it is out of date. Also called once at start, when there is no sample
+   * yet.
+   */
   withdrawSample(reason: DownReason): void;
-  /** A sample, or a part of one, failed. Withdraws nothing. */
+  /** Reports that a sample, or a part of one, failed. This call does not withdraw the published sample. */
   sampleError(reason: RedisReason): void;
   sampleSkipped(reason: SkipReason): void;
 }
@@ -55,7 +58,7 @@ export interface SamplePort {
 export interface SampleGaps {
   /** Why the sample did not read every key; empty when it did. */
   readonly incomplete: readonly IncompleteReason[];
-  /** Reasons of partial failures. The JSON API has this name. */
+  /** Reasons of partial failures. The JSON API exposes this field under the same name. */
   readonly faults: readonly RedisReason[];
   /** Addresses of the cluster nodes that failed. */
   readonly failedNodes: readonly string[];
@@ -91,8 +94,8 @@ export interface NodeFailure {
 }
 
 /**
- * The outcome of a sample in which every node failed. If some nodes report `cluster_down`, that is the reason, and the
- * other nodes are listed as its cause.
+ * The outcome of a sample in which every node failed. If some nodes report `cluster_down`, that is the reason. The
+ * nodes that failed in another way are then listed, because they are why the cluster is down.
  */
 export function failedSample(failures: readonly NodeFailure[]): SampleOutcome {
   const others = failures.filter(({ reason }) => reason !== 'cluster_down');

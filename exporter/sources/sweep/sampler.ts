@@ -27,7 +27,9 @@ export interface SamplerOptions {
   readonly port: SamplePort;
   /** Called for an internal error. The affected sample counts as failed with reason `other`. */
   readonly onInternalError: (error: unknown) => void;
-  /** Called when sampling starts to fail or to work, or when its gaps change; not for each sample. */
+  /**
+   * Called when sampling starts to fail or to work, or when the reasons why it misses keys change; not for each sample.
+   */
   readonly onChange?: (state: SamplerState, before: SamplerState) => void;
 }
 
@@ -35,7 +37,7 @@ export interface LastSample extends SweepCounts, SampleGaps {
   readonly takenAtMs: number;
   readonly durationMs: number;
   readonly truncated: boolean;
-  /** Number of known lock keys, including those from earlier samples of the same round. */
+  /** Number of known lock keys. If a full SCAN takes several samples, this includes the keys from the earlier ones. */
   readonly known: number;
 }
 
@@ -132,7 +134,9 @@ export class Sampler {
     return this.#state;
   }
 
-  /** The locks of the current sample, for joining with events. Empty while there is no good sample. */
+  /**
+   * The locks of the current sample, for comparison with what lock clients report. Empty while there is no good sample.
+   */
   *sweptKeys(): Iterable<SweptKey> {
     if (this.#state.status !== 'ok') return;
     const { source, clock } = this.#options;
@@ -246,7 +250,10 @@ export class Sampler {
     this.#setState({ status: 'ok', reason: undefined, failedNodes: undefined, last })();
   }
 
-  /** Allows for the wait for budget, the next tick, and the duration of the next sample. */
+  /**
+   * Restarts the timer that marks the sample as stale if no new one arrives. The timeout allows for the wait for the
+   * budget of server time, the wait for the next tick, and the duration of the next sample.
+   */
   #restartStaleTimer(): void {
     const { clock, source, deadlineMs } = this.#options;
     const gapMs = this.#samples.msToNext();
@@ -260,7 +267,9 @@ export class Sampler {
     this.#setState({ status: 'stale', reason: 'stale' })();
   }
 
-  /** Changes the state, and returns the call that reports it. */
+  /**
+   * Changes the state. Returns a function that calls `onChange` if needed, so that the caller decides when to notify.
+   */
   #setState(to: Partial<SamplerState>): () => void {
     const before = this.#state;
     this.#state = { ...before, ...to };
@@ -271,7 +280,10 @@ export class Sampler {
   }
 }
 
-/** Identifies the gaps of a sample. Ignores `time_limit`, which can differ from one sample to the next. */
+/**
+ * Summarises why a sample may have missed keys, as a string to compare with the previous sample's. It leaves out
+ * `time_limit`, which can come and go from one sample to the next.
+ */
 function gapsOf(last: LastSample | undefined): string {
   const lasting = last?.incomplete.filter((reason) => reason !== 'time_limit') ?? [];
   return [...lasting, ...(last?.failedNodes ?? []), last?.evictionPolicy].join();

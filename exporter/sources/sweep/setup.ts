@@ -30,14 +30,14 @@ interface SweepContext {
   readonly port: SamplePort;
   readonly heldPort: HeldSamplePort & LeaseEndPort;
   readonly duty: ServerShare['duty'];
-  /** This store's current share of the process's limit on known keys. */
+  /** Most lock keys to remember for this Redis database: its current share of the limit for the whole process. */
   readonly maxKeys: () => number;
   readonly isFound?: SweepLimits['isFound'];
   /** Text of the last connection error. */
   readonly lastError: () => string | undefined;
   /** Called before each sample is published. */
   readonly onSwept: () => void;
-  /** Called when sampling starts to fail or to work, or when its gaps change. */
+  /** Called when sampling starts to fail or to work, or when the reasons why it misses keys change. */
   readonly onChange: () => void;
   readonly scheduleSweeps?: typeof cronSchedule;
   readonly clock: Clock;
@@ -49,13 +49,18 @@ interface SweepContext {
 export interface Sweeping {
   readonly sampler: Sampler;
   start(): void;
-  /** Call it after each batch of a lock client, whose leases may be short. */
+  /**
+   * Checks whether a lease is about to end, and if so polls sooner. Call it after each batch from a lock client,
+   * because a newly reported lease may be short.
+   */
   holdsReported(): void;
   /** Waits for the running samples. Never rejects. */
   stop(): Promise<void>;
 }
 
-/** Builds the samples of all lock keys, of the keys that clients hold, and of those whose leases are about to end. */
+/**
+ * Builds three periodic readers: of all lock keys, of the keys that clients hold, and of keys whose leases end soon.
+ */
 export function makeSweep(settings: Settings, context: SweepContext): Sweeping {
   const { deployment, view, lockKeys, heldKeys, heldPort, duty, clock, random, onInternalError } = context;
   const shared = { deployment, view, heldKeys, clock, onInternalError };

@@ -8,10 +8,16 @@ import type { StepSize } from '../../redis/scan.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
 import type { KeyspacePart, ReadingTime } from '../keys/known-key.js';
 
+// A sweep is one run of the periodic SCAN for lock keys on one Redis node. Each step of it is one SCAN call, together
+// with reading the keys found. A sweep that reaches a limit stops early, and the next one continues from its cursor.
+
 export interface SweepLimits {
-  /** The sweep is cut after this long. */
+  /** The sweep stops early after this long. */
   readonly deadlineMs: number;
-  /** The sweep is cut when it reaches this many lock keys. Read at each step, because other stores may take a part. */
+  /**
+   * The sweep stops early when it has found this many lock keys. The value is read at each step, because the limit is
+   * shared with the other monitored databases and so can change.
+   */
   readonly maxKeys: number;
   /** Whether only `--discover` selects a key. Those are forgotten first when there are too many. */
   readonly isFound?: ((name: string) => boolean) | undefined;
@@ -36,7 +42,7 @@ export interface SweepCounts {
   readonly ignored: number;
   readonly vanished: number;
   readonly moved: number;
-  /** Keys that the user may not read. */
+  /** Keys that the Redis user lacks the ACL permission to read. */
   readonly unreadable: number;
   readonly steps: number;
   /** Server time that the sweep cost, in µs. */
@@ -110,7 +116,10 @@ class Sweep {
     return step({ cursor, lockKeys, count: size.count });
   }
 
-  /** Only cursor 0 ends a round. Earlier steps may return no keys. */
+  /**
+   * Returns the outcome if the sweep ends with this step, or undefined to continue. Only cursor 0 means that the SCAN
+   * is complete; a step without keys does not.
+   */
   #endAfter({ cursor, found }: StepReply, { monoMs, serverUs }: ReadingTime): SweepOutcome | undefined {
     const { counts } = this;
     const { limits, signal } = this.#options;

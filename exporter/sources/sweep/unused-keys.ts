@@ -5,7 +5,10 @@ import type { KeySelection } from '../../libraries/selection.js';
 import type { Log, LogFields } from '../../model/log.js';
 import type { SamplerState } from './sampler.js';
 
-/** A new or idle Redis may have no locks for a while. After this time the selection is probably wrong. */
+/**
+ * How long to wait before warning if no key matches at all. A new or idle Redis may have no locks for a while, but
+ * after this time the prefixes or patterns are probably wrong.
+ */
 export const NO_KEY_MS = 5 * 60_000;
 
 interface KeyContext {
@@ -47,13 +50,16 @@ export class UnusedKeys {
     return key;
   }
 
-  /** To be called when sampling begins to work. */
+  /**
+   * Warns about unmatched prefixes and patterns now, or starts the timer to do so. Call it when sampling begins to
+   * work.
+   */
   check(): void {
     if (this.#isInUse && this.#isComplete()) this.#warn();
     else if (this.#unused.size > 0) this.#wait();
   }
 
-  /** The timer would keep a replaced sampler and all its keys in memory. */
+  /** Cancels the timer, which would otherwise keep a replaced sampler and all its keys in memory. */
   stop(): void {
     this.#timer?.cancel();
   }
@@ -79,7 +85,10 @@ export class UnusedKeys {
   }
 }
 
-/** Skips the default prefix if the user selected other keys, because then it may well be unused. */
+/**
+ * Lists the prefixes and patterns to check. Skips the default prefix if the user selected other keys, because then it
+ * may well be unused.
+ */
 function selectorsOf({ keyPrefixes, keyPatterns, locksOf, discover }: Selection): Selector[] {
   const hasOtherSelection = discover || keyPatterns.length + locksOf.length > 0;
   const prefixes = keyPrefixes.filter((prefix) => !hasOtherSelection || prefix !== DEFAULT_KEY_PREFIX);

@@ -3,12 +3,12 @@ import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
 
 /**
- * Finds grants whose fence is not above the fence of an earlier grant, once per grant. Compares `hold` with the lock's
- * other grants by the same server, ordered by that server's clock.
+ * Reports a grant whose fencing token is not higher than that of an earlier grant, at most once for each grant.
+ * Compares `hold` with the lock's other grants by the same server, ordered by that server's clock.
  *
- * Cannot see: across servers, whose clocks are not compared; and among grants without fence or time. Cannot distinguish
- * a regression from a clock that was set back between two grants, where a library counts its fences: the two look
- * alike.
+ * It misses regressions between two servers, whose clocks are not compared, and between grants without a fencing token
+ * or a time. If a library takes its fencing tokens from a counter, a clock that was set back between two grants looks
+ * like a regression too.
  */
 export function findRegressions(hold: Hold, table: HoldTable, found: (one: PlainFinding) => void): void {
   if (hold.fence === undefined || hold.grantUs === undefined || hold.serverId === undefined) return;
@@ -31,8 +31,9 @@ export function findRegressions(hold: Hold, table: HoldTable, found: (one: Plain
 }
 
 /**
- * A fence ahead of the clock that granted it says that the clock was set back. Then the order by the clock is not the true one
- * when the reports came in the opposite order.
+ * Whether `later` has a fencing token that is too low, and was not yet reported for it. There is one exception. A
+ * fencing token that is ahead of its grant time shows that the server's clock was set back. If `earlier` has such a
+ * token and was also reported after `later`, the clock has put the two grants in the wrong order.
  */
 function isRegression(earlier: Hold, later: Hold): boolean {
   if (later.is('regression') || earlier.fence === undefined || later.fence === undefined) return false;

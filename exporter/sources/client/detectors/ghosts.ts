@@ -7,14 +7,19 @@ import type { Producer } from '../producers.js';
 import { causeOf } from './losses.js';
 
 /**
- * A client reports a hold until its release is answered, although Redis may have deleted the key already. So a report
- * counts only if it is later than the suspicion by the command timeout plus this allowance for a late timer.
+ * Allowance for a client's timeout timer firing late. A client reports a hold until it gets the reply to its release,
+ * although Redis may have deleted the key already. So a report proves a ghost only if it comes at least the client's
+ * command timeout plus this allowance after the key was found gone.
  */
 const LATE_TIMER_MS = 500;
 
 const NONE: readonly Hold[] = Object.freeze([]);
 
-/** Finds holds whose client believes in them while Redis has lost them. */
+/**
+ * Finds ghosts: holds that a lock client (`Producer`) still reports although Redis no longer has them. A hold becomes a
+ * suspect when a sample finds its key gone or with another owner. It is a ghost if its client keeps reporting it for
+ * longer than a release in flight could explain.
+ */
 export class Ghosts {
   readonly #table: HoldTable;
   /** Suspected holds, indexed by client because a flushed Redis makes every hold suspect at once. */
@@ -25,11 +30,12 @@ export class Ghosts {
     this.#table = table;
   }
 
-  /** Applies a part of a sample of the held keys. */
+  /** Compares keys that were read from Redis with their reported holds. One sample may take several calls. */
   heldKeysRead(readings: readonly HeldKeyReading[], nowMs: number): void {
     for (const reading of readings) {
       for (const hold of this.#table.holdsOf(reading.lock)) {
-        // A Redlock needs only a majority, which may not include the sampled master.
+        // Skip Redlocks: they need only a majority of the masters, so the key may rightly be missing on the sampled
+        // one.
         if (isBelieved(hold) && hold.form !== 'redlock') this.#compare(hold, reading, nowMs);
       }
     }
@@ -39,7 +45,10 @@ export class Ghosts {
     this.#lastSampleMs = nowMs;
   }
 
-  /** Redis said that the lock is this hold's. */
+  /**
+   * Records that Redis confirmed the hold to its client, as by a renewal. This clears a suspicion that arose earlier on
+   * the same server.
+   */
   confirm(hold: Hold, serverUs: number | undefined, serverId: string | undefined): void {
     const { suspicion } = hold;
     if (!suspicion || suspicion.serverId !== serverId || serverUs === undefined) return;
@@ -60,7 +69,10 @@ export class Ghosts {
     for (const hold of this.#suspectsOf(producer)) this.clear(hold);
   }
 
-  /** The producer's present batch still reports its holds. Those under suspicion long enough are ghosts. */
+  /**
+   * Checks a client's suspects after a batch that did not end them. Those suspected for long enough are reported as
+   * ghosts.
+   */
   stillReported(
     producer: Producer,
     serverId: string | undefined,
@@ -69,13 +81,16 @@ export class Ghosts {
   ): void {
     if (!producer.hasFullSet || producer.isOutOfOrder) return;
     for (const hold of this.#suspectsOf(producer)) {
-      // No report reaches a hold that was evicted: it may have been released since.
+      // Also clear a hold that was evicted from the table, because it gets no updates and may have been released since.
       if (!isBelieved(hold) || hold.is('forgotten')) this.clear(hold);
       else if (hold.state === 'live') this.#judge(hold, serverId, emitted, findings);
     }
   }
 
-  /** Whether a later batch of the producer, by this server, decides about one of its holds. */
+  /**
+   * Whether the client has a live suspect on this server, so that another batch is needed to decide whether it is a
+   * ghost.
+   */
   isDoubting(producer: Producer, serverId: string | undefined): boolean {
     for (const { state, suspicion } of this.#suspectsOf(producer))
       if (state === 'live' && suspicion?.serverId === serverId) return true;
@@ -102,8 +117,8 @@ export class Ghosts {
   }
 
   /**
-   * Whether the hold was granted before the reading. Without comparable clocks: whether it was reported before the
-   * sample began.
+   * Whether the hold was granted before its key was read. If the two times are not from the same server's clock, it
+   * checks instead whether the hold was reported before the sample began.
    */
   #isOlder(hold: Hold, reading: HeldKeyReading): boolean {
     if (hold.serverId === reading.serverId && hold.grantUs !== undefined)
@@ -138,7 +153,10 @@ export class Ghosts {
   }
 }
 
-/** A silent client may still believe in its hold: the owner found at its key shows who took over. */
+/**
+ * Whether the client may still believe that it holds the lock. This includes a client that has stopped reporting,
+ * because the owner found in its key then shows whether somebody took the lock over.
+ */
 function isBelieved({ state }: Hold): boolean {
   return state === 'live' || state === 'silent';
 }

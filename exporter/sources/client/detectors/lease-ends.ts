@@ -5,14 +5,15 @@ import type { HoldTable } from '../hold-table.js';
 import type { Producer } from '../producers.js';
 
 /**
- * Keys are read from this long before the end of the lease, counted from the receipt of its last report: that comes up to a
- * batch's wait after the grant, so the true end is earlier. A short lease has half of its length.
+ * Polling of a key starts this long before the estimated end of its lease, or halfway through a short lease. The
+ * estimate counts from the arrival of the client's report, which waited for its batch, so the true end is a little
+ * earlier.
  */
 const READ_MS = 1500;
 const READ_SHARE = 1 / 2;
-/** A key that is still there this short before its expiry was not given back. */
+/** If a key still exists with at most this TTL left, its holder is assumed not to have released it. */
 const KEPT_TO_END_MS = 250;
-/** Keys in one reading. */
+/** Most keys that are read in one poll. */
 const MAX_KEYS = 1000;
 
 /** When a key expires, by the clock of its server. */
@@ -22,13 +23,16 @@ interface KeyExpiry {
 }
 
 /**
- * Distinguishes abandoned holds from unreported releases, as when a process exits right after its release. A released
- * key is gone before its lease ends, while the key of a dead process stays until it expires. Live clients usually
- * release or renew much earlier, so few keys are read.
+ * Polls lock keys shortly before their leases end, to distinguish an abandoned hold from a release that was never
+ * reported, as when a process exits right after releasing. A released key is gone before its lease ends, while the key
+ * of a dead process stays until it expires. Live clients usually release or renew much earlier, so few keys are read.
  */
 export class LeaseEnds {
   readonly #table: HoldTable;
-  /** By owner, from the last readings: clients of a cluster do not name the server of their grants. */
+  /**
+   * Expiry of each owner's key at the previous poll. It is needed in a cluster, where clients do not report which
+   * server granted a lock, so that their times cannot be compared with a server's clock.
+   */
   #expiries: ReadonlyMap<string, KeyExpiry> = new Map();
 
   constructor(table: HoldTable) {
@@ -45,12 +49,15 @@ export class LeaseEnds {
     return [...locks].slice(0, MAX_KEYS);
   }
 
-  /** Whether {@link locks} may return any by this time. */
+  /** Whether any key may become due for reading by `untilMs`, so that {@link locks} would return it. */
   mayHaveAnyBy(untilMs: number): boolean {
     return [...this.#table.producers()].some(({ leasesEndFromMs }) => leasesEndFromMs - READ_MS <= untilMs);
   }
 
-  /** Most clients renew or release long before, so their holds are rarely checked. */
+  /**
+   * Adds the client's locks whose leases are about to end. Also records its earliest lease end, so that the client is
+   * skipped until then. Most clients renew or release long before, so their holds are rarely iterated.
+   */
   #addEnding(producer: Producer, nowMs: number, locks: Set<string>): void {
     let firstEndMs = Number.POSITIVE_INFINITY;
     for (const hold of this.#table.activeOf(producer)) {
@@ -64,7 +71,10 @@ export class LeaseEnds {
     producer.leasesEndFromMs = firstEndMs;
   }
 
-  /** Applies the readings of all keys that were asked for. */
+  /**
+   * Applies the results of one poll. Marks a hold as `keptToEnd` if its key is about to expire, and as `freed` if the
+   * key went away early.
+   */
   keysRead(readings: readonly HeldKeyReading[]): void {
     const expiries = new Map<string, KeyExpiry>();
     for (const reading of readings) {
@@ -90,7 +100,7 @@ export class LeaseEnds {
   }
 }
 
-/** Whether this time of the server that granted the hold is after the grant, and clearly before the lease ends. */
+/** Whether `us`, a time on the granting server's clock, is after the grant and clearly before the end of the lease. */
 export function isWithinLease({ grantUs, leaseEndUs }: Hold, us: number): boolean {
   return grantUs !== undefined && leaseEndUs !== undefined && us > grantUs && us < leaseEndUs - EARLY_END_US;
 }

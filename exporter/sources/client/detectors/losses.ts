@@ -6,7 +6,7 @@ import type { Cause } from '../../../findings/causes.js';
 import type { Loss, LossFacts } from '../../../findings/finding.js';
 import { type Hold, partyOf } from '../hold.js';
 
-/** An event loop that stood still for this share of a lease explains that the lease ended. */
+/** A loss is blamed on a pause if the client's event loop was blocked for at least this share of the lease. */
 const PAUSE_SHARE = 0.5;
 
 /** Probable cause of a loss. @param goneUs when the key was certainly lost, by the clock of `serverId` */
@@ -20,9 +20,10 @@ export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string
   return hold.is('watchdog') && !hold.is('reachedMaxHold') ? 'renewal_failed' : 'slow_work';
 }
 
-/** Probable cause of a loss that its client reports. @param serverId that the client talked to */
+/** Probable cause of a loss that a client reports. @param serverId the Redis server that the client was using */
 function causeOfLoss(hold: Hold, loss: LostEvent, serverId: string | undefined): Cause {
-  // No server was asked: the client's own clock showed the loss. A sample on the master may have found the lock gone before.
+  // The client detected this loss by its own timer, so the event has no time from Redis. Instead use the time at which
+  // the exporter's sample found the key gone, if it did.
   if (loss.by === 'deadline' || loss.by === 'max_hold')
     return causeOf(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
   if (!isOfAnother(hold, serverId) && hadTimeLeft(hold, loss)) return 'deleted';
@@ -34,16 +35,20 @@ function isOfAnother({ serverId: grantedBy }: Hold, serverId: string | undefined
 }
 
 /**
- * Whether the lease still ran when the loss was found, by the client's clock: the answer that finds a key of another
- * type has no time of Redis.
+ * Whether the lease was still running when the client detected the loss. It uses the client's clock, because the reply
+ * has no Redis time if the key was replaced by one of another type.
  */
 function hadTimeLeft({ grantUs, leaseEndUs }: Hold, { sinceGrantMs, leaseMs }: LostEvent): boolean {
   if (sinceGrantMs < leaseMs) return true;
-  // Renewed: only the ledger knows since when the last lease counts.
+  // The first lease is over, but the hold may have been renewed. The event does not say when, so use the tracked lease
+  // end.
   return grantUs !== undefined && leaseEndUs !== undefined && grantUs + sinceGrantMs * 1000 < leaseEndUs;
 }
 
-/** A loss that a client reports, with what is known of its hold. @param serverId that the client talked to */
+/**
+ * Describes a loss that a client reports, adding the known facts about its hold.
+ * @param serverId the Redis server that the client was using
+ */
 export function describeLoss(hold: Hold, event: LostEvent, serverId: string | undefined): Loss {
   const { lock, resource } = hold;
   const goneUs = hold.serverId === serverId ? event.serverUs : undefined;
@@ -58,11 +63,14 @@ export function describeLoss(hold: Hold, event: LostEvent, serverId: string | un
   };
 }
 
-/** A loss of which only its note is known. */
+/**
+ * Describes a loss that is known only from a note: the record that a lock client writes to a Redis stream after a loss.
+ */
 export function describeNote(note: Note): Loss {
   const { event, grantUs, app, instance } = note;
   const { lock, resource, owner, fence, traceId, serverId = note.serverId, sinceGrantMs, leaseMs } = event;
-  // The note does not show renewals. A process that stood still notices the end of its lease late.
+  // Estimate when the lease ended, because the note does not list renewals. A blocked process detects the end late, so
+  // subtract its event loop delay, but do not go below one lease.
   const leaseEndMs = sinceGrantMs - Math.min(event.loopDelayMs, Math.max(0, sinceGrantMs - leaseMs));
   return {
     kind: 'lost',
@@ -78,7 +86,8 @@ export function describeNote(note: Note): Loss {
 function causeOfNote({ event, watchdog }: Note): Cause {
   const { by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold } = event;
   const wasPaused = loopDelayMs >= leaseMs * PAUSE_SHARE;
-  // Redis answered before the client's own deadline, so the lease was still running.
+  // A reply from Redis revealed the loss before the client's own deadline, so the key vanished while its lease still
+  // ran.
   if (by !== 'deadline' && (sinceGrantMs < leaseMs || (watchdog && !wasPaused))) return 'deleted';
   if (wasPaused) return 'pause';
   return watchdog && !isAfterMaxHold ? 'renewal_failed' : 'slow_work';
@@ -88,7 +97,10 @@ function factsOf({ by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold }: Los
   return { by, sinceGrantMs, leaseMs, loopDelayMs, ...(isAfterMaxHold && { isAfterMaxHold }) };
 }
 
-/** When the lock of a hold whose lease is over was gone at the latest: its end, or a sample that found it gone before. */
+/**
+ * The time by which an expired hold's key was certainly gone: the end of its lease, or the time of an earlier sample
+ * that found the key gone.
+ */
 function goneBefore({ suspicion, serverId, leaseEndUs }: Hold): number | undefined {
   if (suspicion === undefined || suspicion.serverId !== serverId) return leaseEndUs;
   return Math.min(suspicion.seenUs, leaseEndUs ?? suspicion.seenUs);
@@ -96,12 +108,12 @@ function goneBefore({ suspicion, serverId, leaseEndUs }: Hold): number | undefin
 
 type Ending<Kind> = Extract<LockEvent, { kind: Kind; outcome: 'expired' | 'stolen' }>;
 
-/** An event that reports that its hold does not own the lock, or did not when it was lost. */
+/** An event that shows that a holder no longer owns its lock: a loss, or a rejected renewal, check or release. */
 export type NotOwnedEvent = Ending<'renew'> | Ending<'check'> | Ending<'release'> | LostEvent;
 
 /**
- * The event, when its answer says "you do not own this lock". A `lost` found by the release is left out: the
- * work had settled by then, and the `release` that follows it reports when.
+ * Returns the event if it shows that the holder no longer owns its lock, and otherwise undefined. A `lost` event that a
+ * release detected is skipped: the work had already finished, and the `release` event that follows says when.
  */
 export function readNotOwned(event: LockEvent): NotOwnedEvent | undefined {
   switch (event.kind) {
@@ -122,16 +134,17 @@ export function readNotOwned(event: LockEvent): NotOwnedEvent | undefined {
 }
 
 /**
- * Whether another holder was granted the lock before this hold's work settled.
+ * Whether the event proves that another holder was granted the lock before this holder's work had finished.
  *
- * A later fence proves another grant. With `renew`, `check` and `lost` the work was still running at the answer, so the
- * fences are enough. With `release` it had settled before, so `wasGrantedBeforeEnd` compares the times.
+ * A higher fencing token in Redis proves another grant. For `renew`, `check` and `lost`, the work was still running
+ * when Redis replied, so comparing the tokens is enough. For `release`, the work had already finished, so
+ * `wasGrantedBeforeEnd` also compares the times.
  *
  * Misses an overlap when:
- * - a further grant followed after the work settled, because Redis reports only the latest grant
- * - the later grant has a lower fence, as after a failover to a server whose clock lags
- * - the holds have no fences, or the holder never reports again
- * - another server answers the release; then only the other holder's report is proof
+ * - a further grant followed after the work finished, because Redis reports only the latest grant
+ * - the later grant has a lower fencing token, as after a failover to a server whose clock lags
+ * - the holds have no fencing tokens, or the holder never reports again
+ * - another server replies to the release; then only the other holder's report is proof
  */
 export function provesOverlap(event: NotOwnedEvent, fence: number): boolean {
   const { latestFence, latestGrantUs } = event;

@@ -13,21 +13,31 @@ import type { HoldTable } from '../hold-table.js';
 import { causeOf, type NotOwnedEvent, provesOverlap } from './losses.js';
 import { grantOn, SuspectWindows } from './suspect-windows.js';
 
-/** Wait for reports that are in flight when the work settles: eight times a client's batch delay. */
+/**
+ * After the earlier holder's work ends, an overlap stays open this long so that reports in flight can arrive. This is
+ * eight times the delay with which a client sends a batch.
+ */
 const REPORTS_MS = 2000;
-/** Longest wait for the first other holder's report. After it the length is approximate. */
+/**
+ * Longest wait for the report of the holder that got the lock next. Without it, the overlap's length is approximate.
+ */
 const WAIT_MS = 30_000;
-/** Overlaps whose length is not known yet; the oldest is closed for a further one, with an approximate length. */
+/**
+ * Most overlaps that may wait for their length to be known. Above it, the oldest is closed with an approximate length.
+ */
 const MAX_OPEN = 2000;
 const MAX_OPEN_MS = 3_600_000;
 
 /**
- * Finds overlaps and measures them.
+ * Finds and measures overlaps: a lock was granted again while its earlier holder was still working. An overlap's window
+ * runs from the first such grant to the end of that work, and lists the other holders. There are three kinds of report:
  *
- * An overlap is reported as soon as it is proven, by an answer of Redis or by the reports of both holders, and is open from then on.
- * While it is open, further holders and a window that is known better are reported as `overlap_other`. Its length is reported as
- * `overlap_end`, which closes it: once the end of the earlier holder's work is known, and the first other holder has reported or was
- * waited for. An overlap that is open for too long, or the oldest of too many, is closed with what is known of it.
+ * - `overlap` opens an overlap, as soon as a reply from Redis or the reports of both holders prove it.
+ * - `overlap_other` adds further holders, or a more exact window.
+ * - `overlap_end` gives the length and closes the overlap. It waits until the end of the earlier holder's work is
+ *   known, and the next holder has reported or the wait for it has timed out.
+ *
+ * An overlap that is open for too long, or is the oldest of too many, is closed with the facts known so far.
  */
 export class Overlaps {
   readonly #table: HoldTable;
@@ -52,7 +62,10 @@ export class Overlaps {
     this.#limitOpen(nowMs, findings);
   }
 
-  /** Judges an answer that said "you do not own this lock". */
+  /**
+   * Handles a reply in which Redis told a holder that it no longer owns the lock. Reports an overlap if the reply
+   * proves one.
+   */
   answered(
     hold: Hold,
     event: NotOwnedEvent,
@@ -76,8 +89,9 @@ export class Overlaps {
   }
 
   /**
-   * Without a server id, two times are comparable only if one answer has both. A release has the latest other grant and
-   * the end of its own work, which give an approximate window.
+   * Sets an approximate window from the reply to a release, if the client reports no server id. Without that id, two
+   * times are comparable only if they come from the same reply. A release has both the time of the latest other grant
+   * and the end of the holder's own work.
    */
   #boundByAnswer(hold: Hold, event: NotOwnedEvent, findings: Finding[]): void {
     const { openOverlap: open } = hold;
@@ -93,14 +107,17 @@ export class Overlaps {
     for (const hold of this.#open) this.#measure(hold, nowMs, findings);
   }
 
-  /** Whether `later` was granted while the work of `earlier` was on. */
+  /** Whether `later` was granted while the holder of `earlier` was still working. */
   #isOverlapped(earlier: Hold, later: Hold): boolean {
     const { workedUntilUs, workedServer } = earlier;
     if (workedUntilUs === undefined || workedServer === undefined || earlier.is('returned')) return false;
     return this.#windows.isGrantedIn(earlier, later, workedUntilUs, workedServer);
   }
 
-  /** Holders that were granted the lock while the work of `hold` ran, and were evicted before it ended. */
+  /**
+   * Holders that were granted the lock during the work of `hold`, but whose own holds were since evicted from the
+   * table.
+   */
   #forgottenDuring(hold: Hold): readonly Party[] {
     const { workedUntilUs, workedServer } = hold;
     if (workedUntilUs === undefined || workedServer === undefined || hold.is('returned')) return [];
@@ -146,7 +163,7 @@ export class Overlaps {
       [...(reported?.others ?? []), ...others],
       reported?.fromUs,
     );
-    // Without a server's name, the span of one answer stays.
+    // Without a server id the window's times cannot be recomputed, so keep those that the reply to the release gave.
     const isBound = serverId === undefined && reported?.untilUs !== undefined;
     const window = isBound ? { ...known, fromUs: reported.fromUs, untilUs: reported.untilUs } : known;
     if (reported && !hasChanged(window, reported)) return;
@@ -175,7 +192,7 @@ export class Overlaps {
     if (end) findings.push(end);
   }
 
-  /** Undefined: one end is not known at all. */
+  /** Builds the `overlap_end` report with the overlap's length. Undefined if its start or its end is unknown. */
   #endOf(hold: Hold, reported: SuspectWindow, overdue: boolean): OverlapEnd | undefined {
     const { workedUntilUs, workedServer } = hold;
     const window = this.#windows.windowOf(hold, reported.serverId, reported.others, reported.fromUs);
@@ -194,7 +211,9 @@ export class Overlaps {
   }
 }
 
-/** Where no server is named, only the span of one answer is known. */
+/**
+ * Builds the `overlap_end` report if no server id is known. The length is approximate, from the two times in one reply.
+ */
 function endByAnswer(hold: Hold, window: SuspectWindow): OverlapEnd | undefined {
   const { fromUs, untilUs } = window;
   if (fromUs === undefined || untilUs === undefined) return undefined;
@@ -202,14 +221,17 @@ function endByAnswer(hold: Hold, window: SuspectWindow): OverlapEnd | undefined 
   return { kind: 'overlap_end', ...updateOf(hold, window), lengthMs, approximate: true };
 }
 
-/** The facts of an overlap that was reported before. */
+/** The fields that `overlap_other` and `overlap_end` share. Both update an overlap that was reported before. */
 function updateOf(hold: Hold, window: SuspectWindow): Omit<OverlapOther, 'kind'> {
   const { lock, resource, owner } = hold;
   const cause = causeOf(hold, window.fromUs, window.serverId);
   return { resource, lock, cause, owner, other: window.others[0], ...window };
 }
 
-/** Whether the window has another span, more holders, or the owner of a holder known only by its fence. */
+/**
+ * Whether the window has changed since it was reported: its times differ, it has more holders, or a holder that was
+ * known only by its fencing token is now identified.
+ */
 function hasChanged(window: SuspectWindow, reported: SuspectWindow): boolean {
   const isSameSpan = window.fromUs === reported.fromUs && window.untilUs === reported.untilUs;
   return !isSameSpan || countOf(window) > countOf(reported) || namedOf(window) > namedOf(reported);
@@ -224,8 +246,8 @@ function namedOf({ others }: SuspectWindow): number {
 }
 
 /**
- * Whether the answering server did not grant the hold. Its answer may then mix the clocks of two servers, and only the
- * other holder's report can prove an overlap.
+ * Whether the reply came from another server than the one that granted the hold. The event may then mix the clocks of
+ * two servers, and only the other holder's report can prove an overlap.
  */
 function isOfAnotherServer(hold: Hold, serverId: string | undefined): boolean {
   return serverId !== undefined && hold.serverId !== undefined && hold.serverId !== serverId;

@@ -6,13 +6,16 @@ import type { HoldTable } from '../hold-table.js';
 import type { Producer } from '../producers.js';
 import { isWithinLease } from './lease-ends.js';
 
-/** A producer that missed so many heartbeats is silent. */
+/** A lock client (`Producer`) counts as silent after it has missed this many heartbeats. */
 const SILENT_BEATS = 3;
 
 /** A silent client's holds are kept this long after their leases, in case it comes back. */
 const KEEP_SILENT_MS = 600_000;
 
-/** Bounds the work of one tick, because a network failure can silence all holds at once. Later ticks report the rest. */
+/**
+ * Most abandoned holds that one tick reports; later ticks report the rest. This bounds the work when a network failure
+ * silences all clients at once.
+ */
 const MAX_ABANDONED_IN_TICK = 1000;
 
 /** Ends a hold that nobody reports any more. */
@@ -33,7 +36,7 @@ export class Silence {
     this.#reports = reports;
   }
 
-  /** A silent producer has sent a batch again. */
+  /** Makes a silent client's holds live again, because the client has sent another batch. */
   wakeUp(producer: Producer): void {
     producer.hasSilent = false;
     for (const hold of this.#table.activeOf(producer)) {
@@ -56,7 +59,8 @@ export class Silence {
     if (hold.state !== 'silent' || !hold.producer.hasFullSet || hold.is('takenOver')) return;
     const holds = this.#table.holdsOf(hold.lock);
     if (wasFreed(hold, holds)) return;
-    // Without `keptToEnd` the lock may have been released, so a later grant is no takeover.
+    // A later grant is a takeover only if the key was seen to stay until its lease ended. Otherwise it may have been
+    // released.
     const takenOver = hold.is('keptToEnd') && isTakenOver(hold, holds);
     if (takenOver || !hold.is('abandoned')) findings.push(this.#abandon(hold, takenOver));
   }
@@ -78,28 +82,34 @@ export class Silence {
 }
 
 /**
- * Classifies a sampled key by its owner.
- *
- * An orphan's owner was reported here, and its client has been silent for three heartbeats of this process's own
- * uptime. That client may be dead, or only unable to reach this exporter. A foreign key may be another library's,
- * another exporter's client's, or one whose hold was evicted.
+ * Classifies a key that was read from Redis, by what is known about its owner:
+ * - `orphan`: the owner's client has reported to this exporter, but has been silent for three heartbeats, not counting
+ *   pauses of the exporter. The client may be dead, or only unable to reach this exporter.
+ * - `foreign`: the owner is unknown. The key may belong to another library or to a client of another exporter, or its
+ *   hold was evicted from the table.
+ * - `held`: any other key.
  */
 export function standingOf(key: SeenKey, table: HoldTable, nowMs: number): KeyStanding {
   const hold = key.owner === null ? undefined : table.find(key.owner);
   if (!hold) return 'foreign';
-  // Seen before its release: it is gone by now.
+  // The key was read before its owner released it, so it is not an orphan.
   if (hold.releasedUs !== undefined && key.seenUs <= hold.releasedUs) return 'held';
-  // Given back, and still there: its owner keeps others out for a minimum time.
+  // The key still exists after a successful release, because its owner asked for a minimum hold time. It is not an
+  // orphan.
   if (hold.is('returned')) return 'held';
   return isSilent(hold, nowMs) ? 'orphan' : 'held';
 }
 
-/** Awake time after which a producer with such a lease counts as silent. */
+/**
+ * How long a client with this lease may send nothing before it counts as silent. Pauses of the exporter do not count.
+ */
 export function silenceMs(leaseMs: number): number {
   return SILENT_BEATS * Math.max(MIN_HEARTBEAT_MS, leaseMs / BEATS_PER_LEASE);
 }
 
-/** Whether any hold of this client can be said to be silent, whatever its lease. */
+/**
+ * Quick check for whether the client has shut down, or has been quiet long enough to be silent with the shortest lease.
+ */
 function mayBeSilent({ closed, heardMs }: Producer, nowMs: number): boolean {
   return closed || nowMs - heardMs >= silenceMs(0);
 }
@@ -114,13 +124,19 @@ function silence(hold: Hold): void {
   hold.producer.hasSilent = true;
 }
 
-/** A sample found the key gone, or another's, and nothing was heard of the client for the shortest silence since. */
+/**
+ * Whether a sample found the hold's key gone or with another owner, and the client has since sent nothing for three of
+ * the shortest heartbeat intervals.
+ */
 function isGoneSince({ suspicion, producer }: Hold, nowMs: number): boolean {
   if (suspicion === undefined) return false;
   return nowMs - Math.max(suspicion.sinceMs, producer.heardMs) >= silenceMs(0);
 }
 
-/** Whether the lock was free again before its lease ended, by what was seen or by a later grant of the same server. */
+/**
+ * Whether the lock became free before its lease ended, as shown by a read of its key or a later grant on the same
+ * server.
+ */
 function wasFreed(hold: Hold, holds: readonly Hold[]): boolean {
   const { suspicion, serverId } = hold;
   if (hold.is('freed')) return true;
@@ -139,11 +155,11 @@ function isTakenOver(hold: Hold, holds: readonly Hold[]): boolean {
   return holds.some((other) => isYounger(other, hold));
 }
 
-/** Whether one hold was granted after the other, by the same server, and excludes it. */
+/** Whether the same server granted `one` after `other`, and the two may not hold the lock together as readers may. */
 function isYounger(one: Hold, other: Hold): boolean {
   if (one.grantUs === undefined || other.grantUs === undefined || one.sharesWith(other)) return false;
   if (one.serverId === undefined || one.serverId !== other.serverId || one.grantUs <= other.grantUs)
     return false;
-  // A clock that was set back puts an earlier grant after a later one: the fences decide.
+  // The fencing tokens must confirm the order, because a clock that was set back makes an earlier grant look later.
   return one.fence === undefined || other.fence === undefined || one.fence > other.fence;
 }

@@ -4,26 +4,34 @@ import type { Offset, ServerClocks } from '../clocks.js';
 import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
 
-/** A shorter unproven overlap may be only network delay. */
+/**
+ * An overlap that is not proven must last longer than this to be reported, because network delay can fake a shorter
+ * one.
+ */
 const LEAST_UNPROVEN_MS = 100;
 
-/** From the grant until the server last confirmed the hold, by that server's clock. */
+/** The period in which a server confirmed a hold: from the grant to the last confirmation, on that server's clock. */
 interface Confirmed {
   readonly hold: Hold;
   readonly serverId: string;
   readonly sinceUs: number;
   readonly untilUs: number;
-  /** The work has settled. */
+  /** The holder has finished its work and released the lock, so `untilUs` is final. */
   readonly isOver: boolean;
   readonly offset: Offset;
 }
 
 /**
- * Finds two masters that grant the same lock: as long as an old master is not demoted, it still answers some clients.
+ * Finds split brains, in which two masters grant the same lock. This can happen in a failover, because the old master
+ * still serves some clients until it is demoted.
  *
- * The proof is the order of three answers, reported by the clients: one server confirmed its holder before and after another server
- * granted the lock to somebody else. Only a master grants, renews and releases. After an orderly failover the old master
- * confirms nothing any more, and a hold that was released or whose lease was over is not confirmed after the new grant.
+ * The proof is the order of three replies that clients report: one server confirmed its holder both before and after
+ * another server granted the lock to somebody else. A confirmation is a successful grant, renewal or release, which
+ * only a master can give. An orderly failover does not match, because the old master then confirms nothing. Nor does a
+ * hold that was released or had expired before the new grant.
+ *
+ * To compare the times of two servers, each is converted to the exporter's clock. A server's clock offset is known only
+ * within bounds. The conversion uses the upper bound, which assumes that the fastest report arrived without delay.
  */
 export class SplitBrains {
   readonly #table: HoldTable;
@@ -50,13 +58,16 @@ export class SplitBrains {
     }
   }
 
-  /** Undefined: nothing is known by the clock of the server that granted it, or it was taken on several masters on purpose. */
+  /**
+   * Returns the period in which the granting server confirmed the hold. Undefined if the server or the time of the
+   * grant is unknown, or if the lock is taken on several masters on purpose, as a Redlock is.
+   */
   #confirmedSpan(hold: Hold, nowMs: number): Confirmed | undefined {
     const { serverId, grantUs, workedUntilUs, workedServer } = hold;
     if (serverId === undefined || grantUs === undefined || hold.is('onManyMasters')) return undefined;
     const isOfServer = workedServer === serverId;
     const isOver = hold.is('returned') && isOfServer;
-    // The work of a lost hold ran without the lock, so it confirms nothing.
+    // Ignore `workedUntilUs` of a lost hold, because its work went on without the server confirming the lock.
     const isConfirmed = isOver || (isOfServer && (hold.state === 'live' || hold.state === 'silent'));
     const untilUs = Math.max(grantUs, (isConfirmed ? workedUntilUs : undefined) ?? grantUs);
     const offset = this.#clocks.offsetOf(serverId, nowMs);
@@ -70,11 +81,12 @@ export class SplitBrains {
     const isProven = isSurelyConfirmedAfter(first, second) && isSurelyConfirmedAfter(second, first);
     const isLikely = isLikelyConfirmedAfter(first, second) && isLikelyConfirmedAfter(second, first);
     const isOver = first.isOver || second.isOver;
-    // While both go on, the next confirmation may prove it.
+    // Report a merely likely split brain only once one hold has ended. Until then, the next confirmation may prove it.
     if (!isProven && !(isLikely && isOver)) return;
     const mark = isProven ? 'splitBrain' : 'likelySplitBrain';
     const isReported = [first, second].every(({ hold }) => hold.is('splitBrain') || hold.is(mark));
-    // Reported again only when its length becomes known, or changes because the earlier end was reported last.
+    // Report a known split brain again only if this hold's end sets its length: the other hold is still running, or
+    // ended later but was reported first.
     if (isReported && !(own.isOver && (!another.isOver || endOf(own) < endOf(another)))) return;
     for (const { hold } of [first, second]) hold.mark(mark);
     const finding = this.#describe(first, second, { ...span, certain: isProven });
@@ -88,22 +100,32 @@ export class SplitBrains {
   }
 }
 
-/** Whether a server confirmed its holder after the other server had granted the lock, whatever their clocks show. */
+/**
+ * Whether one server confirmed its holder after the other server's grant, even with the largest possible clock error.
+ */
 function isSurelyConfirmedAfter(confirmed: Confirmed, other: Confirmed): boolean {
   return leadOf(confirmed, other) > widthOf(confirmed);
 }
 
-/** Likewise, but only more likely than not. */
+/**
+ * Whether one server probably confirmed its holder after the other server's grant: by over half the possible clock
+ * error.
+ */
 function isLikelyConfirmedAfter(confirmed: Confirmed, other: Confirmed): boolean {
   return leadOf(confirmed, other) > Math.max(LEAST_UNPROVEN_MS, widthOf(confirmed) / 2);
 }
 
-/** From the other's grant until the confirmation, in ms, if the fastest report of either took no time. */
+/**
+ * Time in ms from the grant of `other` to the last confirmation of `confirmed`, both converted to the exporter's clock.
+ */
 function leadOf(confirmed: Confirmed, other: Confirmed): number {
   return endOf(confirmed) - sinceOf(other);
 }
 
-/** By the clock of the first holder's server. The other's times are put on it as if the fastest report had taken no time. */
+/**
+ * The period in which both holders had the lock, on the clock of the first holder's server. The second server's times
+ * are shifted by the difference between the two estimated clock offsets.
+ */
 function spanOf(first: Confirmed, second: Confirmed): Omit<SplitSpan, 'certain'> {
   const shiftUs = (second.offset.mostMs - first.offset.mostMs) * US_PER_MS;
   const fromUs = Math.round(second.sinceUs + shiftUs);

@@ -3,10 +3,16 @@ import type { ServerHistory } from '../clocks.js';
 import { type Hold, partyOf } from '../hold.js';
 import { HOLDS_PER_LOCK, type HoldTable } from '../hold-table.js';
 
-/** A grant that Redis repeats without its time is worked out from whole milliseconds. */
+/**
+ * Possible error of a grant time. If Redis confirms a grant again without its original time, that time is computed from
+ * whole milliseconds.
+ */
 const UNFENCED_MARGIN_US = 2000;
 
-/** Works out who was granted a lock while another hold of it went on, and from when until when. */
+/**
+ * Computes the suspect window of a hold that lost its lock: the period from the first grant to another holder until the
+ * end of the hold's own work, and the list of those other holders.
+ */
 export class SuspectWindows {
   readonly #table: HoldTable;
   readonly #servers: ServerHistory;
@@ -17,9 +23,9 @@ export class SuspectWindows {
   }
 
   /**
-   * The window as far as it is known.
-   * @param reported other holders that the caller knows
-   * @param grantUs grant time of one of them
+   * Returns the suspect window of a hold, as far as the reports so far show it.
+   * @param reported other holders that the caller already knows about
+   * @param grantUs the time at which one of those holders was granted the lock
    */
   windowOf(
     hold: Hold,
@@ -29,7 +35,7 @@ export class SuspectWindows {
   ): SuspectWindow {
     const untilUs = isEndKnownOn(hold, serverId) ? hold.workedUntilUs : undefined;
     const workedUs = hold.workedServer === serverId ? hold.workedUntilUs : undefined;
-    // The work was on when the last of those was granted, at least.
+    // If it is unknown how long the work ran, it ran at least until the latest grant to one of the reported holders.
     const boundUs = workedUs ?? Math.max(...reported.map((one) => grantOn(one, serverId) ?? 0), grantUs ?? 0);
     const forgotten = this.#table.forgottenDuring(hold, serverId, boundUs);
     const known = [
@@ -43,7 +49,7 @@ export class SuspectWindows {
     return { serverId, fromUs, untilUs, others, moreOthers };
   }
 
-  /** Holds of its lock that were granted while the work of `hold` went on, by one server's clock. */
+  /** The other holders that were granted the lock after `hold` and before `untilUs`, on the clock of `serverId`. */
   #laterOf(hold: Hold, serverId: string | undefined, untilUs: number): Party[] {
     const parties: Party[] = [];
     if (serverId === undefined) return parties;
@@ -53,7 +59,9 @@ export class SuspectWindows {
     return parties;
   }
 
-  /** Whether `later` was granted after `earlier` and before this time of that server. */
+  /**
+   * Whether `serverId` granted `later` after `earlier` and before `untilUs`. False for holds that may share the lock.
+   */
   isGrantedIn(earlier: Hold, later: Hold, untilUs: number, serverId: string): boolean {
     if (later === earlier || later.grantUs === undefined || later.serverId !== serverId) return false;
     if (later.sharesWith(earlier)) return false;
@@ -62,9 +70,10 @@ export class SuspectWindows {
   }
 
   /**
-   * Whether `later` was granted after `earlier`. By one server's clock, which the fences must not contradict: it may have been
-   * set. Across servers the clocks say nothing: then the fences must say so, and the later's server must be new, since a
-   * server that was a master before may have granted before.
+   * Whether `later` was granted after `earlier`. On one server the grant times decide, but the fencing tokens must not
+   * contradict them, because the clock may have been changed. The clocks of two servers are not comparable. Then
+   * `later` needs a higher fencing token, and its server must have first appeared after `earlier` was reported, because
+   * a former master could have made its grant first.
    */
   #isLater(earlier: Hold, later: Hold): boolean {
     const { serverId, grantUs } = later;
@@ -92,7 +101,7 @@ export class SuspectWindows {
     return count >= HOLDS_PER_LOCK;
   }
 
-  /** Completes a holder that was known only by its fence, if it has reported since. */
+  /** Fills in the details of a holder that was known only by its fencing token, if its client has reported since. */
   #identify(hold: Hold, party: Party): Party {
     const { owner, fence, grantUs } = party;
     const known = owner === undefined ? this.findByFence(hold, fence, grantUs) : undefined;
@@ -100,8 +109,9 @@ export class SuspectWindows {
   }
 
   /**
-   * The hold with this fence that was granted then. A library that counts its fences begins anew when the counter is lost: then
-   * several have the same, and one whose grant has no known time may be any of them.
+   * Finds another hold of the same lock by its fencing token and grant time. The token alone may be ambiguous: a
+   * library that takes tokens from a counter repeats them after the counter is lost. So a hold without a known grant
+   * time matches `grantUs` only if the token is based on the clock.
    */
   findByFence(hold: Hold, fence: number | undefined, grantUs: number | undefined): Hold | undefined {
     let undated: Hold | undefined;
@@ -115,17 +125,20 @@ export class SuspectWindows {
   }
 }
 
-/** The time of a grant by this server's clock. */
+/** The time of a holder's grant if `server` made it; otherwise undefined, because the time is from another clock. */
 export function grantOn({ grantUs, serverId }: Party, server: string | undefined): number | undefined {
   return serverId === server ? grantUs : undefined;
 }
 
-/** Our own fences are never below the clock, so that no two grants have the same; one that was counted always is. */
+/**
+ * Whether a fencing token is based on the server's clock, and therefore unique. Our client's tokens are never below the
+ * grant time in µs, while a token from a counter always is.
+ */
 function isOfClock(fence = 0, grantUs = 0): boolean {
   return fence >= grantUs;
 }
 
-/** By one server's clock. */
+/** Whether `one` was granted no later than `hold`. False unless both grant times are from the same server. */
 function isGrantedBefore(one: Hold, hold: Hold): boolean {
   if (one.serverId !== hold.serverId || one.grantUs === undefined || hold.grantUs === undefined) return false;
   return one.grantUs <= hold.grantUs;

@@ -5,31 +5,43 @@ import type { SeenKey } from '../held-keys.js';
 import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
 
-/** Most keys watched at a time, 200 bytes each. Only failed releases and shutdowns without a release add keys. */
+/**
+ * Most keys tracked at a time, at 200 bytes each. Keys are added only after a failed release, or a shutdown without
+ * one.
+ */
 const MAX_WATCHED = 10_000;
-/** An expiry that moved by less may be a slow answer of Redis, or of this process. */
+/**
+ * An expiry must move by more than this to count as a renewal. A delay in Redis or in the exporter can explain less.
+ */
 const LEAST_RISE_MS = 50;
-/** A watchdog moves the expiry by a good part of a lease: most by a third. */
+/**
+ * The expiry must also move by more than this share of the lease. Most watchdogs move it by a third with each renewal.
+ */
 const LEAST_RISE_SHARE = 1 / 20;
-/** A full table is searched for expired keys at this interval, not for each key that does not fit. */
+/**
+ * Minimum interval between searches of a full table for expired keys, so that not every rejected key causes a search.
+ */
 const CLEAN_EVERY_MS = 1000;
 
-/** A reading that arrives this soon after a release may predate it, so ordinary renewals may still show. */
+/**
+ * Renewals are ignored for this long after a release, because a sample that arrives so soon may have been read before
+ * it.
+ */
 const SETTLE_MS = 3000;
 
 /** When a key expires, by two clocks. */
 interface KeyExpiry {
   /** By Redis's clock. */
   expiresUs: number;
-  /** By this process's monotonic one. */
+  /** By the exporter's monotonic clock. */
   expiresMs: number;
 }
 
-/** State of a key whose owner gave it up. */
+/** State of a key that still exists although its owner has sent a release or shut down. */
 interface Watched extends KeyExpiry {
-  /** Readings from this awake time on are certainly later than the release. */
+  /** A read of the key from this time on (see `Moment.awakeMs`) is certainly later than the release. */
   readonly fromMs: number;
-  /** There was such a reading, so rises of the expiry count. */
+  /** The key was read at or after `fromMs`, so from now on each extension of its expiry counts. */
   isSettled: boolean;
   rises: number;
 }
@@ -37,22 +49,26 @@ interface Watched extends KeyExpiry {
 /** One moment by two clocks of this process. */
 export interface Moment {
   readonly monoMs: number;
-  /** Without its own pauses. */
+  /** Monotonic time, not counting pauses of the exporter's process. */
   readonly awakeMs: number;
 }
 
 /**
- * Finds keys that are still renewed after their owner's release or goodbye, because a watchdog runs on. Reports each
- * further rise of the expiry.
+ * Finds zombie renewals: a key is still being renewed after its owner sent a release or shut down, because a watchdog
+ * kept running. Reports each further extension of the key's expiry.
  *
- * A rise of the expiry counts only when Redis's clock and this process's monotonic clock agree on it. That rules out a
- * Redis clock that was set, a new master with another time, a late answer, and a jump of the local wall clock, which
- * dates the sample when TIME is forbidden.
+ * An extension counts only if both Redis's clock and the exporter's monotonic clock show it. That rules out a change of
+ * Redis's clock, a new master with another time, and a late reply. It also rules out a jump of the local wall clock,
+ * which timestamps the samples if the ACL forbids TIME.
  *
- * Cannot see: rises in the first three seconds after the release is reported, when a sample may predate it; the first
- * rise after them, which may be a renewal that was under way; renewals of an owner never reported here; two renewals
- * between two samples (they count as one); rises of less than a twentieth of the lease; any without sweeps, unless its
- * client said goodbye without a release; those of more than 10,000 keys at a time.
+ * It misses:
+ * - extensions in the first three seconds after the release is reported, when a sample may predate the release
+ * - the first extension after that, which may be a renewal that was already in flight
+ * - renewals by an owner that was never reported to this exporter
+ * - the second of two renewals between two samples
+ * - extensions by less than a twentieth of the lease
+ * - all renewals if the periodic SCAN is off, unless the client shut down without a release
+ * - keys beyond the 10,000 that are tracked at a time
  */
 export class Zombies {
   readonly #table: HoldTable;
@@ -69,7 +85,7 @@ export class Zombies {
     const hold = owner === null ? undefined : this.#table.find(owner);
     if (owner === null || leftMs === null || expiresUs === null || !hold || !isGivenUp(hold, key))
       return undefined;
-    // The other holders of a shared lock renew the same key.
+    // Skip shared locks, because their other holders legitimately renew the same key.
     if (isShared(hold.form)) return undefined;
     const seen = { expiresUs, expiresMs: now.monoMs + leftMs };
     const before = this.#watched.get(owner);
@@ -91,21 +107,24 @@ export class Zombies {
   #rises(before: Watched, seen: KeyExpiry, leaseMs: number): boolean {
     const leastMs = Math.max(LEAST_RISE_MS, leaseMs * LEAST_RISE_SHARE);
     const isHigherThere = seen.expiresUs - before.expiresUs > leastMs * US_PER_MS;
-    // The same expiry, read with less delay.
+    // The expiry is unchanged on Redis's clock. Keep the earlier local estimate, which came from the less delayed
+    // reply.
     if (!isHigherThere) before.expiresMs = Math.min(before.expiresMs, seen.expiresMs);
     if (!isHigherThere || seen.expiresMs - before.expiresMs <= leastMs) return false;
     Object.assign(before, seen);
     return true;
   }
 
-  /** The first rise may be a renewal that was under way. */
+  /**
+   * Reports a zombie renewal from the second extension on, because the first may have been in flight at the release.
+   */
   #report(hold: Hold, { rises }: Watched): PlainFinding | undefined {
     if (rises < 2) return undefined;
     const { lock, resource } = hold;
     return { kind: 'zombie_renewal', resource, lock, holder: partyOf(hold) };
   }
 
-  /** A full table first drops expired keys. If it is still full, the key is not watched. */
+  /** Starts tracking a key. A full table first drops expired keys. If it is still full, the key is not tracked. */
   #watch(hold: Hold, seen: KeyExpiry, now: Moment): void {
     if (this.#watched.size >= MAX_WATCHED) this.#clean(now.monoMs);
     if (this.#watched.size >= MAX_WATCHED) return;
