@@ -39,7 +39,7 @@ const LONG_NUMBER = /\d{8}(?![a-z\d])|\d{4}(?:[_./-]\d{2,}){2}|(?:\d{2,}[_./-]){
 const SHORT_ID = /^(?:[a-z\d]{1,10}|[A-Z\d]{1,10})$/;
 const MAX_SHORT_IDS = 2;
 const LONG_RUN = /[a-z]{13,}|[A-Z]{13,}/g;
-const UNSPEAKABLE = /[^aeiouy]{4}|.{25}/i;
+const UNPRONOUNCEABLE = /[^aeiouy]{4}|.{25}/i;
 const MAX_SEGMENT = 63;
 
 /**
@@ -71,7 +71,7 @@ export function nameIn(value: string): string | undefined {
 function isName(segment: string): boolean {
   if (segment.length > MAX_SEGMENT || !/^[\p{L}\d_./-]+$/u.test(segment) || LONG_NUMBER.test(segment))
     return false;
-  if (segment.match(LONG_RUN)?.some((run) => UNSPEAKABLE.test(run))) return false;
+  if (segment.match(LONG_RUN)?.some((run) => UNPRONOUNCEABLE.test(run))) return false;
   const parts = segment.replace(/[^ -~]+/g, '-word-').split(/[_./-]/);
   const ids = parts.filter((part) => !WORD_OR_NUMBER.test(part));
   if (ids.length > MAX_SHORT_IDS || !ids.every((id) => SHORT_ID.test(id))) return false;
@@ -81,7 +81,7 @@ function isName(segment: string): boolean {
 /** Whether a token contains something readable, such as a word, a pid or an IP address, instead of being all random. */
 export function isReadable(token: string): boolean {
   if (token.length > MAX_NAME_BYTES || USUAL_TOKEN.test(token)) return false;
-  if (/[^ -~]/.test(token)) return isForeignText(Buffer.from(token, 'latin1'));
+  if (/[^ -~]/.test(token)) return isPrintableUtf8(Buffer.from(token, 'latin1'));
   const rest = token.replace(RANDOM_HEX, '');
   if (rest === '' || PLACEHOLDER.test(token)) return false;
   const parts = rest.split(/[^A-Za-z0-9]+/);
@@ -91,6 +91,6 @@ export function isReadable(token: string): boolean {
   return parts.some((part) => WORD.test(part) && WORD_OR_NUMBER.test(part)) || PID_OR_ADDRESS.test(token);
 }
 
-function isForeignText(bytes: Buffer): boolean {
+function isPrintableUtf8(bytes: Buffer): boolean {
   return isUtf8(bytes) && !/\p{C}/u.test(bytes.toString());
 }

@@ -116,7 +116,7 @@ export class LiveSelection {
     this.#found = found;
     this.#now = this.#build();
     const recognizer = new LockRecognizer(given.locksOf);
-    this.lockKeys = given.discover ? followKeys(() => this.#now.keys) : this.#givenKeys;
+    this.lockKeys = given.discover ? delegatingKeys(() => this.#now.keys) : this.#givenKeys;
     this.recognizer = given.discover
       ? chooseRecognizer((name) => (this.isChosen(name) ? recognizer : this.#now.recognizer))
       : recognizer;
@@ -180,7 +180,7 @@ export class LiveSelection {
     };
     const locksOf = [...given.locksOf, ...found.locksOf];
     const classify = given.discover ? this.#classifierWith(locksOf) : givenClassifier(given);
-    const recognizer = withoutNames(new LockRecognizer(given.locksOf, found.locksOf), found.secret);
+    const recognizer = withoutHolderNames(new LockRecognizer(given.locksOf, found.locksOf), found.secret);
     return { patterns, keys, recognizer, classify };
   }
 
@@ -254,7 +254,7 @@ function listedMatcher({ resources, teamResources = [] }: ListedResources): (res
   return (resource) => resources.includes(resource) || hasTeam(Buffer.from(resource).toString('latin1'));
 }
 
-function followKeys(current: () => LockKeys): LockKeys {
+function delegatingKeys(current: () => LockKeys): LockKeys {
   return {
     get pattern() {
       return current().pattern;
@@ -277,7 +277,10 @@ function chooseRecognizer(choose: (name: string) => KeyRecognizer): KeyRecognize
   };
 }
 
-function withoutNames(recognizer: LockRecognizer, patterns: readonly string[] | undefined): KeyRecognizer {
+function withoutHolderNames(
+  recognizer: LockRecognizer,
+  patterns: readonly string[] | undefined,
+): KeyRecognizer {
   if (patterns === undefined) return recognizer;
   const isSecret = matcherOf(patterns);
   return {

@@ -2,7 +2,7 @@ import { LIBRARIES } from './all.js';
 import { permitsKey } from './known/redisson.js';
 import { type Held, leaseByType, removeHolder, type Unlock, UnlockRefused } from './unlock.js';
 
-const OWN_WAY = 'Name the library with --locks-of, or use the unlock of the application';
+const REFUSAL_HINT = 'Name the library with --locks-of, or use the unlock of the application';
 
 /**
  * The unlock procedures of all libraries, in the order in which they are tried. Longer key patterns come first, because
@@ -20,10 +20,12 @@ export const UNKNOWN_LIBRARY: Unlock = {
     const { key, type, read } = held;
     if (type === 'string' && (await isCount(held)))
       throw new UnlockRefused(
-        `the value may be the count of a semaphore, which must not be deleted. ${OWN_WAY}`,
+        `the value may be the count of a semaphore, which must not be deleted. ${REFUSAL_HINT}`,
       );
     if (type !== 'string' && (await read(type === 'hash' ? 'HLEN' : 'ZCARD', key))[0] !== '1')
-      throw new UnlockRefused(`its library is not known, and the key has more than this holder. ${OWN_WAY}`);
+      throw new UnlockRefused(
+        `its library is not known, and the key has more than this holder. ${REFUSAL_HINT}`,
+      );
     return removeHolder(held);
   },
 };

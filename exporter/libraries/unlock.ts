@@ -114,9 +114,11 @@ export function pairsOf(reply: readonly string[]): Map<string, string> {
  * Derives the name of a related key by replacing `part` of the lock's key with `otherPart`, keeping any prefix.
  * @throws UnlockRefused if the key does not contain `part`
  */
-export function keyBeside({ key }: Held, part: string, otherPart: string, ownWay: string): string {
+export function relatedKey({ key }: Held, part: string, otherPart: string, alternative: string): string {
   // Replace the first occurrence, because a later one would be part of the name that the application gave to the lock.
   const at = key.search(new RegExp(`(?<![A-Za-z0-9])${part}`));
   if (at >= 0) return key.slice(0, at) + otherPart + key.slice(at + part.length);
-  throw new UnlockRefused(`the key has no "${part}", so the lock's other keys are not known. Use ${ownWay}`);
+  throw new UnlockRefused(
+    `the key has no "${part}", so the lock's other keys are not known. Use ${alternative}`,
+  );
 }

@@ -1,7 +1,7 @@
 import { HEX_32, UUID } from '../holder-names.js';
 import { fieldsLike, type ReadHolders, valueLike } from '../holders.js';
 import type { Library, SeenLocks } from '../library.js';
-import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, write } from '../unlock.js';
+import { type Held, leaseByType, PLAIN, relatedKey, removeHolder, UnlockRefused, write } from '../unlock.js';
 
 const redisPyToken = valueLike(new RegExp(`^${HEX_32}$`));
 const ANY_VALUE = /^/;
@@ -88,7 +88,7 @@ export const PYTHON: readonly Library[] = [
     unlock: {
       does: 'Deletes the lock, and wakes a waiter through the list `lock-signal:…`, as `reset()` does.',
       writes: (held) => {
-        const signal = keyBeside(held, 'lock:', 'lock-signal:', 'reset() of the lock');
+        const signal = relatedKey(held, 'lock:', 'lock-signal:', 'reset() of the lock');
         return [
           write('DEL', signal),
           write('LPUSH', signal, '1'),

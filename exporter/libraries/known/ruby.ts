@@ -1,7 +1,7 @@
 import { UUID } from '../holder-names.js';
 import { either, fieldsLike, fromSeconds, type Holder, type ReadHolders, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
-import { type Held, keyBeside, leaseByType, PLAIN, removeHolder, UnlockRefused, write } from '../unlock.js';
+import { type Held, leaseByType, PLAIN, relatedKey, removeHolder, UnlockRefused, write } from '../unlock.js';
 
 /**
  * Reads a lock of redis_queued_locks: a hash whose fields all describe one holder. The field `acq_id` is
@@ -19,7 +19,7 @@ const readQueuedLock: ReadHolders = (content) => {
 /** TTL of the list that wakes a waiter after an unlock. sidekiq-unique-jobs uses the same value. */
 const SIDEKIQ_SIGNAL_MS = '5000';
 
-const expiryKey = (held: Held) => keyBeside(held, 'lock:owner:', 'lock:expire:', 'unlock of Redis::Lock');
+const expiryKey = (held: Held) => relatedKey(held, 'lock:owner:', 'lock:expire:', 'unlock of Redis::Lock');
 
 export const RUBY: readonly Library[] = [
   {
@@ -112,7 +112,7 @@ export const RUBY: readonly Library[] = [
         ['HGET', key, 'ts'],
       ],
       writes: (held) => [
-        write('DEL', keyBeside(held, 'rql:lock:', 'rql:lock_queue:', 'unlock of the client')),
+        write('DEL', relatedKey(held, 'rql:lock:', 'rql:lock_queue:', 'unlock of the client')),
         write('DEL', held.key),
       ],
     },

@@ -98,12 +98,12 @@ export class HeldKeys implements ReportedLocks {
   }
 
   list(): string[] {
-    return this.#table.locksWith(isToRead);
+    return this.#table.locksWith(shouldRead);
   }
 
   find(lock: string): ReportedLock | undefined {
     for (const hold of this.#table.holdsOf(lock)) {
-      const name = isToRead(hold) ? this.#checkedKey(hold) : undefined;
+      const name = shouldRead(hold) ? this.#checkedKey(hold) : undefined;
       if (name !== undefined)
         return { lock, name, resource: hold.resource, isDatabaseUnknown: !hold.producer.isInDatabase };
     }
@@ -124,7 +124,7 @@ export class HeldKeys implements ReportedLocks {
   /** The resource that a client reported for this key, if one holds it. Costs a SHA-256. */
   resourceOf(key: Uint8Array): string | undefined {
     if (this.#table.activeCount === 0) return undefined;
-    return this.#table.holdsOf(lockId(this.#store, key)).find(isToRead)?.resource;
+    return this.#table.holdsOf(lockId(this.#store, key)).find(shouldRead)?.resource;
   }
 
   /** Counts the samples in a row that found a key gone. */
@@ -154,6 +154,6 @@ export class HeldKeys implements ReportedLocks {
  * Whether the hold's key should be read from Redis. This includes a hold that ended without a release, because its key
  * may stay or still be renewed.
  */
-function isToRead(hold: Hold): boolean {
+function shouldRead(hold: Hold): boolean {
   return hold.keyBase64 !== undefined && !hold.is('settled') && hold.goneSamples < MAX_GONE_SAMPLES;
 }

@@ -37,7 +37,7 @@ const KEEP_ENDED_MS = 600_000;
 const MAX_CHECKS = 1000;
 
 /** Most resource names that are interned. More distinct names than this suggest forged events. */
-const MAX_SHARED = 1024;
+const MAX_INTERNED = 1024;
 
 const NO_HOLDS: readonly Hold[] = Object.freeze([]);
 
@@ -132,7 +132,7 @@ export class HoldTable {
   /** Adds a hold, as active. */
   add(facts: HoldFacts, producer: Producer, nowMs: number): Hold {
     this.#order += 1;
-    const hold = new Hold(facts, this.#shareResource(facts.resource), producer, nowMs, this.#order);
+    const hold = new Hold(facts, this.#internResource(facts.resource), producer, nowMs, this.#order);
     this.#byOwner.set(hold.owner, hold);
     this.#found = hold;
     this.#activate(hold, producer);
@@ -186,10 +186,10 @@ export class HoldTable {
   }
 
   /** Interns the name, because each report brings its own copy. */
-  #shareResource(resource: string): string {
+  #internResource(resource: string): string {
     const known = this.#resources.get(resource);
     if (known !== undefined) return known;
-    if (this.#resources.size < MAX_SHARED) this.#resources.set(resource, resource);
+    if (this.#resources.size < MAX_INTERNED) this.#resources.set(resource, resource);
     return resource;
   }
 

@@ -160,7 +160,7 @@ export class Ledger {
     }
     if (producer.hasSilent && !producer.isOutOfOrder) this.#silence.wakeUp(producer);
     const findings: Finding[] = [];
-    this.#ghosts.stillReported(producer, batch.serverId, this.#emitted, findings);
+    this.#ghosts.checkSuspects(producer, batch.serverId, this.#emitted, findings);
     return findings;
   }
 
@@ -171,7 +171,7 @@ export class Ledger {
   wishes(batch: BatchFacts): Wishes {
     const producer = this.#enter(batch);
     if (!producer.hasFullSet) return producer.pendingSet ? NO_WISHES : WANTS_HOLDS;
-    return this.#ghosts.isDoubting(producer, batch.serverId) ? WANTS_BEAT : NO_WISHES;
+    return this.#ghosts.hasLiveSuspect(producer, batch.serverId) ? WANTS_BEAT : NO_WISHES;
   }
 
   /** Applies readings of held keys, made on their master. A sample of all held keys comes in several parts. */

@@ -80,7 +80,7 @@ export function continuityOf(
   const hasTakenOver =
     now.origin.kind === 'promoted'
       ? downMs <= UPTIME_ERROR_MS
-      : downMs < -UPTIME_ERROR_MS && !isReload && maySucceed(now.data);
+      : downMs < -UPTIME_ERROR_MS && !isReload && mayBeSuccessor(now.data);
   if (hasTakenOver && !data.isReplica) return 'failover';
   const isNewRun = downMs >= -UPTIME_ERROR_MS && downMs <= RESTART_MS;
   return now.origin.kind === 'empty' && isNewRun && isSudden ? 'restart' : 'unknown';
@@ -91,7 +91,7 @@ export function continuityOf(
  * replica. Some Redis services hide promotions. But if a cluster node does show its replication state and was not
  * promoted, the slot was only migrated to it.
  */
-function maySucceed({ isReplica, migrations, replication }: DataSet): boolean {
+function mayBeSuccessor({ isReplica, migrations, replication }: DataSet): boolean {
   const isCluster = migrations !== undefined;
   return !isReplica && (!isCluster || replication === undefined);
 }

@@ -73,7 +73,7 @@ export class Ghosts {
    * Checks a client's suspects after a batch that did not end them. Those suspected for long enough are reported as
    * ghosts.
    */
-  stillReported(
+  checkSuspects(
     producer: Producer,
     serverId: string | undefined,
     emitted: EmittedUntil,
@@ -91,7 +91,7 @@ export class Ghosts {
    * Whether the client has a live suspect on this server, so that another batch is needed to decide whether it is a
    * ghost.
    */
-  isDoubting(producer: Producer, serverId: string | undefined): boolean {
+  hasLiveSuspect(producer: Producer, serverId: string | undefined): boolean {
     for (const { state, suspicion } of this.#suspectsOf(producer))
       if (state === 'live' && suspicion?.serverId === serverId) return true;
     return false;

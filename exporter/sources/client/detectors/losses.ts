@@ -12,7 +12,7 @@ const PAUSE_SHARE = 0.5;
 /** Probable cause of a loss. @param goneUs when the key was certainly lost, by the clock of `serverId` */
 export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause {
   const { leaseEndUs, loopDelayMs, leaseMs } = hold;
-  if (isOfAnother(hold, serverId)) return 'server_changed';
+  if (isOfAnotherServer(hold, serverId)) return 'server_changed';
   if (goneUs !== undefined && leaseEndUs !== undefined && goneUs < leaseEndUs - EARLY_END_US)
     return 'deleted';
   if (loopDelayMs === undefined || leaseMs === 0) return 'unknown';
@@ -26,11 +26,11 @@ function causeOfLoss(hold: Hold, loss: LostEvent, serverId: string | undefined):
   // the exporter's sample found the key gone, if it did.
   if (loss.by === 'deadline' || loss.by === 'max_hold')
     return causeOf(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
-  if (!isOfAnother(hold, serverId) && hadTimeLeft(hold, loss)) return 'deleted';
+  if (!isOfAnotherServer(hold, serverId) && hadTimeLeft(hold, loss)) return 'deleted';
   return causeOf(hold, loss.serverUs, serverId);
 }
 
-function isOfAnother({ serverId: grantedBy }: Hold, serverId: string | undefined): boolean {
+function isOfAnotherServer({ serverId: grantedBy }: Hold, serverId: string | undefined): boolean {
   return grantedBy !== undefined && serverId !== undefined && grantedBy !== serverId;
 }
 

@@ -84,7 +84,7 @@ export class Overlaps {
       : { ...NOBODY, fence: latestFence, grantUs: latestGrantUs, serverId };
     if (hold.is('overlap')) this.#reportUpdate(hold, [other], findings);
     else findings.push(this.#report(hold, { other, grantUs }, serverId, event.kind, nowMs));
-    if (serverId === undefined) this.#boundByAnswer(hold, event, findings);
+    if (serverId === undefined) this.#boundByReply(hold, event, findings);
     this.#limitOpen(nowMs, findings);
   }
 
@@ -93,7 +93,7 @@ export class Overlaps {
    * times are comparable only if they come from the same reply. A release has both the time of the latest other grant
    * and the end of the holder's own work.
    */
-  #boundByAnswer(hold: Hold, event: NotOwnedEvent, findings: Finding[]): void {
+  #boundByReply(hold: Hold, event: NotOwnedEvent, findings: Finding[]): void {
     const { openOverlap: open } = hold;
     if (!open || event.kind !== 'release') return;
     const { latestGrantUs: fromUs, settledUs: untilUs } = event;
@@ -197,7 +197,7 @@ export class Overlaps {
     const { workedUntilUs, workedServer } = hold;
     const window = this.#windows.windowOf(hold, reported.serverId, reported.others, reported.fromUs);
     const { serverId, fromUs, untilUs, others } = window;
-    if (serverId === undefined) return endByAnswer(hold, reported);
+    if (serverId === undefined) return endByReply(hold, reported);
     if (workedUntilUs === undefined || workedServer !== serverId || fromUs === undefined) return undefined;
     const [other] = others;
     const lengthMs = Math.max(0, workedUntilUs - fromUs) / 1000;
@@ -214,7 +214,7 @@ export class Overlaps {
 /**
  * Builds the `overlap_end` report if no server id is known. The length is approximate, from the two times in one reply.
  */
-function endByAnswer(hold: Hold, window: SuspectWindow): OverlapEnd | undefined {
+function endByReply(hold: Hold, window: SuspectWindow): OverlapEnd | undefined {
   const { fromUs, untilUs } = window;
   if (fromUs === undefined || untilUs === undefined) return undefined;
   const lengthMs = (untilUs - fromUs) / 1000;

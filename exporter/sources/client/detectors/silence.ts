@@ -47,7 +47,7 @@ export class Silence {
   tick(producer: Producer, nowMs: number, findings: Finding[]): void {
     if (!mayBeSilent(producer, nowMs)) return;
     for (const hold of this.#table.activeOf(producer)) {
-      if (hold.state === 'live' && isGoneSince(hold, nowMs)) silence(hold);
+      if (hold.state === 'live' && isSilentSinceKeyGone(hold, nowMs)) silence(hold);
       if (nowMs <= hold.leaseEndMs || !isSilent(hold, nowMs)) continue;
       if (nowMs > Math.max(hold.leaseEndMs, producer.heardMs) + KEEP_SILENT_MS) this.#reports.end(hold);
       else if (findings.length < MAX_ABANDONED_IN_TICK) this.#judge(hold, findings);
@@ -128,7 +128,7 @@ function silence(hold: Hold): void {
  * Whether a sample found the hold's key gone or with another owner, and the client has since sent nothing for three of
  * the shortest heartbeat intervals.
  */
-function isGoneSince({ suspicion, producer }: Hold, nowMs: number): boolean {
+function isSilentSinceKeyGone({ suspicion, producer }: Hold, nowMs: number): boolean {
   if (suspicion === undefined) return false;
   return nowMs - Math.max(suspicion.sinceMs, producer.heardMs) >= silenceMs(0);
 }
@@ -142,7 +142,7 @@ function wasFreed(hold: Hold, holds: readonly Hold[]): boolean {
   if (hold.is('freed')) return true;
   if (serverId === undefined) return false;
   if (suspicion?.serverId === serverId && isWithinLease(hold, suspicion.seenUs)) return true;
-  return holds.some((other) => isYounger(other, hold) && isWithinLease(hold, other.grantUs ?? 0));
+  return holds.some((other) => isGrantedAfter(other, hold) && isWithinLease(hold, other.grantUs ?? 0));
 }
 
 /**
@@ -152,11 +152,11 @@ function wasFreed(hold: Hold, holds: readonly Hold[]): boolean {
  */
 function isTakenOver(hold: Hold, holds: readonly Hold[]): boolean {
   if (hold.suspicion?.found !== undefined) return true;
-  return holds.some((other) => isYounger(other, hold));
+  return holds.some((other) => isGrantedAfter(other, hold));
 }
 
 /** Whether the same server granted `one` after `other`, and the two may not hold the lock together as readers may. */
-function isYounger(one: Hold, other: Hold): boolean {
+function isGrantedAfter(one: Hold, other: Hold): boolean {
   if (one.grantUs === undefined || other.grantUs === undefined || one.sharesWith(other)) return false;
   if (one.serverId === undefined || one.serverId !== other.serverId || one.grantUs <= other.grantUs)
     return false;

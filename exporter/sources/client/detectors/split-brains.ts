@@ -104,7 +104,7 @@ export class SplitBrains {
  * Whether one server confirmed its holder after the other server's grant, even with the largest possible clock error.
  */
 function isSurelyConfirmedAfter(confirmed: Confirmed, other: Confirmed): boolean {
-  return leadOf(confirmed, other) > widthOf(confirmed);
+  return leadOf(confirmed, other) > clockErrorOf(confirmed);
 }
 
 /**
@@ -112,7 +112,7 @@ function isSurelyConfirmedAfter(confirmed: Confirmed, other: Confirmed): boolean
  * error.
  */
 function isLikelyConfirmedAfter(confirmed: Confirmed, other: Confirmed): boolean {
-  return leadOf(confirmed, other) > Math.max(LEAST_UNPROVEN_MS, widthOf(confirmed) / 2);
+  return leadOf(confirmed, other) > Math.max(LEAST_UNPROVEN_MS, clockErrorOf(confirmed) / 2);
 }
 
 /**
@@ -137,7 +137,7 @@ function spanOf(first: Confirmed, second: Confirmed): Omit<SplitSpan, 'certain'>
     fromUs,
     untilUs,
     lengthMs: Math.max(0, untilUs - fromUs) / US_PER_MS,
-    uncertaintyMs: Math.max(widthOf(first), widthOf(second)),
+    uncertaintyMs: Math.max(clockErrorOf(first), clockErrorOf(second)),
   };
 }
 
@@ -149,6 +149,6 @@ function sinceOf({ sinceUs, offset }: Confirmed): number {
   return sinceUs / US_PER_MS + offset.mostMs;
 }
 
-function widthOf({ offset }: Confirmed): number {
+function clockErrorOf({ offset }: Confirmed): number {
   return offset.mostMs - offset.leastMs;
 }

@@ -121,7 +121,7 @@ export class SuspectWindows {
       else if (Math.abs((other.grantUs ?? 0) - (grantUs ?? other.grantUs ?? 0)) <= UNFENCED_MARGIN_US)
         return other;
     }
-    return isOfClock(fence, grantUs) ? undated : undefined;
+    return isClockBased(fence, grantUs) ? undated : undefined;
   }
 }
 
@@ -134,7 +134,7 @@ export function grantOn({ grantUs, serverId }: Party, server: string | undefined
  * Whether a fencing token is based on the server's clock, and therefore unique. Our client's tokens are never below the
  * grant time in µs, while a token from a counter always is.
  */
-function isOfClock(fence = 0, grantUs = 0): boolean {
+function isClockBased(fence = 0, grantUs = 0): boolean {
   return fence >= grantUs;
 }
 
