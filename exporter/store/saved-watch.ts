@@ -10,7 +10,7 @@ import type { Inference } from './inference-port.js';
 import type { StoreState } from './state.js';
 import { savedHabitsSchema } from './uses/resource-habits.js';
 
-/** Most owners of locks that a person has freed, of which the latest are saved. */
+/** Maximum number of saved owners whose locks an operator freed with the `release` command. The latest are kept. */
 const MAX_SAVED_FREED = 100;
 
 const count = z.number().finite().min(0);
@@ -20,9 +20,12 @@ const resourceSchema = z.object({
   leaseMs: count.optional(),
   isMarked: z.boolean(),
   ends: z.object({ released: count, expired: count, cameBack: z.boolean(), longestMs: count }),
-  /** Replaces `cameBack` and `longestMs`, which older exporters still read. */
+  /**
+   * Statistics of how the resource's keys are used. They supersede `ends.cameBack` and `ends.longestMs`, which are
+   * still written because older exporters read them.
+   */
   habits: savedHabitsSchema.optional(),
-  /** Wall time at which each counter that decides the verdict last rose. */
+  /** Wall time of the last increase of each counter that decides whether the resource is shown as safe. */
   counts: z.partialRecord(z.enum(COUNT_NAMES), count),
 });
 
@@ -32,18 +35,27 @@ const savedWatchSchema = z.object({
   resources: z.array(resourceSchema),
   holds: z.array(savedHoldSchema),
   omittedHolds: count,
-  /** Owners whose locks a person has freed, so that their notes do not page after a restart. */
+  /**
+   * Owners whose locks an operator freed on purpose. They are saved so that the loss records which their clients wrote
+   * to Redis do not page after a restart.
+   */
   freed: z.array(z.string()).optional(),
-  // The inference checks these two.
+  // The next two fields belong to the inference, which validates them itself.
   finds: z.unknown().optional(),
   largeValue: z.unknown().optional(),
 });
 type Content = z.infer<typeof savedWatchSchema>;
 
-/** The state that the exporter needs to continue after a restart: how each resource is used, and the inference's part. */
+/**
+ * Saves and restores the state that the exporter needs to continue after a restart. It consists of the usage statistics
+ * of each resource, and the fields of the inference (the optional part that detects lost locks of other libraries).
+ */
 export class SavedWatch implements SavedWatchPort {
   readonly #state: StoreState;
-  /** A run without the inference passes this on to the next run, because it protects Redis from the trace. */
+  /**
+   * A saved field of the inference, which keeps MONITOR from harming a Redis with very large values. It is kept here so
+   * that a run without the inference saves it again for the next run.
+   */
   #largeValue: unknown;
 
   constructor(state: StoreState) {
@@ -64,7 +76,7 @@ export class SavedWatch implements SavedWatchPort {
   }
 
   /**
-   * Call it before the store starts. Returns false if the content is damaged.
+   * Restores the saved state, and returns false if it is damaged. Call it before monitoring starts.
    * @param isStillWatched the exporter that saved the state still runs and monitors its open holds, so they are skipped
    */
   restore(content: unknown, { isStillWatched }: { readonly isStillWatched: boolean }): boolean {
@@ -79,7 +91,7 @@ export class SavedWatch implements SavedWatchPort {
     return true;
   }
 
-  /** Gives an inference that a reload has added what earlier runs saved for it. */
+  /** Passes the saved `largeValue` to an inference that was created after the start, by a reload of the settings. */
   handOver(inference: Inference): void {
     inference.restore({ largeValue: this.#largeValue });
   }
@@ -119,8 +131,8 @@ function restoreResources({ coverage }: StoreState, saved: Content): void {
 function restoreHolds({ clock, metrics, findings, sampling }: StoreState, saved: Content): void {
   metrics.count('exporter_ledger_evicted_total', saved.omittedHolds, 'interrupted');
   const isFresh = ({ heardAtMs }: SavedHold) => clock.wallMs() - heardAtMs < RECENT_MS;
-  // Skip holds that already have a finding, and so have ended. After a crash they can still be saved as open, because
-  // the saved holds may be older than the saved findings.
+  // Skip holds that already have a finding (a listed loss or expiry), because they have ended. After a crash they can
+  // still be saved as open, because the saved holds may be older than the saved findings.
   const ended = new Set(findings.shown().map(({ holder, hold }) => `${holder.owner} ${hold?.sinceUs}`));
   const holds = saved.holds.filter(
     (hold) => isFresh(hold) && !ended.has(`${hold.owner} ${hold.since.serverUs}`),

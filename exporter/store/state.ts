@@ -37,11 +37,18 @@ export interface StateContext {
   readonly log: Log;
   readonly metrics: StoreMetrics;
   readonly onInternalError: OnInternalError;
-  /** Shared with the other stores. Default: this store's own. */
+  /**
+   * The record of what lock clients have reported, shared by all stores of the process. Default: a new one for this
+   * store alone.
+   */
   readonly reports?: ClientReports;
 }
 
-/** Everything known about the locks in one database of one Redis. `events/` writes it, and `answers/` reads it. */
+/**
+ * Everything known about the locks of one store, that is, one database of one Redis. `events/` writes it, and
+ * `answers/` reads it. The ledger is the table of the holds that lock clients report. A finding is a detected incident,
+ * such as a lost lock, that the API lists.
+ */
 export class StoreState {
   settings: Settings;
   readonly clock: Clock;
@@ -59,7 +66,7 @@ export class StoreState {
   clientNames: ClientNames;
   readonly noteStatus: NoteStatus = new NoteStatus(this);
 
-  // Each resource.
+  // State that is kept for each resource (a group of locks).
   readonly coverage: Coverage;
   readonly policies: Policies = new Policies(this);
   readonly uses: Uses;
@@ -67,20 +74,23 @@ export class StoreState {
   readonly history: CountHistory;
   readonly leaseUse: LeaseUseLog;
 
-  // Each lock.
+  // State that is kept for each single lock.
   readonly hotKeys: StoreHotKeys;
   readonly refused = new RefusedCallers();
   readonly timelines = new Timelines();
   readonly findings: Findings;
   readonly findingLog: FindingLog;
 
-  /** Undefined with `--sample-mode off`. */
+  /** The parts that read locks from Redis. Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
-  /** Undefined until the settings need it. */
+  /** The part that detects lost locks of other libraries. Undefined until the settings need it. */
   inference: Inference | undefined;
-  /** Monotonic time at which a bug last interrupted one of the store's sources. */
+  /** Monotonic time at which an internal error last interrupted the reading or processing of this store's events. */
   internalErrorMs = Number.NEGATIVE_INFINITY;
-  /** The id of a key's lock. It is a hash, which each event of a hold needs. */
+  /**
+   * Returns the lock id of a key. It is cached, because the id is a hash of the key, and every event of a hold needs
+   * it.
+   */
   readonly lockOf = cached(MAX_CACHED_LOCKS, (key) =>
     lockId(this.settings.store, Buffer.from(key, 'latin1')),
   );
@@ -128,7 +138,10 @@ export class StoreState {
     return this.timelines.read(lock).key ?? this.ledger.heldKeys.keyOf(lock) ?? this.hotKeys.keyOf(lock);
   }
 
-  /** Counts, lists and logs a finding of the ledger. A loss got its count and its timeline entry with its event. */
+  /**
+   * Counts a finding of the ledger, adds it to its lock's timeline, lists it and logs it. A `lost` finding is only
+   * listed and logged, because the client's `lost` event was already counted and added to the timeline.
+   */
   addFinding(finding: Finding | Loss): void {
     const { kind, lock } = finding;
     const wallMs = this.clock.wallMs();
@@ -146,7 +159,7 @@ export class StoreState {
     if (news) this.findingLog.write(news, this.clock.monoMs());
   }
 
-  /** Adds an entry to a lock's timeline, and to the evidence of its findings. */
+  /** Adds an entry to a lock's timeline, and to the copies of that timeline which the lock's findings keep. */
   note(lock: string, entry: TimelineEntry, key?: string): void {
     this.timelines.add(lock, entry, key);
     for (const { evidence } of this.findings.followed(lock)) evidence.note(entry);

@@ -30,13 +30,18 @@ export interface StoreContext extends StateContext {
   readonly startedMs?: number;
   /** Connects to Redis. Not called with `--sample-mode off`. */
   readonly connect: (settings: Settings, ports: SourcePorts) => RedisSources;
-  /** Called once, and only if the settings need an inference. */
+  /**
+   * Creates the inference, which detects lost locks of other libraries. Called once, and only if the settings need it.
+   */
   readonly attachInference: (state: StoreState, events: RedisEvents) => Inference | undefined;
 }
 
 const TICK_MS = 1000;
 
-/** Wires, starts and stops the parts for one database of one Redis. */
+/**
+ * Creates, starts and stops all parts that monitor one database of one Redis. The incidents that they detect, such as
+ * lost locks, are called findings.
+ */
 export class Store {
   readonly state: StoreState;
   readonly clientEvents: ClientEvents;
@@ -183,7 +188,8 @@ export class Store {
   #findingEvicted(kept: KeptFinding): void {
     const { metrics, coverage, leaseUse } = this.state;
     metrics.count('exporter_ledger_evicted_total', 1, 'findings');
-    // A removed resource is left out, because its chart would take up its name again.
+    // Keep the evicted finding's mark in the lease-use chart, unless its resource was removed. Adding the mark would
+    // register the removed resource's name again.
     if (coverage.all.has(metrics.names.successorOf(kept.shown.resource))) leaseUse.evicted(kept.shown);
     this.stateFile?.evicted(kept);
   }

@@ -16,19 +16,28 @@ import { MemoryLimits, Quota } from './limits.js';
 import type { StoreState } from './state.js';
 import { Store } from './store.js';
 
-/** Lock clients can add stores for the databases below this, which are those of a Redis with its default settings. */
+/**
+ * Number of databases of a Redis with default settings. A lock client's report can add a store only for a database
+ * number below this.
+ */
 const DATABASES = 16;
 
-/** The inference of the whole process. */
+/**
+ * Entry point of the inference, the optional part that detects lost locks of other libraries. One instance serves all
+ * stores.
+ */
 export interface InferencePlugin {
-  /** @param onDiscoveryReport called after each search for locks, which may have found another database */
+  /**
+   * Creates the inference of one store.
+   * @param onDiscoveryReport called after each search for locks, which may have found another database
+   */
   attach(state: StoreState, events: RedisEvents, onDiscoveryReport: () => void): Inference;
   /** Searches for locks on the servers of these stores, and on no others. Never rejects. */
   setStores(all: readonly Store[], added: readonly Store[]): Promise<void>;
 }
 
 interface StoresContext extends Surroundings {
-  /** Called at most once, when the settings first need it. */
+  /** Loads the code of the inference. Called at most once, when the settings first need it. */
   readonly loadInference: () => Promise<InferencePlugin>;
   readonly metrics: Metrics;
   readonly onInternalError: OnInternalError;
@@ -100,8 +109,9 @@ export class Stores {
   }
 
   /**
-   * The store of a database, for a lock client whose user chose none. It is added if the address names no database.
-   * Undefined if there is none, or if the settings have several servers and none is the default.
+   * Finds the store for a lock client that names no store, by the number of the client's database. A missing store is
+   * added if the exporter's Redis address names no database. Returns undefined for the default store's own database, if
+   * no store exists or can be added, or if several servers are configured and none has the default store.
    */
   portOfDatabase(db: number): StorePort | undefined {
     const home = this.#given.find(({ store }) => store === DEFAULT_STORE);
@@ -133,7 +143,10 @@ export class Stores {
     return done;
   }
 
-  /** The settings for further databases. The user's rules and policies apply there too. */
+  /**
+   * Settings for the additional databases that `--discover` or lock clients have revealed. They are copied from the
+   * first configured store, so the user's rules and policies apply there too.
+   */
   #foundStores(): Settings[] {
     const home = this.#byName.get(this.#given[0]?.store ?? '');
     if (home === undefined || this.#given[0]?.isDatabaseNamed) return [];
@@ -186,7 +199,10 @@ export class Stores {
     if (!keepsSettings) metrics.settingsApplied(list.map(sampledBy));
   }
 
-  /** Takes a bug of a source that serves all stores, so that none of them is called safe for that time. */
+  /**
+   * Handles an internal error in an event source that all stores share. Each store records the time of the error,
+   * because it may have missed a loss and must not be shown as safe for that period.
+   */
   readonly onSharedSourceError: OnInternalError = (error, part) => {
     for (const { state } of this.all()) state.internalErrorMs = state.clock.monoMs();
     this.#context.onInternalError(error, part);

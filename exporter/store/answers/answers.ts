@@ -24,7 +24,7 @@ import { judgeStore, type Verdict } from './verdict.js';
 
 export type StoreAnswers = ReturnType<typeof createAnswers>;
 
-/** An answer whose `store` is `null` when it covers several stores. */
+/** A response whose `store` is `null` when it covers several stores. */
 type AboutStores<Answer> = Omit<Answer, 'store'> & { readonly store: string | null };
 
 export type FindingsAnswer = AboutStores<ReturnType<StoreAnswers['findings']>>;
@@ -33,8 +33,8 @@ export type HotAnswer = AboutStores<ReturnType<StoreAnswers['hot']>>;
 export type ShownHotLock = HotAnswer['locks'][number];
 
 /**
- * Builds the JSON API's answers about one store, with its current settings. `docs/reference/http-api.md` describes
- * their fields.
+ * Builds the JSON API's responses about one store (a monitored Redis database), with its current settings. A finding is
+ * a detected incident, such as a lost lock. `docs/reference/http-api.md` describes the fields.
  */
 export function createAnswers(
   of: Store,

@@ -14,8 +14,8 @@ const YOUNG_HANG = {
 };
 
 /**
- * Failures that may have happened to the resources whose answer is `safe`.
- * @param isTraced whether the trace would have shown a forced unlock of a resource
+ * Lists, for the resources that are shown as `safe`, the kinds of failure that the exporter could not have detected.
+ * @param isTraced whether MONITOR would have shown somebody other than the holder deleting a lock of this resource
  */
 export function blindSpotsOf(
   { resources }: Verdict,
@@ -36,7 +36,10 @@ function isReported(resource: string, { records, mayHaveSidecars }: SampledStore
   return sources.includes('client') || (isMarked && mayHaveSidecars);
 }
 
-/** One long hold of each resource whose usual length is not known. Only JSON has it, because the counts show the oldest hold. */
+/**
+ * Finds for each resource at most one long-running hold that could be either hung or just slow. This warning appears
+ * only in JSON output, because the displayed counts already include the oldest hold.
+ */
 function longHolds(resources: readonly string[], sampled: SampledStore): Warning[] {
   const { store, sources, uses, records, policyOf, monoMs } = sampled;
   const { longHoldMs } = TROUBLE_LIMITS;

@@ -2,7 +2,10 @@ import { isGuess } from '../../libraries/advice.js';
 import { PagingReport } from '../records/paging-report.js';
 import type { StoreState } from '../state.js';
 
-/** Publishes the metrics that follow from a store's state, and not from one event or sample. */
+/**
+ * Publishes the metrics that are computed from the current state of one monitored database, rather than updated by a
+ * single event or sample.
+ */
 export class StateGauges {
   readonly #state: StoreState;
   readonly #paging: PagingReport;
@@ -14,7 +17,7 @@ export class StateGauges {
     this.#paging = new PagingReport(state);
   }
 
-  /** Call it every second. */
+  /** Updates the metrics. Call it every second. */
   publish(nowMs: number): void {
     const { settings, metrics, ledger, refused, coverage, hotKeys } = this.#state;
     metrics.publishHolders(ledger.holders());

@@ -33,9 +33,9 @@ interface LocksOptions {
   readonly clientsOf: (lock: string) => readonly ClientHold[];
 }
 
-/** The answer of `/api/v1/locks`. `docs/reference/http-api.md` describes its fields. */
+/** The response of `/api/v1/locks`. `docs/reference/http-api.md` describes its fields. */
 export type LocksAnswer = Omit<ReturnType<typeof answerLocks>, 'store'> & {
-  /** `null` if the answer covers several stores; each lock names its own. */
+  /** Name of the monitored database. `null` if the response covers several; each lock then names its own. */
   readonly store: string | null;
 };
 export type ShownLock = LocksAnswer['locks'][number];
@@ -68,7 +68,10 @@ export function answerLocks(
   };
 }
 
-/** Judges only the locks of the answer, because `locks` asks for all locks in many small requests. */
+/**
+ * Finds the problems of only the locks in this response. Checking all locks each time would be costly, because the
+ * `locks` command fetches them in many small requests.
+ */
 function troublesOf(locks: readonly SampledLock[], sampled: SampledStore) {
   const keys = locks.flatMap(({ key }) => sampled.sources.view.get(key.toString('latin1')) ?? []);
   return lockTroubles(sampled, new Set(keys));

@@ -1,3 +1,5 @@
+// Merges API responses from several exporters, or from several stores (monitored Redis databases) of one exporter.
+
 import { isCountedAsLost } from '../../findings/loss-report.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { sumBy } from '../../model/basics.js';
@@ -7,8 +9,9 @@ import type { FindingsAnswer, HotAnswer, ShownHotLock } from './answers.js';
 import type { LocksAnswer, ShownLock } from './locks-answer.js';
 
 /**
- * Merges the findings of several stores or exporters. An `expired` finding is left out if the same hold has a finding
- * of another kind, and a traced or noted loss if its lock client has reported it.
+ * Merges lists of findings (detected incidents), and drops duplicates. An `expired` finding is dropped if the same hold
+ * has a finding of another kind. A loss known from MONITOR, or from the client's record in Redis (`note`), is dropped
+ * if the lock client also reported it over HTTP.
  */
 export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswer {
   const all = answers.flatMap(({ findings }) => findings);
@@ -93,7 +96,8 @@ function addHot(a: ShownHotLock, b: ShownHotLock): ShownHotLock {
 export function mergeTimelines(first: ShownTimeline, others: readonly ShownTimeline[]): ShownTimeline {
   const all = [first, ...others];
   const entries = all.flatMap((one) => one.entries);
-  // A client's entry without a producer comes from its note.
+  // A client's entry without a `producer` also counts as read from Redis, because it comes from the loss record that
+  // the client wrote there.
   const isObserved = ({ source, producer }: (typeof entries)[number]) =>
     source === 'client' ? producer === undefined : source !== undefined;
   const reported = new Set(entries.filter((entry) => !isObserved(entry)).map(({ owner }) => owner));

@@ -4,12 +4,12 @@ import { alertOf } from '../records/paging.js';
 
 /** Alerts that describe the same incident. The one that fires first suppresses the other. */
 const SAME_INCIDENT: readonly LossAlert[] = ['RedisLockLost', 'RedisLockOverrun'];
-/** Alerts that fire once for the whole store, not for each resource. */
+/** Alerts that fire once for the whole Redis database, not for each resource. */
 const PER_STORE_ALERTS: readonly LossAlert[] = ['RedisLockFailover', 'RedisLockSplitBrain'];
 
 /**
- * Whether a finding triggers a page. If the alert was already firing for an earlier finding when this one was found,
- * `joins` is the id of the earlier finding.
+ * Whether a finding (a detected incident, such as a lost lock) triggers a page. If the alert was already firing for an
+ * earlier finding when this one was found, `joins` is the id of the earlier finding.
  * @param all all findings, the latest first
  */
 export function withOpenPage(

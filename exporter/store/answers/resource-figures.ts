@@ -8,24 +8,31 @@ import { pagingOf } from '../records/paging-report.js';
 import type { StoreState } from '../state.js';
 import type { Store } from '../store.js';
 
-/** The figures of the monitored resources, and of those that are known only from an event that pages. */
+/**
+ * The statistics of each monitored resource. Also lists unmonitored resources that recently had an event that pages,
+ * such as a reported loss.
+ */
 export function describeResources(store: Store, monoMs: number): ResourceFigures[] {
   const { coverage, history, metrics } = store.state;
   const events = metrics.lastEvents.recent();
   const listed = new Map(coverage.shown());
   for (const resource of events.keys()) listed.set(resource, coverage.of(resource));
   return history.figures(monoMs, [...listed]).map((figures) => {
-    // No counter has a loss from before the start, or work that outlived its key after `maxHoldMs`.
+    // Show at least one loss if a loss is paging. The counts miss two kinds: a loss from before the exporter started,
+    // and work that outlived its key after `maxHoldMs`.
     const hasLoss = events.get(figures.resource)?.some((kind) => PAGING_COUNTS[kind] === 'lost');
     return describeResource(store, hasLoss ? { ...figures, lost: figures.lost || 1 } : figures);
   });
 }
 
-/** Adds to a resource's counts its library, its longest hold, any problem of the trace, and whether a loss would page. */
+/**
+ * Adds to a resource's counts its library, its longest hold, any problem with MONITOR, and whether a loss would page.
+ */
 function describeResource({ state, reportedLosses }: Store, figures: CountedFigures): ResourceFigures {
   const { clock, inference, policies } = state;
   const { resource, notOwned, lost, expired } = figures;
-  // No counter has these expiries, because the alerts could page for them.
+  // Locks that expired because their release had the wrong token are added to `expired` here. They are kept out of the
+  // Prometheus counters, because the alerts could page for them.
   const unfreed = inference?.wrongTokens.recent(clock.monoMs()) ?? [];
   const reason = inference?.reach.status().trace.reason ?? 'ok';
   const { library } = state.coverage.of(resource);
@@ -45,7 +52,10 @@ function describeResource({ state, reportedLosses }: Store, figures: CountedFigu
   };
 }
 
-/** Leaves out the keys that a reload has moved to another resource. */
+/**
+ * Lists a resource's fixed keys (those without an id, such as `jobs:backup`). Leaves out the keys that a reload of the
+ * settings has moved to another resource.
+ */
 function fixedNamesOf(state: StoreState, resource: string): FixedName[] {
   const { uses, reportedNames, sampling, clientNames, settings } = state;
   const reported = reportedNames.of(resource).filter(({ key }) => clientNames.resourceOf(key) === resource);

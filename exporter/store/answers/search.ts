@@ -34,7 +34,10 @@ function textsOf(party: Searched['holder']): (string | undefined)[] {
   return [owner, app, instance, address, host, name, ...details];
 }
 
-/** The remembered key that is shown as this text, masked or without its serializer's bytes; else the text itself. */
+/**
+ * Finds the real key for a text that a user copied from the exporter's output, where session ids are masked and
+ * serializer bytes removed. Returns the text itself if no known key matches.
+ */
 export function keyShownAs(store: StoreState, text: string): string {
   const { settings, findings, timelines, sampling } = store;
   if (MASK.test(text)) {

@@ -6,7 +6,10 @@ import type { Store } from '../store.js';
 /** One element of the `stores` array in `/api/v1/status`. */
 export type StoreStatus = ReturnType<typeof statusOf>;
 
-/** The stores' part of `/api/v1/status`: each store, and the totals. */
+/**
+ * Builds the part of `/api/v1/status` that describes the stores (monitored Redis databases): each store, and the
+ * totals.
+ */
 export function statusOfStores(chosen: readonly Store[], producers: ReadonlyMap<string, number>) {
   const stores = chosen.map((store) => statusOf(store, producers));
   const sum = (of: (ledger: LedgerSize) => number) =>

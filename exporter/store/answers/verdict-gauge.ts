@@ -10,8 +10,9 @@ import { statusOfStores } from './status.js';
 import { concerns, type Verdict, withoutEmpty } from './verdict.js';
 
 /**
- * Publishes the web UI's verdict as `redis_lock_verdict`, so that the dashboards need no rules of their own for it.
- * @param producers the number of connected lock clients, by store
+ * Publishes the web UI's verdict (whether each resource is safe, and why not) as `redis_lock_verdict`, so that the
+ * dashboards need not compute it themselves.
+ * @param producers the number of connected lock clients, by store (monitored database)
  */
 export function publishVerdicts(
   stores: Pick<Stores, 'byName' | 'isAdded'>,
@@ -19,7 +20,7 @@ export function publishVerdicts(
   clock: Pick<Clock, 'monoMs' | 'wallMs'>,
 ): void {
   const all = [...stores.byName.values()];
-  // If judging fails, no old "safe" may stay behind.
+  // Clear the gauge first, so that no stale "safe" remains if the code below throws.
   for (const store of all) store.state.metrics.publishVerdict([]);
   const each = all.flatMap((store) =>
     statusOfStores([store], producers).stores.map((status) => createAnswers(store, clock).verdict(status)),
@@ -31,11 +32,15 @@ export function publishVerdicts(
   }
 }
 
-/** A reason of the whole store stands with each of its resources, and alone only if it concerns none. */
+/**
+ * Lists the (resource, reason) label pairs of the gauge. A reason about the whole store is repeated for each resource,
+ * and gets a series of its own only if it applies to no resource.
+ */
 function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [string, ReasonCode][] {
   const { reasons, resources } = verdict;
   const ofResources = resources.flatMap(({ resource, answer }) => {
-    // The sidecars' own hold times decide this, because Redis shows no length of short holds.
+    // Leave `near_lease` to the sidecar exporters that get this resource's reports, because the duration of short holds
+    // cannot be measured from Redis.
     const skipped = store.state.coverage.of(resource).showsUnpublished && 'near_lease';
     const codes = reasons
       .filter((one) => concerns(one, one.store, resource) && one.code !== skipped)
@@ -46,7 +51,8 @@ function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [str
   });
   const others = reasons
     .filter((one) => !resources.some(({ resource }) => concerns(one, one.store, resource)))
-    // Findings may name resources beyond the limit on series.
+    // Publish the reason of an unknown resource under the whole store, because that resource may be beyond the
+    // cardinality limit.
     .map(({ resource = WHOLE_STORE, code }): [string, ReasonCode] => [
       store.state.coverage.all.has(resource) ? resource : WHOLE_STORE,
       code,
@@ -54,7 +60,7 @@ function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [str
   return [...groupBy([...ofResources, ...others], String).values()].map(([first]) => first);
 }
 
-/** Whether "safe" covers less than the usual period. */
+/** Whether the resource has been monitored for less than the 15 minutes that a "safe" verdict normally covers. */
 function isNew({ state: { history, coverage } }: Store, resource: string, monoMs: number): boolean {
   const followedMs = monoMs - (coverage.of(resource).watchedSinceMs ?? monoMs);
   return Math.min(history.periodMs(monoMs), followedMs) < RECENT_MS - STEP_MS;

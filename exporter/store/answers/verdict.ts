@@ -1,3 +1,7 @@
+// The verdict answers the question "were the locks safe in the last 15 minutes?" for a store (one monitored Redis
+// database) and for each of its resources. It is built from findings (detected incidents, such as lost locks),
+// counters, current problems such as stuck locks, and gaps in the monitoring.
+
 import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
 import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
@@ -15,7 +19,7 @@ import { byUrgency, type Trouble } from '../troubles/troubles.js';
 import type { DiscoveryView } from './discovery-view.js';
 import type { StoreStatus } from './status.js';
 
-/** The answer of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */
+/** The response of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */
 export interface Verdict {
   readonly answer: Answer;
   /** Wall time at which the period covered by the verdict begins. */
@@ -24,7 +28,10 @@ export interface Verdict {
   readonly reasons: readonly Reason[];
   readonly troubles: readonly Trouble[];
   readonly warnings: readonly Warning[];
-  /** Failures that cannot be seen for the resources called `safe`. Absent in the answer of an older exporter. */
+  /**
+   * Kinds of failure that the exporter could not have detected for the `safe` resources. Absent in the response of an
+   * older exporter.
+   */
   readonly blindSpots?: readonly Warning[];
   readonly resources: readonly {
     readonly store: string;
@@ -64,18 +71,24 @@ export interface VerdictInput {
   /** By resource, the events that page now. Default none. */
   readonly pagingEvents?: ReadonlyMap<string, readonly PagingEvent[]>;
   readonly troubles: readonly Trouble[];
-  /** Those of single resources. Default none. */
+  /** Warnings about individual resources. Default none. */
   readonly warnings?: readonly Warning[] | undefined;
-  /** Whether a resource's unknown ends are expiries that seem to be meant. Default never. */
+  /**
+   * Whether a resource recently had expiries that look intended, and were therefore counted in `unknownEnds`. Default:
+   * false for all.
+   */
   readonly hasGuessedExpiries?: (resource: string) => boolean;
   readonly kindOf: (resource: string) => ResourcePolicy['kind'];
-  /** Undefined without `--discover`. */
+  /** The results of `--discover`; undefined without that flag. */
   readonly discovery?:
     | Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems' | 'guesses'>
     | undefined;
-  /** A bug has recently interrupted a source. Default false. */
+  /** An internal error has recently interrupted the monitoring. Default false. */
   readonly hadInternalError?: boolean;
-  /** The work that is given up now for lack of CPU. Empty if all is back; undefined unless any was given up recently. */
+  /**
+   * The kinds of work that the exporter skips now for lack of CPU. Empty if it skipped some recently but has recovered,
+   * and undefined if it skipped none.
+   */
   readonly overload?: readonly GivenUp[] | undefined;
   readonly nowMs: number;
   /** If set, only this resource is judged. */
@@ -109,7 +122,8 @@ export function judgeStore(all: VerdictInput): Verdict {
           sourceReasons(one, input).map((text) => ({ store, resource: one.resource, ...text })),
         ),
         ...otherDatabaseReasons(input),
-        // A resource may be known only from the loss that an application has posted, or noted in Redis.
+        // Do not say "no lock has been seen" if there is a loss. A resource may be known only from a loss that an
+        // application reported or recorded in Redis.
         ...(paging.length > 0 ||
         (found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined)
           ? []
@@ -357,7 +371,8 @@ function sourceReasons(
     const advice = `The search cannot select them, because ${unselected.why}. ${SELECT_THEM}`;
     return [unknown('not_selected', 'locks were found that are not monitored', advice)];
   }
-  // `client` stays in the sources after the last lock client has gone.
+  // Ignore the source `client` while no lock client is connected, because it stays in `sources` after the last one has
+  // gone.
   if (followsHolds(sources.filter((source) => source !== 'client' || status.producers > 0))) return [];
   return [unknown('only_scanned', 'locks are only sampled, so most expiries would be missed')];
 }

@@ -9,13 +9,20 @@ import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 import { mayLeaveGrant } from './client-reports.js';
 
-/** Turns the events of lock clients into metrics, hot locks, timelines and findings. */
+/**
+ * Turns the events that lock clients send into metrics, hot-lock statistics, timelines and findings (detected
+ * incidents, such as lost locks). It also feeds the ledger, which tracks the reported holds and detects conflicts
+ * between them.
+ */
 export class ClientEvents implements ReportPort {
   readonly #state: StoreState;
-  /** Knows the late releases that Redis has shown before their reports came. */
+  /**
+   * Used to check whether MONITOR has already counted the release of a lost lock, before the client reported that
+   * release.
+   */
   readonly #unreleased: Pick<UnreleasedHolds, 'hasLateRelease'>;
   readonly #keyRequests = new KeyRequests((lock) => this.#state.hotKeys.lacksKeyOf(lock));
-  /** For the answer to the batch that was applied last. */
+  /** Whether the response to the most recent batch should ask the client for events that include lock keys. */
   #asksForKeys = false;
 
   constructor(state: StoreState, unreleased: Pick<UnreleasedHolds, 'hasLateRelease'>) {
@@ -24,8 +31,8 @@ export class ClientEvents implements ReportPort {
   }
 
   /**
-   * Each step takes the whole batch before the next begins, because that keeps its tables in the CPU cache; the ingest
-   * benchmark shows the difference.
+   * Applies a batch of events in several passes. Each pass handles the whole batch before the next begins, because that
+   * keeps the pass's tables in the CPU cache; the ingest benchmark shows the difference.
    */
   applyEvents(reported: readonly ClientEvent[], batch: BatchFacts): void {
     const state = this.#state;
@@ -72,11 +79,15 @@ export class ClientEvents implements ReportPort {
   wishes(batch: BatchFacts): Wishes {
     const { ledger, hotKeys } = this.#state;
     const wishes = ledger.wishes(batch);
-    // A pair has no key.
+    // While keys are needed, ask the client not to send pairs. A pair packs an acquire and its release into one entry,
+    // without the key.
     return this.#asksForKeys || hotKeys.keys.lacksKey ? { ...wishes, pairs: false } : wishes;
   }
 
-  /** Counts, lists and logs findings of the ledger. A client that has stated its loss has not abandoned the lock. */
+  /**
+   * Counts, lists and logs findings of the ledger. An `abandoned` finding (the holder stopped reporting) is skipped if
+   * the client has reported that it lost the lock.
+   */
   publish(found: readonly Finding[]): void {
     const { losses, ledger } = this.#state;
     for (const finding of found) {
@@ -87,7 +98,7 @@ export class ClientEvents implements ReportPort {
     }
   }
 
-  /** Passes on the keys that came with a batch, and decides whether to ask for more. */
+  /** Stores the lock keys that came with a batch, and decides whether to ask the client for more keys. */
   #noteKeys(events: readonly ClientEvent[], batch: BatchFacts, wallMs: number): void {
     const { settings, clientNames, hotKeys, reportedNames } = this.#state;
     const keys = clientNames.keysOf(batch);
@@ -116,7 +127,10 @@ export class ClientEvents implements ReportPort {
     }
   }
 
-  /** Counts an event in the metrics, except for a loss, and for what Redis has shown first. */
+  /**
+   * Counts an event in the metrics. Skips `lost` events, which `Losses` counts, and events that the exporter has
+   * already counted by observing Redis.
+   */
   #count(event: ClientEvent, wallMs: number): void {
     const { metrics, coverage, leaseUse } = this.#state;
     const wasUnheard = coverage.of(event.resource).delivery.stoodInAt(event.atMs);
@@ -143,7 +157,9 @@ export class ClientEvents implements ReportPort {
   }
 }
 
-/** Whether such an event is counted from Redis while its client is not heard. */
+/**
+ * Whether the exporter counts this kind of event itself, by observing Redis, while a client's reports do not arrive.
+ */
 function isShownByRedis(event: ClientEvent): boolean {
   return (
     'outcome' in event && ['acquired', 'contended', 'timeout', 'renewed', 'released'].includes(event.outcome)

@@ -1,3 +1,7 @@
+// A lock has two names: its lock id, which is a hash of the store name and the key, and its resource, which is the
+// metric label of its group. Unless the application chooses the resource, the lock client guesses it from the key. This
+// file translates the client's names into those of the exporter.
+
 import { includesRandomId } from '../../../contract/key-ids.js';
 import { lockId } from '../../../contract/lock-id.js';
 import {
@@ -30,22 +34,29 @@ interface KeyNames extends Named, ReportedKey {
 /** A key that came with a batch. */
 export interface ReportedKey {
   readonly keyBase64: string;
-  /** The key with one character for each byte, if it has no id and nobody chose its resource. */
+  /**
+   * The key as a latin1 string. Set only if the key contains no variable id, as in `lock:backup`, and the client
+   * guessed its resource.
+   */
   readonly fixedKey: string | undefined;
 }
 
-/** The clients that post to this exporter. Their losses keep the names of their posts. */
+/**
+ * Lookups of the holds and resources that lock clients have reported to this exporter over HTTP. A loss of such a hold
+ * keeps the resource of those reports.
+ */
 interface Posts {
   readonly ledger: { resourceOf(owner: string): string | undefined };
   readonly coverage: { hasClient(resource: string): boolean };
 }
 
 /**
- * Gives the reports of lock clients the names that watch and trace use for the same keys. It changes the lock id if the
- * batch names another store, and the resource if nobody chose it. Make a new one when its arguments change.
+ * Renames the reports of lock clients, so that a lock has the same names as when the exporter reads its key from Redis.
+ * The lock id changes if the batch names another store, and the resource changes if the client only guessed it. Create
+ * a new instance when the constructor's arguments change.
  *
- * A loss of a client that posts elsewhere gets the resource that a sidecar with the same settings gives it, because both
- * exporters publish that loss, and two names would be two pages.
+ * If a client reports to a sidecar exporter, both the sidecar and this exporter publish its losses. Such a loss gets
+ * the resource that a sidecar with the same settings would give it, because two different labels would page twice.
  */
 export class ClientNames {
   readonly #settings: Settings;
@@ -54,7 +65,10 @@ export class ClientNames {
   readonly #rename: ReturnType<typeof renamer>;
   readonly #listed: ReadonlyMap<string, string>;
   readonly #cache = new Map<string, KeyNames>();
-  /** Older clients send no key for a word without digits after `lock:`, although some random ids have no digit. */
+  /**
+   * Corrects a resource that is really a random id without digits. For a key `lock:WORD`, older clients report WORD as
+   * the resource and omit the key if WORD has no digit.
+   */
   readonly #ofPlainWord = cached(MAX_CACHED, (word) =>
     /\d/.test(word) || !includesRandomId(word)
       ? word
@@ -63,7 +77,8 @@ export class ClientNames {
   #sidecarNames: ClientNames | undefined;
 
   constructor(settings: Settings, found?: FoundSelection) {
-    // A sidecar searches nothing, but takes the names of an exporter beside Redis that does.
+    // A sidecar (`--sample-mode held`) runs no discovery, but names resources the way a central exporter with
+    // `--discover` does.
     const discover = discovers(settings) || settings.sampleMode === 'held';
     this.#settings = settings;
     this.#selection = new LiveSelection({ ...selectionOf(settings), discover }, found);
@@ -97,7 +112,7 @@ export class ClientNames {
     return new Map(keys.map((key) => this.#ofKey(key, store)).map((names) => [names.lock, names]));
   }
 
-  /** The exporter's own name for a key. @param key one character for each byte */
+  /** The resource that this exporter assigns to a key. @param key one character for each byte */
   resourceOf(key: string): string {
     return this.#selection.classify(Buffer.from(key, 'latin1'));
   }
@@ -113,7 +128,10 @@ export class ClientNames {
     return this.ofEvents(holds, { store, keys });
   }
 
-  /** The event of a note, with this exporter's lock id and the resource under which its loss pages. */
+  /**
+   * Returns the `lost` event of a note (a record of a loss that a client wrote to Redis), with this exporter's lock id
+   * and the resource under which the loss pages.
+   */
   ofNote(
     note: Pick<Note, 'event' | 'store' | 'keyBase64' | 'isResourceGuessed'>,
     posts: Posts,
@@ -126,7 +144,11 @@ export class ClientNames {
     return { ...own, resource: postedResourceOf(own, posts) ?? ofSidecar.resource };
   }
 
-  /** The resource under which a loss pages that watch or trace has seen. Redis does not show a resource that was chosen. */
+  /**
+   * The resource under which a loss pages that was detected by change notifications or MONITOR. Redis does not show
+   * which resource the application chose, so the name comes from the client's reports if there are any, and otherwise
+   * from the key.
+   */
   ofSeenLoss(hold: Pick<Observation, 'resource' | 'key' | 'owner' | 'reports'>, posts: Posts): string {
     if (hold.reports !== 'yes') return hold.resource;
     const keyBase64 = Buffer.from(hold.key, 'latin1').toString('base64');
@@ -139,7 +161,10 @@ export class ClientNames {
     return this.#sidecarNames;
   }
 
-  /** The name for a resource that a client has guessed. Where the exporter has none, the guess only loses its id. */
+  /**
+   * The resource that replaces a client's guess. If the exporter has no better name for the key, the guess is kept,
+   * with any ids removed from it.
+   */
   #replacementOf(guessed: string, names: KeyNames): string {
     if (this.#mayReplace(guessed, names)) return names.resource;
     return this.#rename(guessed, /^\d+$/.test(guessed) ? DEFAULT_RESOURCE : withoutRandomIds(guessed));
@@ -150,7 +175,10 @@ export class ClientNames {
     return guessed === DEFAULT_RESOURCE || this.#rename(guessed, resource) === resource;
   }
 
-  /** Names the resource only for a guess, because the number of names is limited. */
+  /**
+   * Computes and caches the names of a key. The key is assigned to a resource only if the client guessed its resource,
+   * because each new resource counts against the cardinality limit.
+   */
   #ofKey({ keyBase64, guessedResource }: BatchKey, store = this.#settings.store): KeyNames {
     const isGuessed = guessedResource !== undefined;
     const id = `${store} ${isGuessed} ${keyBase64}`;
@@ -171,7 +199,10 @@ export class ClientNames {
     return names;
   }
 
-  /** Without its key, `lock:nightly-report` is recognised by its lock id, if the settings name `nightly-report`. */
+  /**
+   * Corrects the resource of a report that came without its key. For example, if the settings name the resource
+   * `nightly-report`, a report of `lock:nightly-report` is recognised by its lock id.
+   */
   #withListedName<T extends Named>(report: T): T {
     const resource =
       report.resource === DEFAULT_RESOURCE
@@ -181,7 +212,10 @@ export class ClientNames {
   }
 }
 
-/** Undefined unless this hold, or others of its resource, were posted here. */
+/**
+ * The resource of a hold according to the reports of lock clients. Undefined if neither this hold nor any other of its
+ * resource was reported to this exporter.
+ */
 function postedResourceOf(
   { owner = '', resource }: Pick<Observation, 'owner' | 'resource'>,
   { ledger, coverage }: Posts,
@@ -189,7 +223,10 @@ function postedResourceOf(
   return ledger.resourceOf(owner) ?? (coverage.hasClient(resource) ? resource : undefined);
 }
 
-/** Resources by lock id, for each key prefix with each configured name, and for rules that name one key. */
+/**
+ * Maps lock ids to resources, for the keys that can be predicted from the settings: each key prefix followed by each
+ * configured resource name, and each rule whose pattern is a literal key.
+ */
 function listLocks(settings: Settings): ReadonlyMap<string, string> {
   const { store, keyPrefixes, resourceRules, policies } = settings;
   const names = [...policies.keys(), ...resourceRules.map((rule) => rule.name)];

@@ -3,35 +3,43 @@ import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { ReportDelivery } from '../records/delivery.js';
 
-/** Owners whose unusual ends are remembered. A ledger soon evicts the ended holds of a busy lock. */
+/**
+ * Size limit of each map below. Holds that ended abnormally are remembered here, because a ledger soon evicts the ended
+ * holds of a busy lock.
+ */
 const MAX_ENDS = 10_000;
 /** Allowed difference between the clocks of a client and of Redis. */
 const CLOCKS_MS = 1000;
 
 /**
  * How much a lock client has reported of one hold:
- * - `nothing`: no report has arrived, or it is forgotten.
- * - `grant`: its end is not reported.
- * - `given_up`: it reached `maxHoldMs`. That does not page, so Redis may still prove that its work went on.
- * - `end`: its release or its loss.
+ * - `nothing`: no report has arrived, or the reports were evicted.
+ * - `grant`: the acquisition was reported, but not the end.
+ * - `given_up`: the client stopped renewing at `maxHoldMs`. That alone does not page, so evidence from Redis that the
+ *   work went on still counts.
+ * - `end`: the release or the loss was reported.
  */
 export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
 
 export interface LossRecord {
   readonly countedBy?: 'post' | 'note' | 'sample' | 'report' | 'redis';
-  /** The lock client itself has stated the loss, in a post or a note. */
+  /** The lock client itself has reported the loss, over HTTP (`post`) or by a record in Redis (`note`). */
   readonly isConfirmed?: true;
   readonly isSampled?: true;
 }
 
 /**
- * The reports of lock clients by owner, over all stores of the process, because an older client may report to another
- * store than that of its database.
+ * Records what lock clients have reported about each hold, by owner (the digest of the hold's token). It covers the
+ * ledgers (tables of reported holds) of all monitored databases, because an older client may report its holds under the
+ * wrong database.
  */
 export class ClientReports {
   readonly ledgers = new Set<Ledger>();
   readonly #ends = new BoundedMap<string, 'given_up' | 'end'>(MAX_ENDS);
-  /** By lock id: the wall times of the last call that may have left a grant, and that names no owner. */
+  /**
+   * By lock id: the period, in wall time, of the last failed acquire call that may have set the key anyway. Used only
+   * for calls whose report has no owner.
+   */
   readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
   readonly #awaited = new BoundedMap<string, ReportDelivery>(MAX_ENDS);
   /** The lost holds by owner. Only `Losses` reads and writes it. */
@@ -53,12 +61,16 @@ export class ClientReports {
     }
     if (event.kind === 'lost') this.#ends.set(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
     else if (event.kind !== 'release') return;
-    // If the event of its loss was dropped, only Redis can still show that loss.
+    // A failed release marks the end as reported, unless the hold was lost. The `lost` event may have been dropped on
+    // its way, and evidence from Redis must then still be able to count the loss.
     else if (event.outcome !== 'released' && !event.lost) this.#ends.set(event.owner, 'end');
     this.heard(event.owner, wallMs);
   }
 
-  /** Notifies `delivery` when the end of this hold is reported. It replaces the grant that was awaited before. */
+  /**
+   * Notifies `delivery` when the end of this owner's hold is reported. A `delivery` waits for one hold at a time, so it
+   * stops waiting for the previous one.
+   */
   await(delivery: ReportDelivery, owner: string, nowMs: number): void {
     if (delivery.awaited) this.#awaited.delete(delivery.awaited.owner);
     delivery.awaited = { owner, sinceMs: nowMs };
@@ -72,7 +84,10 @@ export class ClientReports {
     delivery.heard(wallMs);
   }
 
-  /** Whether a grant at this wall time may be that of a call which failed, so that no work ran under it. */
+  /**
+   * Whether a key that was set at this wall time may come from an acquire call that the client reported as failed. No
+   * work ran under such a lock.
+   */
   mayBeUnused(lock: string, grantedAtMs: number): boolean {
     const call = this.#unused.get(lock);
     return call !== undefined && call.fromMs <= grantedAtMs && grantedAtMs <= call.untilMs;
@@ -85,7 +100,10 @@ export class ClientReports {
   }
 }
 
-/** Whether Redis may have granted a call that failed. Its clean-up can come after the expiry, like a late release. */
+/**
+ * Whether this is a failed acquire call that may have set the key anyway, for example because the reply came too late.
+ * The client's clean-up can arrive after the key expired, and then looks like the release of a lost lock.
+ */
 export function mayLeaveGrant(event: ClientEvent): boolean {
   if (event.kind !== 'acquire' || !('reason' in event)) return false;
   return event.outcome === 'unknown' || ['slow_reply', 'signal', 'closed'].includes(event.reason);

@@ -47,8 +47,9 @@ export class Incidents {
   }
 
   /**
-   * Publishes the loss under the kind `incident` if its cause is one, or if one began during its last lease. Call it in
-   * the turn of the event loop that publishes the loss, so that no scrape has only one of the two times.
+   * Also publishes a loss under the event kind `incident`, if its cause is in `INCIDENT_CAUSES` or an incident began
+   * during the hold's last lease. Call it in the same turn of the event loop that publishes the loss, so that no scrape
+   * has the timestamp of the loss without that of the incident.
    */
   classify({ resource, cause, leaseMs = 0, atMs }: PublishedLoss): void {
     const lostMs = this.#clock.monoMs() - (atMs === undefined ? 0 : this.#clock.wallMs() - atMs);

@@ -36,7 +36,14 @@ interface NoteFacts {
 }
 
 /**
- * Counts, lists and logs each lost hold once. Five sources can prove a loss, in any order, and each has a method here.
+ * Counts each lost hold once, logs it, and lists it in the API as a finding. Five sources can prove a loss, in any
+ * order, and each has a method here:
+ * - `post`: our lock client sends a `lost` event over HTTP.
+ * - `note`: our lock client writes a record of the loss to a Redis stream.
+ * - `sample`: the exporter reads a key that a client reports as held, and finds it gone or taken.
+ * - `report`: an application calls `/v1/losses`.
+ * - `redis`: change notifications or MONITOR show the loss.
+ *
  * The first source counts the loss, and the later ones only add their details to its finding.
  */
 export class Losses {
@@ -46,17 +53,26 @@ export class Losses {
     this.#state = state;
   }
 
-  /** Whether the lock client has stated this owner's loss, so that weaker evidence adds nothing. */
+  /**
+   * Whether the lock client itself has reported this owner's loss, by a post or a note. Weaker evidence then adds
+   * nothing.
+   */
   isConfirmed(owner = ''): boolean {
     return this.#state.reports.losses.get(owner)?.isConfirmed === true;
   }
 
-  /** Whether this owner's loss is listed with its client's details, which evidence from Redis must not replace. */
+  /**
+   * Whether this owner's loss is known from a post, a note or a sample. Its finding then has details from the client,
+   * which the source `redis` must not replace.
+   */
   isListed(owner = ''): boolean {
     return this.isConfirmed(owner) || this.#state.reports.losses.get(owner)?.isSampled === true;
   }
 
-  /** Adds the `lost` event that a lock client has posted. @param loss undefined if the ledger is full */
+  /**
+   * Adds the `lost` event that a lock client has posted.
+   * @param loss the finding for the event; undefined if the table of reported holds had no room for this hold
+   */
   addPost(event: LostEvent, loss: Loss | undefined): void {
     const { findings, metrics } = this.#state;
     // A hold that reached `maxHoldMs` was given up on purpose. Another source may still prove that its work went on.
@@ -71,13 +87,17 @@ export class Losses {
     else findings.join(loss, proven);
   }
 
-  /** Adds the note that a lock client has left in Redis. A note that is not counted still sets the time that pages. */
+  /**
+   * Adds the note that a lock client has left in Redis. Even if the note does not increment the loss counter, it sets
+   * the timestamp gauge on which the alert fires.
+   */
   addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew, failover }: NoteFacts): void {
     const { clock, findings, findingLog, incidents, metrics } = this.#state;
     const proven = findings.provenLoss({ ...event, lock: loss.lock }, spanOfLoss(event, loss.holder.grantUs));
     const counts = isNew && !event.isAfterMaxHold && !this.#isCounted('note', event.owner, proven);
     this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'note' }) });
-    // A finding that was restored from the state file has this entry already.
+    // Add the event to the lock's timeline, unless the finding already has it, as one restored from the state file
+    // does.
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
     const finding = proven
       ? (findings.join(loss, proven) ?? proven)
@@ -102,7 +122,10 @@ export class Losses {
     }
   }
 
-  /** Adds what an application has posted to `/v1/losses`. @param known the finding that matches it by time */
+  /**
+   * Adds a loss that an application has reported to `/v1/losses`.
+   * @param known the existing finding of the same hold, matched by time
+   */
   addReport(report: ReportedLoss, known: ShownFinding | undefined): ShownFinding {
     const { clock, findings, findingLog, incidents } = this.#state;
     const finding = findings.addReport(report, known?.id);
@@ -113,7 +136,10 @@ export class Losses {
     return finding;
   }
 
-  /** Adds a loss that the watch or the trace has proven. `publish.ts` lists it, like every other end without a release. */
+  /**
+   * Counts a loss that change notifications or MONITOR have proven. Its finding is created in `unreleased/publish.ts`,
+   * like that of every hold that ended without a release.
+   */
   addSeen({ owner, facts, finding, lostAs: resource }: UnreleasedHold, { late }: HoldEvidence): void {
     const { incidents, metrics } = this.#state;
     if (this.#isCounted('redis', owner, finding)) return;
@@ -123,12 +149,18 @@ export class Losses {
     incidents.classify({ resource, cause: causeOf(facts) });
   }
 
-  /** Whether another source has counted this loss. A source drops its own repeats, because some libraries reuse tokens. */
+  /**
+   * Whether this source must not count the loss, normally because another source already has. An earlier count for the
+   * same owner by the same source is ignored, because some libraries reuse a token for several holds. Each source must
+   * therefore filter its own duplicates.
+   */
   #isCounted(source: LossRecord['countedBy'], owner?: string, finding?: ShownFinding): boolean {
     const { losses, freed } = this.#state.reports;
-    // A report has no token, so only the finding remembers it.
+    // A report has no token, so it is not in `losses`, which is keyed by owner. Only the finding shows that a report
+    // came.
     if (finding?.report) return true;
-    // Notes and reports may be about a loss that an earlier run has counted, of which only the finding is left.
+    // A note or report may repeat a loss that the exporter counted before a restart. `losses` is not saved, so check
+    // the restored finding.
     if ((source === 'note' || source === 'report') && finding && isCountedAsLost(finding))
       if (finding.kind !== 'overlap' || finding.loss) return true;
     if (owner === undefined) return false;
@@ -142,7 +174,7 @@ export class Losses {
 
   #countFinding({ resource, failover }: ShownFinding, by: 'note' | 'report', atMs?: number): void {
     const { metrics } = this.#state;
-    // Admitting the name publishes its policy and team, which the alert reads.
+    // `admit` publishes the resource's policy and team as metrics, which the alert rule needs.
     metrics.countLost(metrics.names.admit(resource), failover ? 'failover' : by, 1, atMs);
   }
 }

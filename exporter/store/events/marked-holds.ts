@@ -5,34 +5,43 @@ import type { FollowedEvent } from '../inference-port.js';
 import type { StoreState } from '../state.js';
 import type { Reported } from './client-reports.js';
 
-/** An end that Redis shows waits this long for its client's report, which has more detail. */
+/**
+ * When Redis shows that a hold ended without a release, counting waits this long for the client's report, which has
+ * more detail.
+ */
 const REPORT_MS = 2000;
-/** An end is applied at most this long after it happened. */
+/** Assumed longest delay between the end of a hold and its processing here. */
 const APPLIED_WITHIN_MS = 60_000;
-/** Beyond this, the oldest end is applied early. */
+/** Maximum number of ended holds that wait for a report. Beyond it, the oldest is applied early. */
 const MAX_PENDING = 10_000;
 
 type SeenHold = Pick<Observation, 'resource' | 'owner' | 'key'>;
 
 /**
- * Decides what counts of the holds whose tokens have the mark of a lock client with an emitter. The mark does not show
- * that any report arrives, so these holds are followed like all others. An end without a release then counts
- * by what the client has reported here:
+ * Handles the events read from Redis for "marked" holds, whose token shows that our lock client holds the lock and is
+ * set up to send reports. The reports may still not reach this exporter, so these holds are monitored like all others.
+ * When one ends without a release, the result depends on what the client has reported to this exporter:
  *
- * - Its end: nothing more counts.
- * - Only its grant: the ledger reports a holder that falls silent. Evidence that the holder worked on still counts.
- * - Nothing: it counts like that of any library. A note, or a report that comes later, joins its finding.
+ * - The end of the hold: nothing more is counted.
+ * - Only the acquisition: the ledger (the table of reported holds) detects that the holder stopped reporting. Evidence
+ *   from Redis that the holder kept working still counts.
+ * - Nothing: the hold counts like one of any other library. A later report, or a note (a record of a loss that the
+ *   client writes to Redis), is added to the same finding (the incident that the API lists).
  *
- * Calls, hold times and renewals are left to the client, because a sidecar may count them. See `ReportDelivery.standsIn`.
+ * Calls, hold times and renewals are not counted from Redis, because a sidecar exporter may count them from the
+ * client's reports. For the exception, see `ReportDelivery.standsIn`.
  */
 export class MarkedHolds {
   readonly #state: StoreState;
   readonly #follow: (event: ObservedEvent) => FollowedEvent;
-  /** The oldest first. */
+  /** Actions that are delayed until a client's report has had time to arrive, the oldest first. */
   readonly #pending = new Set<{ readonly dueMs: number; readonly apply: () => void }>();
-  /** Keys with a pending end, whose finding needs the next grant. */
+  /**
+   * Keys whose ended hold waits in `#pending`. The next acquisition of such a key is replayed afterwards, so that the
+   * finding can name the next holder.
+   */
   readonly #awaitingNext = new Set<string>();
-  /** The ended holds that the ledger has evicted, and when that number last rose. */
+  /** Number of ended holds that the ledger has evicted, and when that number last rose. */
   #evicted = { count: 0, atMs: Number.NEGATIVE_INFINITY };
 
   #lastEndMs = Number.NEGATIVE_INFINITY;
@@ -46,7 +55,8 @@ export class MarkedHolds {
     const { coverage, reports, uses } = this.#state;
     const isEnd = event.kind === 'expired' || event.kind === 'dropped';
     const isExplained = isEnd && reports.of(event.owner) === 'end';
-    // An explained end is followed as a release, so that nobody waits for its holder.
+    // If the client has reported how the hold ended, pass it on as a release, so that MONITOR does not wait for another
+    // command of the holder.
     const followed = this.#follow(isExplained ? { ...event, kind: 'release', outcome: 'released' } : event);
     if (event.kind === 'acquire') this.#granted(event);
     if (isEnd || (event.kind === 'unwatched' && event.hasEnded))
@@ -56,11 +66,14 @@ export class MarkedHolds {
     followed.done?.();
   }
 
-  /** Whether a release with `holdAtLeastMs` may have set this expiry. */
+  /**
+   * Whether the key may have expired after a normal release. With `holdAtLeastMs`, a release leaves the key to expire
+   * instead of deleting it.
+   */
   mayBeMinimumHold(expiry: ExpiredEvent): boolean {
     const { reports, source, isLeaseCertain, isUnseen, resource, leaseMs, owner } = expiry;
     if (expiry.mayBeMinimumHold) return true;
-    // The tokens of older clients do not show `holdAtLeastMs`.
+    // The tokens of older clients do not show whether `holdAtLeastMs` is used, so guess it from an unusual TTL.
     if (reports !== 'yes' || source === 'trace' || isLeaseCertain || isUnseen) return false;
     const isUsual = this.#state.coverage.of(resource).isUsualLease(leaseMs);
     return !isUsual && this.#state.reports.of(owner) === 'nothing';
@@ -71,7 +84,10 @@ export class MarkedHolds {
     return this.#state.clock.monoMs() - this.#lastEndMs < REPORT_MS;
   }
 
-  /** Call it every second. */
+  /**
+   * Checks for each resource whether its clients' reports arrive, and applies the delayed actions that are due. Call it
+   * every second.
+   */
   tick(nowMs: number): void {
     const { clock, coverage, reports, inference, sampling } = this.#state;
     const others = inference?.reach.status().otherExporters;
@@ -87,7 +103,7 @@ export class MarkedHolds {
     this.applyDue(nowMs);
   }
 
-  /** Applies the ends whose wait for a report is over at this time. */
+  /** Runs the delayed actions that are due at `nowMs`, and the oldest ones beyond `MAX_PENDING`. */
   applyDue(nowMs: number): void {
     for (const next of this.#pending) {
       if (next.dueMs > nowMs && this.#pending.size <= MAX_PENDING) return;
@@ -99,8 +115,9 @@ export class MarkedHolds {
   #granted(grant: ObservedGrant): void {
     const { clock, coverage, reports, findings } = this.#state;
     const { delivery, hasClient } = coverage.of(grant.resource);
-    // A sweep also finds the keys of clients that ended before this exporter began.
-    // Nobody reports the grants of a Redlock that got no majority.
+    // Decide whether this acquisition can test that reports arrive. Once a client has reported the resource, two kinds
+    // cannot: a key found by a scan, whose client may have exited before the exporter started, and a Redlock key, which
+    // is not reported if the call got no majority.
     const shouldBeReported =
       !hasClient || (grant.source === 'watch' && !libraryById(grant.library)?.isOnManyMasters);
     const { owner } = grant;
@@ -112,8 +129,10 @@ export class MarkedHolds {
   }
 
   /**
-   * Calls `apply` when the report of this hold's end has had time to arrive.
-   * @param awaitsNote it may page, so the note should come first, which has the resource that the client chose
+   * Calls `apply` once the client's report of this hold's end has had time to arrive, or at once if the resource's
+   * reports are known not to arrive.
+   * @param awaitsNote wait for a note even then. Set it if `apply` may page, because the note has the resource that the
+   *   client chose
    */
   afterReport({ resource, key }: SeenHold, apply: () => void, { awaitsNote = false } = {}): void {
     const { coverage, clock, sampling } = this.#state;
@@ -154,7 +173,10 @@ export class MarkedHolds {
     uses.observed(event, { isReported: true });
   }
 
-  /** Whether a client that is heard may have released this hold: before the exporter began, or too many holds ago. */
+  /**
+   * Whether the client may have reported a release of this hold that the exporter has no record of. The report may have
+   * been sent before the exporter started, or evicted from the ledger since.
+   */
   #mayBeForgotten(event: ObservedEvent): boolean {
     const { coverage, clock } = this.#state;
     const { hasClient, delivery } = coverage.of(event.resource);
@@ -167,14 +189,19 @@ export class MarkedHolds {
     );
   }
 
-  /** Dates a new eviction by the time of this call, so it is called at every tick. */
+  /**
+   * Monotonic time at which the ledger last evicted an ended hold. An eviction gets the time of the call that first
+   * notices it, so `tick` calls this every second.
+   */
   #lastEvictionMs(): number {
     const count = this.#state.ledger.size().evicted.ended;
     if (count > this.#evicted.count) this.#evicted = { count, atMs: this.#state.clock.monoMs() };
     return this.#evicted.atMs;
   }
 
-  /** The client may have chosen another resource than the key suggests. */
+  /**
+   * Returns the event with the resource that the client reported, which may differ from the one derived from the key.
+   */
   asReported<T extends SeenHold>(event: T): T {
     return { ...event, resource: this.#state.ledger.resourceOf(event.owner ?? '') ?? event.resource };
   }

@@ -1,3 +1,6 @@
+// A note is a record of a lost lock, which our lock client appends to a Redis stream so that the loss is known even if
+// its HTTP report never arrives. The HTTP report has more detail, so each note waits briefly before it is applied.
+
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { MAX_NOTES, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { ResourceCap } from '../../../contract/resource.js';
@@ -17,23 +20,26 @@ import type { StoreState } from '../state.js';
 
 /** The stream is read at every second tick, unless a note is expected. */
 const IDLE_TICKS = 2;
-/** Time that a client's post gets to come before its note. */
+/** A note waits this long after it was written, so that the client's HTTP report of the same loss can arrive first. */
 const POST_MS = 3000;
-/** An id that is further ahead of Redis's clock does not date its note. */
+/**
+ * A note's age normally comes from its stream id. If the id is more than this far ahead of Redis's clock, the client's
+ * timestamp is used instead.
+ */
 const MAX_AHEAD_MS = 1000;
 /**
- * Resources that only notes have named, so that a writer cannot use up the series of the others. Notes that are too old
- * to page have their own limit.
+ * Maximum number of resources that are known only from notes, so that a writer of notes cannot use up the cardinality
+ * limit. Notes that are too old to page have a separate limit.
  */
 const MAX_NEW_RESOURCES = { recent: 40, old: 10 };
 
 interface DatedNote {
   readonly note: Note;
-  /** Monotonic time at which Redis got it. */
+  /** Monotonic time at which the note was written to Redis. */
   readonly writtenMs: number;
 }
 
-/** Reads the notes of one store, checks them, and hands each to `Losses` once better evidence has had time to arrive. */
+/** Reads the notes of one Redis database, validates them, and passes each to `Losses` after its wait. */
 export class NoteIntake {
   readonly #state: StoreState;
   readonly #startedMs: number;
@@ -41,21 +47,33 @@ export class NoteIntake {
     recent: new ResourceCap(MAX_NEW_RESOURCES.recent),
     old: new ResourceCap(MAX_NEW_RESOURCES.old),
   };
-  /** Entries that were read, because the stream repeats them after a reconnect or a reload. */
+  /**
+   * The stream entries that were already processed. They are skipped when the stream is read again after a reconnect or
+   * a reload.
+   */
   readonly #seen = new BoundedMap<string, true>(2 * MAX_NOTES);
-  /** Bounded by the entries of the few readings within the longest wait. */
+  /**
+   * Notes that are still waiting. The set needs no size limit, because only a few reads of the stream fit into the
+   * longest wait.
+   */
   readonly #pending = new Set<DatedNote & { readonly dueMs: number }>();
   #ticks = 0;
   #isReading = false;
   #isStopped = false;
 
-  /** @param startedMs monotonic time of the exporter's start. An earlier run may have counted the notes from before it */
+  /**
+   * @param startedMs monotonic time of the exporter's start. Older notes are not counted, because an earlier run may
+   *   have counted them
+   */
   constructor(state: StoreState, startedMs: number) {
     this.#state = state;
     this.#startedMs = startedMs;
   }
 
-  /** Call it every second. @param isExpected Redis has just shown a client's hold ending without a release */
+  /**
+   * Applies the notes that are due, and reads new ones. Call it every second.
+   * @param isExpected a note is likely, because a lock client's hold has just ended without a release
+   */
   tick({ isExpected }: { readonly isExpected: boolean }): void {
     const { clock, onInternalError } = this.#state;
     this.#applyDue(clock.monoMs());
@@ -72,7 +90,7 @@ export class NoteIntake {
 
   async #read(): Promise<void> {
     const { sampling, clock, noteStatus, coverage, metrics } = this.#state;
-    // While samples fail, Redis is not asked anything else.
+    // Do not read the stream while the periodic sampling of Redis fails.
     if (sampling?.notes === undefined || sampling.sampler.state().status !== 'ok') return;
     const { notes } = sampling;
     const before = notes.state;
@@ -84,7 +102,8 @@ export class NoteIntake {
     if (this.#isStopped) return;
     if (notes.state !== before && notes.state === 'wrong_type') this.#reject('wrong_type');
     if (notes.state !== before && notes.state === 'too_large') this.#reject('out_of_range');
-    // Create the counters early, because `increase()` overstates a series that begins with its first loss.
+    // Create the loss counters at 0 in advance, because `increase()` overstates a series that first appears with its
+    // first loss.
     for (const [resource, { isMarked, hasClient }] of notes.state === 'ok' ? coverage.shown() : [])
       if (isMarked || hasClient) metrics.countLost(resource, 'note', 0);
     for (const entry of entries) this.#add(entry);
@@ -99,7 +118,8 @@ export class NoteIntake {
     this.#seen.set(name, true);
     const note = readNote(json);
     if (typeof note === 'string') {
-      // Otherwise each start of the exporter would report missing events for as long as the entry exists.
+      // Count an invalid entry as rejected only while it is recent. Otherwise every restart of the exporter would count
+      // it again, for as long as it stays in the stream.
       if (ageMs < RECENT_MS) this.#reject(note);
       return;
     }
@@ -115,9 +135,11 @@ export class NoteIntake {
 
   #waitMs(note: Note): number {
     const { ledger, settings } = this.#state;
-    // A Redlock writes to all its masters, and the store that it names should take the note.
+    // A Redlock writes its note to all of its masters. Wait longer here, so that the copy in the store (monitored
+    // database) that the note names is applied first.
     if (note.event.form === 'redlock' && note.store !== settings.store) return 2 * POST_MS;
-    // A client that posts here has reported the grant by now, unless that is young too.
+    // Wait the full time if this client is known to report here. If it is not, wait only while the hold is so young
+    // that the report of its acquisition may still be on its way.
     return ledger.hasSender(note) ? POST_MS : POST_MS / 2 - note.event.sinceGrantMs;
   }
 
@@ -147,7 +169,11 @@ export class NoteIntake {
     if (record) record.hasNote = true;
   }
 
-  /** Teams may share a Redis. `--discover` selects every lock of our client, also one that ended before it was found. */
+  /**
+   * Whether this exporter is responsible for a note, which may be another team's on a shared Redis. It is if the client
+   * reports here or the key is selected. With `--discover`, every key that is not ignored qualifies, even if discovery
+   * never saw it.
+   */
   #takes(note: Note, key: string | undefined, age: 'recent' | 'old'): boolean {
     const { settings, sampling, ledger, noteStatus } = this.#state;
     if (ledger.hasSender(note) || (key !== undefined && sampling?.selects(key))) return true;
@@ -157,7 +183,7 @@ export class NoteIntake {
     return false;
   }
 
-  /** The loss under the names that its post would get. */
+  /** Converts a note to a loss, with the lock id and resource that the client's HTTP report would get. */
   #lossOf(note: Note, age: 'recent' | 'old'): Loss {
     const { clientNames, coverage, policies } = this.#state;
     const loss = describeNote({ ...note, event: clientNames.ofNote(note, this.#state) });
@@ -165,7 +191,10 @@ export class NoteIntake {
     return isKnown ? loss : { ...loss, resource: this.#newResources[age].admit(loss.resource) };
   }
 
-  /** A loss belongs to a failover if its hold began before the failover's end, and got no new lease after it. */
+  /**
+   * Decides whether a failover caused this loss, and returns its effect on the lock. It did if the hold began before
+   * the failover ended, and was lost during the failover or within one lease after it.
+   */
   #failoverOf({ event }: Note, key: string | undefined, lostMs: number): FailoverEffect | undefined {
     const endedMs = key === undefined ? undefined : this.#state.inference?.reach.lastFailoverMs(key);
     if (endedMs === undefined || event.isAfterMaxHold || lostMs - event.sinceGrantMs > endedMs)
@@ -174,7 +203,10 @@ export class NoteIntake {
     return event.by === 'deadline' ? 'expired' : 'missing';
   }
 
-  /** Valid notes stay out of these counters, whose sums must match those of the clients' emitters. */
+  /**
+   * Counts an invalid note as a received and rejected event. Valid notes are not counted as received, because these
+   * counters must add up to the number of events that clients sent over HTTP.
+   */
   #reject(reason: RejectReason): void {
     const { metrics } = this.#state;
     metrics.count('exporter_events_received_total', 1);

@@ -7,7 +7,10 @@ import type { HotKeys } from '../hot/hot-locks.js';
 import type { StoreState } from '../state.js';
 import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 
-/** Counts the holds that Redis shows and that no lock client reports here. */
+/**
+ * Counts the holds that the exporter observes in Redis, and that no lock client reports to it. An event's `source` is
+ * the periodic scan (`sweep`), change notifications (`watch`) or MONITOR (`trace`).
+ */
 export class ObservedHolds {
   readonly #state: StoreState;
   readonly #unreleased: UnreleasedHolds;
@@ -17,7 +20,10 @@ export class ObservedHolds {
     this.#unreleased = unreleased;
   }
 
-  /** Applies an event that only a sample has shown. The inference takes the same steps, as far as its sources allow. */
+  /**
+   * Applies an event when only the periodic scan runs. With change notifications or MONITOR, the code in `inference/`
+   * calls the single steps below instead.
+   */
   apply(event: ObservedEvent): void {
     this.learn(event);
     if (event.kind === 'dropped' || (event.kind === 'unwatched' && event.hasEnded))
@@ -29,7 +35,7 @@ export class ObservedHolds {
     } else if (event.kind !== 'dropped') this.count(event);
   }
 
-  /** Learns how the event's resource is used. */
+  /** Updates the usage statistics of the event's resource, such as its releases and hold times. */
   learn(event: ObservedEvent): void {
     const { uses, coverage, clock } = this.#state;
     uses.observed(event);
@@ -39,24 +45,31 @@ export class ObservedHolds {
     if (event.holdMs !== undefined) record.habits.measured(event.holdMs, clock.wallMs());
   }
 
-  /** Call it after the expiry was judged, so that it does not excuse itself. */
+  /**
+   * Adds an expiry to its resource's statistics. Call it after deciding whether the expiry was intended, so that the
+   * expiry is not taken as evidence that such keys normally expire.
+   */
   learnExpiry({ resource, mayBeRelease, disturbedBy }: ExpiredEvent): void {
     if (!mayBeRelease && !disturbedBy) this.#state.coverage.of(resource).ended('expired');
   }
 
-  /** Counts an attempt that met a holder. */
+  /** Counts in the hot-lock statistics an acquire attempt that failed because the lock was held. */
   refused(attempt: RefusedAttempt): void {
     const state = this.#state;
     this.#hotKeysOf(attempt)?.applyRefused(state.lockOf(attempt.key), attempt.resource, state.clock.monoMs());
   }
 
-  /** Ends the busy time of a hot lock that was not released. */
+  /** Stops counting a lock as busy in the hot-lock statistics, because its key expired or Redis dropped it. */
   endBusyTime(end: ExpiredEvent | DroppedEvent): void {
     const state = this.#state;
     this.#hotKeysOf(end)?.applyWatched(end, state.lockOf(end.key), state.clock.monoMs());
   }
 
-  /** @param isPartial its source covers only some masters, so it counts only in the series that the watch has too */
+  /**
+   * Counts an event in the metrics and the hot-lock statistics, and adds it to its lock's timeline.
+   * @param isPartial the event's source covers only some masters, so update only the series that change notifications
+   *   also feed
+   */
   count(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>, { isPartial = false } = {}): void {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage, refused } = state;
@@ -75,8 +88,8 @@ export class ObservedHolds {
       this.#noteLeaseUse(event);
       refused.released(event.key, event.holdMs ?? 0, clock.monoMs());
     }
-    // A sweep misses holds and their beginnings, so it stays out of hot locks and timelines. An event with a lease is
-    // kept, because it ends a hold that the watch had shown.
+    // Keep scan events out of hot locks and timelines, because a scan misses short holds and the start of each hold.
+    // The exception is an event with a lease, because it ends a hold that change notifications had shown.
     if (event.source === 'sweep' && event.leaseMs === undefined) return;
     hotKeys.applyWatched(event, state.lockOf(event.key), clock.monoMs());
     this.#note(event);

@@ -16,7 +16,10 @@ import type { ReportedLosses } from './reported-losses.js';
 type SeenEvent = Pick<Observation, 'resource' | 'key' | 'reports'> &
   Partial<Observation> & { readonly kind: string };
 
-/** Applies the changes of locks that were read from Redis, so that no hold counts again which a lock client reports. */
+/**
+ * Routes the lock events that were read from Redis to the code that counts them. It makes sure that a hold which a lock
+ * client also reports is not counted twice.
+ */
 export class RedisEvents {
   readonly unreleased: UnreleasedHolds;
   readonly observed: ObservedHolds;
@@ -59,10 +62,14 @@ export class RedisEvents {
     }
   }
 
-  /** Notes an event in the record of its resource, and returns it with its holder's name. */
+  /**
+   * Updates the record of the event's resource, and returns the event with its holder's name added where that may be
+   * shown.
+   */
   admit<Event extends SeenEvent>(event: Event): Event {
     const { settings, coverage, sampling, clock } = this.#state;
-    // A lock client's app and instance are shown without `--reveal-keys`, as they are from its reports.
+    // Holder names normally need `--reveal-keys`. The app and instance of our lock client do not, because they are also
+    // shown without it when the client reports them.
     const needsName = settings.revealKeys || (event.reports === 'yes' && !coverage.hasClient(event.resource));
     const named = (needsName && sampling?.names.named(event)) || event;
     coverage.of(named.resource).observed(named, clock.monoMs());

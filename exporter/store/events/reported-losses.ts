@@ -11,16 +11,21 @@ import type { Paging } from '../../model/figures.js';
 import { storedForms } from '../../model/serialized.js';
 import type { StoreState } from '../state.js';
 
-/** A report waits this long, so that the expiry and the trace's proof of its hold usually come first. */
+/**
+ * A report is applied after this delay, so that the exporter has usually seen the key's expiry and any MONITOR evidence
+ * by then.
+ */
 const WAIT_MS = 2000;
-/** Reports that wait. Beyond this, the oldest is applied early. */
+/** Maximum number of delayed reports. Beyond it, the oldest is applied early. */
 const MAX_PENDING = 1000;
-/** Resources that only reports have named. The limit keeps a caller from using up the series of real resources. */
+/**
+ * Maximum number of resources that are known only from reports, so that a caller cannot use up the cardinality limit.
+ */
 const MAX_NEW_RESOURCES = 20;
 
 /** An application's statement that it has lost a lock. */
 export interface LossReport {
-  /** One character for each byte. */
+  /** The lock's key, with one character for each byte. */
   readonly key: string;
   readonly holder: string | undefined;
   readonly holdMs: number | undefined;
@@ -33,29 +38,39 @@ interface PendingReport extends ReportedLoss {
 }
 
 /**
- * Matches each loss that an application reports with the finding of its hold, for `Losses`. Only the findings remember
- * earlier reports, so repeats are recognised after a restart too.
+ * Handles the losses that applications report to `/v1/losses`, for one store (monitored database). It matches each
+ * report with the finding (listed incident) of the same hold, and passes both to `Losses`. Reports are remembered only
+ * in the findings, which are saved, so a duplicate is recognised after a restart too.
  */
 export class ReportedLosses {
   readonly #state: StoreState;
   readonly #newResources = new ResourceCap(MAX_NEW_RESOURCES);
-  /** The oldest first. */
+  /** The delayed reports, the oldest first. */
   readonly #pending: PendingReport[] = [];
   #maxPending = MAX_PENDING;
   #redisAheadUs = 0;
-  /** A selection of its own, because the one that reads Redis has a limited number of names. */
+  /**
+   * Maps reported keys to resources. It is separate from the `LiveSelection` for keys read from Redis, so that reports
+   * cannot use up that one's limited number of resource names.
+   */
   #naming: { settings: Settings; found: FoundSelection; selection: LiveSelection } | undefined;
 
   constructor(state: StoreState) {
     this.#state = state;
   }
 
-  /** Notes the present time by Redis's clock, which dates the holds that reports are matched with. */
+  /**
+   * Records the offset of Redis's clock from the exporter's. Matching needs it, because the times of holds are by
+   * Redis's clock.
+   */
   clockRead(serverUs: number): void {
     this.#redisAheadUs = serverUs - this.#state.clock.wallMs() * US_PER_MS;
   }
 
-  /** Ranks this store for a report that names none: 3 if it has the finding, 2 the key, 1 the resource, otherwise 0. */
+  /**
+   * Scores how well this store fits a report that names no store: 3 if it has a matching finding, 2 if it knows the
+   * key, 1 if it knows the resource, otherwise 0.
+   */
   rank(report: LossReport): number {
     const { key, lock } = this.#locate(report.key);
     if (this.#match(lock, this.#factsOf(report))) return 3;
@@ -84,13 +99,19 @@ export class ReportedLosses {
     }
   }
 
-  /** Applies all reports at once from now on, so that the last scrape and the state file have them. */
+  /**
+   * Applies the delayed reports, and all later ones without delay. Called at shutdown, so that the last scrape and the
+   * state file include them.
+   */
   stopWaiting(): void {
     this.#maxPending = 0;
     this.tick();
   }
 
-  /** Amends whether a loss would page. A report does not show that all code reports, so it never gives a yes. */
+  /**
+   * Raises the assessment of whether a loss would page to `at_times`, if the application has reported a loss of this
+   * resource before. It is never raised to `yes`, because one report does not prove that every code path reports.
+   */
   amendPaging(resource: string, paging: Paging): Paging {
     if (paging.pages === 'yes' || !this.#state.coverage.all.get(resource)?.hasReportedLoss) return paging;
     const text = `when the application reports it, as it has before. Without a report: ${paging.text}`;
@@ -121,7 +142,10 @@ export class ReportedLosses {
     return { atMs, serverUs, holdMs, leaseMs, holder: holder && ownerDigest(holder) };
   }
 
-  /** Prefers a serialized form of the key that was seen in Redis, because an application knows only its text. */
+  /**
+   * Finds the Redis key and the lock id for a reported key. The application knows only the plain text, but its Redis
+   * client may serialize keys (Java, JSON, PHP), so a serialized variant is used if the exporter has seen it.
+   */
   #locate(text: string): { readonly key: string; readonly lock: string } {
     const { settings, findings } = this.#state;
     const withId = (key: string) => ({ key, lock: lockId(settings.store, Buffer.from(key, 'latin1')) });
@@ -154,7 +178,8 @@ function entryOfReport(
   finding: ShownFinding | undefined,
 ): TimelineEntry {
   const { owner, ownerInfo, serverId, grantUs = Infinity } = finding?.holder ?? {};
-  // The delay of a report must not be drawn as work without the lock.
+  // Date the entry by the acquisition plus the reported hold time, if that is before the report's arrival. Otherwise
+  // the timeline would show the report's delay as work without the lock.
   const serverUs = Math.min(arrivedUs, Math.round(grantUs + (spanMs ?? Infinity) * US_PER_MS));
   return {
     kind: 'lost',

@@ -7,7 +7,10 @@ import { publishTroubles } from '../troubles/trouble-gauges.js';
 import type { ClientEvents } from './client-events.js';
 import type { KeyJoin } from './key-join.js';
 
-/** Applies each finished sample of `SCAN` and `PTTL`: publishes its gauges, and compares its keys with the ledger. */
+/**
+ * Applies each finished sample of `SCAN` and `PTTL`: publishes its gauges, and compares its keys with the holds that
+ * lock clients report.
+ */
 export function samplePort(state: StoreState, keyJoin: KeyJoin): SourcePorts['port'] {
   const { metrics, hotKeys } = state;
   return {
@@ -27,7 +30,10 @@ export function samplePort(state: StoreState, keyJoin: KeyJoin): SourcePorts['po
   };
 }
 
-/** Applies the readings of the keys that lock clients report as held. */
+/**
+ * The exporter reads from Redis the keys that lock clients report as held. This passes the results to the hot-lock
+ * statistics and to the table of reported holds (`ledger`).
+ */
 export function heldKeysPort(
   { clock, ledger, hotKeys }: StoreState,
   clientEvents: ClientEvents,

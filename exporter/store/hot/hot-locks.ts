@@ -99,7 +99,7 @@ export class HotKeys {
     this.#window.applyEvent(event, nowMonoMs);
   }
 
-  /** Notes the key of a lock that the current window counts. */
+  /** Stores the key of a lock, if the current window tracks that lock. */
   applyKey(lock: string, keyBase64: string): void {
     this.#window.applyKey(lock, keyBase64);
   }
@@ -109,7 +109,7 @@ export class HotKeys {
     this.#window.applyWatched(event, lock, nowMonoMs);
   }
 
-  /** Counts a refused attempt that the trace has shown. Its grants arrive through {@link applyWatched}. */
+  /** Counts a failed acquire attempt seen in MONITOR. Successful attempts arrive through {@link applyWatched}. */
   applyRefused(lock: string, resource: string, nowMonoMs: number): void {
     this.tick(nowMonoMs);
     this.#window.applyRefused(lock, resource, nowMonoMs);
@@ -167,12 +167,18 @@ export class HotKeys {
     return this.#longestHeld.find((held) => held.lock === lock)?.key;
   }
 
-  /** The key that a client has reported for a lock of this window or the last, in base64. It is not checked. */
+  /**
+   * The key that a client has reported for a lock of this window or the last, in base64. It is not verified against the
+   * lock id.
+   */
   reportedKeyOf(lock: string): string | undefined {
     return this.#window.countsOf(lock)?.keyBase64 ?? this.#lastKeys.get(lock);
   }
 
-  /** Whether a lock was used repeatedly, or in the last window too, and no client has reported its key. */
+  /**
+   * Whether a lock's key is worth asking clients for: none has reported it, and the lock had several attempts in this
+   * window or was also used in the last.
+   */
   lacksKeyOf(lock: string): boolean {
     if (this.reportedKeyOf(lock) !== undefined) return false;
     return this.#lastKeys.has(lock) || (this.#window.countsOf(lock)?.attempts ?? 0) > 1;
@@ -248,7 +254,7 @@ const LONG_HOLD_MS = 500;
  */
 const NO_ATTEMPT = Number.MIN_VALUE;
 
-/** Most holds of one lock that wait for their release in `estimatedMs`. Each client has about one. */
+/** Maximum size of one lock's `estimatedMs` map, which normally has about one entry for each client. */
 const MAX_ESTIMATED = 256;
 
 interface RunningHold {
@@ -273,7 +279,7 @@ class LockCounts {
   contended = 0;
   hadWaiters = false;
   grants = 0;
-  /** Age of the hold that ran when the window began. */
+  /** If the lock was already held when the window began: the age of that hold at that time. */
   carriedMs = 0;
   keyBase64: string | undefined = undefined;
   holds = 0;
@@ -281,7 +287,10 @@ class LockCounts {
   /** Total duration of the holds that have ended. */
   heldMs = 0;
   running: RunningHold | undefined = undefined;
-  /** By owner: the time that was counted for a reported hold which ended before its release arrived. */
+  /**
+   * By owner: the estimated duration that was added to `heldMs` for a hold whose release was not reported yet. The true
+   * duration replaces it when the report arrives.
+   */
   estimatedMs: Map<string, number> | undefined = undefined;
 }
 
@@ -444,7 +453,8 @@ class HotWindow {
     counts.keyBase64 = event.keyBase64 ?? counts.keyBase64;
     // Only the first of several shared holds is measured, so that no time counts twice.
     if (isShared(event.form) && counts.running?.isShared && counts.running.untilMs > nowMs) return;
-    // The batches of different clients arrive out of order. An earlier hold counts with its release.
+    // Batches of different clients arrive out of order. If this acquisition is older than the running hold, keep the
+    // running hold. The older hold's time is added when its release arrives.
     const { grantUs = 0, untilMs = 0 } = counts.running ?? {};
     if (untilMs > nowMs && (event.serverUs ?? Infinity) < grantUs) return;
     this.#stopUnreleased(counts, nowMs);
@@ -498,7 +508,10 @@ class HotWindow {
     return Object.assign(this.#heaviest.add(lock, NO_ATTEMPT).facts, { resource, running });
   }
 
-  /** As `#stop`, for a hold whose release may still arrive with its true duration. */
+  /**
+   * Ends the running hold like `#stop`, and remembers the time counted for it, so that a later report of its release
+   * can correct that time.
+   */
   #stopUnreleased(counts: LockCounts, nowMs: number): void {
     if (counts.running === undefined) return;
     counts.estimatedMs ??= new Map();

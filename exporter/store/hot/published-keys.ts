@@ -4,13 +4,21 @@ import { unwrapped } from '../../model/serialized.js';
 import { maskedKeyOf } from '../../model/session-ids.js';
 import { keyText, plainText } from '../../text/plain.js';
 
-/** Minutes in a row among the hottest, after which a lock's key gets its series. */
+/**
+ * A lock's key is published once the lock has been among the busiest for this many consecutive minutes (its streak).
+ */
 const MINUTES = 3;
-/** An unknown key is asked for in these minutes of that row. A client never sends a very long one. */
+/**
+ * The minutes of a streak in which clients are asked for the lock's key, if it is unknown. The asking ends, because
+ * clients never send very long keys.
+ */
 const ASKED = { from: MINUTES - 1, until: MINUTES + 2 };
-/** Where there are more locks than places, cold ones fill the list. A lock must then reach one of these. */
+/**
+ * Minimum activity in a minute, of which a lock must reach either value. It applies only if there are more locks than
+ * the list of the busiest can hold, because nearly idle locks then fill up the list.
+ */
 const LEAST = { uses: 10, busyRatio: 0.05 };
-/** A longer key keeps this many characters at each end. */
+/** A long key is shortened to this many characters from its start, plus as many from its end. */
 const END_LENGTH = 60;
 
 /** The key of a hot lock, as the text of a label. */
@@ -29,23 +37,32 @@ interface Streak {
 interface PublishedKeysContext {
   /** The value of `--publish-hot-keys`. */
   readonly patterns: () => readonly string[];
-  /** One character for each byte. */
+  /** Looks up the key for a lock id. The result has one character for each byte. */
   readonly keyOf: (lock: string) => string | undefined;
 }
 
-/** Decides which keys of hot locks may be on `/metrics`. Passing keys stay out, because Prometheus keeps each series. */
+/**
+ * Decides which keys of the busiest locks appear as labels on `/metrics`. Keys that are busy only briefly are left out,
+ * because each key adds a series that Prometheus must store.
+ */
 export class PublishedKeys {
-  /** The key of a lock that is about to get its series is not known. Short holds are reported without their keys. */
+  /**
+   * True if a lock is about to be published but its key is unknown, because clients report short holds without their
+   * keys.
+   */
   lacksKey = false;
   readonly #context: PublishedKeysContext;
-  /** By lock id. */
+  /** The streak of each lock that was among the busiest in the last minute, by lock id. */
   #streaks = new Map<string, Streak>();
 
   constructor(context: PublishedKeysContext) {
     this.#context = context;
   }
 
-  /** @param isCrowded the minute had more locks than these */
+  /**
+   * Extends the streaks of this minute's busiest locks, and ends all other streaks.
+   * @param isCrowded more locks were used in this minute than `hottest` can hold
+   */
   minuteEnded(hottest: readonly HotLock[], { isCrowded }: { readonly isCrowded: boolean }): void {
     const hot = hottest.filter((one) => !one.isHeldByDesign && (!isCrowded || standsOut(one)));
     this.#streaks = new Map(
@@ -56,7 +73,7 @@ export class PublishedKeys {
     );
   }
 
-  /** Looks for the missing keys, and returns those that have a series now. Call it every second. */
+  /** Looks up the keys that are still unknown, and returns the keys to publish now. Call it every second. */
   read(): PublishedKey[] {
     const patterns = this.#context.patterns();
     this.lacksKey = false;
@@ -76,7 +93,10 @@ function standsOut({ attempts, holds, refusedAttempts, busyRatio }: HotLock): bo
   return (attempts ?? holds + (refusedAttempts ?? 0)) >= LEAST.uses || busyRatio >= LEAST.busyRatio;
 }
 
-/** Masks before it cuts, because the cut may remove the word that shows a session. */
+/**
+ * Turns a key into a label value. Session ids are masked before the key is shortened, because shortening could remove
+ * the word by which a session key is recognised.
+ */
 function labelOf(name: string | undefined): string | undefined {
   if (name === undefined) return undefined;
   const masked = maskedKeyOf(name);

@@ -2,16 +2,19 @@ import { BoundedMap } from '../../model/bounded-map.js';
 import type { HotLock } from '../../model/figures.js';
 import { chooseHot } from '../../model/hot-choice.js';
 
-/** Up to this many holds in consecutive windows are few. They are short below this total in one window. */
+/**
+ * A lock counts as briefly used if it had at most `holds` holds in consecutive windows, and was held for less than
+ * `totalMs` in the latest.
+ */
 const FEW = { holds: 5, totalMs: 1500 };
-/** A single hold gets series if it has lasted this long when a window ends. */
+/** A lock qualifies for series even with a single hold, if that hold has lasted this long when a window ends. */
 const LASTING_MS = 10_000;
-/** Windows for which a refusal is remembered. */
+/** Number of windows for which a lock's contention is remembered after its last refused attempt. */
 const REMEMBERED_WINDOWS = 10;
 /** Weight of the earlier windows' counts against those of the latest. */
 const DECAY = 0.8;
 
-/** A lock's figures for one window, and the facts that show whether it is only passing. */
+/** A lock's statistics for one window, with the facts that show whether it was used only briefly. */
 export interface Candidate {
   readonly hot: HotLock;
   /** Holds that began, ran or ended in the window. */
@@ -30,19 +33,24 @@ interface Contention {
 }
 
 /**
- * Chooses the locks that get series. Passing keys get none, because Prometheus keeps each series.
+ * Chooses, after each time window, the locks that get their own Prometheus series. Locks that are used only briefly get
+ * none, to limit cardinality.
  *
- * One of many pods may hold a saturated key only once in a window, and get it at once. So refusals are remembered, and
- * their share ranks a lock: it shows how busy the lock is over all pods.
+ * A sidecar exporter sees only one of many pods. That pod may acquire a saturated lock just once in a window, and
+ * succeed at once. So refused attempts are remembered over several windows, and locks are ranked by the share of
+ * attempts that were refused, which reflects how busy a lock is across all pods.
  */
 export class SeriesChoice {
   readonly #contention: BoundedMap<string, Contention>;
-  /** For the locks of the last window: their ended holds since a window without them. */
+  /**
+   * For each lock of the last window: its number of ended holds, summed over the consecutive windows in which it was
+   * used.
+   */
   #holdsInRow = new Map<string, number>();
   #window = 0;
   #eligible: readonly HotLock[] = [];
 
-  /** @param capacity locks whose refusals are remembered */
+  /** @param capacity maximum number of locks whose refused attempts are remembered */
   constructor(capacity: number) {
     this.#contention = new BoundedMap(capacity);
   }
@@ -64,7 +72,7 @@ export class SeriesChoice {
   choose(limit: number, mayHaveSeries: (lock: HotLock) => boolean): HotLock[] {
     const ranked = this.#eligible.filter(mayHaveSeries).map((hot) => {
       const { refused = 0, attempts = 1 } = this.#contention.get(hot.lock) ?? {};
-      // The added attempt ranks one chance collision below many refusals.
+      // Add 1 to the attempts, so that a chance collision (1 of 1 refused) ranks below steady contention (90 of 100).
       return { ...hot, refusedAttempts: refused / (attempts + 1), hot };
     });
     return chooseHot(ranked, limit).map(({ hot }) => hot);

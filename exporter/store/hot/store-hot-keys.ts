@@ -7,7 +7,10 @@ import { type SampledState, sampledStore } from '../troubles/sampled-store.js';
 import { DEFAULT_HOT_KEYS, type HotContext, HotKeys, type HotReport } from './hot-locks.js';
 import { PublishedKeys } from './published-keys.js';
 
-/** Keys of locks that had series. A report asks for them long after their last use. */
+/**
+ * Maximum number of remembered keys of locks that had their own series. Users look up the key for a lock id from
+ * Prometheus long after the lock was last used.
+ */
 const MAX_REMEMBERED_KEYS = 1000;
 
 interface HotState extends SampledState {
@@ -16,18 +19,22 @@ interface HotState extends SampledState {
   readonly lockOf: (key: string) => string;
 }
 
-/** The hot locks of one store, and their metrics. */
+/** Tracks the busiest locks of one Redis database in one-minute windows, and publishes their metrics. */
 export class StoreHotKeys extends HotKeys {
   readonly #state: HotState;
   readonly keys: PublishedKeys;
-  /** The locks of clients that report to another exporter, as Redis shows them. They have no series here. */
+  /**
+   * Separate statistics, observed in Redis, for the locks of clients that report to another exporter. They appear in
+   * the API, but not in this exporter's metrics.
+   */
   readonly unpublished: HotKeys;
   #published = this.report();
   readonly #remembered = new BoundedMap<string, string>(MAX_REMEMBERED_KEYS);
 
   constructor(state: HotState) {
     const { settings, clock, coverage } = state;
-    // Sidecars' shares of a lock add up only if they are about the same minute.
+    // A sidecar exporter aligns its windows with wall-clock minutes, because the values of several sidecars for one
+    // lock can be summed only if they cover the same minute.
     const intoWindowMs = settings.sampleMode === 'held' ? clock.wallMs() % DEFAULT_HOT_KEYS.windowMs : 0;
     const startMs = clock.monoMs() - intoWindowMs;
     super(
@@ -47,12 +54,16 @@ export class StoreHotKeys extends HotKeys {
     });
   }
 
-  /** The last complete window. Also updates the metrics, so that they and the API show the same one. */
+  /**
+   * Returns the report of the last complete window. Also updates the metrics, so that they and the API show the same
+   * window.
+   */
   publish(): HotReport & { readonly nextMonoMs: number } {
     const { clock, metrics, policies } = this.#state;
     this.tick(clock.monoMs());
     const report = this.report();
-    // A query can tell a leader from a busy lock only by the kind of its resource.
+    // A lock that is meant to stay held, like a leader's, gets series only if its resource's kind says so. A PromQL
+    // query could not otherwise tell it from a saturated lock.
     const fitsKind = (hot: HotLock) => !hot.isHeldByDesign || isHeldByDesign(policies.of(hot.resource));
     if (report !== this.#published) {
       const hottest = this.hottest(fitsKind);
@@ -77,14 +88,19 @@ export class StoreHotKeys extends HotKeys {
     return super.keyOf(lock) ?? this.unpublished.keyOf(lock) ?? this.#checkedKeyOf(lock);
   }
 
-  /** A reported key counts only if it matches the lock id. */
+  /**
+   * The key that a client has reported for a lock, if it hashes to the lock id. Otherwise the remembered key, if any.
+   */
   #checkedKeyOf(lock: string): string | undefined {
     const reported = this.reportedKeyOf(lock);
     const key = reported && Buffer.from(reported, 'base64').toString('latin1');
     return key && this.#state.lockOf(key) === lock ? key : this.#remembered.get(lock);
   }
 
-  /** A lock that is in both lists keeps its larger part. */
+  /**
+   * Adds the locks of {@link unpublished} to a report. For a lock that is in both, the entry with the higher busy ratio
+   * is kept.
+   */
   #withUnpublished(report: HotReport): HotReport {
     const { clock, coverage } = this.#state;
     this.unpublished.tick(clock.monoMs());
@@ -98,7 +114,7 @@ export class StoreHotKeys extends HotKeys {
   }
 }
 
-/** @param isChosen whether a lock that is still held belongs to this list */
+/** Builds the context of one `HotKeys` instance. @param isChosen whether that instance tracks this held key */
 function contextOf(state: HotState, isChosen: (key: KnownKey) => boolean): HotContext {
   const isWatched = (resource: string) =>
     state.coverage.all.get(resource)?.sources?.includes('watch') ?? false;
@@ -109,7 +125,10 @@ function contextOf(state: HotState, isChosen: (key: KnownKey) => boolean): HotCo
   };
 }
 
-/** Asks about the key too, because a leader may share its resource with mutexes. */
+/**
+ * Whether a lock is meant to stay held. Checks how its key is used as well as the resource's policy, because a leader's
+ * lock may share its resource with mutexes.
+ */
 function isMeantToStay(state: HotState, resource: string, lock: string): boolean {
   if (isHeldByDesign(state.policies.of(resource))) return true;
   const key = state.coverage.all.has(resource) ? state.keyOf(lock) : undefined;

@@ -8,8 +8,9 @@ import { VERDICT_COUNTERS, type VerdictCounter } from '../../model/verdict.js';
 import type { Coverage } from './coverage.js';
 
 /**
- * The counters that still affect the verdict after a restart. Unmonitored time is left out,
- * because the period that the restarted exporter judges begins after any such gap.
+ * The counters whose last increase is saved, so that it still affects the verdict (whether a resource is shown as safe)
+ * after a restart. Unmonitored time is left out, because the restarted exporter judges only the period after any such
+ * gap.
  */
 const SAVED_COUNTERS = VERDICT_COUNTERS.filter(({ count }) => count !== 'unwatchedS');
 
@@ -67,7 +68,7 @@ export class CountHistory {
     this.#finished = this.#finished.slice(1 - STEPS);
   }
 
-  /** The counters' increases in each 30 s step, for each resource and for the whole store. */
+  /** The counters' increases in each 30 s step, for each resource and for the whole database. */
   recent(nowMs: number, listed = this.#context.coverage.shown()): RecentCounts {
     const all = this.#steps();
     const stepsOf = (resource: string) => all.map(({ totals }) => totals.get(resource) ?? {});
@@ -116,7 +117,10 @@ export class CountHistory {
     };
   }
 
-  /** The part of {@link figures} that the verdict needs. It is much cheaper, which matters in each scrape. */
+  /**
+   * For each resource: how it is monitored, and for how long without a gap. The verdict needs only this part of {@link
+   * figures}, and it is much cheaper to compute on every scrape.
+   */
   followed(nowMs: number): Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[] {
     const { store, coverage } = this.#context;
     return coverage.shown().map(([resource, { sources = [], watchedSinceMs = nowMs }]) => ({
@@ -145,7 +149,8 @@ export class CountHistory {
         ...knownCounts(steps, sources),
         ...(record.isMarked && delivery.isUnheard && { isUnheard: true }),
         ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
-        // The watch also counts the releases of holds that were too short to show whose they are.
+        // If the resource's lock clients do not report here, use the count of all releases seen in Redis. It also
+        // includes holds that were too short for their token to be read.
         ...(record.showsUnpublished &&
           released > sumOf(steps, 'releasedInTime') && { releasedInTime: released }),
         ...(isUncounted && {

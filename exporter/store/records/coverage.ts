@@ -22,7 +22,7 @@ export interface Reading {
   readonly isSweeping: boolean;
   /** Whether this key, which was seen earlier, still matches the key patterns to monitor. */
   selects(key: string): boolean;
-  /** Undefined without the inference. */
+  /** The coverage by change notifications and MONITOR. Undefined if the settings use neither. */
   readonly inferred: Pick<InferenceReach, 'sourcesOf' | 'watchedSinceMs'> | undefined;
 }
 
@@ -91,15 +91,19 @@ export class Coverage implements Reports {
   }
 
   /**
-   * Whether the calls, hold time and renewals of a hold count from Redis, and not where its lock client reports them.
-   * None does while only the long holds of its resource are read, because those would distort the hold times.
+   * Whether this exporter derives a hold's calls, hold time and renewals from Redis, rather than leaving them to the
+   * reports of its lock client. False for the whole resource while only its long holds are read to save CPU, because
+   * those alone would distort the hold times.
    */
   isMeasuredHere({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
     const record = this.#records.get(resource);
     return !record?.isUncounted && (reports !== 'yes' || record?.delivery.standsIn === true);
   }
 
-  /** Whether a hold that is not measured here counts for the web UI and the commands, because no client reports here. */
+  /**
+   * Whether a hold is counted only for the web UI and the CLI, and not in the Prometheus metrics. That applies if its
+   * lock client sends reports, but none for this resource has reached this exporter.
+   */
   isUnpublished({ reports, resource }: Pick<Observation, 'reports' | 'resource'>): boolean {
     const record = this.#records.get(resource);
     return reports === 'yes' && record !== undefined && !record.hasClient && !record.isUncounted;

@@ -1,13 +1,23 @@
 import { RECENT_MS } from '../../model/figures.js';
 
-/** A grant that is not reported within this time counts as unheard. Clients need a quarter of a second. */
+/**
+ * If an acquisition is not reported within this time, the reports are considered not to arrive. Clients normally need a
+ * quarter of a second.
+ */
 const UNHEARD_MS = 10_000;
-/** Longer than a client pauses between two attempts, so that one which has waited for this exporter comes first. */
+/**
+ * After this long without the report, the exporter may count the locks itself. It exceeds a client's retry backoff, so
+ * that a client which was waiting for this exporter to come up reports first.
+ */
 const STAND_IN_MS = 30_000;
 
-/** Whether the reports of a resource's lock clients arrive here, judged by one marked grant at a time. */
+/**
+ * Tracks whether the reports of a resource's lock clients reach this exporter. It takes one acquisition seen in Redis
+ * whose token shows that the client sends reports, and waits for the matching report. If no exporter gets the reports,
+ * this one "stands in": it counts the calls and holds by observing Redis.
+ */
 export class ReportDelivery {
-  /** Some recent grant was not reported. */
+  /** A recent acquisition was not reported within `UNHEARD_MS`. */
   isUnheard = false;
   /** The grant whose report is awaited, with the monotonic time at which Redis showed it. */
   awaited: { readonly owner: string; readonly sinceMs: number } | undefined;
@@ -19,12 +29,18 @@ export class ReportDelivery {
     return this.#stoodIn?.untilMs === Infinity;
   }
 
-  /** Whether an event of this wall time was counted before its report came. */
+  /**
+   * Whether the exporter was standing in at this wall time, and so has already counted an event that is reported only
+   * now.
+   */
   stoodInAt(atMs: number): boolean {
     return this.#stoodIn !== undefined && this.#stoodIn.fromMs <= atMs && atMs < this.#stoodIn.untilMs;
   }
 
-  /** Whether a new grant should be awaited, because the client of the last one may be gone. */
+  /**
+   * Whether to pick a new acquisition to wait for: none is awaited, or the awaited one is so old that its client may
+   * have exited.
+   */
   needsGrant(nowMs: number): boolean {
     return nowMs - (this.awaited?.sinceMs ?? -Infinity) >= RECENT_MS;
   }
@@ -39,7 +55,10 @@ export class ReportDelivery {
     if (this.#stoodIn?.untilMs === Infinity) this.#stoodIn.untilMs = wallMs;
   }
 
-  /** @param mayStandIn nobody else can be counting the resource */
+  /**
+   * Updates `isUnheard`, and starts or stops standing in.
+   * @param mayStandIn no other exporter and no client's reports can be counting this resource
+   */
   tick(nowMs: number, wallMs: number, { mayStandIn }: { readonly mayStandIn: boolean }): void {
     const waitedMs = nowMs - (this.awaited?.sinceMs ?? nowMs);
     this.isUnheard ||= waitedMs >= UNHEARD_MS;

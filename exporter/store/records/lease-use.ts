@@ -24,7 +24,10 @@ export interface LeaseUse {
    * resources.
    */
   visitHolds(visit: VisitHold): void;
-  /** Counts of findings that were evicted from the list of findings, by time step. */
+  /**
+   * By time step, the number of findings (incidents such as lost locks) that were evicted from their list. The chart
+   * still marks them.
+   */
   readonly evicted: readonly Evicted[];
 }
 

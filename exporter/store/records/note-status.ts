@@ -35,7 +35,10 @@ interface StatusState {
   readonly sampling: RedisSources | undefined;
 }
 
-/** Reports in the log and the web UI which loss notes this exporter does not take. */
+/**
+ * Warns in the log and the web UI when loss notes cannot be read or are skipped. A loss note is a record of a lost lock
+ * that our lock client writes to a Redis stream.
+ */
 export class NoteStatus {
   readonly #state: StatusState;
   #logged: { readonly problem: Notice | undefined; readonly level: string } | undefined;
@@ -45,7 +48,7 @@ export class NoteStatus {
     this.#state = state;
   }
 
-  /** A key that the user has left out with `--ignore` gets no warning in the web UI. */
+  /** Records a skipped note. The web UI warns about it unless the user excluded its key with `--ignore`. */
   skipped(why: 'ignored' | 'unselected'): void {
     this.#skipped.unlogged += 1;
     if (why === 'unselected') this.#skipped.unselectedMs = this.#state.clock.monoMs();
@@ -76,7 +79,9 @@ export class NoteStatus {
     return state === 'ok' || state === 'unknown' ? undefined : PROBLEMS[state];
   }
 
-  /** Users of other libraries need no notes. */
+  /**
+   * Whether our lock client is in use. If not, unreadable notes deserve no warning, because other libraries write none.
+   */
   #hasClients(): boolean {
     return [...this.#state.coverage.all.values()].some(({ isMarked, hasClient }) => isMarked || hasClient);
   }

@@ -1,3 +1,7 @@
+// Predicts whether the shipped alert rules would page for a lost lock, and explains why not. A loss is known either
+// from our lock client, which reports it over HTTP or writes a "note" to Redis, or from the inference, which observes
+// Redis by change notifications and MONITOR (the "trace"). A finding is one detected incident.
+
 import type { ResourcePolicy } from '../../config/policy.js';
 import { isGivenUp } from '../../findings/kinds.js';
 import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
@@ -17,7 +21,10 @@ export interface PolicyFacts {
   readonly isFound: boolean;
   /** `--discover` found these keys and saw them deleted like released locks, but they may still be other data. */
   readonly isUnconfirmed?: boolean;
-  /** The keys nearly always expire, and the settings do not say whether they should. They get few windows. */
+  /**
+   * The keys nearly always expire, and the settings do not say whether they should. Their expiries only rarely start
+   * MONITOR.
+   */
   readonly isGuessedToExpire?: boolean;
   /** Its keys only mark queued jobs, so no process holds them. */
   readonly isMarker?: boolean;
@@ -33,7 +40,10 @@ export interface Evidence extends Paging {
   readonly reason: PagingReason;
 }
 
-/** The two ways in which the inference notices such a holder. */
+/**
+ * The two ways in which the inference notices a holder that outlives its lock: by a command for the lost lock, or by a
+ * sign that the holder's process is alive.
+ */
 export interface LateHolderEvidence {
   /** Undefined if the trace does not cover the resource, or would not recognise the holder. */
   readonly byCommand: Evidence | undefined;
@@ -47,11 +57,11 @@ interface PagingFacts extends PolicyFacts {
   readonly isWatchAsked: boolean;
   /** Whether the holders of any of the resource's keys normally release them. */
   readonly isNormallyReleased: boolean;
-  /** Undefined for an exporter that reads no loss notes. */
+  /** Whether the stream of notes can be read. Undefined for an exporter that does not read it. */
   readonly notes?: NoteStream['state'] | undefined;
   /** Other exporters use this Redis. */
   readonly mayHaveSidecars?: boolean;
-  /** Undefined without the inference. */
+  /** Whether the inference would notice a holder that outlives its lock. Undefined if the inference is off. */
   readonly lateHolders: LateHolderEvidence | undefined;
 }
 
@@ -96,7 +106,10 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   return record.isMarked && facts.notes ? judgeNotes(record, facts, inferred) : inferred;
 }
 
-/** Judges a lock client that does not report here. Its token does not show whether it leaves notes. */
+/**
+ * Whether a loss would page for a lock client that does not report to this exporter. That depends on whether the client
+ * writes notes, which its token does not show.
+ */
 function judgeNotes({ hasNote }: ResourceRecord, facts: PagingFacts, inferred: Evidence): Evidence {
   const { notes, mayHaveSidecars } = facts;
   if (notes === 'ok' && hasNote) return yes('its lock client leaves a note of a loss in Redis');
@@ -127,7 +140,8 @@ function judgeInference(record: ResourceRecord, facts: PagingFacts): Evidence {
   if (token?.reason === 'unfollowed' && facts.isGuessedToExpire) return no('settings', NEVER_RELEASED);
   if (token) return token;
   if (facts.isMarker) return no('settings', 'it marks a queued job, which no process holds');
-  // No setting of the application changes that, so a ticket would stay open forever.
+  // This framework releases without a token, and no setting of the application changes that. Use the reason `settings`,
+  // which raises no alert, because the alert could never be resolved.
   if (liveness.reason === 'no_evidence' && libraryById(record.library)?.trace?.deletedKeys)
     return no('settings', 'its framework releases it without a token, from any process');
   if (liveness.reason === 'churn' && sources.includes('trace_always'))
@@ -138,7 +152,10 @@ function judgeInference(record: ResourceRecord, facts: PagingFacts): Evidence {
     : liveness;
 }
 
-/** No trace starts for an expiry that is meant, but one that runs anyway proves a loss. */
+/**
+ * Whether a loss would page for `kind: cron`, whose keys are meant to expire. Their expiries do not start MONITOR, so a
+ * loss is proven only if MONITOR is running anyway.
+ */
 function judgeCron(token: Evidence | undefined): Evidence {
   const advice = 'set kind: mutex if its holders should release it';
   if (token === undefined || token.pages === 'no') return no('settings', advice);

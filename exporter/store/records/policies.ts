@@ -78,7 +78,7 @@ export class Policies {
     });
   }
 
-  /** Shows the policies to the alerts. */
+  /** Publishes the policies as metrics, which the alert rules read. */
   publish(): void {
     const { settings, metrics } = this.#state;
     metrics.setPolicies({ ...policiesOf(settings), found: this.#discovery?.policies ?? new Map() });

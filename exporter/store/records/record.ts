@@ -9,9 +9,15 @@ import { ReportDelivery } from './delivery.js';
 const MAX_ENDS = 1000;
 /** If a resource's locks are seldom released, their expiries start a MONITOR session at most this often. */
 const WINDOW_EVERY_MS = 600_000;
-/** After this many grants of other libraries in a row, our lock client no longer uses the resource. */
+/**
+ * After this many consecutive acquisitions by other libraries, our lock client is assumed to no longer use the
+ * resource.
+ */
 const MAX_UNMARKED = 100;
-/** Leases of our lock client that are remembered, and the share by which two readings of one lease may differ. */
+/**
+ * `count`: how many different lease lengths of our lock client are remembered. `tolerance`: the relative difference up
+ * to which two TTLs count as the same length.
+ */
 const MARKED_LEASES = { count: 8, tolerance: 0.1 };
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -26,15 +32,24 @@ export interface TraceRecord {
   missedGrants: number;
   missedSinceMs: number;
   hasGrant: boolean;
-  /** The last loss that the trace proved. */
+  /** When MONITOR last proved a loss. */
   lossMs: number | undefined;
-  /** Until then, a loss that a token has proven outweighs the releases without one. */
+  /**
+   * Set when a holder's token has proven a loss. Until this time, the resource's holders are assumed to send tokens,
+   * even if releases without one are seen.
+   */
   tokenProofUntilMs?: number;
-  /** As of the last release, a late holder would page by the connection of its grant. */
+  /**
+   * Whether a holder that outlives its lock would be recognised by the connection on which it acquired the lock.
+   * Updated at each release.
+   */
   isKnownByConnection?: boolean;
-  /** As of the last release, holders send their random token. Undefined until the open trace has shown one. */
+  /**
+   * Whether holders send their random token when they release. Updated at each release, and undefined until continuous
+   * MONITOR has shown one.
+   */
   releasesByToken?: boolean;
-  /** The last time at which no stream stayed open for it. */
+  /** The last time at which MONITOR did not run continuously for this resource. */
   partialMs?: number;
   callsUnknownUntilMs: number;
   tokenlessUntilMs: number;
@@ -50,11 +65,11 @@ export class ResourceRecord {
   isMarked = false;
   /** Its healthy holds are not counted now, because the exporter is short of CPU. */
   isUncounted = false;
-  /** An application has posted a loss of this resource. */
+  /** An application has reported a loss of this resource to `/v1/losses`. */
   hasReportedLoss = false;
   /** Releases that succeeded within their lease. Those of lock clients that do not report here count as `elsewhere`. */
   readonly inTime = { here: 0, elsewhere: 0 };
-  /** A lock client has left a note about one of the resource's keys. */
+  /** A lock client has written a record of a loss to Redis, for one of the resource's keys. */
   hasNote = false;
   /** The resource's most recently seen key. */
   key: string | undefined;
@@ -93,19 +108,28 @@ export class ResourceRecord {
   readonly ends: Ends = { released: 0, expired: 0 };
   readonly delivery = new ReportDelivery();
   readonly habits = new ResourceHabits();
-  /** When a key last expired that is only guessed to be meant to, and that counts as an unknown end. */
+  /**
+   * Time of the last expiry that was probably intended, although no setting says so. Such an expiry is counted as an
+   * unknown end.
+   */
   guessedExpiryMs = NEVER;
-  /** When a release last freed nothing, although no lock was lost. */
+  /**
+   * Time of the last release that freed no lock and did not follow a loss, such as an unlock by a caller that never had
+   * the lock.
+   */
   unmatchedMs = NEVER;
-  /** When a hold last used nearly all of its lease: by its library's punctual renewal, and otherwise. */
+  /**
+   * When a hold last used nearly all of its lease. `punctual` is for holds whose library renews that late by design,
+   * and `other` for the rest.
+   */
   readonly nearLeaseMs = { punctual: NEVER, other: NEVER };
-  /** Undefined until the resource has had a hold in Redis. */
+  /** What MONITOR has shown of this resource. Undefined until {@link traced} is first called. */
   trace: TraceRecord | undefined;
   /** Wall time at which each counter that decides the verdict last rose before the exporter restarted. */
   earlierCounts: Readonly<Partial<Record<CountName, number>>> = {};
   #windowMs = NEVER;
   #inverseLeases = longestOf();
-  /** Grants without a token of our lock client, since the last with one. */
+  /** Number of acquisitions by other libraries since a token of our lock client was last seen. */
   #unmarked = 0;
   /** Leases of recent holds that our lock client has released by deleting their keys. */
   #deletedLeasesMs: readonly number[] = [];
@@ -114,7 +138,10 @@ export class ResourceRecord {
     return this.isMarked && !this.hasClient;
   }
 
-  /** Its lock clients certainly do not report here, so the web UI and the commands show what Redis shows of its holds. */
+  /**
+   * Whether the web UI and the CLI show counts that were observed in Redis for this resource, because its lock clients
+   * are known not to report to this exporter.
+   */
   get showsUnpublished(): boolean {
     return this.delivery.isUnheard && !this.hasClient;
   }
@@ -126,7 +153,8 @@ export class ResourceRecord {
     const { key, leaseMs, serverUs = 0, notBeforeUs = NEVER } = seen;
     this.key = key;
     this.usedMs = nowMs;
-    // A hold that was too short to be read shows only as a release without an owner.
+    // A release without an owner and a lease also counts as an acquisition, because it is all that is seen of a hold
+    // that ended before its key could be read.
     const isGrant = seen.outcome === 'acquired' || (seen.outcome === 'released' && !seen.owner && !leaseMs);
     if (isGrant && seen.source !== 'sweep') this.grantedMs = nowMs;
     this.library = seen.library ?? this.library;
@@ -141,7 +169,10 @@ export class ResourceRecord {
     this.shortestLeaseMs = 1 / usualMsOf(this.#inverseLeases);
   }
 
-  /** Whether our lock client deletes keys with this TTL, which is therefore no rest of `holdAtLeastMs`. */
+  /**
+   * Whether this TTL matches the lease of a hold that our lock client released by deleting the key. It is then a normal
+   * lease, and not the remaining time that a release with `holdAtLeastMs` sets.
+   */
   isUsualLease(leaseMs = 0): boolean {
     return this.#deletedLeasesMs.some((one) => Math.abs(one - leaseMs) <= MARKED_LEASES.tolerance * one);
   }
@@ -153,7 +184,10 @@ export class ResourceRecord {
       Object.assign(ends, { released: ends.released / 2, expired: ends.expired / 2 });
   }
 
-  /** Whether a key that is probably meant to expire may have a MONITOR session now, in case it is a lock after all. */
+  /**
+   * Rate limit for keys that are probably meant to expire: returns true if this expiry may start a MONITOR session. An
+   * occasional session checks whether the keys are locks after all.
+   */
   claimRareWindow(nowMs: number): boolean {
     if (nowMs - this.#windowMs < WINDOW_EVERY_MS) return false;
     this.#windowMs = nowMs;

@@ -9,14 +9,23 @@ import type { KeyUse } from '../uses/uses.js';
 
 /** A lock library's renewal timer does not renew more often than this within one lease. */
 const MAX_RENEWALS_PER_LEASE = 20;
-/** A holder is silent at this multiple of its longest gap between two renewals, and not before `longHoldMs`. */
+/**
+ * A holder is considered to have stopped renewing after this multiple of the longest usual gap between renewals, but
+ * not before `longHoldMs`.
+ */
 const SILENT_GAPS = 3;
-/** A lock with less of its lease left frees itself before anybody could. */
+/**
+ * Minimum remaining TTL for a hung lock to need an operator. A lock with less expires before anybody could release it
+ * by hand.
+ */
 export const MUCH_LEFT_MS = 180_000;
 
 type Sources = Pick<ResourceRecord, 'sources'> | undefined;
 
-/** The longest usual hold; undefined until enough holds were followed to their release. */
+/**
+ * The longest normal hold time. Undefined until enough releases were seen, and while the exporter does not see every
+ * hold of the resource.
+ */
 export function usualHoldMs(habit: Habit | undefined, record: Sources): number | undefined {
   return followsHolds(record?.sources ?? []) ? habit?.usualMs : undefined;
 }
@@ -44,7 +53,7 @@ export function hasFallenSilent(key: KnownKey, { use, habit }: KeyUse, monoMs: n
   if (gapMs === undefined || leftMs === null || (expiryMonoMs(key) ?? 0) - monoMs < MUCH_LEFT_MS)
     return false;
   if (use === 'expiring' || !(isRenewed || use === 'leader' || habit.isKept(key.name))) return false;
-  // Without change notifications, only a TTL that falls shows the silence.
+  // Without change notifications (no `hold`), estimate the time since the last renewal from how far the TTL has fallen.
   const silentMs = hold ? monoMs - hold.extendedMs : longestLeftMs - leftMs;
   return silentMs > Math.max(TROUBLE_LIMITS.longHoldMs, SILENT_GAPS * gapMs);
 }
@@ -52,7 +61,7 @@ export function hasFallenSilent(key: KnownKey, { use, habit }: KeyUse, monoMs: n
 /**
  * Whether `heldMs` is the duration of one hold that is still running. It is not if the key stayed after its release, or
  * if several holds followed each other without a visible break.
- * @param isTraced the trace has shown a command of this hold, and would have shown its release
+ * @param isTraced MONITOR has shown a command of this hold, and would have shown its release
  */
 export function isOneRunningHold(
   key: KnownKey,

@@ -27,7 +27,10 @@ export const UNHEARD = {
     'That is as intended if it reports to a sidecar or a shard, but none was seen on this Redis. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its losses are known from its notes in Redis, or else judged like those of any library, without overlaps.',
 };
 
-/** Risks of the locks themselves that may be intended, so that they change no answer and open no ticket. */
+/**
+ * Warnings about risky ways of using locks. The usage may be intended, so they do not affect whether a resource is
+ * shown as safe, and raise no alert.
+ */
 export function lockWarnings(sampled: SampledStore): Warning[] {
   return [
     ...oldMarkers(sampled),
@@ -38,7 +41,10 @@ export function lockWarnings(sampled: SampledStore): Warning[] {
   ];
 }
 
-/** Beside other exporters this is the usual layout, and the web UI has only a note. */
+/**
+ * Warns about lock clients whose reports do not reach this exporter. There is no warning if other exporters use this
+ * Redis, because the clients then normally report to those.
+ */
 function unheard({ store, records, mayHaveSidecars }: SampledStore): Warning[] {
   if (mayHaveSidecars) return [];
   return [...records]
@@ -62,7 +68,10 @@ function oldMarkers(sampled: SampledStore): Warning[] {
   }));
 }
 
-/** Where refusals cannot be seen, any old marker may be refusing work. */
+/**
+ * Whether a marker (a key that keeps a job from being queued twice) is far older than usual and has refused a caller.
+ * If the exporter cannot see refused calls, the age alone decides.
+ */
 function isOldMarker(key: KnownKey, { uses, refused, knowsCalls, monoMs }: SampledStore): boolean {
   const { use, habit } = uses.ofKey(key);
   if (use !== 'marker' || monoMs - key.heldSince.monoMs <= habit.longMs) return false;

@@ -15,7 +15,7 @@ export function isHeldByDesign({ kind }: ResourcePolicy): boolean {
   return kind !== 'mutex' && kind !== 'try';
 }
 
-/** The chosen locks that have been held the longest and are still held. */
+/** The mutexes that have been held the longest and are still held, among the keys that pass `isChosen`. */
 export function longestHeld(
   sampled: SampledStore | undefined,
   isChosen: (key: KnownKey) => boolean,
@@ -45,7 +45,10 @@ export function waitedLocks({ store, sources, monoMs }: SampledStore): string[] 
     .map(({ name }) => lockId(store, Buffer.from(name, 'latin1')));
 }
 
-/** Adds each resource's oldest running hold, which also replaces a shorter `longestHold`. */
+/**
+ * Adds the age of its oldest running hold to each resource's statistics. A running hold also replaces `longestHold` if
+ * it is longer.
+ */
 export function withRunningHolds(
   resources: readonly ResourceFigures[],
   judge: LockJudge | undefined,

@@ -44,7 +44,11 @@ function troubledKeys(sampled: SampledStore) {
   }));
 }
 
-/** The others are shown but not counted: a lock without a history may be healthy, and a short lease frees its lock. */
+/**
+ * Whether a problem needs an operator, and so counts in the gauge. Two cases are only shown in the API: `blocking`,
+ * because a lock with too little history may be healthy, and `overdue` without a `hold-limit` if the lock will soon
+ * expire by itself.
+ */
 function needsPerson({ kind, key }: TroubledKey, { policyOf, monoMs }: SampledStore): boolean {
   if (kind !== 'overdue' || policyOf(key.resource).holdLimitMs !== undefined) return kind !== 'blocking';
   return (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS;

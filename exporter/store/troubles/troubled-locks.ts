@@ -1,3 +1,7 @@
+// Finds held locks that are deadlocked, held too long or without a TTL. A key is compared with its history (`habit`),
+// the statistics of earlier holds of similar keys. A "marker" is a key that is held from the queueing of a job until
+// the job is done.
+
 import type { ResourcePolicy } from '../../config/policy.js';
 import { libraryById, worksWithoutExpiry } from '../../libraries/all.js';
 import { type LockTrouble, TROUBLE_LIMITS } from '../../model/verdict.js';
@@ -33,7 +37,7 @@ export interface LockJudge {
   readonly policyOf: (resource: string) => ResourcePolicy;
   /** Whether the lock client has released this hold, and left its key in Redis for a minimum hold time. */
   readonly hasReturned: (owner: string) => boolean;
-  /** Whether the trace shows the refused calls of a resource now. */
+  /** Whether MONITOR currently shows the acquire calls of this resource that fail because the lock is held. */
   readonly knowsCalls: (resource: string) => boolean;
   readonly monoMs: number;
 }
@@ -69,7 +73,7 @@ function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | und
     return 'left_over';
   const limitMs = holdLimitMs(key, use, records.get(key.resource), policy);
   if (isOlder(limitMs)) return key.isRenewed ? 'stuck' : 'overdue';
-  // Nothing else will end such a lock, so it needs neither a long history nor a known owner.
+  // A mutex without a TTL never frees itself, so it can be overdue even with little history or an unknown owner.
   const isEndless =
     use.use === 'mutex' &&
     policy.expiry === 'optional' &&
@@ -80,12 +84,18 @@ function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | und
   return limitMs === Infinity && mayBlock(key, use, judge) && isOlder(0) ? 'blocking' : undefined;
 }
 
-/** Whether such keys normally have no expiry. That is one warning for their resource, and no trouble of each hold. */
+/**
+ * Whether keys like this one normally have no TTL. The resource then gets one warning, instead of a `no_expiry` problem
+ * for each hold.
+ */
 function isEndlessByHabit(key: KnownKey, { use, habit }: KeyUse, { policyOf }: LockJudge): boolean {
   return policyOf(key.resource).expiry !== 'required' && (use === 'marker' || habit.isEndless);
 }
 
-/** Whether a lock without a history may be left over: it has long to live, and nothing shows that its holder does. */
+/**
+ * Whether a lock with too little history for a hold limit may have been left behind by a dead holder. That requires a
+ * long remaining TTL, and no renewal or client report that shows the holder alive.
+ */
 function mayBlock(key: KnownKey, { use, habit }: KeyUse, judge: LockJudge): boolean {
   const { refused, knowsCalls, monoMs, records } = judge;
   const { name, hold, isRenewed, facts, heldSince } = key;
@@ -94,13 +104,16 @@ function mayBlock(key: KnownKey, { use, habit }: KeyUse, judge: LockJudge): bool
   if (use === 'expiring' || isRenewed || isReported || !hasLongToLive) return false;
   const { released, granted, expired } = habit.counts;
   const refusedAfterMs = (refused.of(name)?.lastMs ?? -Infinity) - heldSince.monoMs;
-  // Where refusals cannot be seen, the age must do, unless such keys may be meant to stay.
+  // Measure how long the lock has blocked callers, up to the last refused call. If refused calls cannot be seen, use
+  // the lock's age instead, but only if similar keys are released and never expire.
   const isByAge = released >= MIN_ENDS && expired === 0 && !knowsCalls(key.resource);
   const blockedMs = isByAge ? monoMs - heldSince.monoMs : refusedAfterMs;
-  // Some keys were released, too few for a limit. A marker with such a history is a warning.
+  // Similar keys were released, though too few to derive a hold limit. Only a mutex is reported here, because an old
+  // marker gets a warning instead.
   if (released > 0) return use === 'mutex' && released >= granted / 2 && blockedMs > habit.longMs;
   if (hold !== undefined) return false;
-  // It is older than the exporter. Some callers only ask whether the key exists, which is no refusal.
+  // The key was acquired before monitoring began. Report it if a caller was refused. A rarely acquired mutex is also
+  // reported by its age alone, because some callers only check whether the key exists, which is not seen as a refusal.
   const isAlone = use === 'mutex' && granted < MIN_ENDS && key.leftMs !== null;
   return refusedAfterMs > -Infinity || (isAlone && monoMs - heldSince.monoMs > TROUBLE_LIMITS.longHoldMs);
 }
@@ -121,7 +134,10 @@ function lacksExpiry(key: KnownKey): boolean {
   return !hasCompanionExpiry(key) && !worksWithoutExpiry(key.facts.library);
 }
 
-/** A cycle can pass through any key, so all keys are searched, but only if one of these can be in a cycle. */
+/**
+ * Returns those of `keys` that are in a deadlock. A cycle can pass through any other key, so all keys are searched, but
+ * only if one of `keys` is long held and has waiters.
+ */
 function deadlockedAmong(keys: ReadonlySet<KnownKey>, judge: LockJudge): TroubledKey[] {
   if (awaitedOldLocks(keys, judge).length === 0) return [];
   return deadlockedKeys(judge).filter(({ key }) => keys.has(key));

@@ -21,20 +21,23 @@ import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-l
 export interface Trouble {
   readonly kind: TroubleKind;
   readonly store: string;
-  /** Empty if the whole store is concerned. */
+  /** Empty if the problem concerns the whole store (the monitored Redis database). */
   readonly resource: string;
   readonly statement: string;
   readonly advice: string;
-  /** The shipped alert rules treat this trouble as critical. */
+  /** The shipped alert rules treat this problem as critical. */
   readonly critical: boolean;
   /**
-   * The longest-held lock with this trouble, and the number of such locks; `null` if the trouble is not about a held
+   * The longest-held lock with this problem, and the number of such locks; `null` if the problem is not about a held
    * lock.
    */
   readonly held:
     | (TroubledLock & { readonly locks: number; readonly usualHoldMs?: number | undefined })
     | null;
-  /** The newest of the other locks with this trouble, so that an old one hides none. */
+  /**
+   * The most recently acquired other locks with this problem. They are listed so that one old lock in `held` does not
+   * hide new cases.
+   */
   readonly others?: readonly TroubledLock[];
   /** The locks of a deadlock. The holder of each waits for the next lock, and the last for the first. */
   readonly cycle?: readonly TroubledLock[];
@@ -43,7 +46,10 @@ export interface Trouble {
    * longest.
    */
   readonly free?: ShownKey & { readonly lock: string; readonly waiters: number; readonly freeMs: number };
-  /** For `saturated`: the resource's busiest such lock in the last full minute, and the number of such locks. */
+  /**
+   * For `saturated`: the resource's busiest saturated lock in the last full minute, and the number of its saturated
+   * locks.
+   */
   readonly hot?: ShownKey &
     Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & { readonly locks: number };
   readonly cause?: RefusalCause;
@@ -53,9 +59,9 @@ export interface TroubledLock extends ShownKey, LockParties {
   readonly lock: string;
   readonly owner: string | undefined;
   readonly heldMs: number;
-  /** `null`: without expiry. */
+  /** Remaining TTL; `null` if the key has no expiry. */
   readonly leftMs?: number | null;
-  /** The calls that the trace saw refused during this hold, and the connection of the last. */
+  /** Number of acquire calls that MONITOR showed failing during this hold, and the address of the last caller. */
   readonly refused?: { readonly calls: number; readonly address: string | undefined };
 }
 
@@ -76,7 +82,7 @@ export interface TroubleInput {
   readonly recent: RecentCounts;
   readonly policyOf: (resource: string) => ResourcePolicy;
   readonly sampled: SampledStore | undefined;
-  /** Those of the last full minute, and the key of each as a latin1 string. Default none. */
+  /** The busiest locks of the last full minute, and a lookup of their keys as latin1 strings. Default none. */
   readonly hot?: { readonly locks: readonly HotLock[]; readonly keyOf: (lock: string) => string | undefined };
 }
 
@@ -86,7 +92,7 @@ const UNMONITORED = {
     'It was never seen released, so it is not monitored, and opens no ticket. If it is a lock, confirm that its holder is dead, release it, and take it with an expiry from now on. If it is meant to stay, leave it out with --ignore.',
 };
 
-/** Replaces the statement of `stuck` for a hold that has ended. */
+/** Text of a `stuck` problem whose hold has already ended, because the lock client gave it up at `maxHoldMs`. */
 const GIVEN_UP = { statement: 'a holder kept its lock until maxHoldMs, and may have hung' };
 
 const MAX_OTHERS = 3;
@@ -162,7 +168,10 @@ function heldTroubles(sampled: SampledStore): Trouble[] {
   });
 }
 
-/** Names the keys that `--discover` only guesses to be locks, if they keep callers out. */
+/**
+ * Reports unmonitored keys that `--discover` suspects to be locks, if they have no expiry and callers fail to acquire
+ * them.
+ */
 function unmonitored({ store, sources, refusingKeys, monoMs }: SampledStore): Trouble[] {
   const keys = refusingKeys()
     .filter(({ key }) => sources.view.find(key) === undefined)
@@ -221,7 +230,10 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
   }));
 }
 
-/** A lock that one holder keeps is not saturated: its work is long, or hangs. */
+/**
+ * Reports locks that are nearly always held while other callers want them. A lock that is busy because of a single hold
+ * is skipped, because that is long or hung work and not saturation.
+ */
 function saturated({ store, hot }: TroubleInput, others: readonly Trouble[]): Trouble[] {
   const hanging = new Set(others.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
   const full = (hot?.locks ?? [])
@@ -261,7 +273,7 @@ function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Tr
 /**
  * Whether too many acquire calls failed in any period as long as the alert rule's range. Each acquire mode (such as try
  * or wait) is checked separately, so that many try-locks that find the lock busy do not hide failing waits.
- * @param suffers whether the refusals that the trace infers make work suffer; otherwise they do not count
+ * @param suffers whether the failed calls seen in MONITOR hold up work. If not, as on a leader's lock, they are ignored
  */
 function areCallsFailing(
   steps: readonly ResourceTotals[],
@@ -273,7 +285,8 @@ function areCallsFailing(
     const ofMode = steps.map(({ byMode }) => byMode?.[mode] ?? {});
     if (sumOf(ofMode, 'failedCalls') === 0) return false;
     const length = failingWindowMs / STEP_MS;
-    // A period that is cut short would disagree with the failure rate that the dashboards show.
+    // Check only periods of full length where possible, because a shorter one would disagree with the failure rate on
+    // the dashboards.
     return ofMode.slice(0, Math.max(1, ofMode.length - length + 1)).some((_, at) => {
       const window = ofMode.slice(at, at + length);
       const calls = sumOf(window, 'calls');
@@ -291,7 +304,10 @@ function isNearLease(steps: readonly ResourceTotals[]): boolean {
   );
 }
 
-/** Whether only punctual renewals have recently come near the end of a lease. A longer lease would not change that. */
+/**
+ * Whether all recent holds that nearly used up their lease did so because their library renews that late by design. A
+ * longer lease would not change that.
+ */
 function isOnlyPunctual(resource: string, sampled: SampledStore | undefined): boolean {
   const { punctual = -Infinity, other = -Infinity } = sampled?.records.get(resource)?.nearLeaseMs ?? {};
   const sinceMs = (sampled?.monoMs ?? 0) - RECENT_MS - 2 * STEP_MS;

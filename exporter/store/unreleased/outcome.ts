@@ -1,50 +1,68 @@
-// Decides how a hold ended that was not released. Sources only add facts, so the order of their evidence cannot matter.
-// A "late" command is one that the holder sends after its lock is gone.
+// Classifies a hold that ended without a release, for example as lost or merely expired. Sources such as MONITOR and
+// change notifications only ever add facts, so the order of their evidence cannot change the result. A "late" command
+// is one that the holder sends after its lock is gone.
 
 import type { Disturbance, DroppedEvent, FailoverEffect } from '../../model/events.js';
 import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
 
 /** Evidence about one hold. A fact that is absent is not known, and no fact is ever taken back. */
 export interface HoldFacts {
-  /** Whether its holder should have released it, or its key may be meant to expire. As of the time at which it ended. */
+  /**
+   * Whether the holder should have released the lock, or the key may be meant to expire. Decided when the hold ended.
+   */
   readonly meaning: ExpiryMeaning;
 
   /** Its lease ran out. */
   readonly hasExpired?: boolean;
-  /** Its library also ends healthy holds by an expiry. */
+  /**
+   * The expiry may be a normal release, because this lock library also ends healthy holds by letting the key expire.
+   */
   readonly mayBeRelease?: boolean;
-  /** Every source that could know of a stall or a failover before the expiry has had its turn. */
+  /**
+   * The expiry is ready to be counted, because every source that could blame it on a Redis stall or a failover has been
+   * consulted.
+   */
   readonly isExpirySettled?: boolean;
-  /** It had outlasted every released hold of its resource, and its lease ended while it was not watched. */
+  /**
+   * The lease ended while the key was not monitored. An expiry is likely, because the hold had already lasted longer
+   * than any released hold of its resource.
+   */
   readonly mayHaveExpired?: boolean;
   readonly disturbedBy?: Disturbance | undefined;
   /** Its key was deleted or overwritten within the lease, perhaps by somebody else. */
   readonly wasRemoved?: boolean;
   readonly wasEvicted?: boolean;
 
-  /** Redis has dropped its key. */
+  /** Redis dropped the key within its lease, by a flush, restart, eviction or failover. */
   readonly drop?: Pick<DroppedEvent, 'cause' | 'failover'>;
-  /** It was dropped as a mutex whose locks are normally released, so a holder was at work. */
+  /** A holder was probably working when Redis dropped the key, because it is a mutex that is normally released. */
   readonly hadHolder?: boolean;
-  /** That holder cannot have released it on a new master. */
+  /**
+   * The drop certainly took the lock from its holder: the key cannot be missing because the holder released it on a new
+   * master.
+   */
   readonly isDropCertain?: boolean;
-  /** A new master never got its grant, and that holder's work probably lasted until there was a master again. */
+  /**
+   * The key was never replicated to the new master, and the holder's work probably lasted until that master took over.
+   */
   readonly outlastedFailover?: boolean;
-  /** The trace is not going to show what that holder does on the new master. */
+  /** MONITOR will not show the commands that the holder sends to the new master. */
   readonly isUntraced?: boolean;
-  /** Only a deposed master had it when its holder asked the new one. */
+  /**
+   * After a failover, the key existed only on the old master when the holder sent a command for it to the new master.
+   */
   readonly wasStranded?: boolean;
 
-  /** A late command came with its token, or on its connection. */
+  /** A late command was seen that had the hold's token, or came on the holder's connection. */
   readonly hasLateCommand?: boolean;
   readonly hasLateToken?: boolean;
-  /** It is a mutex, and nobody but its holder can have sent that command. */
+  /** The lock is a mutex, and nobody but its holder can have sent the late command. */
   readonly isOnlySender?: boolean;
-  /** The trace was off for a part of its wait, so it may have missed a late command. */
+  /** MONITOR was off for part of the wait for a late command, so one may have been missed. */
   readonly wasTraceOff?: boolean;
-  /** Redis's clock at a time after the expiry at which its holder's process was alive. */
+  /** A time after the expiry, by Redis's clock, at which the holder's process was known to be alive. */
   readonly aliveUs?: number;
-  /** The application has posted its loss. */
+  /** The application has reported the loss to `/v1/losses`. */
   readonly isReported?: boolean;
 }
 
@@ -68,7 +86,7 @@ export type Outcome =
   | 'removed'
   | 'open';
 
-/** The first row that applies decides. */
+/** Each outcome with its condition. The first row whose condition is true decides. */
 const OUTCOMES: readonly (readonly [Outcome, (facts: HoldFacts) => boolean | undefined])[] = [
   ['lost', (facts) => facts.isReported],
   ['lost', (facts) => isProvenByCommand(facts)],
@@ -99,7 +117,10 @@ export function isProvenByCommand(facts: HoldFacts): boolean {
   return facts.isOnlySender === true && facts.meaning === 'unreleased' && failoverOf(facts) === undefined;
 }
 
-/** Whether a late command is taken for the holder's. Where it is not known what the keys are, that needs proof. */
+/**
+ * Whether the holder is considered to have sent a late command. If it is uncertain that the keys are locks which should
+ * be released, only a command that provably came from the holder counts.
+ */
 export function cameBack(facts: HoldFacts): boolean {
   const isKindKnown = !['in_question', 'guessed', 'learned'].includes(facts.meaning);
   return isProvenByCommand(facts) || (facts.hasLateCommand === true && isKindKnown);
@@ -120,11 +141,15 @@ export function failoverOf({ drop, wasStranded, disturbedBy }: HoldFacts): Failo
   return disturbedBy === 'failover' ? 'expired' : undefined;
 }
 
-/** What Redis did to the hold, if anything. */
+/**
+ * The event in Redis that explains the end of the hold, such as a flush, a failover or a stall. Undefined if there is
+ * none.
+ */
 export function causeOf(facts: HoldFacts): DroppedEvent['cause'] | Disturbance | undefined {
   if (facts.drop) return facts.drop.cause;
   if (failoverOf(facts)) return 'failover';
   if (facts.wasEvicted) return 'eviction';
-  // A stall explains an expiry only if the caller gave up and never used the lock.
+  // A Redis stall explains an expiry only if the caller timed out and never used the lock. A late command or a report
+  // shows that the lock was used.
   return cameBack(facts) || facts.isReported ? undefined : facts.disturbedBy;
 }

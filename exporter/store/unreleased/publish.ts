@@ -1,4 +1,6 @@
-// The one place that counts, lists and logs an unreleased hold, after each piece of evidence.
+// Publishes a hold that ended without a release: updates the metrics, the log, and the hold's finding (its entry in the
+// API's list of incidents). This runs again after each new piece of evidence, but each metric counts a hold only once.
+// A "late" command is one that the holder sends after its lock is gone.
 
 import { isDropCause } from '../../findings/causes.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
@@ -18,7 +20,7 @@ import {
   outcomeOf,
 } from './outcome.js';
 
-/** Other outcomes get no finding. */
+/** The kind of finding for each outcome. Outcomes that are not listed get no finding. */
 const FINDINGS: Readonly<Partial<Record<Outcome, Pick<ShownFinding, 'kind' | 'certain'>>>> = {
   lost: { kind: 'lost', certain: true },
   likely_lost: { kind: 'likely_lost', certain: false },
@@ -28,7 +30,7 @@ const FINDINGS: Readonly<Partial<Record<Outcome, Pick<ShownFinding, 'kind' | 'ce
   may_have_expired: { kind: 'expired', certain: false },
 };
 
-/** @param evidence already added to the hold */
+/** Publishes the current state of a hold. @param evidence the newest evidence, which `hold` already includes */
 export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
   const outcome = outcomeOf(hold.facts);
   const { end } = evidence;
@@ -43,7 +45,10 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
   else updateFinding(state, hold, evidence);
 }
 
-/** The fields of a finding that Redis shows and a note lacks. */
+/**
+ * The fields to add to a finding that came from the lock client's own report of the loss. Only observing Redis reveals
+ * them.
+ */
 function beyondNote(
   { facts, details, endUs }: UnreleasedHold,
   { parties }: HoldEvidence,
@@ -59,7 +64,7 @@ function beyondNote(
   };
 }
 
-/** Marks the hold as counted there, and returns whether it was not before. */
+/** Marks the hold as counted in `tally`. Returns true only the first time. */
 function isFirst({ counted }: UnreleasedHold, tally: Tally): boolean {
   if (counted.has(tally)) return false;
   counted.add(tally);
@@ -71,11 +76,13 @@ function countOutcome(state: StoreState, hold: UnreleasedHold, evidence: HoldEvi
   const { metrics } = state;
   const { facts, resource } = hold;
   if (outcome === 'lost' && isFirst(hold, 'lost')) state.losses.addSeen(hold, evidence);
-  // A cached value that is deleted just after its expiry looks the same, and must open no ticket.
+  // Do not count a likely loss for keys that may be ordinary data. A cache entry that is deleted just after its expiry
+  // looks like a late release, and must not raise an alert.
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !state.policies.mayBeData(resource));
   if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
   if (outcome === 'dropped' || outcome === 'removed') countUnknownEnd(state, hold);
-  // Also beside a loss, so that the count does not depend on which evidence came first.
+  // Count an overrun (the holder was alive after the expiry) even if the hold also counts as lost, so that the count
+  // does not depend on the order of the evidence.
   if (facts.aliveUs !== undefined && isFirst(hold, 'overrun')) metrics.countOverruns(resource, 1);
 }
 
@@ -87,27 +94,33 @@ function countExpiry(state: StoreState, hold: UnreleasedHold, expiry: ExpiredEve
   const { metrics, policies, coverage, uses, clock } = state;
   const { meaning, disturbedBy } = hold.facts;
   if (expiry.reports === 'yes' && expiry.mayBeRelease) return;
-  // The alerts know only the kind of the whole resource.
+  // Skip an intended expiry unless the whole resource has the kind `cron`. The alert rules see only the resource's
+  // kind, so they could not tell that this key was meant to expire.
   const { kind } = policies.of(hold.resource);
   if (meaning === 'learned' || (meaning === 'meant' && kind !== 'cron')) return;
-  // Keys that were never released must not add to the expiries of their neighbours, of which three open a ticket.
+  // If keys like this one were never seen released, they may be meant to expire. Count an unknown end instead of an
+  // expiry then, because three expiries in a resource raise an alert.
   const isNew = meaning === 'unexplained' && uses.ofEvent(expiry).habit.counts.released === 0;
   const mayBeLease = isNew && kind === 'mutex' && !expiry.renewals;
   if (meaning === 'guessed') coverage.of(hold.resource).guessedExpiryMs = clock.monoMs();
-  // A stall or a failover may have left the lock behind without a holder.
+  // An expiry after a Redis stall or a failover also counts as an unknown end, because nobody may have been using the
+  // lock.
   if (meaning === 'guessed' || mayBeLease || (disturbedBy && !expiry.mayBeRelease))
     countUnknownEnd(state, hold);
   else if (expiry.source === 'trace') metrics.recordAsWatched(expiry);
-  // A sweep's event creates no series for hold times.
+  // If this exporter does not measure the hold's duration, record the expiry as a scan (`sweep`) event, which creates
+  // no hold-time series.
   else metrics.recordEvent(coverage.isMeasuredHere(expiry) ? expiry : { ...expiry, source: 'sweep' });
 }
 
 function countLength(state: StoreState, hold: UnreleasedHold, { late, released }: HoldEvidence): void {
   const { metrics, policies, coverage, leaseUse, clock } = state;
   const isAlive = cameBack(hold.facts) || hold.facts.aliveUs !== undefined;
-  // After a first late command, a release may still lengthen the hold.
+  // Do not record the hold time at a late command other than a release, because the release may still follow and show a
+  // longer hold.
   const end = released ?? (isAlive && !late ? hold.length?.until : undefined);
-  // Waiting for a new master says nothing about whether the lease is long enough.
+  // Skip holds that a failover affected, because time spent waiting for a new master does not show whether the lease is
+  // long enough.
   if (end === undefined || failoverOf(hold.facts) || policies.mayBeData(hold.resource)) return;
   if (!coverage.isMeasuredHere(end) || !isFirst(hold, 'length')) return;
   metrics.recordLength(end);

@@ -9,14 +9,15 @@ import type { HoldEvidence, UnreleasedHold } from './hold.js';
 import { isDropped, isProvenByCommand, withFacts } from './outcome.js';
 import { publishHold } from './publish.js';
 
-/** Pairs of a lock and an owner whose latest holds are kept. */
+/** Maximum number of (lock, owner) pairs whose holds are remembered. */
 const MAX_OWNERS = 10_000;
-/** Holds kept for one such pair, because some libraries reuse tokens. */
+/** Maximum number of holds for one (lock, owner) pair. There can be several, because some libraries reuse tokens. */
 const MAX_PER_OWNER = 4;
 
 /**
- * Keeps one record for each hold that Redis has shown ending without a release, and adds the evidence of all sources to
- * it. `outcome.ts` decides from its facts, and `publish.ts` counts and lists the result.
+ * Keeps one record for each hold that was seen in Redis to end without a release, and adds the evidence of all sources
+ * to it. `outcome.ts` classifies the hold from these facts. `publish.ts` counts the result, and lists it in the API as
+ * a finding.
  */
 export class UnreleasedHolds {
   readonly #state: StoreState;
@@ -62,7 +63,8 @@ export class UnreleasedHolds {
 
   /**
    * Adds an expiry that was read from Redis.
-   * @param holder whether the trace looks for its holder; undefined if it is not meant to
+   * @param holder `awaited` if MONITOR waits for a further command of the holder, `unfollowed` if it should but cannot,
+   *   and undefined if it is not meant to
    */
   addExpiry(expiry: ExpiredEvent, holder?: 'awaited' | 'unfollowed'): UnreleasedHold {
     const { mayBeRelease, disturbedBy, shortenedToMs } = expiry;
@@ -80,7 +82,10 @@ export class UnreleasedHolds {
     return hold;
   }
 
-  /** Gives an expiry from before a restart its record, so that its finding is updated if the holder comes back. */
+  /**
+   * Recreates the record of a hold that expired before a restart, so that its finding is updated if the holder sends
+   * another command.
+   */
   restore(finding: ShownFinding, expiry: ExpiredEvent): void {
     const hold = this.holdOf(expiry);
     const end = finding.certain === false ? { mayHaveExpired: true } : { hasExpired: true };
@@ -94,7 +99,9 @@ export class UnreleasedHolds {
     return this.#byOwner.has(`${lock} ${owner}`);
   }
 
-  /** Whether the trace has counted the release of this owner's latest hold, which found the lock gone. */
+  /**
+   * Whether MONITOR has shown, and counted, that this owner tried to release its latest hold after the lock was gone.
+   */
   hasLateRelease(lock: string, owner: string): boolean {
     const hold = this.#byOwner.get(`${lock} ${owner}`)?.at(-1);
     return hold?.details.trace?.releasedUs !== undefined && isProvenByCommand(hold.facts);

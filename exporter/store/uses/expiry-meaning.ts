@@ -2,13 +2,15 @@ import type { ResourcePolicy } from '../../config/policy.js';
 import type { KeyUse } from './uses.js';
 
 /**
- * What the expiry of a key means. A holder that comes back with its token proves a loss in every case.
- * - `unreleased`: its holder should have released it, so a holder that is still alive has overrun.
- * - `unexplained`: a finding, but too few holds were released for a live holder to prove anything.
- * - `in_question`: all keys of the resource may be meant to expire, and its `kind` says so.
- * - `guessed`: these keys may be meant to expire, but the alerts take the resource for a mutex. The end is unknown.
- * - `learned`: these keys have shown that they are left to expire, beside others that are released.
- * - `meant`: the library or the settings say that it is meant to expire.
+ * Whether the expiry of a key is a fault or intended. In every case, a holder that uses its token after the expiry
+ * proves a loss.
+ * - `unreleased`: the holder should have released the lock. If it is still alive, its work outlasted the lease.
+ * - `unexplained`: the expiry is listed, but too few releases were seen to conclude anything from a live holder.
+ * - `in_question`: all keys of the resource may be meant to expire, and the user was asked to set its `kind`.
+ * - `guessed`: these keys may be meant to expire, but the alert rules may treat the resource as a mutex. It is counted
+ *   as an unknown end, not as an expiry.
+ * - `learned`: keys like this one are normally left to expire, while other keys of the resource are released.
+ * - `meant`: the lock library or the settings say that the key is meant to expire.
  */
 export type ExpiryMeaning = 'unreleased' | 'unexplained' | 'in_question' | 'guessed' | 'learned' | 'meant';
 
@@ -18,7 +20,9 @@ interface ExpiryFacts {
   readonly isKindLearned: boolean;
   /** `--discover` has asked the user for the kind. */
   readonly isKindInQuestion: boolean;
-  /** The alerts still remember the kind `mutex`. */
+  /**
+   * The resource had the kind `mutex` so recently that the alert rules, which look back in time, still treat it as one.
+   */
   readonly wasMutex: boolean;
   readonly isNormallyReleased: boolean;
 }

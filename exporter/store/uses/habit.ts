@@ -1,3 +1,7 @@
+// Learns the usage pattern of a group of lock keys: whether they are released or left to expire, and how long they are
+// normally held. It also tells a mutex, which is released when its work is done, from a leader's lock, which is renewed
+// and kept. One long hold of a leader is called a term.
+
 import { z } from 'zod';
 import { stuckMsOf, TROUBLE_LIMITS } from '../../model/verdict.js';
 import {
@@ -9,32 +13,44 @@ import {
   withOutlier,
 } from './longest.js';
 
-/** Fewer ends than these may be one odd event. */
+/** Minimum number of ended holds from which a pattern is concluded. Fewer could come from a single unusual event. */
 export const MIN_ENDS = 3;
-/** At this many ends all counts are halved, so that recent holds weigh more. */
+/** When this many holds have ended, all counts are halved, so that recent holds weigh more. */
 const MAX_ENDS = 200;
-/** Keys are normally released once this share of their grants was. */
+/** Keys count as "normally released" once this share of their acquisitions has ended in a release. */
 const RELEASED_SHARE = 0.75;
-/** For each recent release they stay so for this long whatever happens, so that an outage is not learned as normal. */
+/**
+ * Keys keep counting as "normally released" for this long per recent release, however many expire meanwhile. This keeps
+ * the expiries of an outage from being learned as normal.
+ */
 const TRUST_MS = 600_000;
-/** With more expiries for each release, a key that stays long may be meant to. */
+/**
+ * Maximum ratio of expiries to releases for a hold limit to apply. Above it, a long-lived key may simply be meant to
+ * expire.
+ */
 const MAX_EXPIRED_SHARE = 0.1;
-/** A deploy hands a leader's lock on several times, so each long term outweighs this many short holds. */
+/**
+ * Number of short holds that are disregarded for each term when deciding whether a lock is a leader's. A deploy passes
+ * a leader's lock on several times in quick succession.
+ */
 const HOLDS_PER_TERM = 10;
 
 const amount = z.number().finite().min(0);
 export const savedHabitSchema = z.object({
   counts: z.object({
-    /** Without the holds whose ends are not known. */
+    /** Acquisitions, not counting holds for which it is unknown how they ended. */
     granted: amount,
     released: amount,
     /** Holds that expired without a renewal, and whose holders were not seen again. */
     expired: amount,
-    /** Holders that came back after their lock was gone. */
+    /** Holders that sent a command for their lock after it was gone. */
     late: amount,
-    /** Releases that look like the end of some work: without a renewal, or with a pause after them. */
+    /**
+     * Releases that look like finished work rather than a change of leader: the hold was never renewed, or the lock
+     * stayed free for a while afterwards.
+     */
     finished: amount,
-    /** Holds that lasted as long as a leader's. */
+    /** Renewed holds that lasted long enough to count as a leader's term. */
     terms: amount,
     renewals: amount,
     /** Released holds that had no expiry, and those that had one. */
@@ -43,7 +59,7 @@ export const savedHabitSchema = z.object({
   }),
   trustedUntilMs: amount,
   holds: savedLongestSchema,
-  /** Times for which a holder that renews has been silent. */
+  /** The longest intervals between two renewals of a hold. */
   gaps: savedLongestSchema,
 });
 type SavedHabit = z.infer<typeof savedHabitSchema>;
@@ -55,18 +71,27 @@ export interface EndedHold {
   readonly heldMs: number;
   /** `heldMs` may include a time in which the key was not watched, such as a restart of the exporter. */
   readonly isEstimated?: boolean;
-  /** `null`: it had no expiry. */
+  /** Length of the lease; `null` if the key had no expiry. */
   readonly leaseMs: number | null | undefined;
   readonly isRenewed: boolean;
 }
 
-/** How some keys were used recently. Everything here ages. Times are wall times, because they are saved. */
+/**
+ * The recent usage pattern of a group of keys. Old observations lose weight over time. Times are wall times, because
+ * they are saved across restarts.
+ */
 export class Habit {
   readonly saved: SavedHabit;
-  /** The last release, until the next grant has shown whether a pause followed it. */
+  /**
+   * The last release of a renewed hold. It is kept until the next acquisition shows whether the lock stayed free
+   * (finished work) or was taken over at once (a change of leader).
+   */
   #handover: { readonly atMs: number; readonly hold: EndedHold; readonly isTerm: boolean } | undefined;
   #finishedKey: string | undefined;
-  /** The hold that has last raised the usual length, with the lengths before it. */
+  /**
+   * The owner of the last hold that set a new longest hold time, and the statistics before it, so that {@link
+   * freedByPerson} can undo the change.
+   */
   #longest: { readonly owner: string | undefined; readonly before: Longest } | undefined;
   #freedOwner: string | undefined;
 
@@ -107,7 +132,7 @@ export class Habit {
     return Math.max(TROUBLE_LIMITS.longHoldMs, TROUBLE_LIMITS.longHoldFactor * this.longestMs);
   }
 
-  /** Whether `longMs` rests on enough releases to call a longer hold trouble. */
+  /** Whether the keys are released often and reliably enough to report a hold longer than `longMs` as a problem. */
   get hasLimit(): boolean {
     return (
       this.usualMs !== undefined &&
@@ -132,13 +157,16 @@ export class Habit {
     return nowMs < trustedUntilMs || (trustedUntilMs > 0 && released > expired);
   }
 
-  /** Whether the keys are probably meant to expire: most do, and their holders do not come back. */
+  /** Whether the keys are probably meant to expire: most of them do, and their holders send no command afterwards. */
   isLeftToExpire(nowMs: number): boolean {
     const { released, expired, late } = this.counts;
     return expired >= MIN_ENDS && expired > released + late && !this.isNormallyReleased(nowMs);
   }
 
-  /** Whether a holder that renews this key means to keep it, because such holds are not known to end with their work. */
+  /**
+   * Whether a holder that renews this key is assumed to be a leader that keeps it indefinitely. That is assumed until
+   * enough holds were released like finished work.
+   */
   isKept(key: string | undefined): boolean {
     const { finished, released, terms } = this.counts;
     const isOfSeveralKeys = key !== undefined && (this.#finishedKey ?? key) !== key;
@@ -158,7 +186,7 @@ export class Habit {
     counts.terms = Math.max(0, counts.terms - Number(last.isTerm));
   }
 
-  /** @param gapMs the time since the grant or the renewal before */
+  /** Records a renewal. @param gapMs time since the previous renewal, or since the acquisition */
   renewed(gapMs: number, nowMs: number): void {
     this.saved.counts.renewals += 1;
     this.wasSilent(gapMs, nowMs);
@@ -187,7 +215,10 @@ export class Habit {
     this.#age();
   }
 
-  /** A holder that has renewed did not mean its key to expire, so its death says nothing about the use. */
+  /**
+   * Records an expiry. That of a renewed hold is no evidence that the keys are meant to expire, because its holder
+   * wanted to keep the lock and has probably died.
+   */
   expired(hold: EndedHold): void {
     const { counts } = this.saved;
     counts.terms += Number(this.#isTerm(hold));

@@ -5,15 +5,24 @@ import type { Library } from '../../libraries/library.js';
 import { anyOf } from '../../libraries/names.js';
 import { cached } from '../../model/cached.js';
 
-/** The keys of a resource that differ only in their ids, and so are used alike. */
+/**
+ * The keys of a resource that differ only in their ids, such as `order:1` and `order:2`. They are assumed to be used in
+ * the same way.
+ */
 export interface KeyGroup {
-  /** A digest, because it is saved and may stand for a whole key. */
+  /**
+   * Digest of the group's key pattern. The pattern itself is not used, because the id is saved to disk and the pattern
+   * may be a complete key.
+   */
   readonly id: string;
-  /** Set if the library's names show the use. */
+  /**
+   * Set if a lock library's naming scheme shows the keys' purpose: to mark a queued job (`marker`), or to be left to
+   * expire (`expiring`).
+   */
   readonly use: 'marker' | 'expiring' | undefined;
-  /** The name has no id, or says that it elects a leader. */
+  /** The key contains no id, or its name suggests a leader election. */
   readonly isFixed: boolean;
-  /** The other keys of its resource say nothing about it. */
+  /** The group is judged only by its own statistics, because the resource's other keys may be used differently. */
   readonly isApart: boolean;
 }
 

@@ -1,25 +1,29 @@
+// Tracks the longest usual value of a duration, such as a hold time. That is the maximum of the current and the
+// previous period, so a single outlier is forgotten after two periods. A long duration that keeps recurring is
+// remembered beyond that. Times are wall times, because they are saved across restarts.
+
 import { z } from 'zod';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 
-/** A period ends after this time, once it also has enough durations. So that of a nightly job lasts for weeks. */
+/**
+ * A period ends once it has lasted `ms` and has `count` durations. For a nightly job, one period therefore lasts weeks.
+ */
 const PERIOD = { ms: 3_600_000, count: TROUBLE_LIMITS.usualHolds };
-/** A duration stays usual if it has come on this many occasions within `ms`. */
+/** A long duration keeps counting as usual if it was reached on `times` occasions within `ms`. */
 const RECURRING = { times: 3, ms: 8 * 24 * 3_600_000 };
 const MAX_PEAKS = 32;
 
 const amount = z.number().finite();
 export const savedLongestSchema = z.object({
-  /** The present period: its start, and the number and the longest of its durations. */
+  /** The current period: its start, its number of durations, and its longest duration. */
   period: z.object({ sinceMs: amount, count: amount, ms: amount }),
   beforeMs: amount,
-  /** The longest duration of earlier periods, and each one that was reported. The oldest first. */
+  /** The longest duration of each earlier period, and the outliers from {@link withOutlier}. The oldest first. */
   peaks: z.array(z.object({ ms: amount, atMs: amount })).max(MAX_PEAKS),
 });
 export type Longest = Readonly<z.infer<typeof savedLongestSchema>>;
 
-// The longest usual duration, such as that of a hold. One odd duration is forgotten after two periods, and one that keeps
-// coming is remembered. Times are wall times, because they are saved.
-
+/** Creates the initial state, with `ms` as the longest duration so far. */
 export function longestOf(ms = 0): Longest {
   return { period: { sinceMs: 0, count: 0, ms }, beforeMs: 0, peaks: [] };
 }
@@ -40,14 +44,17 @@ export function withDuration({ period, beforeMs, peaks }: Longest, ms: number, n
   };
 }
 
-/** Adds a duration that was trouble. It counts only if it recurs; all that overlap in one outage are one occasion. */
+/**
+ * Adds a duration that was long enough to be reported as a problem. It becomes usual only if it recurs. Outliers that
+ * overlap in time, as in one outage, count as one occasion.
+ */
 export function withOutlier(longest: Longest, ms: number, nowMs: number): Longest {
   const usualMs = usualMsOf(longest);
   const others = longest.peaks.filter((peak) => peak.ms <= usualMs || peak.atMs < nowMs - ms);
   return { ...longest, peaks: withPeak(others, ms, nowMs) };
 }
 
-/** Drops the peaks that are too old, or that enough later ones have exceeded. */
+/** Appends a peak, and drops the peaks that are too old or that `RECURRING.times` later peaks have reached. */
 function withPeak(peaks: Longest['peaks'], ms: number, nowMs: number): Longest['peaks'] {
   const all = [...peaks.filter(({ atMs }) => nowMs - atMs < RECURRING.ms), { ms, atMs: nowMs }];
   return all

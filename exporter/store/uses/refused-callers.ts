@@ -6,7 +6,10 @@ import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import { MIN_ENDS } from './habit.js';
 import type { KeyUse } from './uses.js';
 
-/** Refusals with a longer pause between them are not one queue. Work suffers for as long after its last sign. */
+/**
+ * After this long without a refusal, a key's statistics start afresh. A resource also counts as suffering for this long
+ * after the last harmful refusal.
+ */
 const PAUSE_MS = 120_000;
 const MAX_KEYS = 10_000;
 
@@ -20,19 +23,20 @@ export interface Refused {
 
 /** One key for which callers are refused. */
 interface Queue extends Refused {
-  /** The last release, or the first refusal if that was later. */
+  /** When the lock last made progress: the time of its last release, or of the first refusal if that was later. */
   progressMs: number;
   /** The recent releases and their hold times, since `sinceMs`. */
   busy: { sinceMs: number; holds: number; heldMs: number };
 }
 
 /**
- * Decides whether the refusals that the trace infers make work suffer. To refuse callers is the purpose of a leader's
- * lock, and of a job that only one instance runs. Work suffers where callers give up on a mutex whose releases have
- * stopped, or which changing holders keep nearly always busy. Times are monotonic.
+ * Tracks the acquire calls that MONITOR shows being refused because the lock is held, and decides whether work
+ * "suffers" from that. Many refusals are harmless: they are the purpose of a leader's lock, or of a job that only one
+ * instance should run. Work suffers if callers time out on a mutex that is no longer being released, or that successive
+ * holders keep busy nearly all the time. Times are monotonic.
  */
 export class RefusedCallers {
-  /** The key with the oldest refusal first. */
+  /** The statistics of each key, the least recently refused key first. */
   readonly #queues = new BoundedMap<string, Queue>(MAX_KEYS);
   /** By resource: when a caller last gave up waiting, and when that last made work suffer. */
   readonly #resources = new Map<string, { gaveUpMs: number; sufferedMs: number }>();
@@ -77,7 +81,7 @@ export class RefusedCallers {
     if (queue === undefined) return;
     const { sinceMs, holds, heldMs } = queue.busy;
     const ageMs = nowMs - sinceMs;
-    // Older holds count for half, as soon as enough are left.
+    // Halve the statistics once they cover enough time and holds, so that recent holds weigh more.
     const share = ageMs > 2 * PAUSE_MS && holds >= 2 * MIN_ENDS ? 0.5 : 1;
     queue.calls = 0;
     queue.progressMs = nowMs;
@@ -94,6 +98,7 @@ function hurts({ progressMs, busy }: Queue, { use, habit, holdLimitMs = 0 }: Key
   const spanMs = progressMs - busy.sinceMs;
   const isSaturated =
     busy.holds >= MIN_ENDS && spanMs >= TROUBLE_LIMITS.longHoldMs && busy.heldMs >= SATURATED_BUSY * spanMs;
-  // A tight `hold-limit` asks for an earlier ticket, and not for an earlier page.
+  // A `hold-limit` can only raise this threshold. A low limit is meant to warn earlier about a long hold, not to page
+  // earlier for failing calls.
   return isSaturated || nowMs - progressMs > Math.max(habit.longMs, holdLimitMs);
 }

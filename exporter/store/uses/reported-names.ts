@@ -10,11 +10,14 @@ interface ReportedName {
   readonly usedAtMs: number;
 }
 
-/** The keys without an id that lock clients have released, by resource. A sidecar has no other source for them. */
+/**
+ * Remembers, by resource, the fixed keys (those without an id, such as `lock:backup`) whose releases lock clients have
+ * reported. A sidecar exporter does not scan Redis, so it learns of these keys only in this way.
+ */
 export class ReportedNames {
   readonly #byResource = new BoundedMap<string, BoundedMap<string, ReportedName>>(MAX_RESOURCES);
 
-  /** @param key one character for each byte */
+  /** Records a reported release and its hold time. @param key one character for each byte */
   released(key: string, { resource, holdMs }: ReleaseEvent, wallMs: number): void {
     const names = this.#byResource.get(resource) ?? new BoundedMap<string, ReportedName>(MAX_KEYS);
     const holds = withDuration(names.get(key)?.holds ?? longestOf(), holdMs, wallMs);

@@ -5,9 +5,15 @@ import { Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
 import type { KeyGroup } from './key-group.js';
 import { longestOf, usualMsOf, withDuration } from './longest.js';
 
-/** Beyond this many groups, their names are taken for ids that are words. */
+/**
+ * Maximum number of groups in a resource. If there are more, the words in which their keys differ are assumed to be
+ * ids, such as user names.
+ */
 const MAX_GROUPS = 100;
-/** A group that is judged apart makes way for another after this time without use, which outlasts a weekly job. */
+/**
+ * A group with a history of its own may be evicted after this time without use. It is longer than a week, so that a
+ * weekly job keeps its history.
+ */
 const UNUSED_MS = 8 * 24 * 3_600_000;
 
 const groupSchema = z.object({
@@ -29,17 +35,19 @@ export interface UsedGroup extends KeyGroup {
 }
 
 /**
- * The habits of one resource: of all its keys together, and of each group. Each group is judged by its own history,
- * because one prefix may have locks and leases that are never released. Only where the names turn out to be ids, or an
- * older state file had none, is a new group judged like the whole until it has a history of its own.
+ * The usage patterns (`Habit`) of one resource: one for all its keys together, and one for each group of keys that
+ * differ only in their ids. Each group is normally judged by its own history, because one prefix may contain both locks
+ * and keys that are never released. A new group starts with the pattern of the whole resource in only two cases:
+ * `MAX_GROUPS` is reached, or the history comes from an older state file without groups.
  */
 export class ResourceHabits {
   whole = new Habit();
   readonly #groups = new Map<string, UsedGroup>();
   #hasUnnamedHistory = false;
   /**
-   * The holds that were followed from their grant, and their inverses, whose longest stands for the shortest hold. The
-   * habits also learn from estimates, and that of a hold which outlasted a failover includes the time without a master.
+   * The longest and the shortest usual hold time, from holds whose acquisition was seen. The shortest is tracked as the
+   * largest inverse (1 / ms). These are kept apart from the usage patterns, which also learn from estimated hold times,
+   * and an estimate across a failover includes the time without a master.
    */
   #measured = { holds: longestOf(), inverses: longestOf() };
 
@@ -56,7 +64,7 @@ export class ResourceHabits {
     return this.all.some((habit) => habit.isNormallyReleased(nowMs));
   }
 
-  /** Records the length of a released hold that was followed from its grant. */
+  /** Records the duration of a hold whose acquisition and release were both seen. */
   measured(holdMs: number, nowMs: number): void {
     const { holds, inverses } = this.#measured;
     this.#measured = {
@@ -65,7 +73,10 @@ export class ResourceHabits {
     };
   }
 
-  /** Whether a usual hold of the age `ageMs` may end within the next `withinMs`. True until a hold was measured. */
+  /**
+   * Whether a hold that is `ageMs` old could end within the next `withinMs`, going by the usual hold times. True until
+   * a hold was measured.
+   */
   mayEndWithin(ageMs: number, withinMs: number): boolean {
     const { holds, inverses } = this.#measured;
     if (holds.period.count === 0) return true;
@@ -76,21 +87,24 @@ export class ResourceHabits {
     return this.#groups.get(id);
   }
 
-  /** The habit by which the keys of a group are judged. */
+  /** The usage pattern by which a group's keys are judged: the group's own, or that of the whole resource. */
   of({ id }: KeyGroup, nowMs: number): Habit {
     const { habit, isApart } = this.#groups.get(id) ?? {};
     const isOwn = habit && (isApart || habit.usualMs !== undefined || habit.isLeftToExpire(nowMs));
     return isOwn ? habit : this.whole;
   }
 
-  /** The habit that learns from the keys of a group. Undefined if there are too many groups. */
+  /**
+   * Returns a group's own usage pattern for updating, and adds the group if it is new. Undefined if there are too many
+   * groups.
+   */
   open(resource: string, group: KeyGroup, nowMs: number): Habit | undefined {
     const used = this.#groups.get(group.id) ?? this.#add(resource, group, nowMs);
     if (used) used.usedMs = nowMs;
     return used?.habit;
   }
 
-  /** Remembers the key of an open group, if its name is fixed. */
+  /** Remembers the key of a group that {@link open} has added, if the group has a fixed name. */
   noteKey({ id, isFixed }: KeyGroup, key: string): void {
     const used = isFixed && this.#groups.get(id);
     if (used && key.length <= MAX_KEPT_KEY_BYTES) used.key = key;
@@ -110,7 +124,10 @@ export class ResourceHabits {
       this.#groups.set(group.id, { ...group, use: group.use, habit: new Habit(group.habit) });
   }
 
-  /** Adds the ends of a resource that this one replaces, or those of a state file that has no habits. */
+  /**
+   * Adds counts of releases and expiries from a resource that this one replaces, or from an older state file without
+   * usage patterns.
+   */
   inherit(
     ends: { readonly released: number; readonly expired: number; readonly longestMs: number },
     groups: readonly UsedGroup[] = [],
@@ -123,7 +140,7 @@ export class ResourceHabits {
     counts.released += ends.released;
     counts.expired += ends.expired;
     saved.holds = longestOf(Math.max(longestMs, ends.longestMs));
-    // A time in the past, so that only the counts decide.
+    // 1 is a time long past. With it, the keys count as normally released only while releases outnumber expiries.
     if (counts.released >= MIN_ENDS) saved.trustedUntilMs ||= 1;
     this.#hasUnnamedHistory ||= ends.released > 0 && groups.length === 0;
   }
@@ -142,7 +159,7 @@ export class ResourceHabits {
     return used;
   }
 
-  /** The oldest group that is long unused, or that has no history to lose. */
+  /** Picks a group to evict: the oldest one that has long been unused, or that has no history of its own. */
   #spareGroup(nowMs: number): UsedGroup | undefined {
     for (const group of this.#groups.values()) {
       const { released, expired, renewals } = group.habit.counts;

@@ -1,3 +1,7 @@
+// A key has one of four uses. A `mutex` is released when its work is done, a `leader` lock is renewed and kept, an
+// `expiring` key is left to expire, and a `marker` is held from the queueing of a job until the job is done. Keys that
+// differ only in their ids form a group, and a `Habit` is the usage pattern that was observed for a group.
+
 import type { Clock } from '../../../contract/clock.js';
 import { DEFAULT_RESOURCE } from '../../../contract/resource.js';
 import type { ResourcePolicy } from '../../config/policy.js';
@@ -15,14 +19,14 @@ import { groupOfKey, type KeyGroup } from './key-group.js';
 /** How a key is used. */
 export interface KeyUse {
   readonly use: Use;
-  /** The settings or the library say so. Otherwise it follows from the habit. */
+  /** True if the settings or the lock library determine `use`, and false if it was inferred from the usage pattern. */
   readonly isKnown: boolean;
   readonly habit: Habit;
-  /** The `hold-limit` that has made it a mutex. */
+  /** The resource's `hold-limit`, if that setting is why the key counts as a mutex. */
   readonly holdLimitMs?: number | undefined;
 }
 
-/** A hold, as far as it decides the use of its key. */
+/** The properties of a hold that decide the use of its key. */
 interface UsedKey {
   readonly resource: string;
   readonly key: string | undefined;
@@ -40,12 +44,13 @@ interface UsesContext {
 }
 
 /**
- * Decides how each key of a store is used, for every rule that depends on it. The first that applies wins:
+ * Decides the use of each key in one Redis database, for all checks that depend on it. The first of these that applies
+ * wins:
  *
- * 1. The settings: `kind: leader`, `kind: cron`, or a `hold-limit`, which makes a mutex. `kind: mutex` decides nothing
- *    here, because it is the default, and `discover` writes it.
- * 2. The library: its leaders, its markers, and its keys that are meant to expire.
- * 3. The habit of the keys that differ only in their ids.
+ * - The settings: `kind: leader`, `kind: cron`, or a `hold-limit`, which implies a mutex. `kind: mutex` decides nothing
+ *   here, because it is the default, and the `discover` command writes it.
+ * - The lock library, if it is known to use such keys as leader locks, markers or expiring keys.
+ * - The usage pattern of the key's group.
  */
 export class Uses {
   readonly #context: UsesContext;
@@ -81,7 +86,10 @@ export class Uses {
     return group && this.#shownBy(resource, group);
   }
 
-  /** The keys without an id that were used since the start, as Redis has shown them. */
+  /**
+   * Lists a resource's fixed keys (those without an id, such as `lock:backup`) that were seen in Redis since the
+   * exporter started.
+   */
   fixedNames(resource: string) {
     return this.#context.coverage.of(resource).habits.groups.flatMap((group) => {
       const { key, usedMs, habit } = group;
@@ -92,8 +100,9 @@ export class Uses {
   }
 
   /**
-   * The `kind` of a discovered resource; undefined until its keys have shown one. The alerts on hangs skip a leader for
-   * half an hour, so keys with ids must first have had a whole term: they may be those of a first long job.
+   * Infers the `kind` of a discovered resource; undefined while the evidence is insufficient. Renewed keys with ids
+   * give `leader` only after a hold as long as a leader's has ended, because they could belong to a first long job. A
+   * wrong `leader` would mute the alerts on hung locks for half an hour.
    */
   kindOf(resource: string): 'mutex' | 'leader' | 'unknown' | undefined {
     const uses = this.ofResource(resource);
@@ -111,8 +120,9 @@ export class Uses {
   }
 
   /**
-   * Whether a holder was at work on a key that Redis has dropped. Redis has failed then, so for a name that was never
-   * seen to expire, the releases of its neighbours are enough.
+   * Whether a holder was probably working under a key that Redis dropped, as in a flush. That is assumed if the key's
+   * group is normally released. Because Redis has certainly failed, weaker evidence also counts: if the group never had
+   * an expiry, it is enough that the resource as a whole is normally released.
    */
   hadHolder(drop: KeyEvent): boolean {
     const { clock, coverage } = this.#context;
@@ -123,7 +133,11 @@ export class Uses {
     return judged.some((one) => one.isNormallyReleased(clock.wallMs()));
   }
 
-  /** Learns from a change in Redis. @param isReported a lock client reports the hold too, though not its key */
+  /**
+   * Updates the usage patterns with an event that was read from Redis.
+   * @param isReported a lock client also reports this hold, but without its key, so only the group's pattern is updated
+   *   here
+   */
   observed(event: ObservedEvent, { isReported = false } = {}): void {
     if (isReported && event.source !== 'watch') return;
     const nowMs = this.#context.clock.wallMs();
@@ -144,7 +158,7 @@ export class Uses {
     this.#context.coverage.of(resource).habits.whole.released(hold, nowMs);
   }
 
-  /** The holder of a lock that was gone has sent a command for it. */
+  /** Records that a holder sent a command for its lock after the lock was gone. */
   cameBack(end: KeyEvent): void {
     const { habits } = this.#context.coverage.of(end.resource);
     habits.open(end.resource, groupOfEvent(end), this.#context.clock.wallMs())?.cameBack();
@@ -163,7 +177,9 @@ export class Uses {
     const { kind, holdLimitMs } = ownPolicyOf(resource);
     const { habits, hasClient } = coverage.of(resource);
     const own = habits.of(group, clock.wallMs());
-    // A lock client reports every release, also those that Redis does not show, but without its key.
+    // For a lock client's keys with ids, use the pattern of the whole resource until the group has enough releases. The
+    // client reports every release, even those missed in Redis, but without the key, so the reports cannot be assigned
+    // to a group.
     const habit = hasClient && !group.isFixed && own.usualMs === undefined ? habits.whole : own;
     const known = (use: Use) => ({ use, isKnown: true, habit });
     const learned = (use: Use) => ({ use, isKnown: false, habit });
@@ -177,7 +193,10 @@ export class Uses {
   }
 }
 
-/** A few renewals of a key with an id may be those of a first long job. */
+/**
+ * Whether enough was observed to show an inferred use to users. For `leader`, a few renewals of a key with an id are
+ * not enough, because they could belong to a first long job.
+ */
 function hasShown(use: Use, { isFixed }: KeyGroup, { counts }: Habit): boolean {
   if (use !== 'leader') return use !== 'mutex' || counts.released > 0;
   return (
@@ -185,7 +204,10 @@ function hasShown(use: Use, { isFixed }: KeyGroup, { counts }: Habit): boolean {
   );
 }
 
-/** Markers with a lease are a group of their own, because a library's mode that lets them expire has the same names. */
+/**
+ * The group of a key. Markers with a TTL are kept apart from those without, because a library uses the same key names
+ * in a mode in which markers are meant to expire.
+ */
 function groupOf(key: string, { hasLease }: { readonly hasLease: boolean }): KeyGroup {
   const group = groupOfKey(key);
   return group.use === 'marker' && hasLease ? { ...group, id: `${group.id}+` } : group;
@@ -199,7 +221,7 @@ function learn(habit: Habit, event: ObservedEvent, nowMs: number): void {
   const { leaseMs } = event;
   switch (event.kind) {
     case 'acquire':
-      // A scan may find the same hold again.
+      // Count only acquisitions from change notifications, because scans may find the same hold more than once.
       if (event.source === 'watch') habit.granted(nowMs);
       break;
     case 'renew':
@@ -222,7 +244,10 @@ function learn(habit: Habit, event: ObservedEvent, nowMs: number): void {
   }
 }
 
-/** If only a scan saw the end, a duration up to `longHoldMs` counts as 0, because a scan notices it many seconds late. */
+/**
+ * Converts an event to an `EndedHold`. If only a scan saw the end, a duration up to `longHoldMs` counts as 0, because a
+ * scan notices the end many seconds late.
+ */
 function endedOf({
   key,
   owner,
