@@ -1,12 +1,15 @@
-/** The texts of one cause. */
+/** The texts that describe one probable cause of a lost lock, for the different places in which it is shown. */
 interface CauseRow {
-  /** In the reference of the HTTP API. */
+  /** Full description, for the reference of the HTTP API. */
   readonly meaning: string;
-  /** Among the facts of a finding. Left out where there is nothing to say. */
+  /** Short phrase for the details of a loss. Left out if the cause is unknown. */
   readonly summary?: string;
-  /** In the line of a timeline. */
+  /** Phrase for the loss's line in the timeline of its lock. */
   readonly explanation: string;
-  /** Part of a finding's advice. {@link LONGER_LEASE} is replaced by the advice for the hold and its library. */
+  /**
+   * How to prevent such a loss. If it is {@link LONGER_LEASE}, users get advice specific to the hold and its lock
+   * library instead.
+   */
   readonly fix: string;
 }
 
@@ -101,12 +104,12 @@ export const CAUSES = {
 
 export type Cause = keyof typeof CAUSES;
 
-/** Whether Redis dropped the lock, and the watch saw that. */
+/** Whether this cause means that the exporter saw Redis itself drop the lock. */
 export function isDropCause(cause: string | null | undefined): boolean {
   return cause === 'flush' || cause === 'restart' || cause === 'eviction' || cause === 'failover';
 }
 
-/** Undefined without a cause, and for one of a newer exporter. */
+/** The texts of a cause. Undefined if no cause is given, or if it is unknown because it comes from a newer exporter. */
 export function causeRow(cause: string | null | undefined): CauseRow | undefined {
   return cause && Object.hasOwn(CAUSES, cause) ? CAUSES[cause as Cause] : undefined;
 }

@@ -2,27 +2,36 @@ import { kindRow, SEVERITIES } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 import { entryOfGrant, type Timeline, type TimelineEntry } from './timeline.js';
 
-/** Most entries that one finding keeps. */
+/** Maximum number of timeline entries that one finding keeps. */
 export const MAX_EVIDENCE = 160;
 
-/** The watch reads a grant up to this much later than the trace sees it. */
+/**
+ * Tolerance for matching two timestamps of one acquisition. A read after a change notification sees it up to this much
+ * later than MONITOR does.
+ */
 const WATCH_DELAY_US = 500_000;
 
-/** The lease of a client's hold, by its owner. */
+/** Looks up the lease, in ms, that a lock client reported for this owner. */
 export type LeaseOf = (owner: string) => number | undefined;
 
 /**
- * A finding's own copy of its lock's timeline: the entries before it, those after it, and all that clients report about
- * the holder's hold. A busy lock overwrites its timeline within a second.
+ * The copy of a lock's timeline that is kept with a finding (a detected incident, such as a lost lock). It has the
+ * entries just before and after the incident, and all that clients report about the affected hold. A copy is needed
+ * because a busy lock overwrites its timeline within a second.
  */
 export class Evidence {
   #entries: TimelineEntry[];
-  /** Number of coming entries to keep, whoever they are about. */
+  /** Number of further entries to keep, regardless of which holder they are about. */
   #wanted = 0;
-  /** The hold whose later reports are kept too. Not that of an expiry, because other libraries reuse their tokens. */
+  /**
+   * Owner of the affected hold, whose entries are kept beyond `#wanted`. Undefined for an expiry, because other
+   * libraries reuse a token for later holds.
+   */
   #owner: string | undefined;
 
-  /** @param entries those of a restored finding, which gets no further ones */
+  /**
+   * @param entries the saved entries of a finding that is restored after a restart. No new entries are added to them
+   */
   constructor(entries: readonly TimelineEntry[] = []) {
     this.#entries = [...entries];
   }
@@ -43,7 +52,7 @@ export class Evidence {
     this.#wanted = after;
     const isWanted = (entry: TimelineEntry, at: number) => at >= recent.length - before || this.#isOwn(entry);
     const all = [...new Set([...this.#entries, ...recent.filter(isWanted)])];
-    // Space is left for the entries to come. The holder's own are the last to be dropped.
+    // Trim the copy to leave room for later entries. Entries about the affected hold are dropped last.
     let excess = all.length - (MAX_EVIDENCE - 2 * after);
     const kept = all
       .filter((entry) => this.#isOwn(entry) || excess-- <= 0)
@@ -61,7 +70,7 @@ export class Evidence {
     this.#entries = [...grants, ...kept];
   }
 
-  /** Offers a new entry of the lock. */
+  /** Appends a new timeline entry if there is room, and if more entries are wanted or it is about the affected hold. */
   note(entry: TimelineEntry): void {
     if (this.#entries.length >= MAX_EVIDENCE || (this.#wanted === 0 && !this.#isOwn(entry))) return;
     this.#entries.push(entry);

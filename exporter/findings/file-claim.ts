@@ -5,23 +5,26 @@ import { dirname } from 'node:path';
 import type { Clock } from '../../contract/clock.js';
 import { codeOf } from './state-format.js';
 
-/** Neither a pid nor a host name will do, because containers reuse both. */
+/** Identifies this process in the claim file. It is random, because containers reuse pids and host names. */
 const PROCESS_ID = randomUUID();
-/** An owner that has not touched its claim for this long has ended. */
+/** An owner that has not touched its claim file for this long is considered dead. */
 const SILENCE_MS = 3000;
 const LOOK_MS = 250;
 
 /**
- * Reserves a file for this process, by a second file beside it that the owner touches every second. Node.js has no
- * `flock`, and this also works across containers and machines. A folder that cannot be written is nobody's, because
- * writing the file fails there too. No method rejects.
+ * Reserves a file for this process with a claim file, `FILE.lock`, whose mtime the owner updates every second. Node.js
+ * has no `flock`, and this also works across containers and machines. If the folder is not writable, claiming succeeds
+ * without a claim file, because writing the reserved file fails there too. No method rejects.
  */
 export class FileClaim {
   readonly #path: string;
   readonly #clock: Pick<Clock, 'setTimer' | 'monoMs'>;
-  /** The other owner's last touch, and when it was first seen. */
+  /** The mtime of another process's claim file, and the monotonic time at which this process first saw that mtime. */
   #lastSeen: { readonly touchedMs: number; readonly nowMs: number } | undefined;
-  /** The last touch of an owner that has ended. Its claim stays for as long as the folder cannot be written. */
+  /**
+   * The mtime of a claim file whose owner is dead. It is remembered, because the stale file cannot be removed while the
+   * folder is not writable.
+   */
   #endedMs: number | undefined;
 
   constructor(file: string, clock: Pick<Clock, 'setTimer' | 'monoMs'>) {
@@ -29,7 +32,9 @@ export class FileClaim {
     this.#clock = clock;
   }
 
-  /** As {@link take}, without a wait. Call it every second until it returns true. */
+  /**
+   * Like {@link take}, but does not wait to see whether the owner is alive. Call it every second until it returns true.
+   */
   async takeIfFree(): Promise<boolean> {
     const claim = await this.#read();
     const nowMs = this.#clock.monoMs();
@@ -40,7 +45,10 @@ export class FileClaim {
     return await this.keep();
   }
 
-  /** Returns false if a live process has the file. After a crash of the owner, it takes a few seconds. */
+  /**
+   * Claims the file, or returns false if a live process owns it. If the last owner crashed, this waits a few seconds to
+   * be sure that it is dead.
+   */
   async take(): Promise<boolean> {
     const first = await this.#read();
     for (let waitedMs = 0; first && first.id !== PROCESS_ID && waitedMs < SILENCE_MS; waitedMs += LOOK_MS) {
@@ -53,12 +61,15 @@ export class FileClaim {
     return await this.keep();
   }
 
-  /** Call it every second. Returns false if another process has taken the file, as after a long pause of this one. */
+  /**
+   * Creates or refreshes the claim file. Call it every second. Returns false if another process has taken over, for
+   * example after a long pause of this process.
+   */
   async keep(): Promise<boolean> {
     const found = await this.#read();
     const hasEnded = found !== undefined && found.id !== PROCESS_ID && found.touchedMs === this.#endedMs;
     const known = hasEnded ? undefined : found;
-    // An empty claim is one that a full disk has cut off.
+    // An empty claim file has no owner: it is left over from a write to a full disk.
     if (known && known.id !== PROCESS_ID && known.id !== '') return false;
     try {
       if (hasEnded) await rm(this.#path, { force: true });
@@ -67,7 +78,7 @@ export class FileClaim {
       else await writeFile(this.#path, PROCESS_ID, { flag: known ? 'w' : 'wx', mode: 0o600 });
       return true;
     } catch (error) {
-      // Another process may have been faster.
+      // `EEXIST` means that another process may have created the claim file first. Other errors count as success.
       return codeOf(error) !== 'EEXIST' || ((await this.#read())?.id ?? PROCESS_ID) === PROCESS_ID;
     }
   }
@@ -76,7 +87,10 @@ export class FileClaim {
     if ((await this.#read())?.id === PROCESS_ID) await rm(this.#path, { force: true }).catch(() => {});
   }
 
-  /** Opening the file makes a network file system check its time. */
+  /**
+   * Reads the claim file's owner and mtime. The file is opened before `stat`, because that makes a network file system
+   * refresh its cached mtime.
+   */
   async #read(): Promise<{ readonly id: string; readonly touchedMs: number } | undefined> {
     const file = await open(this.#path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => undefined);
     try {

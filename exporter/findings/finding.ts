@@ -1,30 +1,34 @@
+// The types of findings. A finding is an incident that the exporter has detected, such as a lost lock or two holders at
+// once. Each type says how it is proven, and which cases it misses. A "grant" is a successful acquisition, and a
+// holder's work has "settled" when the code under the lock has returned or thrown.
+
 import type { LockEvent, LostEvent } from '../../contract/wire/event.js';
 import type { ExpiredEvent, OwnerInfo } from '../model/events.js';
 import type { Cause } from './causes.js';
 import type { FindingKind } from './kinds.js';
 
-/** The kinds of event whose answer can say that a lock is not owned. */
+/** The kinds of client event in which Redis's reply can show that the client no longer owns the lock. */
 type NotOwnedKind = Extract<LockEvent['kind'], 'renew' | 'check' | 'lost' | 'release'>;
 
-/** Proof of an overlap: an answer of Redis to one client, or the reports of two clients. */
+/** How an overlap was proven: by Redis's reply to one client, or by comparing the reports of two clients. */
 export type OverlapProof = NotOwnedKind | 'reports';
 
-/** One side of a finding, as far as it is known. */
+/** A holder that is involved in a finding. Unknown fields are undefined. */
 export interface Party {
-  /** Owner digest. */
+  /** Digest of the holder's lock token. */
   readonly owner: string | undefined;
   readonly fence: number | undefined;
-  /** Redis's clock at its grant, in µs, of `serverId`. */
+  /** Time of the holder's grant, in µs, by the clock of the Redis server `serverId`. */
   readonly grantUs: number | undefined;
   readonly serverId: string | undefined;
   readonly producer: string | undefined;
   readonly app: string | undefined;
   readonly instance: string | undefined;
-  /** The trace that its call to acquire belonged to. */
+  /** Id of the distributed trace in which the application acquired the lock. */
   readonly traceId?: string | undefined;
   /** Details from the lock's content. Shown only with `--reveal-keys`. */
   readonly ownerInfo?: OwnerInfo | undefined;
-  /** Address of its connection to Redis, from the trace. */
+  /** Address of the holder's connection to Redis, from MONITOR. */
   readonly address?: string | undefined;
 }
 
@@ -45,43 +49,49 @@ interface Common {
   readonly lock: string;
 }
 
-/** Others that a finding names; the rest is a number. On a hot lock, a long overrun meets dozens. */
+/**
+ * Maximum number of other holders that a finding lists; further ones are only counted. On a busy lock, one slow holder
+ * can overlap with dozens.
+ */
 export const MAX_OTHERS = 8;
 
 /** The holders that were granted a lock while another holder's work ran. */
 export interface Others {
-  /** The first granted first; those whose grant has no known time last. */
+  /** Sorted by the time of their grant. Holders for which that time is unknown come last. */
   readonly others: readonly Party[];
   /** Number of known holders beyond `others`. */
   readonly moreOthers: number;
 }
 
 /**
- * The suspect window of an overlap: from the first grant to another until the work of the holder settled. Writes of the
- * holder and of the others in this window may conflict.
+ * The period of an overlap in which writes may conflict. It lasts from the first grant to another holder until the
+ * original holder's work settled.
  */
 export interface SuspectWindow extends Others {
-  /** The server of the window's times. */
+  /** The Redis server by whose clock `fromUs` and `untilUs` are measured. */
   readonly serverId: string | undefined;
-  /** Redis's clock at the earliest grant to another that is known. */
+  /** Redis's clock at the earliest known grant to another holder. */
   readonly fromUs: number | undefined;
-  /** Redis's clock when the holder's work settled, in µs, at the earliest. Undefined: not known yet. */
+  /** Lower bound of the time at which the holder's work settled, in µs by Redis's clock. Undefined if not known yet. */
   readonly untilUs: number | undefined;
 }
 
 /**
- * Mutual exclusion was violated: another holder was granted the lock before this hold's work settled. Once per hold.
+ * Mutual exclusion was violated: another holder was granted the lock before this hold's work settled. Reported once per
+ * hold.
  *
- * Proven by a not-owned answer with a later fence, or by two reported holds whose times are of one server's clock.
+ * It is proven by a "not owned" reply of Redis that has a higher fencing token, or by two reported holds that overlap
+ * by the same server's clock.
  *
- * Missed when:
+ * It is missed when:
  * - the holder never reports again, or its grant is reported only after a dozen later holds of the lock
- * - neither hold has a fence, and Redis's run id is unknown (Cluster, INFO forbidden)
+ * - neither hold has a fencing token, and Redis's run id is unknown (Cluster, INFO forbidden)
  * - after a failover, the new server's clock lags by more than the time between the holds
- * - after a failover, only a release followed and the other holder does not report here
+ * - after a failover, the holder sent only a release, and the other holder does not report to this exporter
  *
- * The window begins too late when the first other holder does not report here, because Redis names only the latest.
- * While a deposed master keeps granting, a fence of the new master may show an overlap although its grant was earlier.
+ * `fromUs` is too late if the first other holder does not report to this exporter, because Redis's reply names only the
+ * latest grant. While an old master keeps granting after a failover, a higher fencing token from the new master may
+ * suggest an overlap, although that token was granted before this hold.
  */
 export interface Overlap extends Common, SuspectWindow {
   readonly kind: 'overlap';
@@ -97,7 +107,7 @@ export interface Overlap extends Common, SuspectWindow {
 export interface OverlapOther extends Common, SuspectWindow {
   readonly kind: 'overlap_other';
   readonly owner: string;
-  /** The first other, as far as known now. */
+  /** The earliest other holder that is known so far. */
   readonly other: Party | undefined;
   readonly cause: Cause;
 }
@@ -114,7 +124,7 @@ export interface OverlapOther extends Common, SuspectWindow {
 export interface OverlapEnd extends Common, SuspectWindow {
   readonly kind: 'overlap_end';
   readonly owner: string;
-  /** The first other. */
+  /** The earliest other holder. */
   readonly other: Party | undefined;
   readonly lengthMs: number;
   readonly approximate: boolean;
@@ -123,27 +133,29 @@ export interface OverlapEnd extends Common, SuspectWindow {
 
 /** How long two masters let two holders have one lock, and how sure that is. */
 export interface SplitSpan {
-  /** The server that granted the holder: the times are put on its clock. */
+  /** The server that granted the lock to the first holder. Both times are converted to its clock. */
   readonly serverId: string;
   readonly fromUs: number;
-  /** When the first of the two ended, or was last confirmed. */
+  /** When the first of the two holds ended, or was last confirmed by its server. */
   readonly untilUs: number;
   readonly lengthMs: number;
   /** Largest error of the length, which is the uncertainty of the offset between the two servers' clocks. */
   readonly uncertaintyMs: number;
-  /** The order of the servers' answers proves it, whatever their clocks show. */
+  /** True if the order of the two servers' replies proves the overlap, regardless of their clocks. */
   readonly certain: boolean;
 }
 
 /**
- * Two masters of one store granted the same lock, and both confirmed their holder: an old master that was not demoted
- * yet still answers some clients. Once for each hold that meets another master's; again when one that was not certain
- * is proven.
+ * Two masters of one Redis deployment granted the same lock, and both confirmed their holder. This happens while an old
+ * master that is not yet demoted still serves some clients. Reported once for each hold that overlaps with a hold on
+ * another master, and again if an uncertain case is proven later.
  *
- * Cannot prove an overlap that is shorter than the uncertainty of the clocks: about the time between two batches of a
- * client, a second or a fifth of its shortest lease. Cannot see holds that their server never confirms again, by a
- * renewal or a release, after the other grant; anything where Redis's run id is not known. Cannot distinguish a split
- * brain from a server's clock that was set during a hold by more than the holds are apart.
+ * Limits:
+ * - An overlap cannot be proven if it is shorter than the uncertainty between the clocks. That is about the time
+ *   between two batches of a client: a second, or a fifth of its shortest lease.
+ * - A hold is missed if no renewal or release confirms it after the other grant.
+ * - Nothing is detected if Redis's run id is unknown.
+ * - A server clock that is changed during a hold, by more than the time between the holds, looks like a split brain.
  */
 export interface SplitBrain extends Common, SplitSpan {
   readonly kind: 'split_brain';
@@ -159,47 +171,54 @@ export interface SplitBrainEnd extends Omit<SplitBrain, 'kind'> {
 }
 
 /**
- * A client believes that it holds a lock that Redis has lost: found before the client knows. Once per hold.
+ * A client believes that it holds a lock that is gone in Redis, and the exporter noticed before the client did.
+ * Reported once per hold.
  *
- * Reported when a sample on the master found the key gone or another's, and two batches that the client built surely
- * later, by the same server, still report the hold. "Surely later": a client has one batch in flight, so a batch was
- * built after the one before it had been answered here; and nothing waited behind it. One is enough that carries an
- * event which is younger than the sample.
+ * It is reported when a sample (a read of the key on the master) finds the key gone or taken, and two batches that the
+ * client certainly built after the sample still report the hold on that server. A client has only one batch in flight,
+ * so a batch is certainly later if the exporter responded to the previous one after the sample, and the client had no
+ * backlog. One batch is enough if it has an event that is newer than the sample.
  *
- * Cannot see: a client that talks to another server than the one sampled (each sees its own truth); a key whose bytes
- * the client does not report; anything where Redis's run id is not known. Comes later the longer the client waits for
- * an answer of Redis (`commandTimeoutMs`): until then the hold may be one whose release was carried out.
+ * It is missed if the client talks to another server than the sampled one, if the client does not report the key, or if
+ * Redis's run id is unknown. Detection is delayed by the client's `commandTimeoutMs`, because until then the key may be
+ * gone due to a release whose reply is still pending.
  */
 export interface GhostHolder extends Common {
   readonly kind: 'ghost_holder';
   readonly holder: Party;
-  /** Owner digest that the key had; undefined: the key was gone. */
+  /** Digest of the token that the sample found in the key. Undefined if the key was gone. */
   readonly found: string | undefined;
-  /** Redis's clock at the sample, and the server it was. */
+  /** Time of the sample, by the clock of the Redis server `serverId`. */
   readonly seenUs: number;
   readonly serverId: string;
   readonly cause: Cause;
 }
 
 /**
- * A producer fell silent and stayed silent beyond the end of its lease without release or goodbye. Once per hold; and
- * once more, as taken over, when another is found to have the lock only after that.
+ * A lock client stopped reporting while it held a lock, and the lease ended without a release or a shutdown message.
+ * Reported once per hold, and once more with `takenOver` if another holder is found later.
  *
- * Cannot distinguish a dead process from one that cannot reach this exporter. If it comes back with work that
- * intersects another's, that is an overlap then. Cannot see a client that fell silent while it was unsure what it
- * holds; a later holder that neither reports here nor is met by a sample of the held key, or whose grant by another
- * server only a report shows, as on a Cluster, where servers are not known; nor one that comes ten minutes after the
- * lease's end.
+ * A dead process cannot be told from one that cannot reach this exporter. If the client reports again, and its work
+ * overlapped with another holder's, that becomes an {@link Overlap}. A client that stopped reporting while it was
+ * unsure which locks it held is missed.
+ *
+ * The takeover is missed if the next holder:
+ * - neither reports to this exporter nor is seen when the key is sampled
+ * - is known only from its report, and was granted the lock by another or an unknown server, as on a Cluster
+ * - comes more than ten minutes after the end of the lease
  */
 export interface Abandoned extends Common {
   readonly kind: 'abandoned';
   readonly holder: Party;
   /**
-   * Another was granted the lock since: by its own report and the same server's clock, or by a sample on the master that found its key.
-   * Only where it is certain that the silent one had not given it back.
+   * Another holder has acquired the lock since. That is known from its report, timed by the same server's clock, or
+   * from reading the key on the master. Set only if the silent holder certainly had not released the lock.
    */
   readonly takenOver: boolean;
-  /** A sample found the key still there when its lease was about to end. False: it may have been given back without a report. */
+  /**
+   * True if the key was still in Redis just before its lease ended. If false, the holder may have released it without
+   * reporting that.
+   */
   readonly certain: boolean;
 }
 
@@ -207,8 +226,8 @@ export interface Abandoned extends Common {
 type DetailedKind = (Overlap | SplitBrain | GhostHolder | Abandoned | Loss | Expiry)['kind'] | 'likely_lost';
 
 /**
- * A finding of any other row of `FINDING_KINDS`. It is listed, logged, saved and put on the timeline without code of
- * its own. Its detector says what it cannot see.
+ * A finding of any kind in `FINDING_KINDS` that has no interface of its own. Generic code lists, logs and saves it, and
+ * adds it to the timeline. The cases that it misses are documented where it is detected.
  */
 export interface PlainFinding extends Common {
   readonly kind: Exclude<FindingKind, DetailedKind>;
@@ -218,14 +237,14 @@ export interface PlainFinding extends Common {
   readonly atUs?: number | undefined;
 }
 
-/** How a client knew that it had lost a lock, and what it measured; of a `lost` event. */
+/** The fields of a client's `lost` event that say how it noticed the loss, and what it measured. */
 export interface LossFacts {
   readonly by: LostEvent['by'];
   readonly sinceGrantMs: number;
   readonly leaseMs: number;
   /** Worst delay of its event loop during the hold. */
   readonly loopDelayMs: number;
-  /** Absent unless the work outlived its key after `maxHoldMs`. */
+  /** Set if the client had stopped renewing at `maxHoldMs`, and the work was still running when the key was gone. */
   readonly isAfterMaxHold?: true;
 }
 
@@ -237,20 +256,27 @@ export interface Loss extends Common {
   readonly kind: 'lost';
   readonly holder: Party;
   readonly loss: LossFacts;
-  /** The clock of the holder's server when the lock was gone at the latest. Undefined: not known, or Redis still keeps it. */
+  /**
+   * Time by which the lock was certainly gone, by the clock of the holder's server. Undefined if unknown, or if Redis
+   * still has the key.
+   */
   readonly goneUs: number | undefined;
   readonly cause: Cause;
 }
 
 /**
- * A lock that no client reports ended at its expiry, and not by a release. Its holder died, or worked on without it.
+ * A lock that no client reports expired instead of being released. Its holder either died or kept working without the
+ * lock.
  *
- * Cannot see: which of the two it was, unless `Overruns` or the trace sees the holder again. Without the watch, it
- * misses most expiries: see `whyVanished`.
+ * The two cases can be told apart only if the holder is later seen alive, or MONITOR shows a further command from it.
+ * Without change notifications, most expiries are missed: see `whyVanished`.
  */
 export interface Expiry extends ExpiredEvent, Common {}
 
-/** The results of the ledger's detectors. {@link Loss} and {@link Expiry} are events that are findings too. */
+/**
+ * The findings that are detected by analysing the holds that lock clients report. {@link Loss} and {@link Expiry} are
+ * listed as findings too, but each comes directly from one event.
+ */
 export type Finding =
   | Overlap
   | OverlapOther
@@ -274,7 +300,10 @@ export function listOthers(parties: readonly Party[], more = 0): Others {
   return { others: each.slice(0, MAX_OTHERS), moreOthers: more + Math.max(0, each.length - MAX_OTHERS) };
 }
 
-/** An answer of Redis knows another by its fence only. */
+/**
+ * Whether two parties are the same holder. Falls back to the fencing token, because a reply of Redis identifies the
+ * other holder only by that.
+ */
 function isSame(one: Party, other: Party): boolean {
   if (one.owner !== undefined && other.owner !== undefined) return one.owner === other.owner;
   return one.fence !== undefined && one.fence === other.fence;

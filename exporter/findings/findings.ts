@@ -1,3 +1,8 @@
+// A finding is a detected incident, such as a lost lock, and its evidence is a copy of the lock's timeline around it.
+// Several sources can describe the same hold: our lock client's events, its "note" (a record of a loss that it writes
+// to Redis), an application's "report" to `/v1/losses`, and the exporter's own observation of Redis. This file merges
+// them into one finding.
+
 import type { Random } from '../../contract/clock.js';
 import type { LostEvent } from '../../contract/wire/event.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
@@ -44,14 +49,19 @@ export interface ReportedLoss extends Pick<Loss, 'lock' | 'resource'> {
 
 /** Hex digits of a finding's id: fewer than a lock id has, so that nobody mistakes one for the other. */
 const ID_DIGITS = 12;
-/** Only the latest findings of a lock get its new entries, which bounds the work for each event. */
+/**
+ * Only this many of a lock's latest findings receive its new timeline entries, which bounds the work for each event.
+ */
 const FOLLOWED_PER_LOCK = 16;
 
 /** The recent findings with their evidence. Decides whether a detector's result is a new finding or adds to a listed one. */
 export class Findings {
   readonly #options: FindingsOptions;
   readonly list: FindingList;
-  /** Expiries whose next holder is not known yet, by key, so that a grant needs no lock id. */
+  /**
+   * Findings of expiries whose next holder is not known yet. They are indexed by key, so that an acquisition can be
+   * looked up without hashing its key to a lock id.
+   */
   readonly #awaitingNext = new Map<string, KeptFinding>();
   readonly #keyOfExpiry = new WeakMap<KeptFinding, string>();
   #total = 0;
@@ -80,9 +90,9 @@ export class Findings {
   }
 
   /**
-   * Adds a finding, or changes the one that it belongs to. A hold is listed as lost or as overlapping, never as both.
-   * Add its entry to the timeline first.
-   * @returns the news for the log, under the id of the listed finding; undefined if it only adds details
+   * Adds a finding, or updates the listed finding of the same hold. A hold is listed as lost or as overlapping, never
+   * as both. Add the finding's entry to the timeline first.
+   * @returns the finding to log, with the id of the listed one; undefined if only details were added
    */
   add(finding: Finding | Loss, wallMs: number): ShownFinding | undefined {
     switch (finding.kind) {
@@ -113,7 +123,8 @@ export class Findings {
         return listed || this.#push(finding, wallMs).shown;
       }
       case 'zombie_renewal':
-        // A watchdog that runs on is reported with each further renewal.
+        // List it only once, because a renewal timer that keeps running after the release is detected again at each
+        // renewal.
         return this.#find(finding.kind, finding.lock, finding.holder.owner)
           ? undefined
           : this.#push(finding, wallMs).shown;
@@ -132,7 +143,8 @@ export class Findings {
     });
     const overlap = this.#change('overlap', lock, owner, withLoss);
     const ghost = this.#change('ghost_holder', lock, owner, withLoss);
-    // A loss that Redis has shown first is no longer one that was given up on purpose.
+    // If the loss was first observed in Redis, add the client's details. Leave out those of a `max_hold` event, which
+    // would make the proven loss look like a hold that was given up on purpose.
     const withClient = (shown: ShownFinding) =>
       shown.loss
         ? shown
@@ -143,13 +155,19 @@ export class Findings {
     return overlap ?? ghost ?? this.#change('lost', lock, owner, withClient);
   }
 
-  /** The finding that already proves this loss of a lock client. */
+  /**
+   * Looks for a listed finding that already proves the loss of this hold: one with the same owner, or an unmatched
+   * report whose time fits.
+   */
   provenLoss({ lock, owner }: Pick<LostEvent, 'lock' | 'owner'>, span: HoldSpan): ShownFinding | undefined {
     const isProof = ({ shown }: KeptFinding) => isCountedAsLost(shown) && shown.holder.owner === owner;
     return (this.list.ofLock(lock).findLast(isProof) ?? this.#reportedAlone(lock, span))?.shown;
   }
 
-  /** Adds the client's facts to the finding of {@link provenLoss}. A report that was listed alone gets its holder. */
+  /**
+   * Adds a lock client's details to the finding that {@link provenLoss} returned. If only an application's report was
+   * known, the finding is rebuilt with the client's holder.
+   */
   join(loss: Loss | GhostHolder, proven: ShownFinding | undefined): ShownFinding | undefined {
     if (proven?.source === 'report')
       return this.#push(loss, proven.foundAtMs, this.list.find(proven.id)).shown;
@@ -167,7 +185,7 @@ export class Findings {
     return this.#push(loss, atMs, earlier, {
       provenBy: 'note',
       certain: true,
-      // Only a client with an emitter writes notes.
+      // `hasEmitter` means that the client is set up to send events. Only such clients write notes.
       hasEmitter: true,
       ...facts,
       ...(hold && { suspectFromUs }),
@@ -176,18 +194,21 @@ export class Findings {
     }).shown;
   }
 
-  /** Adds what Redis shows of a hold to the finding of its note. */
+  /** Adds facts that were observed in Redis to the `lost` finding that a lock client's note or event created. */
   amendNote(lock: string, owner: string | undefined, facts: Partial<ShownFinding>): void {
     const kept = this.#find('lost', lock, owner);
     if (kept === undefined) return;
     kept.shown = { ...kept.shown, ...facts };
     if (!facts.other) return;
-    // The trace has shown the other holder's grant.
+    // MONITOR has shown another holder, so collect the evidence again to include that holder's acquisition.
     const { timelineOf, leaseOf } = this.#options;
     kept.evidence.collect({ ...kept.shown, source: 'trace' }, timelineOf(lock), leaseOf);
   }
 
-  /** The work of a hold that had lost its lock has settled, by the clock of this server. */
+  /**
+   * Records when the work of a lost hold ended. Ignored if `untilUs` is by another Redis server's clock than the
+   * finding's other times.
+   */
   settled(lock: string, owner: string, untilUs: number, serverId: string | undefined): void {
     for (const kind of ['lost', 'ghost_holder'] as const)
       this.#change(kind, lock, owner, (shown) =>
@@ -195,11 +216,15 @@ export class Findings {
       );
   }
 
-  /** A holder was seen in Redis. It is the next holder of its lock's last expiry, if that has none yet. */
+  /**
+   * Handles an acquisition seen in Redis. If the finding of the key's last expiry has no next holder yet, this holder
+   * is recorded there.
+   */
   holderSeen(grant: ObservedEvent & { kind: 'acquire' }): void {
     const kept = this.#awaitingNext.get(grant.key);
     if (kept === undefined) return;
-    // A source that lags may still report the grant of the expired hold itself.
+    // Ignore an acquisition from before the expiry, because a lagging source may still deliver that of the expired hold
+    // itself.
     const expiredUs = kept.shown.serverId === grant.serverId ? (kept.shown.suspectFromUs ?? 0) : 0;
     if (grant.serverUs < expiredUs && !isSameExpiry(grant.serverUs, expiredUs)) return;
     this.#awaitingNext.delete(grant.key);
@@ -207,17 +232,21 @@ export class Findings {
   }
 
   /**
-   * Lists a hold that Redis has shown ending without a release. Add its entry to the timeline first.
-   * @param earlierId of the hold's finding so far, whose id and evidence the new one takes over
+   * Lists a hold that was seen in Redis to end without a release. Add its entry to the timeline first.
+   * @param earlierId id of an earlier finding of this hold. The new finding replaces it, and keeps its id and evidence
    */
   addUnreleased(end: Expiry, facts: Partial<ShownFinding>, wallMs: number, earlierId = ''): ShownFinding {
     const kept = this.#push(end, wallMs, this.list.find(earlierId) ?? this.#ofClient(end), facts);
-    // A grant after the holder's late command no longer says who had the lock meanwhile.
+    // Do not wait for the next holder if the old one has already sent a command for its lost lock. An acquisition after
+    // that command does not show who had the lock during the work.
     const awaitsNext = earlierId === '' && !facts.other && facts.trace?.holder !== 'came_back';
     return awaitsNext ? this.#awaitNext(end.key, kept) : kept.shown;
   }
 
-  /** Adds an application's report to the finding with this id, or lists it alone. Add its entry to the timeline first. */
+  /**
+   * Adds an application's report to the finding with this id, or creates a finding if there is none. Add the report's
+   * entry to the timeline first.
+   */
   addReport({ lock, resource, facts, holder }: ReportedLoss, id = ''): ShownFinding {
     const { timelineOf, leaseOf } = this.#options;
     const kept =
@@ -227,7 +256,8 @@ export class Findings {
         certain: true,
         provenBy: 'report',
       });
-    // The list groups findings by their kind, which may change.
+    // Remove the finding and add it again, because the list groups findings by kind, and the report may change the
+    // kind.
     this.list.remove(kept);
     const foundAtMs = Math.max(kept.shown.foundAtMs, facts.atMs);
     kept.shown = { ...withReport(kept.shown, facts, holder), foundAtMs };
@@ -236,7 +266,10 @@ export class Findings {
     return kept.shown;
   }
 
-  /** Gives the hold's details to a report of its loss that was listed alone, and returns that finding. */
+  /**
+   * Looks for an unmatched report whose time fits this expired hold. If there is one, adds the hold's details to its
+   * finding and returns that finding.
+   */
   claimReport(end: Expiry): ShownFinding | undefined {
     const alone = this.#reportedAlone(end.lock, { sinceUs: end.sinceUs, endUs: end.serverUs });
     return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
@@ -249,7 +282,7 @@ export class Findings {
     return kept?.shown;
   }
 
-  /** The findings of a lock that still get its entries. */
+  /** The findings of a lock that still receive its new timeline entries. */
   followed(lock: string): readonly KeptFinding[] {
     const findings = this.list.ofLock(lock);
     return findings.length > FOLLOWED_PER_LOCK ? findings.slice(-FOLLOWED_PER_LOCK) : findings;
@@ -272,12 +305,18 @@ export class Findings {
       .find(({ shown: { source, report } }) => source === 'report' && report && fitsHold(report, span));
   }
 
-  /** The finding that Redis gave for a hold before its client reported the loss. */
+  /**
+   * The `expired` or `likely_lost` finding that was created from observing Redis, before the hold's client reported the
+   * loss.
+   */
   #suspected({ lock, holder: { owner } }: Pick<Loss, 'lock' | 'holder'>): KeptFinding | undefined {
     return this.#find('expired', lock, owner) ?? this.#find('likely_lost', lock, owner);
   }
 
-  /** The finding that a client's silence or its `maxHoldMs` gave for a hold, before Redis showed more. */
+  /**
+   * The earlier finding of this hold that says only that its client gave up at `maxHoldMs` or stopped reporting.
+   * Evidence from Redis replaces that finding.
+   */
   #ofClient({ lock, owner, reports }: Expiry): KeptFinding | undefined {
     if (reports !== 'yes') return undefined;
     return this.#givenUp(lock, owner) ?? this.#find('abandoned', lock, owner);
@@ -294,7 +333,10 @@ export class Findings {
     return kept.shown;
   }
 
-  /** An overlap replaces the loss of its hold, and takes over its id and evidence. A ghost holder stays listed. */
+  /**
+   * Lists an overlap. It replaces a `lost` finding of the same hold, and keeps that finding's id and evidence. A
+   * `ghost_holder` finding stays listed beside it.
+   */
   #addOverlap(finding: Finding & { kind: 'overlap' }, wallMs: number): ShownFinding {
     const { lock, holder } = finding;
     const lost = this.#find('lost', lock, holder.owner);
@@ -331,7 +373,7 @@ export class Findings {
     const usualHoldMs = this.#options.usualHoldMs?.(finding.resource);
     const shown = Object.assign(showFinding(finding, identity), usualHoldMs && { usualHoldMs }, facts);
     if (replaced?.shown.report) {
-      // The page names the resource under which the report was counted.
+      // Keep the resource under which the report was counted, because the alert names that resource.
       const { report, holder, resource } = replaced.shown;
       Object.assign(shown, withReport(shown, report, holder.ownerInfo?.name), { resource });
     }

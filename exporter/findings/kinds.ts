@@ -1,3 +1,6 @@
+// The texts, log lines and severities of each kind of finding. A finding is an incident that the exporter has detected,
+// such as a lost lock. Some kinds have variants with texts of their own, which `rowOf` selects.
+
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
 import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
@@ -13,23 +16,24 @@ interface Judgement {
 
 /** How a kind of finding is shown, logged, kept and judged. */
 export interface KindRow extends Judgement {
-  /** For people, in lists and headings. */
+  /** Human-readable name, for lists and headings. */
   readonly title: string;
   readonly severity: Severity;
-  /** Left out if nobody must act on it. */
+  /** Level and message of the log line. Left out for kinds that need no action, which are not logged. */
   readonly log?: { readonly level: 'warn' | 'info'; readonly msg: string };
   /** The advice includes the fix for the finding's probable cause. */
   readonly advisesByCause?: true;
 }
 
 /**
- * Bounds for each severity, gravest first. Findings evict only those of the same `list`, so that expiries never push
- * out graver ones. `before` and `after` count the timeline entries that a finding keeps around it.
+ * Retention for each severity, the most severe first. A new finding evicts only findings of the same `list`, so that
+ * expiries never push out more severe ones. `before` and `after` are the numbers of timeline entries that are kept from
+ * before and after the finding.
  */
 export const SEVERITIES = {
   /** Mutual exclusion was broken. */
   violation: { list: 'grave', before: 64, after: 32 },
-  /** A holder lost its lock or its client. */
+  /** A holder lost its lock, or its lock client misbehaved or stopped reporting. */
   loss: { list: 'grave', before: 64, after: 32 },
   /** A lock ended without a release, which is harmless if its holder was dead. */
   expiry: { list: 'expiries', before: 16, after: 4 },
@@ -135,7 +139,10 @@ const OVERRUN: KindRow = {
   advisesByCause: true,
 };
 
-/** An expiry that may have been a release, because the lease ended in a gap of the watch. Its kind stays `expired`. */
+/**
+ * An expiry that may have been a release, because the lease ended while change notifications were interrupted. Its kind
+ * stays `expired`.
+ */
 const UNSEEN_EXPIRY: KindRow = {
   ...FINDING_KINDS.expired,
   title: 'Probably expired without a release',
@@ -143,7 +150,10 @@ const UNSEEN_EXPIRY: KindRow = {
   statement: 'a lock probably expired while it was not monitored',
 };
 
-/** Losses whose cause is that Redis dropped the lock. They keep their kinds. */
+/**
+ * Variants of `lost` and `likely_lost` for a lock that Redis itself dropped, as in a flush. Only the texts differ; the
+ * kind stays the same.
+ */
 const DROPPED: Readonly<Record<string, KindRow>> = {
   lost: {
     ...FINDING_KINDS.lost,
@@ -180,7 +190,10 @@ const GRANTED_TWICE: KindRow = {
   advice: 'Check what both holders wrote.',
 };
 
-/** Expiries that may have had no holder, by their cause. Their kind stays `expired`. */
+/**
+ * Variants of `expired` for an expiry after a failover or a Redis stall, by cause. The caller's acquire or release may
+ * have timed out, so perhaps no work was running.
+ */
 const TOUCHED_EXPIRIES: Readonly<Record<string, KindRow>> = Object.fromEntries(
   ['failover', 'stall'].map((cause) => [
     cause,
@@ -201,7 +214,10 @@ interface JudgedFacts extends LeaseFacts {
   readonly failover?: FailoverEffect | undefined;
 }
 
-/** The row of a kind. A command or a state file may bring kinds of a newer exporter, which count as losses. */
+/**
+ * The row of a kind. An unknown kind gets a generic row with the severity `loss`, because the CLI may query a newer
+ * exporter, and a newer exporter may have written the state file.
+ */
 export function kindRow(kind: string): KindRow {
   if (isKnown(kind)) return FINDING_KINDS[kind];
   return {
@@ -251,7 +267,7 @@ export function judgeFinding(finding: JudgedFacts): Judgement {
   return { answer, statement, advice };
 }
 
-/** Each sentence appears only if the finding has the fact that it rests on. */
+/** Builds the advice for a finding. Each sentence is included only if the finding's facts support it. */
 function adviceOf(row: KindRow, finding: JudgedFacts): string {
   const { cause, trace, library, isLibraryGuessed } = finding;
   const { fix } = causeRow(cause) ?? CAUSES.unknown;

@@ -1,3 +1,5 @@
+// Builds the advice that is shown with a finding (a detected incident) in which a lock's lease ran out.
+
 import { libraryAdvice, logAdvice, sessionAdvice } from '../libraries/advice.js';
 import { libraryById } from '../libraries/all.js';
 import { US_PER_MS } from '../model/basics.js';
@@ -5,7 +7,10 @@ import { leaseTime, measuredTime } from '../model/durations.js';
 import { LONGER_LEASE } from './causes.js';
 import type { TraceFacts } from './trace-facts.js';
 
-/** Holds that use more than this share of their lease are creeping towards it. */
+/**
+ * Usual holds count as short if they take at most this share of the lease. An expiry then suggests a hang or a missing
+ * unlock, rather than a lease that is too short.
+ */
 const FAR_BELOW_LEASE = 1 / 3;
 const HANGS = 'a deadlock, a call without a timeout, or a pause of the process';
 const LATE_RENEWALS =
@@ -39,11 +44,14 @@ export function leaseAdvice(finding: LeaseFacts): string {
     return `A renewal shortened the lease to ${leaseTime(shortenedToMs)}. It replaces the time that is left and does not add to it, so check its value and its unit. If both are right: ${fixOf(finding, 1)}`;
   const renewals = (hold?.renewals ?? 0) + Number(trace?.by === 'renew');
   const short = !hold?.renewals && shortHoldsText(finding);
-  // One large job looks the same as a hang, so the setting is named too.
+  // Even if a hang is likely, also say how to lengthen the lease, because one unusually large job looks the same.
   return `${fixOf(finding, renewals)}${short ? ` The holder may have hung: ${short}. Look for ${HANGS}.` : ''}`;
 }
 
-/** Replaces {@link leaseAdvice} where no holder came back and usual holds are short. */
+/**
+ * Advice to look for a missing unlock, which is shown instead of {@link leaseAdvice}. Undefined unless usual holds are
+ * far shorter than the lease, and the holder sent no command after the expiry.
+ */
 export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
   const short = shortHoldsText(finding);
   if (!short || !mayHaveSkippedUnlock(finding) || finding.shortenedToMs !== undefined) return undefined;
@@ -51,7 +59,10 @@ export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
   return `No unlock ${finding.certain === false ? 'was seen' : 'arrived'} in time, although ${short}. The holder ${finding.holderSeenAlive ? '' : 'was killed, '}skipped its unlock, hung or was unusually slow. Look for a path without a release, ${HANGS}. ${logs}`.trim();
 }
 
-/** Whether nothing shows that the holder went on to unlock. A late GET may be an unlock that then skips its DEL. */
+/**
+ * Whether the holder may never have tried to unlock. Any command from it after the expiry rules that out, even a GET,
+ * which may be an unlock that checks the token and then skips its DEL.
+ */
 export function mayHaveSkippedUnlock({ source, trace, report }: LeaseFacts): boolean {
   return source !== 'client' && !report && trace?.holder !== 'came_back';
 }
@@ -66,14 +77,18 @@ function fixOf(finding: LeaseFacts, renewals: number): string {
       `${general} To lengthen the lease, raise the expiry that your code gives the key, such as \`PX\` of \`SET\`.`
     );
   if (!isLibraryGuessed) return own;
-  // The application may use another library with such tokens, or a wrapper with other settings.
+  // The library is only guessed from the token's format, so give general advice first. The application may use another
+  // library with similar tokens, or a wrapper with other settings.
   const title = libraryById(library ?? undefined)?.title;
   const first =
     general === LATE_RENEWALS ? 'Make the lease longer than the longest gap between renewals.' : general;
   return [measured(finding), first, `If this is ${title}, used directly: ${own}`].filter(Boolean).join(' ');
 }
 
-/** A late command that looks like a first renewal may be any script that compares the token, so it blames no renewal. */
+/**
+ * Advice that fits any library. It blames late renewals only if the hold was renewed before it expired. A command after
+ * the expiry that looks like a first renewal could be any script that compares the token.
+ */
 function generalFix({ hold, trace, shortenedToMs }: LeaseFacts): string {
   if (hold?.renewals || shortenedToMs !== undefined) return LATE_RENEWALS;
   return trace?.by === 'renew'

@@ -3,7 +3,10 @@ import { kindRow, SEVERITIES } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 import type { TimelineEntry } from './timeline.js';
 
-/** A listed finding. `shown` is replaced when more facts arrive. */
+/**
+ * A finding (a detected incident, such as a lost lock) as it is kept in memory. `shown` is replaced when more facts
+ * arrive.
+ */
 export interface KeptFinding {
   shown: ShownFinding;
   readonly evidence: Evidence;
@@ -14,7 +17,7 @@ export interface WholeFinding extends ShownFinding {
   readonly entries: readonly TimelineEntry[];
 }
 
-/** Most findings of each list in {@link SEVERITIES}. */
+/** Maximum number of findings in each of the two lists. {@link SEVERITIES} says which list a finding belongs to. */
 export const DEFAULT_FINDING_LIMITS = { grave: 500, expiries: 500 };
 export type FindingLimits = typeof DEFAULT_FINDING_LIMITS;
 
@@ -24,8 +27,8 @@ const NONE: readonly KeptFinding[] = [];
 type Groups = Map<string, Map<string, Set<KeptFinding>>>;
 
 /**
- * The findings in memory, by id and by lock. A full list evicts the oldest finding of its most frequent kind, and there
- * of the most frequent resource, so that a storm evicts only its own findings.
+ * The findings in memory, by id and by lock. A full list picks its most frequent kind, then that kind's most frequent
+ * resource, and evicts the oldest of those findings. So a flood of similar findings does not push out the others.
  */
 export class FindingList {
   #limits: FindingLimits;
@@ -113,7 +116,7 @@ function listOf(kind: string): keyof FindingLimits {
   return SEVERITIES[kindRow(kind).severity].list;
 }
 
-/** The first of the largest. */
+/** The item with the largest size; the first one if several tie. */
 function largest<T>(items: Iterable<T>, sizeOf: (item: T) => number): T | undefined {
   let best: T | undefined;
   let bestSize = 0;

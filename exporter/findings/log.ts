@@ -4,16 +4,19 @@ import { isGivenUp, type KindRow, rowOf } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 
 /**
- * Most lines for each kind of finding within {@link WINDOW_MS}, because a failover may cause thousands at once. Kinds
- * are limited separately, so that the ghost holders of a flush do not hide the overlaps that follow.
+ * Maximum number of log lines for each kind of finding within {@link WINDOW_MS}, because a failover may cause thousands
+ * at once. Kinds are limited separately, so that the many lost locks of a flush do not hide the overlaps that follow.
  */
 const MAX_LINES = 20;
 const WINDOW_MS = 60_000;
 
-/** Rate-limited log of the findings that need action. Never logs a key or a holder's details. */
+/**
+ * Rate-limited log of the findings (detected incidents, such as lost locks) that need action. Never logs a key or a
+ * holder's details.
+ */
 export class FindingLog {
   readonly #log: Log;
-  /** When the present minute began, with its first finding. */
+  /** Start of the current one-minute window of the rate limit. A window begins with its first finding. */
   #startMs: number | undefined;
   readonly #lines = new Map<string, number>();
   #left = 0;
@@ -57,7 +60,8 @@ export class FindingLog {
 function lineOf(finding: ShownFinding): KindRow['log'] {
   const { certain, takenOver } = finding;
   const { log } = rowOf(finding);
-  // Most holders that fall silent have died, and nobody is in danger; one that was replaced may still work.
+  // Log a holder that stopped reporting only once another holder has taken its lock. Most silent holders have died,
+  // which is harmless, but one that is still working would now overlap with the new holder.
   if (log === undefined || takenOver === false) return undefined;
   if (isGivenUp(finding)) return { ...log, level: 'info' };
   return certain === false ? { level: 'info', msg: `${log.msg}, probably` } : log;

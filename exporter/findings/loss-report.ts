@@ -6,9 +6,10 @@ import { NOBODY } from './finding.js';
 import { isGivenUp } from './kinds.js';
 import type { NewFinding, ReportFacts, ShownFinding } from './shown-finding.js';
 
-// A report has no token, so it is matched with the findings of its lock by time.
+// Matches a report, which an application sends to `/v1/losses` when it has lost a lock, with the finding (listed
+// incident) of the same hold. A report has the key but no lock token, so it is matched by time.
 
-/** Uncertainty of a report's times: its way to the exporter, and the estimate of Redis's clock. */
+/** Uncertainty of a report's times, caused by network delay and by the error in the estimate of Redis's clock. */
 const TOLERANCE_US = 1_000_000;
 /** A holder that goes by its own clock may report this long before the key expires. */
 const MAX_EARLY_US = 5_000_000;
@@ -31,7 +32,10 @@ export function isCountedAsLost(finding: ShownFinding): boolean {
   return ['lost', 'overlap', 'ghost_holder'].includes(finding.kind) && !isGivenUp(finding);
 }
 
-/** The finding that a report is about; undefined if there is none. If it has a `report`, the new one is a repeat. */
+/**
+ * Finds the finding that a report is about; undefined if there is none. If the result already has a `report`, the new
+ * report is a duplicate.
+ */
 export function matchReport(report: ReportFacts, ofLock: readonly ShownFinding[]): ShownFinding | undefined {
   const ofHolder = (test: (earlier: ReportFacts) => boolean) =>
     ofLock.findLast((one) => one.report && mayEqual(one.report.holder, report.holder) && test(one.report));
@@ -53,19 +57,20 @@ export function fitsHold(report: ReportFacts, { sinceUs, endUs }: HoldSpan): boo
   return sinceUs < report.serverUs && endUs > earliestUs && endUs < report.serverUs + MAX_EARLY_US;
 }
 
-/** Adds a report to a finding, which becomes a proven loss. @param name the holder's, from the report */
+/** Adds a report to a finding, which becomes a proven loss. @param name the holder's name, as given in the report */
 export function withReport(finding: ShownFinding, report: ReportFacts, name?: string): ShownFinding {
   const ownerInfo = { ...finding.holder.ownerInfo, ...(name && { name }) };
   const named = { ...finding, report, holder: { ...finding.holder, ...(name && { ownerInfo }) } };
   if (isCountedAsLost(finding)) return named;
   const { cause, hold } = finding;
-  // A report does not show whether the stall was long enough to explain the loss.
+  // Drop the cause `stall` (Redis was unresponsive), because a report does not show whether the stall was long enough
+  // to explain the loss.
   const known = cause === 'stall' ? 'unknown' : cause;
   const guessed = hold?.renewals ? 'unknown' : 'slow_work';
   return { ...named, kind: 'lost', certain: true, provenBy: 'report', cause: known ?? guessed };
 }
 
-/** A loss that only its report shows. */
+/** Creates the finding for a reported loss that the exporter did not observe itself. */
 export function unseenLoss(lock: string, resource: string, report: ReportFacts): NewFinding {
   const cause = causeOfReport(report);
   return { kind: 'lost', lock, resource, holder: NOBODY, loss: null, goneUs: undefined, cause };
@@ -79,28 +84,38 @@ function causeOfReport({ holdMs, leaseMs }: ReportFacts): Cause {
 function mayJoin(report: ReportFacts, finding: ShownFinding): boolean {
   if (finding.report || !(finding.hold || isCountedAsLost(finding))) return false;
   const ageMs = report.atMs - finding.foundAtMs;
-  // An earlier finding is judged without Redis's clock, which is not known right after a restart.
+  // If the finding is older than the report, compare the exporter's own timestamps, because the offset of Redis's clock
+  // is not known right after a restart.
   return ageMs >= 0 ? ageMs < reachMs(report) : fitsHold(report, spanOf(finding));
 }
 
-/** How long before the report its lock can have ended. */
+/** The longest possible time between the loss of the lock and the arrival of this report. */
 function reachMs({ holdMs }: ReportFacts): number {
   return holdMs === undefined ? RECENT_MS : holdMs + MAX_DELAY_MS;
 }
 
-/** Whether two reports measure one hold at different times, as at a failed renewal and at the unlock. */
+/**
+ * Whether two reports are about the same hold, because their hold times imply the same start. An application may report
+ * once at a failed renewal, and again at the unlock.
+ */
 function continues(report: ReportFacts, earlier: ReportFacts): boolean {
   if (report.holdMs === undefined || earlier.holdMs === undefined) return false;
   const apartMs = Math.abs(report.atMs - report.holdMs - (earlier.atMs - earlier.holdMs));
   return apartMs < Math.min(TOLERANCE_US / US_PER_MS, earlier.holdMs / 2);
 }
 
-/** Whether a hold can explain why an earlier report comes again, as another loss. */
+/**
+ * Whether this hold was lost after an earlier report arrived. A second report with the same content may then be about
+ * this hold, rather than a duplicate.
+ */
 function isLaterLoss({ sinceUs, endUs }: HoldSpan, { serverUs, holdMs }: ReportFacts): boolean {
   return endUs > serverUs && (holdMs === undefined || sinceUs > serverUs - TOLERANCE_US);
 }
 
-/** Compares the grants or, without a hold time, the report with the last sign of the holder. */
+/**
+ * How far apart in time a report and a finding are; the nearest finding is the best match. Compares the starts of the
+ * two holds. If the report has no hold time, compares its arrival with the holder's last known activity.
+ */
 function distanceUs({ serverUs, holdMs }: ReportFacts, finding: ShownFinding): number {
   const { sinceUs, endUs } = spanOf(finding);
   if (holdMs !== undefined) return Math.abs(serverUs - holdMs * US_PER_MS - sinceUs);

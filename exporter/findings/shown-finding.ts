@@ -17,7 +17,10 @@ import {
 import type { FindingKind } from './kinds.js';
 import type { TraceFacts } from './trace-facts.js';
 
-/** One finding of `/api/v1/findings`. `docs/reference/http-api.md` describes the fields. */
+/**
+ * A finding (a detected incident, such as a lost lock) as `/api/v1/findings` returns it. `docs/reference/http-api.md`
+ * describes the fields.
+ */
 export interface ShownFinding extends ShownKey {
   readonly id: string;
   readonly kind: FindingKind;
@@ -42,27 +45,36 @@ export interface ShownFinding extends ShownKey {
   readonly provenBy: string | null;
   readonly loss: LossFacts | null;
   readonly hold: ExpiredHold | null;
-  /** Absent while it is not known, because nothing in Redis proves that a holder is dead. */
+  /**
+   * Set if the holder's process was seen alive after its lock expired. Never false, because nothing in Redis proves
+   * that a holder is dead.
+   */
   readonly holderSeenAlive?: true;
-  /** With `holderSeenAlive`: Redis's clock up to which the evidence reaches. */
+  /** Set with `holderSeenAlive`: the time, by Redis's clock, until which the holder is known to have been alive. */
   readonly holderAliveUs?: number;
-  /** Absent unless `--watch-connections` judged this expiry. */
+  /**
+   * What Redis's client connections show about whether the holder was alive. Set only if `--watch-connections` checked
+   * this expiry.
+   */
   readonly connections?: ConnectionEvidence;
-  /** Absent unless `library` is only guessed from the look of the token. */
+  /** Set if `library` is only guessed from the format of the lock token. */
   readonly isLibraryGuessed?: true;
-  /** Absent unless Redis showed the hold or its note, and its lock client reports to some exporter. */
+  /**
+   * Set if the finding comes from data in Redis, and the holder is our lock client, configured to report to some
+   * exporter.
+   */
   readonly hasEmitter?: true;
-  /** The longest hold of its resource that had been released by then. Absent until enough were seen. */
+  /** The longest usual hold time of the resource when the finding was made. Absent until enough releases were seen. */
   readonly usualHoldMs?: number;
-  /** Absent unless a renewal brought the expiry forward: the time that it left. */
+  /** Set if a renewal shortened the lease instead of extending it: the TTL after that renewal. */
   readonly shortenedToMs?: number;
-  /** Absent unless a failover touched the hold. */
+  /** How a failover affected the hold. Absent if none did. */
   readonly failover?: FailoverEffect;
-  /** Absent unless the trace looked for the holder. */
+  /** What MONITOR showed of the holder after its lock was gone. Absent if MONITOR did not look for the holder. */
   readonly trace?: TraceFacts;
-  /** Absent unless an application has posted this loss. */
+  /** Set if an application has reported this loss to `/v1/losses`. */
   readonly report?: ReportFacts;
-  /** Only in answers, and only with `--trace-link`. */
+  /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
   readonly takenOver: boolean | null;
   readonly timeline: string;
@@ -72,9 +84,9 @@ export interface ShownFinding extends ShownKey {
 export interface ReportFacts {
   /** Wall time of its arrival. */
   readonly atMs: number;
-  /** The same by Redis's clock, as an estimate. */
+  /** Estimated time of the report's arrival by Redis's clock. */
   readonly serverUs: number;
-  /** Digest of the holder's name, which is saved even where the name is not. */
+  /** Digest of the holder's name. Unlike the name, it is saved even without `--reveal-keys`. */
   readonly holder?: string | undefined;
   readonly holdMs?: number | undefined;
   readonly leaseMs?: number | undefined;
@@ -83,15 +95,18 @@ export interface ReportFacts {
 /** Whether a finding pages, by the shipped alerts and the present settings. */
 export interface FindingPaging {
   readonly pages: boolean;
-  /** The alert, or why none pages. */
+  /** Name of the alert that pages, or the reason why none does. */
   readonly text: string;
-  /** Id of an earlier finding whose page was still open, so that this one brings no new notification. */
+  /** Id of an earlier finding for which the alert was still firing, so that this finding causes no new notification. */
   readonly joins?: string;
 }
 
 /** The hold of a lock that expired. */
 export interface ExpiredHold {
-  /** False: it began before the exporter followed it, so `sinceUs`, `heldMs` and `renewals` are lower bounds. */
+  /**
+   * Whether the exporter saw the acquisition. If not, `sinceUs`, `heldMs` and `renewals` cover only the part of the
+   * hold that it saw.
+   */
   readonly isGrantSeen: boolean;
   readonly sinceUs: number;
   readonly heldMs: number;
@@ -126,7 +141,7 @@ const UNKNOWN = {
   takenOver: null,
 } as const;
 
-/** Turns a detector's result into the one shape that is listed, logged, saved and served. */
+/** Converts any kind of finding to the common format that is listed, logged, saved and served. */
 export function showFinding(
   finding: NewFinding,
   { id, foundAtMs, store, key, keyBase64 }: Identity,
@@ -209,7 +224,10 @@ export function showFinding(
 /** Adds facts to an overlap that was found before. */
 type OverlapUpdate = OverlapOther | OverlapEnd;
 
-/** Fields that an update leaves out stay, because the ledger may have forgotten the first report. */
+/**
+ * Merges an update into a listed overlap. Values that the update lacks are kept, because the detector may have evicted
+ * the holds from which they came.
+ */
 export function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFinding {
   const { others, moreOthers } = listOthers([...shown.others, ...update.others]);
   const sameClock = shown.serverId === (update.serverId ?? null);
@@ -230,7 +248,10 @@ export function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFin
   };
 }
 
-/** Without a server id, only the times of one update are known to come from the same clock. */
+/**
+ * The start of an overlap after an update, normally the earlier of the two starts. If the server is unknown and the
+ * update has both a start and an end, its start is used, because only those two times surely come from the same clock.
+ */
 function startOf(shown: ShownFinding, { fromUs, untilUs }: OverlapUpdate): number | null {
   if (shown.serverId === null && fromUs !== undefined && untilUs !== undefined) return fromUs;
   return earliest(shown.suspectFromUs, fromUs);
@@ -240,7 +261,10 @@ function earliest(shownUs: number | null, us: number | undefined): number | null
   return shownUs === null || us === undefined ? (us ?? shownUs) : Math.min(shownUs, us);
 }
 
-/** The holder of an event that was seen in Redis. Its grant is known only if the watch or the trace saw it. */
+/**
+ * The holder of an event that was seen in Redis. `grantUs` is set only if change notifications or MONITOR showed the
+ * acquisition.
+ */
 export function observedParty(event: Expiry | (ObservedEvent & { kind: 'acquire' })): Party {
   const { owner, ownerInfo, address, serverId } = event;
   const sender = event.reports === 'yes' && senderOf(ownerInfo?.name);

@@ -1,3 +1,7 @@
+// Each store (monitored Redis database) has two files in `--state-dir`. One has its findings, which are detected
+// incidents such as lost locks. The other, the "watch file", has its monitoring state: discovered locks, usage
+// statistics and open holds.
+
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -24,10 +28,13 @@ const HINTS = {
     'the file is left alone: run the newer exporter that wrote it, or give this one another --state-dir',
 } as const;
 
-/** The knowledge of a store's watch, which is saved beside its findings. */
+/** Provides and restores the content of the watch file. */
 export interface SavedWatchPort {
   save(): object;
-  /** Returns false if the content is damaged. @param isStillWatched the exporter that has saved it is running */
+  /**
+   * Restores the saved content, and returns false if it is damaged.
+   * @param isStillWatched the exporter that saved the content is still running
+   */
   restore(content: unknown, how: { readonly isStillWatched: boolean }): boolean;
 }
 
@@ -37,7 +44,7 @@ interface StateFileOptions {
   readonly maxAgeMs: number;
   readonly revealKeys: boolean;
   readonly findings: Pick<Findings, 'list' | 'restore'>;
-  /** Default: only findings are saved. */
+  /** Source of the watch file's content. Without it, only findings are saved. */
   readonly watch?: SavedWatchPort;
   readonly clock: Clock;
   readonly log: Log;
@@ -48,17 +55,25 @@ interface StateFileOptions {
 }
 
 export const DEFAULT_STATE_LIMITS = {
-  /** A file that would grow beyond this is rewritten, to half of it at most. */
+  /** Size limit of the findings file. A file that would exceed it is compacted to at most half of this size. */
   maxBytes: 16_000_000,
-  /** Appended in one call of `save`, which comes every second. */
+  /** Limit on the bytes that one call of `save` appends. `save` is called every second. */
   bytesPerSave: 250_000,
 };
 
-/** Pause after a failed write, and between two rewrites for the age of findings. */
+/**
+ * Pause after a failed write. Also the minimum interval between two rewrites that remove findings which are too old.
+ */
 const PAUSE_MS = 10_000;
-/** The file of the watch is written this often, if it has changed. A crash loses the changes of this time. */
+/**
+ * Interval at which the watch file is written, if its content has changed. A crash loses the changes since the last
+ * write.
+ */
 const WATCH_MS = 2000;
-/** Two exporters that run side by side find the same loss within this time. */
+/**
+ * Two findings of the same hold and kind are duplicates if they were found within this time, as happens when two
+ * exporters run side by side.
+ */
 const SAME_FINDING_MS = 10_000;
 const UNSAVED_LOG_MS = 60_000;
 const FINDINGS_PER_TURN = 20;
@@ -77,24 +92,24 @@ interface FileLine {
 }
 
 /**
- * Keeps the findings of one store in a file, and its watch in a second one, so that they survive a restart. Whatever
- * goes wrong with the files costs only history: no method rejects.
+ * Saves and restores the two files of one store, so that their content survives a restart. A file error only loses
+ * history: no method rejects.
  *
- * New and changed findings are appended. The file is rewritten from memory, by a rename, at the start, when it is full,
- * when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot be read
- * is never written. One that another exporter has is taken over when that has ended.
+ * New and changed findings are appended. The findings file is rewritten atomically from memory at the start, when it is
+ * full, when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot
+ * be read is never written. A file that another exporter is using is taken over once that exporter has exited.
  */
 export class StateFile {
   #options: StateFileOptions;
   readonly #limits: typeof DEFAULT_STATE_LIMITS;
   readonly #path: string;
   readonly #claim: FileClaim;
-  /** Undefined if that file must be left alone. */
+  /** Path of the watch file. Undefined if the existing file could not be read, and so must not be overwritten. */
   #watchPath: string | undefined;
   #watch = { text: '', dueMs: Number.NEGATIVE_INFINITY };
   readonly #saved = new WeakMap<KeptFinding, Saved>();
   #state: SavingState | undefined;
-  /** Undefined: the next write must be a rewrite. */
+  /** Expected size of the findings file. Undefined forces the next write to rewrite the whole file. */
   #bytes: number | undefined;
   #oldestMs = Number.POSITIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -115,7 +130,7 @@ export class StateFile {
     return this.#state;
   }
 
-  /** Lists the findings of the file, and goes on with the saved watch. Call it once, before the store starts. */
+  /** Loads the saved findings and the watch file. Call it once, before the store starts. */
   async restore(): Promise<void> {
     if (await this.#claim.take()) await this.#read();
     else this.#setState('in_use');
@@ -132,7 +147,9 @@ export class StateFile {
     return this.#saving;
   }
 
-  /** Writes all that is left, unless the file was never read. */
+  /**
+   * Writes all unsaved changes, and frees the file for other exporters. Does nothing if {@link restore} has not run.
+   */
   async close(): Promise<void> {
     if (this.#state === undefined) return;
     await this.#saving;
@@ -154,7 +171,7 @@ export class StateFile {
     await this.save();
   }
 
-  /** A finding has left the list. */
+  /** Called when a finding is evicted from memory. Counts it if it was never saved. */
   evicted(kept: KeptFinding): void {
     // The state is undefined while the file's own findings are being restored.
     if (this.#state === undefined || this.#saved.has(kept)) return;
@@ -178,7 +195,8 @@ export class StateFile {
         return false;
       }
     } catch (error) {
-      // Without a file there is nothing to protect, and the first write shows whether the folder can be used.
+      // A missing file is no error, because there is no content that could be overwritten. The first write shows
+      // whether the folder is usable.
       const isMissing = ['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '');
       if (!isMissing) this.#setState('not_readable', error);
       return isMissing;
@@ -205,7 +223,7 @@ export class StateFile {
       log.warn('saved finds and open holds are damaged, and were skipped', { file });
   }
 
-  /** Returns whether the file is this exporter's now. */
+  /** Tries to take over the file from another exporter, and loads its findings. Returns whether that succeeded. */
   async #takeOver(): Promise<boolean> {
     if (!(await this.#claim.takeIfFree())) return false;
     this.#bytes = undefined;
@@ -248,7 +266,7 @@ export class StateFile {
     this.#watch = { text, dueMs: nowMs + WATCH_MS };
   }
 
-  /** Returns false if the file must be rewritten instead. */
+  /** Appends new and changed findings, up to `budgetBytes`. Returns false if the file must be rewritten instead. */
   async #append(budgetBytes: number): Promise<boolean> {
     if (this.#bytes === undefined) return false;
     const changed = this.#byImportance().filter((kept) => !this.#isSaved(kept));
@@ -269,7 +287,10 @@ export class StateFile {
     return true;
   }
 
-  /** Findings that do not fit are written without their timelines. */
+  /**
+   * Rewrites the whole file from memory. Findings that do not fit into half of `maxBytes` are written without their
+   * timelines.
+   */
   async #rewrite(): Promise<void> {
     const lines: FileLine[] = [];
     let bytes = HEADER.length;

@@ -6,9 +6,10 @@ import { withoutNames } from '../model/revealed.js';
 import type { WholeFinding } from './list.js';
 
 /**
- * The file of `--state-dir`. Its first line is {@link HEADER}. Each further line is a finding as `/api/v1/findings/ID`
- * shows it, and replaces an earlier line with the same id. Fields may be added within a format. Anything else needs a
- * new number, and a reader for the old one.
+ * Version of the format in which findings (detected incidents, such as lost locks) are saved in `--state-dir`. The
+ * file's first line is {@link HEADER}. Each further line is a finding as `/api/v1/findings/ID` shows it, and replaces
+ * an earlier line with the same id. Adding fields keeps the version. Any other change needs a new version, and code
+ * that still reads the old one.
  */
 const FORMAT = 1;
 const CONTENT = 'redis-lock-exporter findings';
@@ -16,7 +17,7 @@ export const HEADER = `${JSON.stringify({ content: CONTENT, format: FORMAT })}\n
 
 const headerSchema = z.object({ content: z.literal(CONTENT), format: z.int().min(1) });
 
-/** Dates end at 8.64e15 ms. */
+/** A timestamp, limited so that it is valid for `Date`, whose range ends at 8.64e15 ms. */
 const time = z.number().min(0).max(8e15);
 const text = z.string().nullish();
 const number = z.number().nullish();
@@ -36,7 +37,7 @@ const entry = party.extend({
   spanMs: number,
 });
 
-/** Checks the fields without which a list, a page or a timeline could not be shown. */
+/** Validates only those fields of a finding that are needed to display it and its timeline. */
 const findingSchema = z.looseObject({
   id: z.string().regex(/^[0-9a-f]{1,32}$/),
   kind: z.string(),
@@ -59,13 +60,16 @@ const findingSchema = z.looseObject({
   entries: z.array(entry),
 });
 
-/** Passes on each line of a file as a finding; a damaged one as undefined. Rejects if the file cannot be opened. */
+/**
+ * Reads a file, and calls `take` with each finding, or with undefined for a damaged line. Rejects if the file cannot be
+ * opened.
+ */
 export async function readFindings(
   path: string,
   maxBytes: number,
   take: (finding: WholeFinding | undefined) => void,
 ): Promise<'ok' | 'not_readable' | 'newer_format'> {
-  // Without O_NONBLOCK, a named pipe in its place would block the start.
+  // Without O_NONBLOCK, a named pipe at this path would block the exporter's start.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const facts = await file.stat();
@@ -106,12 +110,12 @@ export async function writeDurably(path: string, flags: 'a' | 'wx', content: str
   }
 }
 
-/** The format that a first line names; undefined if it is not ours. */
+/** Reads the format version from a header line. Undefined if the line is not the header of a findings file. */
 function readFormat(line: string): number | undefined {
   return headerSchema.safeParse(parseJson(line.trim())).data?.format;
 }
 
-/** Undefined for a damaged line. */
+/** Parses one line as a finding. Undefined if the line is damaged. */
 export function readFinding(line: string): WholeFinding | undefined {
   const value = parseJson(line);
   return findingSchema.safeParse(value).success ? (value as WholeFinding) : undefined;

@@ -21,7 +21,11 @@ const watchSchema = z.looseObject({
 });
 const PAUSE_MS = { shortest: 10_000, longest: 3_600_000 };
 
-/** Applies `--state-max-age` and `--reveal-keys` to the files of stores that were renamed or removed. No method rejects. */
+/**
+ * Cleans up the files in `--state-dir` whose store (monitored database) was renamed or removed. It deletes saved
+ * findings (incidents) that are older than `--state-max-age`, and removes key names unless `--reveal-keys` is set. No
+ * method rejects.
+ */
 export class StrayFiles {
   readonly #clock: Clock;
   readonly #log: Log;
@@ -34,7 +38,10 @@ export class StrayFiles {
     this.#log = log;
   }
 
-  /** Tidies now, and whenever a finding becomes too old. @param stores those that run, now or later */
+  /**
+   * Cleans up now, and again whenever a saved finding becomes too old.
+   * @param stores a live view of the running stores, whose files are skipped
+   */
   start(settings: StraySettings, stores: RunningStores): void {
     const { stateDir } = settings;
     if (stateDir === undefined) return;
@@ -45,14 +52,17 @@ export class StrayFiles {
     });
   }
 
-  /** Call it before a store opens its file. */
+  /** Stops cleaning up, and waits for a pass that is in progress. Call it before a store opens its file. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
     await this.#running;
   }
 
-  /** Returns the wall time at which the next finding is too old. */
+  /**
+   * Cleans up the files of all stores that are not running. Returns the wall time at which the next saved entry becomes
+   * too old.
+   */
   async #tidyAll(dir: string, settings: StraySettings, stores: RunningStores): Promise<number> {
     const names: string[] = await readdir(dir).catch(() => []);
     const strays = new Set(names.flatMap((name) => FILE.exec(name)?.[1] ?? []));
@@ -72,7 +82,10 @@ export class StrayFiles {
     return dueAtMs;
   }
 
-  /** The file stays as long as one of its finds would. */
+  /**
+   * Deletes a `watch-*.jsonl` file once all discovered locks in it have been unused for `--state-max-age`. Returns the
+   * wall time at which that is due.
+   */
   async #tidyWatch(file: string, { stateMaxAgeMs, revealKeys }: StraySettings): Promise<number> {
     const reading = await readWatchFile(file);
     if (reading.kind !== 'read') return Number.POSITIVE_INFINITY;

@@ -1,18 +1,27 @@
+// A timeline is the recent history of one lock. It has the lock's events, such as acquisitions and releases, and its
+// findings, which are detected incidents such as two holders at once.
+
 import type { LockEvent } from '../../contract/wire/event.js';
 import type { EventSource, ObservedEvent, OwnerInfo } from '../model/events.js';
 import { type Linked, LinkedList } from '../model/linked-list.js';
 import type { Finding, OverlapOther, Party, SplitBrain } from './finding.js';
 
-/** One thing that happened to a lock, in the words of the event contract. Whatever was not measured is left out. */
+/**
+ * One thing that happened to a lock. Fields are named as in the lock client's events. Whatever was not measured is left
+ * out.
+ */
 export interface TimelineEntry {
   readonly kind: LockEvent['kind'] | NotedFinding['kind'] | 'expired';
-  /** Left out for a finding, and for a release by a person. */
+  /** How the exporter learned of the event. Left out for a finding, and for an operator's `release` command. */
   readonly source?: EventSource | 'report' | undefined;
   readonly outcome?: string | undefined;
   /** Probable cause of a finding. */
   readonly cause?: string | undefined;
   readonly reason?: string | undefined;
-  /** Redis's clock when it answered, of `serverId`; the only time to order by, within one server. */
+  /**
+   * Time of Redis's reply, by the clock of the server `serverId`. Order entries only by this time, and only within one
+   * server.
+   */
   readonly serverUs?: number | undefined;
   readonly serverId?: string | undefined;
   /** Wall time by the client's clock, or by this exporter's for its own findings. */
@@ -21,7 +30,7 @@ export interface TimelineEntry {
   readonly fence?: number | undefined;
   readonly latestFence?: number | undefined;
   readonly latestGrantUs?: number | undefined;
-  /** Redis's clock when the work settled, or when an overlap ended. */
+  /** Redis's clock when the holder's work ended, or when an overlap of two holders ended. */
   readonly settledUs?: number | undefined;
   readonly leaseMs?: number | undefined;
   /** Wait time of an acquire, time since the grant for later events, or length of an overlap. */
@@ -32,9 +41,9 @@ export interface TimelineEntry {
   readonly app?: string | undefined;
   readonly instance?: string | undefined;
   readonly traceId?: string | undefined;
-  /** Of the holder's connection, from the trace. */
+  /** Address of the holder's connection to Redis, from MONITOR. */
   readonly address?: string | undefined;
-  /** Shown only with `--reveal-keys`. */
+  /** Details of the holder, such as its host and process. Shown only with `--reveal-keys`. */
   readonly ownerInfo?: OwnerInfo | undefined;
 }
 
@@ -42,9 +51,9 @@ export interface TimelineEntry {
 export interface Timeline {
   /** In the order of their arrival, the oldest first; none when nothing is known. */
   readonly entries: readonly TimelineEntry[];
-  /** Entries removed from before the first. */
+  /** Number of older entries that were dropped because of the limit for one lock. */
   readonly forgotten: number;
-  /** One character for each byte. Known only for locks that were seen in Redis. */
+  /** The lock's key, with one character for each byte. Known only for locks that were seen in Redis. */
   readonly key: string | undefined;
 }
 
@@ -56,7 +65,7 @@ interface TimelineLimits {
   readonly total: number;
 }
 
-/** About 300 bytes for each entry. */
+/** The default limits. Each entry takes about 300 bytes of memory. */
 export const DEFAULT_TIMELINE_LIMITS: TimelineLimits = { perLock: 128, total: 20_000 };
 
 const NOTHING: Timeline = Object.freeze({ entries: [], forgotten: 0, key: undefined });
@@ -75,11 +84,14 @@ class LockLog implements Timeline, Linked<LockLog> {
   }
 }
 
-/** The recent history of each lock, bounded per lock and in total. Findings keep their own copies. Pure. */
+/**
+ * The recent history of each lock, bounded per lock and in total. Findings keep their own copies of entries. It does no
+ * I/O and reads no clock.
+ */
 export class Timelines {
   #limits: TimelineLimits;
   readonly #logs = new Map<string, LockLog>();
-  /** In the order of their eviction. */
+  /** The timelines in the order in which they would be evicted, the least recently used first. */
   readonly #byUse = new LinkedList<LockLog>();
   /** Cache of the last lookup, because consecutive events are often about the same lock. */
   #last: LockLog | undefined = undefined;
@@ -116,7 +128,7 @@ export class Timelines {
     this.#shrink();
   }
 
-  /** The result changes with the next entry of the lock. */
+  /** Returns a lock's timeline. It is not a copy, so it changes when the next entry is added. */
   read(lock: string): Timeline {
     return this.#logs.get(lock) ?? NOTHING;
   }
@@ -152,7 +164,10 @@ export class Timelines {
 /** A finding with an entry of its own. An {@link OverlapOther} changes the entry of its overlap. */
 type NotedFinding = Exclude<Finding, OverlapOther>;
 
-/** The event fields that an entry shows. Fields that share an entry field never occur in the same event. */
+/**
+ * The fields of a client's event that are copied to an entry. Several map to one entry field, as `waitMs` and `holdMs`
+ * do to `spanMs`, but no event has two of those.
+ */
 interface ReportedEvent extends TimelineEntry {
   readonly by?: string;
   readonly waitMs?: number;
@@ -212,7 +227,10 @@ export function entryOfObserved(
   };
 }
 
-/** The grant of one side of a finding, for a timeline that has evicted it. Undefined if its time is not known. */
+/**
+ * Reconstructs the `acquire` entry of a holder in a finding, for when the timeline has evicted the original. Undefined
+ * if the time of the acquisition is not known.
+ */
 export function entryOfGrant(
   { grantUs, ...party }: Party,
   source: TimelineEntry['source'],
@@ -255,9 +273,9 @@ export function entryOfFinding(finding: NotedFinding, wallMs: number): TimelineE
 }
 
 /**
- * Applies a finding that updates an earlier one to the earlier one's entry. The entry is changed in place, because a
- * timeline and its findings share it.
- * @returns whether there was such an entry
+ * If a finding is an update of an earlier overlap or split brain, applies it to that earlier finding's entry. The entry
+ * is changed in place, because the timeline and the findings' copies share the object.
+ * @returns whether the earlier entry was found
  */
 export function amendEntries(entries: readonly TimelineEntry[], finding: Finding, wallMs: number): boolean {
   if (finding.kind === 'split_brain') {
@@ -305,7 +323,10 @@ function startOf(finding: NotedFinding): number | undefined {
   }
 }
 
-/** Whether the entry is the same split brain, noted before as likely. The two holders may have been in either order. */
+/**
+ * Whether the entry records this same split brain, from when it was only likely. The two holders may be in either
+ * order.
+ */
 function isKnownAsLikely(
   { holder, other }: SplitBrain,
   { kind, reason, owner, latestGrantUs }: TimelineEntry,

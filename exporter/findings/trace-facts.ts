@@ -1,21 +1,25 @@
 /**
- * The trace's account of a holder whose lock has ended without a release. A holder that certainly comes back turns
- * the expiry into a finding of the kind `lost`; a command that may be another's, into `likely_lost`.
+ * What MONITOR showed of a holder after its lock ended without a release. If a later command for the lock certainly
+ * came from that holder, the expiry is reported as `lost`. If the command may be another client's, it is reported as
+ * `likely_lost`.
  *
- * Cannot see: when the work ended, only when the release arrived, so it proves no overlap; why the holder was late; a
- * holder that sends nothing after its lease.
+ * MONITOR shows when the release arrived but not when the work ended, so it cannot prove that two holders overlapped.
+ * It also does not show why the holder was late, and it misses a holder that sends nothing after its lease.
  */
 export interface TraceFacts {
-  /** `not_seen`: it sent nothing within the time limit. `unfollowed`: the stream ended before that limit. */
+  /**
+   * State of the wait for a command from the holder. `not_seen`: none came within the time limit. `unfollowed`: MONITOR
+   * stopped before that limit.
+   */
   readonly holder: 'awaited' | 'came_back' | 'not_seen' | 'unfollowed';
-  /** Its first command after the end of the lock. */
+  /** The holder's first command after its lock was gone. */
   readonly by?: 'release' | 'renew' | 'check';
-  /** Redis's clock at that command. */
+  /** Redis's clock at the command in `by`. */
   readonly backUs?: number;
-  /** Redis's clock at its release, which found the lock gone. */
+  /** Redis's clock when the holder tried to release the lock that it no longer had. */
   readonly releasedUs?: number;
-  /** That release deleted the key without comparing its value. */
+  /** The holder's release deleted the key without checking the token. */
   readonly isPlainDelete?: true;
-  /** Redis's clock until which it was waited for in vain. */
+  /** Redis's clock when the exporter stopped waiting, without having seen a command from the holder. */
   readonly untilUs?: number;
 }

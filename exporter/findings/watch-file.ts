@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { codeOf, parseJson, replaceFile } from './state-format.js';
 
 /**
- * The second file of a store in `--state-dir`: a header line, and one line with what the watch knows. Fields may be
- * added within a format. Anything else needs a new number, and a reader for the old one.
+ * Version of the format of `watch-*.jsonl` in `--state-dir`. The file has a header line, and one JSON line with the
+ * monitoring state of one Redis database: discovered locks, usage statistics and open holds. Adding fields keeps the
+ * version. Any other change needs a new version, and code that still reads the old one.
  */
 const FORMAT = 1;
 const CONTENT = 'redis-lock-exporter watch';
@@ -18,15 +19,18 @@ export function watchFileOf(dir: string, store: string): string {
   return join(dir, `watch-${store}.jsonl`);
 }
 
-/** `foreign`: it cannot be read, is not ours, or has a newer format, so it must be left alone. */
+/**
+ * Result of reading the file. `foreign` means that the file is unreadable, was not written by this program, or has a
+ * newer format, so it must not be overwritten.
+ */
 export type WatchFileReading =
   | { readonly kind: 'read'; readonly content: unknown }
   | { readonly kind: 'missing' | 'foreign' };
 
-/** Never rejects. The content is undefined if its line is damaged. */
+/** Reads the file, and never rejects. `content` is undefined if the line after the header is not valid JSON. */
 export async function readWatchFile(path: string): Promise<WatchFileReading> {
   try {
-    // Without O_NONBLOCK, a named pipe in its place would block the start.
+    // Without O_NONBLOCK, a named pipe at this path would block the exporter's start.
     const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {
       const facts = await file.stat();
