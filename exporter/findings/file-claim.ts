@@ -9,7 +9,7 @@ import { codeOf } from './state-format.js';
 const PROCESS_ID = randomUUID();
 /** An owner that has not touched its claim file for this long is considered dead. */
 const SILENCE_MS = 3000;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 /**
  * Reserves a file for this process with a claim file, `FILE.lock`, whose mtime the owner updates every second. Node.js
@@ -51,8 +51,8 @@ export class FileClaim {
    */
   async take(): Promise<boolean> {
     const first = await this.#read();
-    for (let waitedMs = 0; first && first.id !== PROCESS_ID && waitedMs < SILENCE_MS; waitedMs += LOOK_MS) {
-      await new Promise<void>((resolve) => void this.#clock.setTimer(resolve, LOOK_MS));
+    for (let waitedMs = 0; first && first.id !== PROCESS_ID && waitedMs < SILENCE_MS; waitedMs += POLL_MS) {
+      await new Promise<void>((resolve) => void this.#clock.setTimer(resolve, POLL_MS));
       const now = await this.#read();
       if (now === undefined) break;
       if (now.touchedMs !== first.touchedMs) return false;

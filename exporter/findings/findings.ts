@@ -161,7 +161,7 @@ export class Findings {
    */
   provenLoss({ lock, owner }: Pick<LostEvent, 'lock' | 'owner'>, span: HoldSpan): ShownFinding | undefined {
     const isProof = ({ shown }: KeptFinding) => isCountedAsLost(shown) && shown.holder.owner === owner;
-    return (this.list.ofLock(lock).findLast(isProof) ?? this.#reportedAlone(lock, span))?.shown;
+    return (this.list.ofLock(lock).findLast(isProof) ?? this.#unmatchedReport(lock, span))?.shown;
   }
 
   /**
@@ -271,7 +271,7 @@ export class Findings {
    * finding and returns that finding.
    */
   claimReport(end: Expiry): ShownFinding | undefined {
-    const alone = this.#reportedAlone(end.lock, { sinceUs: end.sinceUs, endUs: end.serverUs });
+    const alone = this.#unmatchedReport(end.lock, { sinceUs: end.sinceUs, endUs: end.serverUs });
     return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
   }
 
@@ -299,7 +299,7 @@ export class Findings {
     }
   }
 
-  #reportedAlone(lock: string, span: HoldSpan): KeptFinding | undefined {
+  #unmatchedReport(lock: string, span: HoldSpan): KeptFinding | undefined {
     return this.list
       .ofLock(lock)
       .find(({ shown: { source, report } }) => source === 'report' && report && fitsHold(report, span));

@@ -194,7 +194,7 @@ const GRANTED_TWICE: KindRow = {
  * Variants of `expired` for an expiry after a failover or a Redis stall, by cause. The caller's acquire or release may
  * have timed out, so perhaps no work was running.
  */
-const TOUCHED_EXPIRIES: Readonly<Record<string, KindRow>> = Object.fromEntries(
+const EXPIRIES_AFTER_OUTAGE: Readonly<Record<string, KindRow>> = Object.fromEntries(
   ['failover', 'stall'].map((cause) => [
     cause,
     {
@@ -239,7 +239,7 @@ export function rowOf({ kind, holderSeenAlive, cause, certain, failover }: Judge
   if (kind === 'lost' && failover) return failover === 'granted_twice' ? GRANTED_TWICE : LOST_IN_FAILOVER;
   if (kind === 'likely_lost' && cause === 'early_release') return RELEASED_EARLY;
   if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;
-  if (kind === 'expired' && cause) return TOUCHED_EXPIRIES[cause] ?? kindRow(kind);
+  if (kind === 'expired' && cause) return EXPIRIES_AFTER_OUTAGE[cause] ?? kindRow(kind);
   if (isDropCause(cause) && failover !== 'expired') return DROPPED[kind] ?? kindRow(kind);
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }

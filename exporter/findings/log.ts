@@ -19,7 +19,7 @@ export class FindingLog {
   /** Start of the current one-minute window of the rate limit. A window begins with its first finding. */
   #startMs: number | undefined;
   readonly #lines = new Map<string, number>();
-  #left = 0;
+  #skipped = 0;
 
   constructor(log: Log) {
     this.#log = log;
@@ -33,7 +33,7 @@ export class FindingLog {
     const { title } = rowOf(finding);
     const lines = (this.#lines.get(title) ?? 0) + 1;
     this.#lines.set(title, lines);
-    if (lines > MAX_LINES) this.#left += 1;
+    if (lines > MAX_LINES) this.#skipped += 1;
     else this.#log[line.level](line.msg, fieldsOf(finding));
   }
 
@@ -49,10 +49,10 @@ export class FindingLog {
   }
 
   #endMinute(msg: string): void {
-    if (this.#left > 0) this.#log.warn(msg, { left: this.#left });
+    if (this.#skipped > 0) this.#log.warn(msg, { left: this.#skipped });
     this.#startMs = undefined;
     this.#lines.clear();
-    this.#left = 0;
+    this.#skipped = 0;
   }
 }
 

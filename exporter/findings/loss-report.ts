@@ -39,7 +39,7 @@ export function isCountedAsLost(finding: ShownFinding): boolean {
 export function matchReport(report: ReportFacts, ofLock: readonly ShownFinding[]): ShownFinding | undefined {
   const ofHolder = (test: (earlier: ReportFacts) => boolean) =>
     ofLock.findLast((one) => one.report && mayEqual(one.report.holder, report.holder) && test(one.report));
-  const continued = ofHolder((earlier) => continues(report, earlier));
+  const continued = ofHolder((earlier) => hasSameStart(report, earlier));
   if (continued) return continued;
   const repeated = ofHolder(
     (earlier) => mayEqual(earlier.holdMs, report.holdMs) && report.atMs - earlier.atMs < RECENT_MS,
@@ -53,7 +53,7 @@ export function matchReport(report: ReportFacts, ofLock: readonly ShownFinding[]
 
 /** Whether a report can be about this hold. */
 export function fitsHold(report: ReportFacts, { sinceUs, endUs }: HoldSpan): boolean {
-  const earliestUs = report.serverUs - reachMs(report) * US_PER_MS;
+  const earliestUs = report.serverUs - maxLossAgeMs(report) * US_PER_MS;
   return sinceUs < report.serverUs && endUs > earliestUs && endUs < report.serverUs + MAX_EARLY_US;
 }
 
@@ -86,11 +86,11 @@ function mayJoin(report: ReportFacts, finding: ShownFinding): boolean {
   const ageMs = report.atMs - finding.foundAtMs;
   // If the finding is older than the report, compare the exporter's own timestamps, because the offset of Redis's clock
   // is not known right after a restart.
-  return ageMs >= 0 ? ageMs < reachMs(report) : fitsHold(report, spanOf(finding));
+  return ageMs >= 0 ? ageMs < maxLossAgeMs(report) : fitsHold(report, spanOf(finding));
 }
 
 /** The longest possible time between the loss of the lock and the arrival of this report. */
-function reachMs({ holdMs }: ReportFacts): number {
+function maxLossAgeMs({ holdMs }: ReportFacts): number {
   return holdMs === undefined ? RECENT_MS : holdMs + MAX_DELAY_MS;
 }
 
@@ -98,7 +98,7 @@ function reachMs({ holdMs }: ReportFacts): number {
  * Whether two reports are about the same hold, because their hold times imply the same start. An application may report
  * once at a failed renewal, and again at the unlock.
  */
-function continues(report: ReportFacts, earlier: ReportFacts): boolean {
+function hasSameStart(report: ReportFacts, earlier: ReportFacts): boolean {
   if (report.holdMs === undefined || earlier.holdMs === undefined) return false;
   const apartMs = Math.abs(report.atMs - report.holdMs - (earlier.atMs - earlier.holdMs));
   return apartMs < Math.min(TOLERANCE_US / US_PER_MS, earlier.holdMs / 2);

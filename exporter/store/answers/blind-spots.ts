@@ -8,7 +8,7 @@ const FORCED_UNLOCKS = {
   statement: 'forced unlocks are not seen, because a deletion by somebody else looks like a release',
   advice: 'The lock client or a constant trace of random tokens shows them.',
 };
-const YOUNG_HANG = {
+const POSSIBLE_HANG = {
   statement: 'a lock has been held for over a minute, and a hang cannot be told from long work yet',
   advice: 'If you know how long the work may take, give its resource a hold-limit.',
 };
@@ -53,7 +53,7 @@ function longHolds(resources: readonly string[], sampled: SampledStore): Warning
     if (heldMs > holdLimitMs(key, use, records.get(key.resource), policyOf(key.resource))) continue;
     open.delete(key.resource);
     const held = { ...showLock(key, sampled), locks: 1 };
-    found.push({ store, resource: key.resource, ...YOUNG_HANG, held });
+    found.push({ store, resource: key.resource, ...POSSIBLE_HANG, held });
   }
   return found;
 }

@@ -41,11 +41,11 @@ export class ClientEvents implements ReportPort {
     const found = new Map<number, readonly Finding[]>();
     const lost = new Map<number, Loss | undefined>();
     this.#forEach(events, (event) => {
-      this.#noteHeard(event, wallMs, batch.receivedMonoMs);
+      this.#recordDelivery(event, wallMs, batch.receivedMonoMs);
       this.#count(event, wallMs);
     });
     this.#forEach(events, (event) => state.hotKeys.applyEvent(event, batch.receivedMonoMs));
-    this.#noteKeys(events, batch, wallMs);
+    this.#storeKeys(events, batch, wallMs);
     if (state.inference)
       this.#forEach(events, (event) => state.inference?.reported(event, batch.sentAtMs - event.atMs));
     this.#forEach(events, (event, index) => {
@@ -99,7 +99,7 @@ export class ClientEvents implements ReportPort {
   }
 
   /** Stores the lock keys that came with a batch, and decides whether to ask the client for more keys. */
-  #noteKeys(events: readonly ClientEvent[], batch: BatchFacts, wallMs: number): void {
+  #storeKeys(events: readonly ClientEvent[], batch: BatchFacts, wallMs: number): void {
     const { settings, clientNames, hotKeys, reportedNames } = this.#state;
     const keys = clientNames.keysOf(batch);
     for (const [lock, { keyBase64 }] of keys) hotKeys.applyKey(lock, keyBase64);
@@ -113,7 +113,7 @@ export class ClientEvents implements ReportPort {
   }
 
   /** Records that the resource's reports arrive, so that its holds are not counted again from Redis. */
-  #noteHeard(event: ClientEvent, wallMs: number, monoMs: number): void {
+  #recordDelivery(event: ClientEvent, wallMs: number, monoMs: number): void {
     const { coverage, reports, uses } = this.#state;
     const record = coverage.of(event.resource);
     record.hasClient = true;

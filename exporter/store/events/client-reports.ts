@@ -9,7 +9,7 @@ import type { ReportDelivery } from '../records/delivery.js';
  */
 const MAX_ENDS = 10_000;
 /** Allowed difference between the clocks of a client and of Redis. */
-const CLOCKS_MS = 1000;
+const CLOCK_SKEW_MS = 1000;
 
 /**
  * How much a lock client has reported of one hold:
@@ -56,7 +56,7 @@ export class ClientReports {
 
   apply(event: ClientEvent, wallMs: number): void {
     if (event.kind === 'acquire') {
-      if (mayLeaveGrant(event)) this.#gaveUp(event);
+      if (mayLeaveGrant(event)) this.#recordFailedAcquire(event);
       return;
     }
     if (event.kind === 'lost') this.#ends.set(event.owner, event.by === 'max_hold' ? 'given_up' : 'end');
@@ -93,10 +93,10 @@ export class ClientReports {
     return call !== undefined && call.fromMs <= grantedAtMs && grantedAtMs <= call.untilMs;
   }
 
-  #gaveUp(call: ClientEvent & { readonly kind: 'acquire' }): void {
+  #recordFailedAcquire(call: ClientEvent & { readonly kind: 'acquire' }): void {
     const { lock, atMs, waitMs } = call;
     if ('owner' in call && call.owner !== undefined) this.#ends.set(call.owner, 'end');
-    else this.#unused.set(lock, { fromMs: atMs - waitMs - CLOCKS_MS, untilMs: atMs + CLOCKS_MS });
+    else this.#unused.set(lock, { fromMs: atMs - waitMs - CLOCK_SKEW_MS, untilMs: atMs + CLOCK_SKEW_MS });
   }
 }
 

@@ -9,7 +9,7 @@ import type { Reported } from './client-reports.js';
  * When Redis shows that a hold ended without a release, counting waits this long for the client's report, which has
  * more detail.
  */
-const REPORT_MS = 2000;
+const REPORT_WAIT_MS = 2000;
 /** Assumed longest delay between the end of a hold and its processing here. */
 const APPLIED_WITHIN_MS = 60_000;
 /** Maximum number of ended holds that wait for a report. Beyond it, the oldest is applied early. */
@@ -81,7 +81,7 @@ export class MarkedHolds {
 
   /** Whether a hold has just ended without a release, so that its client may be writing a note. */
   get expectsNote(): boolean {
-    return this.#state.clock.monoMs() - this.#lastEndMs < REPORT_MS;
+    return this.#state.clock.monoMs() - this.#lastEndMs < REPORT_WAIT_MS;
   }
 
   /**
@@ -150,7 +150,7 @@ export class MarkedHolds {
   }
 
   #later(apply: () => void): void {
-    this.#pending.add({ dueMs: this.#state.clock.monoMs() + REPORT_MS, apply });
+    this.#pending.add({ dueMs: this.#state.clock.monoMs() + REPORT_WAIT_MS, apply });
     this.applyDue(-Infinity);
   }
 

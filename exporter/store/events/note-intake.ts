@@ -21,7 +21,7 @@ import type { StoreState } from '../state.js';
 /** The stream is read at every second tick, unless a note is expected. */
 const IDLE_TICKS = 2;
 /** A note waits this long after it was written, so that the client's HTTP report of the same loss can arrive first. */
-const POST_MS = 3000;
+const POST_WAIT_MS = 3000;
 /**
  * A note's age normally comes from its stream id. If the id is more than this far ahead of Redis's clock, the client's
  * timestamp is used instead.
@@ -137,10 +137,10 @@ export class NoteIntake {
     const { ledger, settings } = this.#state;
     // A Redlock writes its note to all of its masters. Wait longer here, so that the copy in the store (monitored
     // database) that the note names is applied first.
-    if (note.event.form === 'redlock' && note.store !== settings.store) return 2 * POST_MS;
+    if (note.event.form === 'redlock' && note.store !== settings.store) return 2 * POST_WAIT_MS;
     // Wait the full time if this client is known to report here. If it is not, wait only while the hold is so young
     // that the report of its acquisition may still be on its way.
-    return ledger.hasSender(note) ? POST_MS : POST_MS / 2 - note.event.sinceGrantMs;
+    return ledger.hasSender(note) ? POST_WAIT_MS : POST_WAIT_MS / 2 - note.event.sinceGrantMs;
   }
 
   #applyDue(nowMs: number): void {
@@ -158,7 +158,8 @@ export class NoteIntake {
     const key = note.keyBase64 ? Buffer.from(note.keyBase64, 'base64').toString('latin1') : state.keyOf(lock);
     const lostMs = writtenMs - note.delayMs;
     const age = clock.monoMs() - lostMs < RECENT_MS ? 'recent' : 'old';
-    if (losses.isConfirmed(owner) || reports.freed.has(owner) || !this.#takes(note, key, age)) return;
+    if (losses.isConfirmed(owner) || reports.freed.has(owner) || !this.#isResponsibleFor(note, key, age))
+      return;
 
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);
@@ -174,7 +175,7 @@ export class NoteIntake {
    * reports here or the key is selected. With `--discover`, every key that is not ignored qualifies, even if discovery
    * never saw it.
    */
-  #takes(note: Note, key: string | undefined, age: 'recent' | 'old'): boolean {
+  #isResponsibleFor(note: Note, key: string | undefined, age: 'recent' | 'old'): boolean {
     const { settings, sampling, ledger, noteStatus } = this.#state;
     if (ledger.hasSender(note) || (key !== undefined && sampling?.selects(key))) return true;
     const mayBeIgnored = key === undefined ? settings.ignore.length > 0 : matcherOf(settings.ignore)(key);

@@ -92,14 +92,14 @@ export class ObservedHolds {
     // The exception is an event with a lease, because it ends a hold that change notifications had shown.
     if (event.source === 'sweep' && event.leaseMs === undefined) return;
     hotKeys.applyWatched(event, state.lockOf(event.key), clock.monoMs());
-    this.#note(event);
+    this.#addToTimeline(event);
   }
 
   #countUnpublished(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage } = state;
     const { delivery, showsUnpublished } = coverage.of(event.resource);
-    if (delivery.isUnheard) this.#note(event);
+    if (delivery.isUnheard) this.#addToTimeline(event);
     if (!coverage.isUnpublished(event)) return;
     metrics.unpublished.record(event);
     hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());
@@ -112,7 +112,7 @@ export class ObservedHolds {
     return coverage.isUnpublished(event) ? hotKeys.unpublished : undefined;
   }
 
-  #note(event: Exclude<ObservedEvent, DroppedEvent>): void {
+  #addToTimeline(event: Exclude<ObservedEvent, DroppedEvent>): void {
     const state = this.#state;
     if (event.kind !== 'unwatched')
       state.note(state.lockOf(event.key), entryOfObserved(event, state.clock.wallMs()), event.key);

@@ -7,17 +7,17 @@ import { keyText, plainText } from '../../text/plain.js';
 /**
  * A lock's key is published once the lock has been among the busiest for this many consecutive minutes (its streak).
  */
-const MINUTES = 3;
+const MIN_STREAK = 3;
 /**
  * The minutes of a streak in which clients are asked for the lock's key, if it is unknown. The asking ends, because
  * clients never send very long keys.
  */
-const ASKED = { from: MINUTES - 1, until: MINUTES + 2 };
+const ASK_MINUTES = { from: MIN_STREAK - 1, until: MIN_STREAK + 2 };
 /**
  * Minimum activity in a minute, of which a lock must reach either value. It applies only if there are more locks than
  * the list of the busiest can hold, because nearly idle locks then fill up the list.
  */
-const LEAST = { uses: 10, busyRatio: 0.05 };
+const MIN_ACTIVITY = { uses: 10, busyRatio: 0.05 };
 /** A long key is shortened to this many characters from its start, plus as many from its end. */
 const END_LENGTH = 60;
 
@@ -83,14 +83,17 @@ export class PublishedKeys {
       const { resource, minutes } = streak;
       if (!isChosen(Buffer.from(resource).toString('latin1'))) return [];
       streak.key ??= labelOf(this.#context.keyOf(lock));
-      this.lacksKey ||= streak.key === undefined && ASKED.from <= minutes && minutes <= ASKED.until;
-      return streak.key !== undefined && minutes >= MINUTES ? { resource, lock, key: streak.key } : [];
+      this.lacksKey ||=
+        streak.key === undefined && ASK_MINUTES.from <= minutes && minutes <= ASK_MINUTES.until;
+      return streak.key !== undefined && minutes >= MIN_STREAK ? { resource, lock, key: streak.key } : [];
     });
   }
 }
 
 function standsOut({ attempts, holds, refusedAttempts, busyRatio }: HotLock): boolean {
-  return (attempts ?? holds + (refusedAttempts ?? 0)) >= LEAST.uses || busyRatio >= LEAST.busyRatio;
+  return (
+    (attempts ?? holds + (refusedAttempts ?? 0)) >= MIN_ACTIVITY.uses || busyRatio >= MIN_ACTIVITY.busyRatio
+  );
 }
 
 /**

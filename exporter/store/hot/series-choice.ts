@@ -6,7 +6,7 @@ import { chooseHot } from '../../model/hot-choice.js';
  * A lock counts as briefly used if it had at most `holds` holds in consecutive windows, and was held for less than
  * `totalMs` in the latest.
  */
-const FEW = { holds: 5, totalMs: 1500 };
+const BRIEF_USE = { holds: 5, totalMs: 1500 };
 /** A lock qualifies for series even with a single hold, if that hold has lasted this long when a window ends. */
 const LASTING_MS = 10_000;
 /** Number of windows for which a lock's contention is remembered after its last refused attempt. */
@@ -65,7 +65,7 @@ export class SeriesChoice {
       candidates.map(({ hot: { lock, holds } }) => [lock, holds + (before.get(lock) ?? 0)]),
     );
     this.#eligible = candidates
-      .filter((one) => this.#contention.has(one.hot.lock) || !isPassing(one, before.get(one.hot.lock)))
+      .filter((one) => this.#contention.has(one.hot.lock) || !isBrieflyUsed(one, before.get(one.hot.lock)))
       .map(({ hot }) => hot);
   }
 
@@ -91,7 +91,7 @@ export class SeriesChoice {
   }
 }
 
-function isPassing({ holds, heldMs, lastingMs, hadWaiters }: Candidate, earlierHolds = 0): boolean {
+function isBrieflyUsed({ holds, heldMs, lastingMs, hadWaiters }: Candidate, earlierHolds = 0): boolean {
   if (hadWaiters || lastingMs >= LASTING_MS) return false;
-  return holds <= 1 || (earlierHolds + holds <= FEW.holds && heldMs < FEW.totalMs);
+  return holds <= 1 || (earlierHolds + holds <= BRIEF_USE.holds && heldMs < BRIEF_USE.totalMs);
 }

@@ -29,7 +29,7 @@ export function publishTroubles(
 
 function troubledKeys(sampled: SampledStore) {
   const { sources, monoMs } = sampled;
-  const held = findTroubledKeys(sampled).filter((troubled) => needsPerson(troubled, sampled));
+  const held = findTroubledKeys(sampled).filter((troubled) => needsOperator(troubled, sampled));
   for (const { key } of held.slice(0, PREFETCHED_LOCKS)) partiesOf(key, sources, monoMs);
   const all = [
     ...held.map(({ kind, key }) => ({ kind, resource: key.resource })),
@@ -49,7 +49,7 @@ function troubledKeys(sampled: SampledStore) {
  * because a lock with too little history may be healthy, and `overdue` without a `hold-limit` if the lock will soon
  * expire by itself.
  */
-function needsPerson({ kind, key }: TroubledKey, { policyOf, monoMs }: SampledStore): boolean {
+function needsOperator({ kind, key }: TroubledKey, { policyOf, monoMs }: SampledStore): boolean {
   if (kind !== 'overdue' || policyOf(key.resource).holdLimitMs !== undefined) return kind !== 'blocking';
   return (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS;
 }

@@ -52,7 +52,7 @@ export function findTroubledKeys(judge: LockJudge, only?: ReadonlySet<KnownKey>)
   const deadlocked = new Set(troubled.map(({ key }) => key));
   for (const key of only ?? sources.view.values()) {
     const use = uses.ofKey(key);
-    if (lacksExpiry(key) && !isEndlessByHabit(key, use, judge))
+    if (lacksExpiry(key) && !normallyLacksExpiry(key, use, judge))
       troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
     const kind = deadlocked.has(key) ? undefined : hangOf(key, use, judge);
     if (kind) troubled.push({ kind, key, heldMs: heldMsOf(key, sources, monoMs) });
@@ -78,7 +78,7 @@ function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | und
     use.use === 'mutex' &&
     policy.expiry === 'optional' &&
     lacksExpiry(key) &&
-    isEndlessByHabit(key, use, judge);
+    normallyLacksExpiry(key, use, judge);
   if (isEndless && heldMsOf(key, sources, monoMs) > (policy.holdLimitMs ?? use.habit.longMs))
     return 'overdue';
   return limitMs === Infinity && mayBlock(key, use, judge) && isOlder(0) ? 'blocking' : undefined;
@@ -88,7 +88,7 @@ function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | und
  * Whether keys like this one normally have no TTL. The resource then gets one warning, instead of a `no_expiry` problem
  * for each hold.
  */
-function isEndlessByHabit(key: KnownKey, { use, habit }: KeyUse, { policyOf }: LockJudge): boolean {
+function normallyLacksExpiry(key: KnownKey, { use, habit }: KeyUse, { policyOf }: LockJudge): boolean {
   return policyOf(key.resource).expiry !== 'required' && (use === 'marker' || habit.isEndless);
 }
 

@@ -40,8 +40,8 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
   const isListed = state.losses.isListed(hold.owner);
   if (!isListed) countOutcome(state, hold, evidence);
-  countLength(state, hold, evidence);
-  if (isListed) state.findings.amendNote(hold.lock, hold.owner, beyondNote(hold, evidence));
+  countHoldTime(state, hold, evidence);
+  if (isListed) state.findings.amendNote(hold.lock, hold.owner, observedFields(hold, evidence));
   else updateFinding(state, hold, evidence);
 }
 
@@ -49,7 +49,7 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
  * The fields to add to a finding that came from the lock client's own report of the loss. Only observing Redis reveals
  * them.
  */
-function beyondNote(
+function observedFields(
   { facts, details, endUs }: UnreleasedHold,
   { parties }: HoldEvidence,
 ): Partial<ShownFinding> {
@@ -113,7 +113,7 @@ function countExpiry(state: StoreState, hold: UnreleasedHold, expiry: ExpiredEve
   else metrics.recordEvent(coverage.isMeasuredHere(expiry) ? expiry : { ...expiry, source: 'sweep' });
 }
 
-function countLength(state: StoreState, hold: UnreleasedHold, { late, released }: HoldEvidence): void {
+function countHoldTime(state: StoreState, hold: UnreleasedHold, { late, released }: HoldEvidence): void {
   const { metrics, policies, coverage, leaseUse, clock } = state;
   const isAlive = cameBack(hold.facts) || hold.facts.aliveUs !== undefined;
   // Do not record the hold time at a late command other than a release, because the release may still follow and show a

@@ -67,7 +67,7 @@ export class RefusedCallers {
     const { sufferedMs = -Infinity } = this.#resources.get(resource) ?? {};
     this.#resources.set(resource, {
       gaveUpMs: nowMs,
-      sufferedMs: hurts(queue, use, nowMs) ? nowMs : sufferedMs,
+      sufferedMs: makesWorkSuffer(queue, use, nowMs) ? nowMs : sufferedMs,
     });
   }
 
@@ -93,7 +93,11 @@ export class RefusedCallers {
   }
 }
 
-function hurts({ progressMs, busy }: Queue, { use, habit, holdLimitMs = 0 }: KeyUse, nowMs: number): boolean {
+function makesWorkSuffer(
+  { progressMs, busy }: Queue,
+  { use, habit, holdLimitMs = 0 }: KeyUse,
+  nowMs: number,
+): boolean {
   if (use !== 'mutex' || habit.counts.released === 0) return false;
   const spanMs = progressMs - busy.sinceMs;
   const isSaturated =

@@ -148,7 +148,7 @@ export class ResourceHabits {
   #add(resource: string, group: KeyGroup, nowMs: number): UsedGroup | undefined {
     const isFull = this.#groups.size >= MAX_GROUPS;
     if (isFull) {
-      const spare = this.#spareGroup(nowMs);
+      const spare = this.#groupToEvict(nowMs);
       if (spare === undefined) return undefined;
       this.#groups.delete(spare.id);
     }
@@ -160,7 +160,7 @@ export class ResourceHabits {
   }
 
   /** Picks a group to evict: the oldest one that has long been unused, or that has no history of its own. */
-  #spareGroup(nowMs: number): UsedGroup | undefined {
+  #groupToEvict(nowMs: number): UsedGroup | undefined {
     for (const group of this.#groups.values()) {
       const { released, expired, renewals } = group.habit.counts;
       const hasHistory = group.isApart && released + expired + renewals >= MIN_ENDS;
