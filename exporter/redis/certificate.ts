@@ -9,8 +9,8 @@ export interface RedisTls extends ConnectionOptions {
 }
 
 /**
- * Asks for a host by SNI, unless the settings already ask for one. Node sends no name by itself, and a TLS front that
- * routes by name then drops the connection. SNI allows only a host name, without a final dot.
+ * Adds `host` to the settings as the SNI name, unless they already have one. Node sends no SNI name by default, and a
+ * TLS proxy that routes by name then drops the connection. SNI allows only a host name, without a final dot.
  */
 export function askingFor(host: string | undefined, tls: RedisTls): RedisTls {
   const isHostName = host !== undefined && isIP(host) === 0 && /^[\w.-]+$/.test(host);
@@ -29,7 +29,7 @@ export function verifying(tls: RedisTls, checkName: typeof checkServerIdentity):
     const errors = (tls.serverNames ?? [host]).map((name) => checkName(name, certificate));
     const [error] = errors;
     if (error === undefined || errors.includes(undefined)) return undefined;
-    // For an IP address, Node lists only the certificate's addresses.
+    // Add the certificate's names to the error, because for an IP host Node lists only the certificate's IP addresses.
     const { subjectaltname: names, subject } = certificate;
     if (names && !error.message.includes(names)) error.message += ` (it is for ${names})`;
     if (!names && !error.message.includes('CN')) error.message += `none; its CN is ${subject?.CN}`;

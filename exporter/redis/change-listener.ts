@@ -15,10 +15,10 @@ import { survivingTlsErrors } from './socket-errors.js';
 /** Channel on which CLIENT TRACKING reports changed keys to a RESP2 client. */
 const TRACKING = '__redis__:invalidate';
 
-/** The methods of {@link ChangeListener}, for whatever stands in for it. */
+/** The public members of {@link ChangeListener}, so that another implementation can replace the class. */
 export type ChangeConnection = Pick<ChangeListener, keyof ChangeListener>;
 
-/** Callbacks of a listener. Key names have one character for each byte. */
+/** Callbacks of a listener. Key names are decoded as Latin-1, so they have one character for each byte. */
 export interface ChangeHandlers {
   /** Some keys changed, by CLIENT TRACKING; `null` after FLUSHDB and FLUSHALL. */
   readonly onNames: (names: readonly string[] | null) => void;
@@ -58,7 +58,8 @@ export class ChangeListener {
     });
     this.#redis.on('messageBuffer', (_channel: Buffer, names: unknown) => this.#onInvalidate(names));
     this.#redis.on('pmessageBuffer', (pattern: string, channel: Buffer, message: Buffer) => {
-      // The key follows `__keyspace@0__:`, and the event follows `__keyevent@0__:`. The message is the other of the two.
+      // Notifications come in two layouts: the channel `__keyspace@0__:KEY` with the event as its message, or the
+      // channel `__keyevent@0__:EVENT` with the key as its message.
       const [subject, text] = [
         channel.toString('latin1', channel.indexOf(':') + 1),
         message.toString('latin1'),
@@ -70,7 +71,7 @@ export class ChangeListener {
 
   /** Connects, and returns the run id of the server; `null` if INFO is not allowed. */
   async connect(protocol: 2 | 3): Promise<string | null> {
-    // Asked first, so that the connection is at least as new as the answer.
+    // Record the master that the Sentinels name before connecting, so that `isDeposed` misses no failover in between.
     await this.isDeposed();
     this.#redis.options.protocol = protocol;
     await this.#redis.connect();
@@ -80,7 +81,10 @@ export class ChangeListener {
     return new Info(await this.#redis.info('server').catch(() => '')).runId;
   }
 
-  /** Subscribes to the tracking of another connection, and returns the client id to redirect it to. */
+  /**
+   * Prepares to receive the invalidations of another connection's CLIENT TRACKING. Returns this connection's client id,
+   * for the REDIRECT argument.
+   */
   async awaitRedirected(): Promise<number> {
     const clientId = Number(await this.#redis.client('ID'));
     await this.#subscribe('subscribe', TRACKING);
@@ -90,7 +94,8 @@ export class ChangeListener {
   /** Starts tracking on this connection, which must speak RESP3. @param selection PREFIX arguments */
   async trackHere(selection: readonly (string | Buffer)[]): Promise<void> {
     await this.#subscribe('subscribe', TRACKING);
-    // ioredis drops the push `invalidate`, so a second reader gets the socket's data. No reply is under way now.
+    // ioredis drops `invalidate` pushes, so a second parser reads the socket too. It can start here, between two
+    // messages, because no reply is in flight.
     const pushes = new PushReader(([kind, names]) => {
       if (String(kind) === 'invalidate') this.#onInvalidate(names);
     });
@@ -139,8 +144,8 @@ export class ChangeListener {
   }
 
   /**
-   * In RESP2 a subscriber may not send AUTH, so it unsubscribes around it. Redis runs the commands of one write
-   * together, so no change falls between them.
+   * Sends AUTH on the open connection. In RESP2 a subscriber may not send AUTH, so this unsubscribes, logs in and
+   * subscribes again, all in one write. Redis runs the commands of one write together, so no key change is missed.
    */
   async #logIn(login: string[]): Promise<unknown> {
     const redis = this.#redis;
@@ -151,7 +156,7 @@ export class ChangeListener {
     const left = this.#subscriptions.map(([command, ...channels]) =>
       redis.callBuffer(command.replace('sub', 'unsub'), ...channels),
     );
-    // ioredis refuses AUTH until it has read the reply to the command before.
+    // Clear ioredis's subscriber state for this call, or it would refuse AUTH until the reply to UNSUBSCRIBE arrives.
     condition.subscriber = false;
     const loggedIn = redis.call('auth', ...login);
     condition.subscriber = subscriber;

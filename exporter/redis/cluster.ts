@@ -18,11 +18,13 @@ const SLOTS = 16_384;
 type NodeRole = 'master' | 'replica';
 
 interface ClusterOptions {
-  /** At least one node to ask for the others. */
+  /** Addresses from which the cluster's other nodes are discovered. At least one. */
   readonly seeds: readonly HostPort[];
   /** Connects to a node. A replica needs READONLY to serve its master's keys. */
   readonly connect: (address: HostPort, name: string, role: NodeRole) => ConnectedNode;
-  /** Sweep a replica of each master that has one. Held keys are still read on masters. */
+  /**
+   * Run the key scan on a replica of each master that has one. Keys of held locks are still read by name on masters.
+   */
   readonly sweepReplicas: boolean;
 }
 
@@ -43,7 +45,7 @@ export class ClusterDeployment implements Deployment {
     this.#connectSeeds();
   }
 
-  /** Concurrent samples share one request. */
+  /** Reads the slot map and returns the current nodes. Concurrent calls share one request. */
   nodes(): Promise<NodeSet> {
     this.#inFlight ??= this.#find().finally(() => {
       this.#inFlight = undefined;
@@ -123,7 +125,10 @@ export class ClusterDeployment implements Deployment {
     for (const seed of this.#options.seeds) this.#node(seed, 'master');
   }
 
-  /** A node that changes its role gets a new connection, because a replica needs READONLY. */
+  /**
+   * Returns the connected node for an address and role, and connects if it is new. A node that changes its role gets a
+   * new connection, because a replica needs READONLY.
+   */
   #node(address: HostPort, role: NodeRole): ConnectedNode {
     const name = nameOf(address, role);
     const known = this.#nodes.get(name);
@@ -149,8 +154,9 @@ function addressOf(name: string): HostPort {
 }
 
 /**
- * Checks a server that is configured as standalone. A cluster of one master has all keys; a node that refuses CLUSTER
- * SLOTS is assumed not to. A cluster node is asked at every sample, because the cluster may grow.
+ * Returns a check of whether a server that is configured as standalone has all keys. If the server is really a cluster
+ * node, it passes only as the single master of all slots, and fails if it refuses CLUSTER SLOTS. Each check reads the
+ * slots again, because the cluster may grow.
  */
 export function allKeysCheck(redis: Pick<SampleRedis, 'batch' | 'connections'>): HasAllKeys {
   const readInfo = serverInfoReader(redis);

@@ -32,11 +32,11 @@ export interface ConnectionContext {
   readonly random: Random;
   readonly log: Log;
   readonly readFile: ReadFile;
-  /** Default: sockets, by ioredis. */
+  /** Opens the connections. Default: real connections, made by ioredis. */
   readonly connector?: Connector;
   /** Name of the connections in CLIENT LIST, by which exporters recognise each other. */
   readonly connectionName?: string | undefined;
-  /** Default: each connection reads INFO for itself. */
+  /** Cache through which connections to one server share INFO replies. Default: each connection reads INFO itself. */
   readonly latestInfos?: LatestInfos;
   /** Called when a server that worked becomes unreachable, and when a reconnect leads to another run id. */
   readonly onIncident?: () => void;
@@ -63,7 +63,7 @@ export function connectRedis(settings: Settings, context: ConnectionContext): Co
   const address = writeRedisAddress(settings.redisUrl);
   const explain = (error: unknown) => {
     const failure = readFailure(error).reason;
-    // A refused login ends the connection, which is all that a command sees of it.
+    // A refused login closes the connection, so commands fail with a connection error. Report the real cause.
     const reason = failure === 'connection' && isLoginRefused ? 'no_auth' : failure;
     const hint = failureHint(reason, settings, { error: lastError });
     return [`${address} cannot be read: ${reason}`, lastError, hint].filter(Boolean).join('; ');
@@ -116,7 +116,10 @@ function connectDeployment(
   };
 }
 
-/** Logs once for all servers and connections, because the refusal is harmless and always the same. */
+/**
+ * Returns a function that logs the fallback from the sampling script to plain commands. It logs once for all servers
+ * and connections, because the fallback is harmless and always the same.
+ */
 function fallbackLog(log: Log): (refusal: string) => void {
   let isLogged = false;
   return (refusal) => {
@@ -126,7 +129,7 @@ function fallbackLog(log: Log): (refusal: string) => void {
   };
 }
 
-/** The effect of each refusal, and the ACL rules that end it. */
+/** For each group of optional commands: what happens if Redis refuses it, and the ACL rules that allow it. */
 const REFUSALS: Readonly<Record<CommandGroup, { readonly effect: string; readonly needs: string }>> = {
   contents: {
     effect: 'the server refuses to read hashes and sets, so their holders are not shown',
@@ -149,7 +152,7 @@ function refusalLog(log: Log): (group: CommandGroup) => void {
     if (logged.has(group)) return;
     logged.add(group);
     const { effect, needs } = REFUSALS[group];
-    // Only a missing size check can harm the server.
+    // Only `sizes` is a warning, because without the size check, reading a large key can block the server.
     log[group === 'sizes' ? 'warn' : 'info'](effect, { needs });
   };
 }
@@ -173,7 +176,10 @@ function ignoredLoginLog(log: Log, settings: Settings): (part: IgnoredLogin) => 
   };
 }
 
-/** Logs that Redis refuses a changed password, and that it accepts one again. Tokens change too often to log each. */
+/**
+ * Returns a function that logs when Redis starts to refuse a changed password, and when it accepts one again. Other
+ * password changes are not logged, because short-lived tokens change too often.
+ */
 function newLoginLog(log: Log): (result: 'accepted' | 'refused') => void {
   let last = 'accepted';
   return (result) => {

@@ -30,7 +30,10 @@ export interface ConnectionSettings {
   /** Default {@link CONNECTION_NAME}. */
   readonly name?: string | undefined;
   readonly user: string | undefined;
-  /** Called at each connect, so that a changed password needs no restart. Undefined: none. Must not throw. */
+  /**
+   * Returns the password, or undefined if there is none. Called at each connect, so that a changed password needs no
+   * restart. Must not throw.
+   */
   readonly readPassword: () => string | undefined;
   /** The password may change while a connection is open. Default false. */
   readonly isPasswordInFile?: boolean;
@@ -51,13 +54,13 @@ export interface ConnectionSettings {
   readonly onError?: (error: Error) => void;
   /** Called at the first failed attempt to reconnect. */
   readonly onUnreachable?: (() => void) | undefined;
-  /** Called after Redis has answered the AUTH with a changed password. */
+  /** Called with the result of logging an open connection in again with a changed password. */
   readonly onNewLogin?: (result: 'accepted' | 'refused') => void;
   /** Called at each connect at which Redis ignores a part of the login. */
   readonly onIgnoredLogin?: (part: IgnoredLogin) => void;
 }
 
-/** Replies keep their plain shapes, whatever the protocol. */
+/** ioredis options without `replyMapping`, so that replies have the same types in RESP2 and RESP3. */
 type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 
 const COMMAND_TIMEOUT_MS = 2000;
@@ -94,7 +97,7 @@ export function connectionOptions(
 export function accessOptions(settings: ConnectionSettings): PlainOptions {
   const given = settings.readTls();
   if (given === undefined) return loginOf(settings);
-  // With Sentinels, ioredis uses one set of options for all hosts.
+  // With Sentinels, no host is used as the SNI name, because ioredis uses one set of options for all hosts.
   const host = settings.address.kind === 'tcp' ? settings.address.host : undefined;
   const tls = verifying(askingFor(host, given), checkServerIdentity);
   const sentinelTls =
@@ -130,7 +133,10 @@ function addressOptions(
   }
 }
 
-/** A `nopass` user gets an empty password. Without one, the connection would log in as the default user. */
+/**
+ * Builds ioredis's login options. A user without a password (`nopass`) is given an empty password, because the
+ * connection would otherwise log in as the default user.
+ */
 function loginOf({ user, readPassword, readSentinelPassword }: ConnectionSettings): PlainOptions {
   const password = readPassword();
   const asUser = user === undefined ? {} : { username: user, password: password ?? '' };

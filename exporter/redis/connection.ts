@@ -15,7 +15,7 @@ import { survivingTlsErrors } from './socket-errors.js';
 
 export type BatchCommand = readonly [name: string, ...args: (string | Buffer | number)[]];
 
-/** The methods of {@link SampleRedis}, for whatever stands in for it. */
+/** The public members of {@link SampleRedis}, so that another implementation can replace the class. */
 export type CommandConnection = Pick<SampleRedis, keyof SampleRedis>;
 
 /** Longest wait for a pending connection before the sample fails. */
@@ -31,9 +31,12 @@ const UNKNOWN_CAUSE = /(?<=Last error: )Connection is closed\.$/;
 const FATAL_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clients', 'command_timeout']);
 
 const FIRST_MS = 50;
-/** An exporter samples every few seconds; waiting longer only delays the recovery. */
+/** Longest reconnect backoff. The exporter samples every few seconds, so a longer one would only delay the recovery. */
 const LONGEST_MS = 2000;
-/** Holders come back as soon as the Sentinels name a new master, and the trace should be there by then. */
+/**
+ * Longest reconnect backoff with Sentinels. It is short because lock holders reconnect as soon as the Sentinels name a
+ * new master, and the exporter's MONITOR should be running there by then.
+ */
 const LONGEST_WITH_SENTINELS_MS = 500;
 
 /**
@@ -41,13 +44,13 @@ const LONGEST_WITH_SENTINELS_MS = 500;
  * Redis is unreachable.
  */
 export class SampleRedis {
-  /** For a second connection to the same server. */
+  /** Public, so that callers can open a second connection to the same server. */
   readonly settings: ConnectionSettings;
   readonly #redis: Redis;
   readonly #clock: Clock;
   readonly #pauses: ReconnectPauses;
   readonly #readyCallbacks: (() => void)[] = [];
-  /** Called once each, when it is known whether a new connection works. */
+  /** Pending calls of `untilReady`. Each is resolved once, when it is known whether a new connection works. */
   readonly #waiters = new Set<() => void>();
   /** Redis has answered on this connection. */
   #isAnswered = false;
@@ -62,7 +65,10 @@ export class SampleRedis {
   #isDisconnecting = false;
   /** Why SELECT failed. In that case ioredis continues on database 0. */
   #selectError: RedisReason | undefined;
-  /** Redis's reply to a password that it has ignored, until it runs a command on this connection. */
+  /**
+   * The error reply to AUTH if Redis ignored the password because its default user needs none. Cleared once a command
+   * succeeds on this connection.
+   */
   #ignoredPassword: Error | undefined;
   readonly #stopRenewing: () => void;
   #borrowers = 0;
@@ -180,7 +186,7 @@ export class SampleRedis {
     this.#redis.disconnect(true);
   }
 
-  /** Closes the connection permanently, as soon as nobody keeps it open. Safe to repeat. */
+  /** Closes the connection permanently, as soon as no {@link keepOpen} is outstanding. Safe to repeat. */
   close(): void {
     this.#isClosed = true;
     if (this.#borrowers > 0) return;
@@ -188,7 +194,10 @@ export class SampleRedis {
     this.#redis.disconnect();
   }
 
-  /** Delays {@link close} until the result is called, once, because other stores depend on this connection's tracking. */
+  /**
+   * Delays {@link close} until the returned function is called, which must happen only once. Needed while other
+   * monitored databases get their key changes through this connection's CLIENT TRACKING.
+   */
   keepOpen(): () => void {
     this.#borrowers += 1;
     return () => {
@@ -213,7 +222,10 @@ export class SampleRedis {
     if (reply instanceof Error) throw reply;
   }
 
-  /** A password without its user leaves the connection to the default user. If that may do nothing, the login is wrong. */
+  /**
+   * Replaces a NOPERM error with the earlier AUTH error if Redis ignored the password. A password without a user name
+   * leaves the connection logged in as the default user, so the real cause of NOPERM is then the login.
+   */
   #blameLogin(answer: unknown): unknown {
     return redisReasonOf(answer) === 'no_permission' ? (this.#ignoredPassword ?? answer) : answer;
   }
@@ -222,7 +234,9 @@ export class SampleRedis {
     for (const done of [...this.#waiters]) done();
   }
 
-  /** A hang-up does not overwrite the preceding error, which is more specific. */
+  /**
+   * Records the reason of a connection error. ECONNRESET and EPIPE keep the preceding reason, which is more specific.
+   */
   #recordError(error: unknown): void {
     const reason = redisReasonOf(error);
     const isHangUp = error instanceof Error && 'code' in error && HANG_UPS.has(error.code);
@@ -245,7 +259,7 @@ export class SampleRedis {
       this.#lastError = undefined;
       this.#ignoredPassword = undefined;
     }
-    // Also after a reply, because Redis may stop in the middle of a batch.
+    // Look for a fatal error even if some commands succeeded, because Redis may stop in the middle of a batch.
     this.#lastError =
       answers.map(redisReasonOf).find((reason) => FATAL_REASONS.has(reason)) ?? this.#lastError;
   }

@@ -7,23 +7,29 @@ import type { InfoReader } from './info-reader.js';
 /** A server's position in a history of writes, which a master shares with its replicas. Offsets count bytes. */
 export interface Replication {
   readonly id: string;
-  /** Undefined while the server has no replicas and keeps no writes for them. */
+  /** Undefined while the server has no replicas and no replication backlog. */
   readonly offset?: number | undefined;
-  /** Set on a promoted replica: the history of its old master, and how much of it the replica had. */
+  /** Set on a promoted replica: the replication id of its old master, and the offset that the replica had reached. */
   readonly parent?: { readonly id: string; readonly offset: number } | undefined;
 }
 
+/**
+ * One reading of the INFO fields that identify a server's data. Comparing two readings shows whether a restart, a
+ * failover or a flush has replaced the data.
+ */
 export interface DataSet {
-  /** Changes with a restart, a new role or SWAPDB. `null`: INFO is not allowed. */
+  /**
+   * Identity of the data, made of the run id, the role and the number of SWAPDB calls. `null` if INFO is not allowed.
+   */
   readonly name: string | null;
   readonly replication?: Replication | undefined;
-  /** Set once this master was seen as a replica: the offset of its last own write. */
+  /** The offset of this master's last own write. Set once the server is seen to have been demoted to a replica. */
   readonly finalOffset?: number | undefined;
   /** Calls of FLUSHALL. */
   readonly fullFlushes: number;
   /** Calls of FLUSHDB, on any database. */
   readonly flushes: number;
-  /** False if the server shows no calls of commands, so that both counts say nothing. */
+  /** False if INFO has no command statistics, in which case `fullFlushes` and `flushes` are meaningless. */
   readonly countsFlushes: boolean;
   readonly isReplica?: boolean;
   /** Calls of MIGRATE. Set only for a cluster node. */
@@ -87,7 +93,10 @@ export async function readOffset(redis: Pick<SampleRedis, 'batch'>): Promise<num
   return info && !info.isReplica ? replicationOf(info)?.offset : undefined;
 }
 
-/** Adds the final offset if the master has become a replica. A full sync erases that offset. */
+/**
+ * Returns the earlier reading `master` with `finalOffset` added, if the second reading shows that the same server has
+ * become a replica. The first offset found is kept, because a full sync erases it from the server.
+ */
 export function withFinalOffset(master: DataSet, { name, isReplica, replication }: DataSet): DataSet {
   if (!isReplica || master.isReplica || runOf(master) !== runOf({ name })) return master;
   const own = [replication, replication?.parent].find((history) => history?.id === master.replication?.id);
@@ -99,8 +108,9 @@ export function runOf({ name }: Pick<DataSet, 'name'>): string | undefined {
 }
 
 /**
- * Whether one server has kept its data, apart from writes and flushes. A master also begins a new history when its first
- * replica or a backup connects, and some time after the last has left. Only a promotion gives that history a parent.
+ * Whether two readings show the same server with the same data, apart from writes and flushes. A new replication id
+ * alone does not mean new data: a master also changes it when its first replica or a backup connects, and some time
+ * after the last has left. So a new id counts only on a replica, or after a promotion, which sets `parent`.
  */
 export function isSameData(before: DataSet, now: DataSet): boolean {
   if (before.name !== now.name) return false;
@@ -122,7 +132,7 @@ export function wasFlushed(before: DataSet, now: DataSet): boolean {
   return before.fullFlushes !== now.fullFlushes || before.flushes !== now.flushes;
 }
 
-/** How the present run of a server came by its data. */
+/** Where the current server process got its data from. */
 export interface Origin {
   /** `empty`: it is a master that has loaded and synced nothing. `promoted`: it was a replica. */
   readonly kind: 'empty' | 'promoted' | 'other';
@@ -130,7 +140,7 @@ export interface Origin {
   readonly uptimeMs: number;
 }
 
-/** Rejects only with {@link StepFailure}. */
+/** Reads from INFO where the server got its data from. Rejects only with {@link StepFailure}. */
 export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Origin> {
   const replies = await redis.batch(['server', 'replication', 'persistence'].map(infoCommand));
   failIfUnavailable(replies);
@@ -138,12 +148,13 @@ export async function readOrigin(redis: Pick<SampleRedis, 'batch'>): Promise<Ori
   const uptimeMs = (info.number('uptime_in_seconds') ?? Number.NaN) * MS_PER_SECOND;
   if (info.id('role') !== 'master') return { kind: 'other', uptimeMs };
   if (replicationOf(info)?.parent) return { kind: 'promoted', uptimeMs };
-  // Servers before version 7 do not report what they have loaded, and none counts the keys from its AOF.
+  // The server started empty only if all these fields are present and 0. Servers before version 7 do not report the
+  // keys they have loaded, and no version counts the keys loaded from an AOF.
   const sources = ['loading', 'aof_enabled', 'rdb_last_load_keys_loaded', 'rdb_last_load_keys_expired'];
   return { kind: sources.every((field) => info.number(field) === 0) ? 'empty' : 'other', uptimeMs };
 }
 
-/** The name does not reveal evictions or mass deletion of single keys. */
+/** Builds {@link DataSet.name}. Evictions and mass deletion of single keys do not change it. */
 function nameOf(info: Info): string | null {
   const { runId } = info;
   return runId && [runId, info.id('role'), info.calls('swapdb')].join(' ');
@@ -152,7 +163,7 @@ function nameOf(info: Info): string | null {
 function replicationOf(info: Info): Replication | undefined {
   const [id, parentId = ''] = [info.id('master_replid'), info.id('master_replid2')];
   if (id === undefined) return undefined;
-  // Redis shows the first byte that is not of the parent's history.
+  // Subtract 1, because `second_repl_offset` is the first byte after the old master's history.
   const parent = { id: parentId, offset: (info.number('second_repl_offset') ?? Number.NaN) - 1 };
   return {
     id,
@@ -161,7 +172,9 @@ function replicationOf(info: Info): Replication | undefined {
   };
 }
 
-/** A server that does not answer cannot be swept. One that only refuses INFO may be. */
+/**
+ * Throws on a lost connection or a timeout. Other errors pass, because a server that refuses INFO can still be scanned.
+ */
 function failIfUnavailable(replies: readonly unknown[]): void {
   for (const reply of replies) {
     const reason = reply instanceof Error ? redisReasonOf(reply) : undefined;

@@ -29,7 +29,7 @@ export interface SampledNode extends Queries {
 export type Listen = (handlers: ChangeHandlers) => ChangeConnection;
 
 export interface NodeSet {
-  /** Nodes to sweep. Each key is on exactly one of them. */
+  /** Nodes to scan for lock keys. Each key is on exactly one of them. */
   readonly sweep: readonly SampledNode[];
   readonly masters: readonly SampledNode[];
   /**
@@ -64,7 +64,7 @@ export type HasAllKeys = () => Promise<boolean>;
 
 /**
  * A deployment of one server.
- * @param master where held keys are read, when another server is swept
+ * @param master where the keys of held locks are read, if the scanned server `swept` is a replica
  * @param hasAllKeys detects a server that is only one node of a cluster
  */
 export function singleServer(
@@ -88,15 +88,15 @@ export function singleServer(
 export interface NodeOptions {
   /** Number of the database that the connection is on. Default 0. */
   readonly db?: number;
-  /** `plain`: never by script. Default `auto`. */
+  /** How keys are read. `auto`, the default, tries a Lua script first. `plain` uses only plain commands. */
   readonly commands?: 'auto' | 'plain';
   /** Called when plain commands replace a script, with the server's error, which has no key names. */
   readonly onFallback?: (refusal: string) => void;
-  /** Called when the server refuses commands that locks can be read without, at most once per connection. */
+  /** Called when the server refuses a group of optional commands, at most once per group and connection. */
   readonly onRefused?: (group: CommandGroup) => void;
   /** Called when a reconnect leads to a server with another run id. */
   readonly onNewRun?: (() => void) | undefined;
-  /** Needed only for the watch. */
+  /** Opens the connection for change notifications. Needed only if they are used. */
   readonly listen?: Listen;
   readonly sharing?: InfoSharing | undefined;
 }
@@ -118,7 +118,8 @@ export function createNode(
   }: NodeOptions = {},
 ): ConnectedNode {
   const readServerInfo = serverInfoReader(redis, onNewRun);
-  // The run id is read at once, because the losses of a restart may be reported before the next sample.
+  // Read the run id right after each connect to detect a restart, because clients may report the locks that they lost
+  // in it before the next sample.
   if (onNewRun) redis.onReady(() => void readServerInfo());
   const info = new InfoReader(redis, clock, sharing);
   const node = { name, db, redis, info, readDataSet: dataSetReader(redis, info, db), readServerInfo, listen };

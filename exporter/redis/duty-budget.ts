@@ -1,9 +1,11 @@
-/** Largest share of a server's time for a command. High, because it runs once and a user is waiting. */
-export const COMMAND_DUTY_SHARE = 0.25; /**
- * Limits the sampler's share of the server's time: after a sweep that cost the server `c`, the next may start no
+/** Largest share of a server's time that a CLI command may use. High, because it runs once and a user is waiting. */
+export const COMMAND_DUTY_SHARE = 0.25;
+
+/**
+ * Limits the sampler's share of the server's time: after a scan that cost the server `c`, the next may start no
  * sooner than `c / share` after its start.
  *
- * Databases of one server divide the share. Each may use what the others leave, and always an equal part.
+ * Databases of one server divide the share. Each may use what the others leave unused, and at least an equal part.
  */
 export class DutyBudget {
   readonly #share: number;
@@ -25,7 +27,7 @@ export class DutyBudget {
     return Math.max(0, this.#freeAtMs - nowMs);
   }
 
-  /** Records the cost of a sweep, even of a failed one. */
+  /** Records the server time that a scan cost, even if the scan failed. */
   spend(startedMs: number, costUs: number): void {
     const others = this.#others();
     const left = others.reduce((share, other) => share - other.#usedShare(startedMs), this.#share);
@@ -36,7 +38,10 @@ export class DutyBudget {
     this.#last = { startedMs, costMs, periodMs };
   }
 
-  /** Falls when the next sweep takes longer to come than the last did. */
+  /**
+   * Share of the server's time that this database uses: the cost of its last scan divided by the interval between
+   * scans. The share falls once the next scan is overdue.
+   */
   #usedShare(nowMs: number): number {
     if (this.#last === undefined) return 0;
     const { startedMs, costMs, periodMs } = this.#last;

@@ -33,7 +33,7 @@ export function ignoreFailure(error: unknown): undefined {
 const CONNECTION_LOST =
   /Connection is closed|Stream isn't writeable|aborted due to connection close|max retries|sentinels are unreachable/i;
 
-/** Reply of the last Sentinel, or the error of its connection. */
+/** Matches ioredis's error for unreachable Sentinels, and captures the last Sentinel's reply or connection error. */
 const SENTINELS = /sentinels are unreachable.*Last error: (.+)$/is;
 
 /** Maps an error of a Redis connection to a reason of the contract. Never throws. */
@@ -53,7 +53,10 @@ export function redisReasonOf(error: unknown): RedisReason {
   return isLogin && !isTransient(reason) ? 'no_auth' : reason;
 }
 
-/** Whether a server that accepts this client sent the answer. Error replies count too. */
+/**
+ * Whether a command's result is a reply from Redis, as opposed to a connection error. Error replies count, except the
+ * one for too many clients.
+ */
 export function isReply(answer: unknown): boolean {
   if (!(answer instanceof Error)) return true;
   return answer.name === 'ReplyError' && redisReasonOf(answer) !== 'max_clients';

@@ -4,16 +4,19 @@ import type { BatchCommand, SampleRedis } from './connection.js';
 import { isLastingRefusal, redisReasonOf } from './errors.js';
 import { Info } from './info.js';
 
-/** One answer to INFO. Its time span runs from the request to the reply. */
+/** The result of one INFO request. Its time span runs from the request to the reply. */
 export interface InfoReading extends TimeSpan {
   /** Undefined if the request has failed. */
   readonly info: Info | undefined;
   readonly error?: unknown;
 }
 
-/** Regular checks run at multiples of their intervals, so a reading of this age serves all that are due together. */
+/**
+ * Maximum age at which periodic checks reuse an INFO reading. They run at multiples of their intervals, so all checks
+ * that are due together can share one request.
+ */
 export const SAME_TICK_MS = 150;
-/** A server whose last reading is older than this has left its deployment, or no longer answers. */
+/** Age at which a server's cached request is evicted. The server has then left its deployment, or no longer replies. */
 const FORGET_MS = 60_000;
 
 interface Request {
@@ -48,9 +51,12 @@ export class InfoReader {
   readonly #redis: Pick<SampleRedis, 'batch' | 'connections'>;
   readonly #clock: Pick<Clock, 'monoMs'>;
   readonly #sharing: InfoSharing;
-  /** From the last reading on a connection. One address may lead to several servers, so `server` has the run id. */
+  /**
+   * The server that the last reading came from, and the number of that connection. `server` is the cache key. It
+   * includes the run id, because one address may lead to several servers.
+   */
   #known: { readonly connection: number; readonly server: string } | undefined;
-  /** The connection whose server takes only one section at a time, as before version 7. */
+  /** Number of the connection whose server was found to accept only one section per INFO, as before version 7. */
   #singlyOn: number | undefined;
 
   constructor(
@@ -65,7 +71,7 @@ export class InfoReader {
 
   /**
    * Reads the default sections and `commandstats`.
-   * @param maxAgeMs a younger request to the same server serves too. Default: none does
+   * @param maxAgeMs reuse a request to the same server if it is younger than this. Default: always send a new one
    */
   async read(maxAgeMs = 0): Promise<InfoReading> {
     const { latest, address } = this.#sharing;
@@ -75,7 +81,7 @@ export class InfoReader {
     const sentMs = this.#clock.monoMs();
     if (shared && sentMs - shared.sentMs < maxAgeMs) {
       const reading = await shared.reading;
-      // The failure may be that of another connection.
+      // If the shared request failed, retry here, because it may have been sent over another connection.
       return reading.info ? reading : this.read();
     }
     const reading = this.readSections('default', 'commandstats');
@@ -95,7 +101,7 @@ export class InfoReader {
     const span = { fromMs, untilMs: this.#clock.monoMs() };
     const texts = replies.filter((one) => Buffer.isBuffer(one) || typeof one === 'string');
     const info = texts[0] === reply ? new Info(texts.join('\n')) : undefined;
-    // A proxy may also ignore the second section.
+    // Fall back to one INFO per section if the server rejects two, or if a proxy ignores the second.
     if (isJoined && (info ? !info.hasSection(second) : isSyntaxError(reply))) {
       this.#singlyOn = connection;
       return this.readSections(first, second);

@@ -11,23 +11,23 @@ export class Info {
     this.#text = `\n${text}`;
   }
 
-  /** Undefined unless the reply is text, as when the server refuses INFO. */
+  /** Wraps a reply to INFO. Undefined if the reply is not text, for example because the server refused INFO. */
   static of(reply: unknown): Info | undefined {
     if (Buffer.isBuffer(reply)) return new Info(reply.toString('latin1'));
     return typeof reply === 'string' ? new Info(reply) : undefined;
   }
 
-  /** Changes with each restart. Section `server`. */
+  /** The run id, which changes with each restart. Needs the INFO section `server`. */
   get runId(): string | null {
     return this.id('run_id') ?? null;
   }
 
-  /** Section `server`. */
+  /** Whether the server is a cluster node. Section `server`. */
   get isCluster(): boolean {
     return isClusterNode(this.#text);
   }
 
-  /** Section `replication`. */
+  /** Whether the server is a replica. Section `replication`. */
   get isReplica(): boolean {
     return this.id('role') === 'slave';
   }
@@ -107,14 +107,17 @@ interface ServerInfo {
   /** Run id; `null` if INFO is not allowed. */
   readonly id: string | null;
   readonly isCluster: boolean;
-  /** The whole reply, whose changing fields are outdated. */
+  /** The whole reply to INFO server. It is read once per connection, so fields such as the uptime are stale. */
   readonly section?: Info | undefined;
 }
 
 /** Reads the info of the server behind a connection. Never rejects. */
 export type ReadServerInfo = () => Promise<ServerInfo>;
 
-/** Asks once per connection, because a restarted server has a new run id. */
+/**
+ * Returns a reader of INFO server that caches the reply until the next reconnect, after which a restarted server has a
+ * new run id. Calls `onNewRun` when the run id changes.
+ */
 export function serverInfoReader(
   redis: Pick<SampleRedis, 'batch' | 'connections'>,
   onNewRun?: () => void,

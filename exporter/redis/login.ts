@@ -34,7 +34,10 @@ function passwordReader(settings: Settings, readFile: ReadFile): () => string | 
   return fileReader(redisPasswordFile, readFile);
 }
 
-/** Keeps the last password while the file cannot be read, for example while it is being replaced. */
+/**
+ * Returns a reader of a password file. It keeps the last password while the file cannot be read, for example while the
+ * file is being replaced.
+ */
 function fileReader(path: string | undefined, readFile: ReadFile): () => string | undefined {
   if (path === undefined) return () => undefined;
   let last: string | undefined;
@@ -42,7 +45,7 @@ function fileReader(path: string | undefined, readFile: ReadFile): () => string 
     try {
       last = dropLineEnd(readFile(path));
     } catch {
-      // If Redis refuses the last password, the connection reports it.
+      // Keep the last password. If Redis refuses it, the connection reports that.
     }
     return last;
   };
@@ -54,8 +57,9 @@ function dropLineEnd(text: string): string {
 }
 
 /**
- * Certificates are renewed while the exporter runs, one file after the other. While the files do not match, the last
- * valid set is kept, because a mismatch would make ioredis give up the connection permanently.
+ * Returns a reader of the certificate files. They are renewed while the exporter runs, one file after the other. While
+ * the files do not match, the last valid set is kept, because a mismatch would make ioredis give up the connection
+ * permanently.
  */
 function tlsReader(settings: Settings, readFile: ReadFile): () => RedisTls | undefined {
   const { redisUrl, redisCa, redisCert, redisKey } = settings;
@@ -73,7 +77,7 @@ function tlsReader(settings: Settings, readFile: ReadFile): () => RedisTls | und
       createSecureContext(tls);
       last = tls;
     } catch {
-      // If Redis refuses the last certificates, the connection reports it.
+      // Keep the last certificates. If Redis refuses them, the connection reports that.
     }
     return last;
   };
@@ -84,12 +88,13 @@ function namesOf(serverNames: readonly string[]): RedisTls {
 }
 
 const CHECK_MS = 1000;
-/** The file may change before the server knows the new password. */
+/** Delay before a failed login is retried. The password file may change before the server knows the new password. */
 const RETRY_MS = 5000;
 
 /**
  * Logs an open connection in again when its password file changes, because managed servers close a connection whose
- * token has expired. Call it when the password is read for the connection. Returns the function that ends it.
+ * token has expired. Call it when the connection is created, because it assumes that the file's current password is the
+ * one in use. Returns a function that stops checking the file.
  * @param auth sends AUTH with these arguments; rejects if that fails
  */
 export function renewLogin(
@@ -143,12 +148,14 @@ async function probeLogin(settings: ConnectionSettings, login: string[]): Promis
 }
 
 const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [
-  // Version 5 and before, version 6 and later.
+  // The first wording is from Redis 5 and before, the second from Redis 6 and later.
   [/no password is set|without any password configured for the default user/, 'password'],
   [/wrong number of arguments for 'auth' command/, 'user'],
 ];
 
-/** Undefined if the error reply to AUTH is a real refusal. */
+/**
+ * Finds from an error reply to AUTH whether Redis ignored the password or the user. Undefined if it refused the login.
+ */
 export function ignoredPartOf(reply: string): IgnoredLogin | undefined {
   return ANSWERS.find(([words]) => words.test(reply))?.[1];
 }

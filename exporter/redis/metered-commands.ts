@@ -20,11 +20,12 @@ interface TimedReplies {
 }
 
 /**
- * Sends the commands of one request, and adds up the server time that they cost. The round trip is a poor measure,
- * because network latency would make steps tiny and use up the budget of server time.
+ * Sends the commands of one request, and adds up the server time that they cost, measured with TIME. The round trip is
+ * a poor measure, because network latency would count as load on Redis, which would shrink the SCAN steps and use up
+ * the budget of server time.
  */
 export class MeteredCommands {
-  /** In µs; an upper bound if it could not be measured on the server. */
+  /** Server time of all commands sent so far, in µs; an upper bound if it could not be measured on the server. */
   costUs = 0;
   readonly #redis: Pick<SampleRedis, 'batch'>;
   readonly #clock: Clock;
@@ -65,7 +66,7 @@ export class MeteredCommands {
     return reply;
   }
 
-  /** TIME is sent in the same write, so that no other command on this connection comes between. */
+  /** Sends the commands followed by TIME in one write, so that no other command on this connection comes between. */
   async #sendTimed(commands: readonly BatchCommand[]): Promise<TimedReplies> {
     const sentMs = this.#clock.monoMs();
     const replies = await this.#redis.batch([...commands, ['TIME']]);
@@ -74,7 +75,10 @@ export class MeteredCommands {
   }
 }
 
-/** A refused TIME is not a failure, because the user may still be allowed to read keys. */
+/**
+ * Throws if the reply to TIME shows a failed login or an unavailable server. A refused TIME is not a failure, because
+ * the user may still be allowed to read keys.
+ */
 function failIfUnavailable(time: unknown): void {
   const reason = time instanceof Error ? redisReasonOf(time) : undefined;
   if (reason === 'no_auth' || (reason !== undefined && isTransient(reason))) throw StepFailure.of(time);

@@ -3,13 +3,13 @@ import { READY_MS } from './connection.js';
 import type { ConnectedNode } from './deployment.js';
 import { ignoreFailure } from './errors.js';
 
-/** The pause doubles, because an exporter may be pointed at a replica on purpose. */
+/** Backoff between probes of the address. It doubles, because an exporter may be pointed at a replica on purpose. */
 const PAUSE_MS = { first: 2000, longest: 16_000 };
 
 /**
- * Makes a node follow its address to a new master. After a failover behind one name, the old master may live on as a
- * replica and keep our connection, while the name moves seconds later. So whenever the node turns out to read a replica,
- * a new connection asks from time to time where the address leads.
+ * Wraps a node so that it reconnects when its address has moved to a new master. After a failover behind one host name,
+ * the old master may become a replica and keep our connection open, while the name moves seconds later. So while the
+ * node is connected to a replica, a second connection periodically probes which server the address leads to.
  * @param connectAgain opens another connection to the same address
  */
 export function followingAddress(

@@ -3,7 +3,7 @@ import type { NodeSet, SampledNode } from './deployment.js';
 /** Interval for updating the list of masters. */
 export const MASTERS_REFRESH_MS = 1000;
 
-/** One object for each current master of a deployment, such as its watch or its trace. */
+/** Keeps one object for each current master of a deployment, such as its change subscription or its MONITOR reader. */
 export class PerMaster<T> {
   readonly #entries = new Map<SampledNode, T>();
   #set: NodeSet | undefined;
@@ -12,7 +12,10 @@ export class PerMaster<T> {
     return this.#entries.values();
   }
 
-  /** @param key one character for each byte */
+  /**
+   * The master that has this key.
+   * @param key decoded as Latin-1, one character for each byte
+   */
   masterOf(key: string): SampledNode | undefined {
     return this.#set?.masterOf(key);
   }

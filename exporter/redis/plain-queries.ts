@@ -33,7 +33,10 @@ interface Collection {
   readonly type: keyof typeof COUNT_COMMANDS;
 }
 
-/** `fits`: it was measured, and can be read now. */
+/**
+ * Result of measuring a collection. `fits`: it can be read now. `too_large`: it is not read. `deferred`: this request
+ * has used up its byte budget, so a later request reads it.
+ */
 type SizeCheck = 'fits' | 'too_large' | 'deferred';
 
 type Readings = Omit<Answers, 'replies'> & { readonly readings: readonly KeyReading[] };
@@ -165,7 +168,7 @@ async function checkSizes(
     }
   }
 
-  // The estimate from a sample may have missed one huge item.
+  // Measure again with all items where MEMORY USAGE sampled only some, because it may have missed one huge item.
   const sampled = larger.filter(
     ({ key }) => checks.get(key) === 'fits' && (counts.get(key) ?? 0) > PART_ITEMS,
   );
@@ -199,7 +202,7 @@ function contentCommand(
     : ['HSCAN', key, 0, 'COUNT', PART_ITEMS];
 }
 
-/** Redis names the refused command in its error. */
+/** Whether the reply is a NOPERM error that names one of the commands for reading a collection. */
 function isPartRefused(reply: unknown): boolean {
   return reply instanceof Error && /NOPERM.*\b(hscan|sscan|zrange)\b/i.test(reply.message);
 }
@@ -220,7 +223,10 @@ function readingOf(type: unknown, left: unknown, reply: unknown, size: SizeCheck
   };
 }
 
-/** An empty reply may also mean that the key did not exist at that moment, so it has no owner. */
+/**
+ * Converts the reply to {@link contentCommand}. An empty string yields no owner, because GETRANGE also returns it for a
+ * key that did not exist at that moment.
+ */
 function contentOf(type: string, reply: unknown): Pick<LiveKey, 'owner' | 'reply' | 'unread'> {
   if (Buffer.isBuffer(reply)) {
     if (reply.length > MAX_VALUE_BYTES) return { owner: null, unread: 'too_large' };
@@ -236,7 +242,7 @@ function contentOf(type: string, reply: unknown): Pick<LiveKey, 'owner' | 'reply
   };
 }
 
-/** Gives each hash whose fields are locks the time until the last of them expires. */
+/** For each hash whose fields are locks, reads the fields' TTLs and reports the longest as the TTL of the hash. */
 async function withFieldTtls(
   commands: MeteredCommands,
   keys: readonly Buffer[],
@@ -260,7 +266,8 @@ async function withFieldTtls(
     const ttls = replies[index];
     if (!Array.isArray(ttls) || ttls.includes(NO_EXPIRY)) continue;
     const lastMs = Math.max(...ttls.map(Number));
-    // The locks have ended since they were read, and a TTL of 0 would make a release look like an expiry.
+    // If all lock fields have disappeared since they were read, report the hash as empty. A TTL of 0 would make a
+    // release look like an expiry.
     if (!(lastMs >= 0)) readings[at] = { ...reading, reply: [] };
     else {
       const leftMs = lastMs + (timeUs - read.timeUs) / 1000;

@@ -1,4 +1,4 @@
-/** A RESP3 value. Everything but a string with a length, or an aggregate, is `null`. */
+/** A parsed RESP3 value. Length-prefixed strings become Buffers, aggregates become arrays, and all else is `null`. */
 export type PushValue = Buffer | null | PushValue[];
 
 interface Aggregate {
@@ -10,7 +10,7 @@ interface Aggregate {
 const CRLF = '\r\n';
 /** First characters of the types whose header counts bytes: string, error and verbatim string. */
 const STRINGS = '$!=';
-/** Items for each one that the header counts, by first character: array, set, push and map. */
+/** Multiplier from an aggregate's header count to its number of items: 1 for array, set and push, and 2 for map. */
 const AGGREGATES: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2 };
 
 /** Reads the pushes in a RESP3 stream, and skips the replies. The stream must begin between two messages. */

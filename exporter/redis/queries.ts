@@ -1,3 +1,7 @@
+// Reads lock keys from one server, either by a step (one SCAN call plus the reads of the keys it found) or by a query
+// (keys given by name). To keep each request short, large keys beyond its byte budget are deferred, which means that a
+// follow-up query reads them.
+
 import type { Clock } from '../../contract/clock.js';
 import type { SampleConnection } from '../../lua/connection.js';
 import type {
@@ -16,7 +20,7 @@ import { MeteredCommands } from './metered-commands.js';
 interface StepRequest {
   /** SCAN cursor; `'0'` to start. */
   readonly cursor: string;
-  /** No other key is read, because the user may lack permission for it. */
+  /** Selects the keys to read. No other key is read, because the user may lack permission for it. */
   readonly lockKeys: LockKeys;
   /** COUNT of SCAN. */
   readonly count: number;
@@ -33,7 +37,10 @@ export interface StepReply {
   readonly found: number;
   /** Only the keys that match `lockKeys`. Iterating may throw a {@link StepFailure}. */
   readonly keys: Iterable<NamedReading>;
-  /** Some keys must be read again. A node does that before it answers. */
+  /**
+   * Some keys were deferred: their content was left unread to keep the request short. {@link withDeferredKeys} reads
+   * them before the caller gets the reply.
+   */
   readonly hasDeferred?: boolean;
 }
 
@@ -59,7 +66,7 @@ export interface Queries {
   ): Promise<{ readonly replies: readonly unknown[]; readonly costUs: number }>;
 }
 
-/** Keeps each query short, so that the server can serve other clients in between. */
+/** Most keys in one query. Keeps each query short, so that the server can serve other clients in between. */
 export const KEYS_PER_QUERY = 100;
 
 /** Longest value that is read to find the holder. Libraries write far shorter ones. */
@@ -180,7 +187,7 @@ export function isDeferred(reading: KeyReading): boolean {
   return reading.state === 'there' && reading.unread === 'deferred';
 }
 
-/** Converts a reading to an earlier time, so that it gives the same expiry. */
+/** Adds `laterMs` to a reading's TTL, as if the key had been read that much earlier. The expiry time stays the same. */
 export function backdateTtl(reading: KeyReading, laterMs: number): KeyReading {
   if (reading.state !== 'there' || reading.leftMs === null) return reading;
   return { ...reading, leftMs: reading.leftMs + laterMs };
@@ -207,10 +214,11 @@ async function readDeferred(
       readings[at] = backdateTtl(reading, (reply.serverUs - first.serverUs) / 1000);
       return false;
     });
-    // The first key of a request is never deferred.
+    // No progress means a bad reply, because the first key of a request is never deferred.
     if (again.length === some.length) throw new StepFailure('bad_reply');
     pending.unshift(...again);
-    // Asking for many more keys than fit the budget would measure them again and again.
+    // Next, ask for twice as many keys as this query could read. With many more, the server would measure the sizes of
+    // the deferred keys again and again.
     count = Math.min(KEYS_PER_QUERY, 2 * (some.length - again.length));
   }
   return { readings, costUs };

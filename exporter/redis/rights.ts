@@ -23,13 +23,13 @@ export const COMMANDS = {
 
 export type Purpose = keyof typeof COMMANDS;
 
-/** The ACL rules that `--discover` needs besides those for the watch. */
+/** The ACL rules that `--discover` needs in addition to the rules for change notifications (`COMMANDS.watch`). */
 export const DISCOVER_RIGHTS = '~* +select +dbsize';
 
-/** The ACL rules for reading the loss notes of lock clients. */
+/** The ACL rules for reading the stream in which lock clients record their lost locks. */
 export const NOTE_RIGHTS = `~${NOTES_KEY} ${COMMANDS.notes}`;
 
-/** The channel that the watch subscribes to for CLIENT TRACKING. */
+/** The channel on which the exporter receives the invalidations of CLIENT TRACKING. */
 export const TRACKING_CHANNEL = '__redis__:invalidate';
 
 const ALWAYS = ['keys', 'owners', 'sizes', 'info', 'name'] as const;
@@ -37,16 +37,19 @@ const ALWAYS = ['keys', 'owners', 'sizes', 'info', 'name'] as const;
 /** The command that creates a user who may read these keys, with the commands that are always needed and those given. */
 export function aclLine(needed: readonly Purpose[], patterns: readonly KeyPattern[]): string {
   const channel = needed.includes('watch') ? ` &${TRACKING_CHANNEL}` : '';
-  // The exporter that scans is the one beside Redis, which also reads the notes.
+  // Only the central exporter scans, and it also reads the stream of lost locks (`NOTES_KEY`).
   const readsNotes = needed.includes('scan');
-  // Redis refuses a pattern after `~*`, so this one comes first.
+  // `NOTES_KEY` comes first, because Redis refuses any pattern after `~*`.
   const keys = [...new Set([...(readsNotes ? [`~${NOTES_KEY}`] : []), ...patterns.map(keyRule)])].join(' ');
   const purposes: Purpose[] = [...ALWAYS, ...needed, ...(readsNotes ? ['notes' as const] : [])];
   const commands = purposes.map((purpose) => COMMANDS[purpose]).join(' ');
   return `ACL SETUSER exporter on >PASSWORD resetchannels${channel} -@all ${keys} ${commands}`;
 }
 
-/** A rule cannot contain a space, and redis-cli would read a quote as its own. */
+/**
+ * Writes a key pattern as an ACL rule. Spaces and quotes become the wildcard `?`, because a rule cannot contain a
+ * space, and redis-cli would interpret a quote.
+ */
 function keyRule(pattern: KeyPattern): string {
   const parts = pattern.map((text) => text.replace(/[*?[\]\\]/g, '\\$&').replace(/[ "']/g, '?'));
   return `~${Buffer.from(parts.join('*'), 'latin1')}`;

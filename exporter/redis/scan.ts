@@ -5,14 +5,17 @@ import { READY_MS } from './connection.js';
 import type { SampledNode } from './deployment.js';
 import { readScan } from './plain-queries.js';
 
-/** Average server time of a step. Leaves a margin, so that 99 % of the steps block the server for less than 1 ms. */
+/** Target server time of a SCAN step, on average. The margin lets 99 % of the steps block the server for under 1 ms. */
 const TARGET_US = 500;
 const MIN_COUNT = 10;
 const MAX_COUNT = 4000;
 const START_COUNT = 50;
 /** Largest growth from one step to the next, because later parts of the keyspace may cost more. */
 const MAX_GROWTH = 1.5;
-/** Charged for each name without a value. Redis lists names far faster than the exporter should work through them. */
+/**
+ * Extra cost that `listNames` adds for each key name, in µs. It slows the scan down, because Redis lists names far
+ * faster than the exporter should process them.
+ */
 const NAME_US = 4;
 
 /** Adapts the size of a SCAN step to the server time that the previous steps cost. */
@@ -42,7 +45,10 @@ export interface KeysRead {
   readonly total: number;
 }
 
-/** Passes through the keys of one server, one step at a time. The sweep has its own loop, which overlaps the steps. */
+/**
+ * Scans the keys of one server, one step at a time. The sampler's periodic scan has its own loop instead, which
+ * overlaps the steps.
+ */
 export class Scan {
   readonly #node: Pick<SampledNode, 'step' | 'ask'>;
   readonly #lockKeys: LockKeys;

@@ -39,18 +39,20 @@ export class SentinelMaster {
     this.#address = address;
   }
 
-  /** The first answer. */
+  /** The master's address in the first reply from a Sentinel. */
   get first(): HostPort | undefined {
     return this.#first;
   }
 
-  /** Whether the answer differs from the first one. Never rejects. */
+  /** Whether the Sentinels now name a master other than {@link first}. Never rejects. */
   async hasChanged(): Promise<boolean> {
     const master = await this.current();
     return master !== undefined && (master.host !== this.#first?.host || master.port !== this.#first.port);
   }
 
-  /** The master's address. Asks one Sentinel, and in the call after a failure the next. Never rejects. */
+  /**
+   * Asks one Sentinel for the master's address. After a failure, the next call tries the next Sentinel. Never rejects.
+   */
   async current(): Promise<HostPort | undefined> {
     try {
       const sentinel = this.#sentinel ?? (await this.#connect());

@@ -5,7 +5,10 @@ import type { SampledNode } from './deployment.js';
 import { isLastingRefusal } from './errors.js';
 import { TRACKING_CHANNEL } from './rights.js';
 
-/** How Redis names changed keys. `redirect` and `push` are CLIENT TRACKING, over RESP2 and RESP3. */
+/**
+ * How Redis reports changed keys. `redirect` is CLIENT TRACKING over RESP2, `push` is CLIENT TRACKING over RESP3, and
+ * `notifications` is keyspace notifications.
+ */
 export type WatchMethod = 'redirect' | 'push' | 'notifications';
 
 /** Two connections to one address have reached different servers. */
@@ -18,22 +21,25 @@ export type OnRefused = (channels: readonly string[]) => void;
 export interface Subscription {
   readonly method: WatchMethod;
   readonly listener: ChangeConnection;
-  /** Subscribes to further notifications. False if the server refuses; rejects if it cannot be asked now. */
+  /** Subscribes to more notification channels. False if the server refuses; rejects on a temporary failure. */
   readonly addChannels: (channels: readonly string[]) => Promise<boolean>;
-  /** Adds prefixes to a tracking. Redis refuses one that overlaps a tracked one. */
+  /** Subscribes to more key prefixes. With CLIENT TRACKING, Redis refuses a prefix that overlaps a tracked one. */
   readonly addPrefixes: AddPrefixes;
 }
 
 interface SubscriptionOptions {
-  /** One character for each byte. An empty prefix stands for all keys. */
+  /** Key prefixes to subscribe to, with one character for each byte. An empty prefix matches all keys. */
   readonly prefixes: readonly string[];
   /** Patterns of the channels for notifications, from {@link channelsOf}. */
   readonly channels: readonly string[];
-  /** The user says that notifications are on. Counts only where the server does not say. */
+  /** The user says that keyspace notifications are on. Used only if CONFIG GET does not return the setting. */
   readonly areNotificationsOn: boolean;
-  /** The node's connection tracks already, so `redirect` would end that. Default false. */
+  /**
+   * The node's connection already has CLIENT TRACKING on. `redirect` is then skipped, because it would replace that
+   * tracking. Default false.
+   */
   readonly isNodeTaken?: boolean;
-  /** Called with the channels or patterns of each subscription that the server refuses, also of a later one. */
+  /** Called with the channels or patterns of each subscription that the server refuses, including in `addChannels`. */
   readonly onRefused?: OnRefused | undefined;
 }
 
@@ -124,7 +130,8 @@ async function start(
   const serverId = await listener.connect(method === 'push' ? 3 : 2);
   const { id } = await node.readServerInfo();
   if (serverId !== id) {
-    // The newer connection has the newer address.
+    // The address may have moved to another server. The listener connected last, so the node's connection is the stale
+    // one.
     node.redis.reconnect();
     throw id && serverId ? new OtherServerError() : new Error('the server is not known');
   }
@@ -136,7 +143,8 @@ async function start(
     await listener.trackHere(prefixArguments(prefixes));
     return (more) => listener.trackMore(prefixArguments(more));
   }
-  // On another server the client id would belong to an unrelated client, which would receive our messages.
+  // REDIRECT needs proof that both connections reach the same server. On another server the client id would belong to
+  // an unrelated client, which would receive our messages.
   if (serverId === null) throw new Error('NOPERM: without INFO it is not known which server this is');
   const clientId = await listener.awaitRedirected();
   const track = async (more: readonly string[], ...before: BatchCommand[]) => {
@@ -160,13 +168,19 @@ function prefixArguments(prefixes: readonly string[]): (string | Buffer)[] {
   return prefixes.filter(Boolean).flatMap((prefix) => ['PREFIX', Buffer.from(prefix, 'latin1')]);
 }
 
-/** Ends a subscription. Redirected tracking belongs to the node's connection, and would outlive the listener. */
+/**
+ * Ends a subscription. With `redirect`, also turns tracking off on the node's connection, where it would otherwise
+ * outlive the listener.
+ */
 export function unsubscribe({ method, listener }: Subscription, node: SampledNode): void {
   listener.close();
   if (method === 'redirect') void node.ask([['CLIENT', 'TRACKING', 'OFF']]).catch(() => {});
 }
 
-/** Managed servers word their refusals in many ways, so every lasting error reply is one. */
+/**
+ * Whether the server refused the command. Managed servers word their refusals in many ways, so every error reply
+ * counts, except temporary failures and failed logins.
+ */
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return error.message.startsWith('NOPERM') || (error.name === 'ReplyError' && isLastingRefusal(error));
