@@ -7,17 +7,17 @@ import { parseTokens } from '../../contract/token-file.js';
 import type { Logins } from './logins.js';
 import { RequestRefused } from './refusals.js';
 
-/** The tokens that are valid now, asked for with each request. Without any, every request is refused. */
+/** Returns the currently valid tokens. Called for each request. If the list is empty, no token is accepted. */
 type TokenSource = () => readonly string[];
 
 export interface AccessRules {
   /** The exporter is about to end: everything is refused with 503, so that clients try again elsewhere or later. */
   isClosing(): boolean;
-  /** Left out: no token is asked for. */
+  /** The valid tokens. If omitted, no token is required. */
   readonly tokens?: TokenSource;
   /** A proxy in front of the exporter checks the logins. */
   readonly isLoginByProxy?: boolean | undefined;
-  /** Left out: there are no web users. */
+  /** Checks the passwords of web users (HTTP basic auth). If omitted, there are no web users. */
   readonly logins?: Logins | undefined;
 }
 
@@ -29,18 +29,18 @@ export function checkOpen(rules: AccessRules): void {
 }
 
 /**
- * Checks whether a request is allowed: by its `Host`, its `Origin` and its token or login, in this order.
+ * Checks whether a request is allowed, in this order:
+ * - On a loopback connection, `Host` must be a loopback name or a name in the server's certificate, which prevents DNS
+ *   rebinding. The port is ignored, because a tunnel changes it. Any `Host` is accepted on a unix socket, and on other
+ *   interfaces, where the exporter or a proxy requires a token or login.
+ * - `Origin`, if sent, must be the origin that the request went to, which keeps out pages of other sites. Only browsers
+ *   send it.
+ * - The token or login must be valid.
  *
- * On a loopback connection `Host` must be a loopback name or one of the certificate, whatever its port (a tunnel
- * changes that): a page that points its own name at 127.0.0.1 is kept out. On a unix socket, and beyond loopback, where
- * a token or login is required here or by a proxy, any will do.
- * `Origin` must be the very origin that the request went to: pages of others are kept out. Clients
- * that are no browsers send none.
+ * If web users exist, only they may read. Events may also be posted with a token, or on a unix socket if no tokens are
+ * configured. If a proxy checks the login, everybody may read, and events need a token or a unix socket.
  *
- * Where web users exist, only they may read. Events may also be posted with a token, or on a unix socket that needs none.
- * Where a proxy checks the login, everybody may read, and events need a token or a unix socket.
- *
- * @returns a promise only where a password must be checked
+ * @returns a promise only if a password must be checked
  * @throws RequestRefused
  */
 export function checkAccess(
@@ -72,7 +72,7 @@ export function checkAccess(
   }
   if (rules.tokens && !isTokenValid(authorization, rules.tokens())) {
     const message = 'A token is needed: send the header Authorization: Bearer and a token of --token-file';
-    // A browser asks the person only for a scheme that it knows.
+    // Offer Basic to browsers, because they show no login prompt for Bearer.
     const isBrowser = request.headers.accept?.includes('text/html');
     const scheme = isBrowser ? 'Basic realm="a token as password"' : 'Bearer';
     throw new RequestRefused('unauthorized', message, { 'www-authenticate': scheme });
@@ -80,12 +80,14 @@ export function checkAccess(
   return undefined;
 }
 
-/** A closed TCP connection has no address either. */
+/**
+ * Recognises a unix socket by its missing address. Closed sockets are excluded, because they have no address either.
+ */
 function isUnixSocket(socket: Socket): boolean {
   return socket.localAddress === undefined && !socket.destroyed;
 }
 
-/** A unix socket has no address. */
+/** Whether this is a loopback address. False for a unix socket, whose address is undefined. */
 function isLoopback(address: string | undefined): boolean {
   return address !== undefined && /^(::1$|127\.|::ffff:127\.)/.test(address);
 }
@@ -103,13 +105,16 @@ function isCertifiedName(host: string | undefined, socket: Socket): boolean {
   );
 }
 
-/** A plain connection may come from a proxy that ended TLS. */
+/**
+ * Whether `Origin` matches `Host`. An https origin also matches on a plain connection, because a proxy may terminate
+ * TLS.
+ */
 function isSameOrigin(origin: string, host: string | undefined, socket: Socket): boolean {
   if (host === undefined) return false;
   return origin === `https://${host}` || (origin === `http://${host}` && !(socket instanceof TLSSocket));
 }
 
-/** Compares with every token, in a time that depends on none. */
+/** Compares the sent token with every valid token in constant time, to prevent timing attacks. */
 function isTokenValid(authorization: string | undefined, tokens: readonly string[]): boolean {
   const digest = digestOf(sentToken(authorization));
   let valid = false;
@@ -119,7 +124,9 @@ function isTokenValid(authorization: string | undefined, tokens: readonly string
   return valid;
 }
 
-/** A browser asks the person, who gives a token as the password of any user. */
+/**
+ * Extracts the token from a Bearer header, or from the password of a Basic header with any user, as browsers send it.
+ */
 function sentToken(authorization = ''): string {
   const [, scheme = '', text = ''] = /^(Bearer|Basic) +(\S+) *$/i.exec(authorization) ?? [];
   if (scheme.toLowerCase() !== 'basic') return text;
@@ -132,12 +139,13 @@ function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-/** A changed file is noticed within this; reading it for every request would let a flood of requests read it. */
+/** How long the token file is cached, so that a flood of requests does not cause a flood of file reads. */
 const READ_EVERY_MS = 2000;
 
 /**
- * Gives the tokens of a file, one a line, read again now and then. A file that cannot be read, or is empty, leaves
- * the last tokens in force. A file with only comments revokes them, because somebody has commented them out.
+ * Returns a reader of a file with one token per line, which it rereads every {@link READ_EVERY_MS} at most. If the file
+ * is unreadable or empty, the last tokens stay valid. A file with only comments revokes them, because somebody has
+ * commented them out.
  */
 export function createTokenSource(
   path: string,

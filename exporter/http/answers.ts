@@ -25,35 +25,47 @@ import type { Stores } from '../store/stores.js';
 import type { ShownTimeline } from '../text/timeline.js';
 import { RequestRefused } from './refusals.js';
 
-/** The answers about the stores that a request has chosen, for the JSON API and the web UI. */
+/**
+ * The queries behind the JSON API and the web UI. They cover the stores that a request has selected. A store is one
+ * monitored Redis database, and a finding is a detected problem such as a lost lock.
+ */
 export interface Answers {
   status(): Status;
   /** Locks without expiry come first, then the longest held. */
   locks(query: LocksQuery): LocksAnswer;
   heldLocksMatching(matches: Matcher, limit: number): LocksAnswer;
-  /** The last hour of all resources, or of one. */
+  /** How much of their leases the holders used in the last hour, for all resources or for one. */
   leaseUse(resource?: string): readonly LeaseUse[];
   findings(): FindingsAnswer;
-  /** Undefined for an id that is not listed. */
+  /** The finding with this id; undefined if `findings` does not list it. */
   finding(id: string): FindingAnswer | undefined;
   resources(): { readonly resources: readonly ResourceFigures[] };
-  /** The verdict on all locks, or on one resource. */
+  /** The health summary of all locks, or of one resource. */
   verdict(resource?: string): Verdict;
   hot(limit: number): HotAnswer;
   unpublished(): { readonly samples: readonly UnpublishedSample[] };
   timeline(lock: string): ShownTimeline;
-  /** The timeline by the key as Redis stores it. @throws RequestRefused if several stores have the key */
+  /**
+   * The history of a lock, looked up by its full Redis key.
+   * @throws RequestRefused if several stores have the key
+   */
   timelineOfKey(key: Buffer): ShownTimeline;
-  /** By store. Undefined without `--discover`. */
+  /** The state of lock discovery, by store name. A value is undefined without `--discover`. */
   discoveries(): ReadonlyMap<string, DiscoveryView | undefined>;
-  /** The settings file of each store that the user has set up with `--discover`. It includes the added stores. */
+  /**
+   * For each store that the user configured with `--discover`, a function that writes a settings file from what was
+   * discovered. The file includes the stores that discovery has added.
+   */
   settingsFiles(): readonly (() => string)[];
   finds(): FindsAnswer;
-  /** The options with which a command reaches the Redis of a store. They have no password. */
+  /** The CLI options that connect a command to the Redis of a store. They contain no password. */
   readonly commandOptions: (store: string) => readonly string[];
-  /** For each store, whether it watches this key, and why not. */
+  /** For each store, whether it monitors this key, and if not, why. */
   explainKey(key: Buffer): readonly KeyExplanation[];
-  /** A person freed the lock of this owner. Returns whether its client reports here. */
+  /**
+   * Records that a person released this owner's lock by hand. Returns whether the owner's client reports to this
+   * exporter.
+   */
   freedByPerson(owner: string): boolean;
 }
 
@@ -61,10 +73,10 @@ export interface Answers {
 export interface FindsAnswer {
   readonly stores: readonly {
     readonly store: string;
-    /** Without the password. */
+    /** The store's Redis URL, without the password. */
     readonly redisUrl: string;
     readonly database: number;
-    /** The search has added this store. */
+    /** True if `--discover` added this store, and false if the user configured it. */
     readonly isAdded: boolean;
     readonly selection: FoundSelection;
   }[];
@@ -72,17 +84,21 @@ export interface FindsAnswer {
 
 /** The fields of `/api/v1/status` that the web UI shows. The process adds further ones. */
 export interface Status {
-  /** `null` for several. */
+  /** The store's name; `null` if the status covers several stores. */
   readonly store: string | null;
   readonly version: string;
   readonly uptimeS: number;
   readonly stores: readonly StoreStatus[];
 }
 
-/** @param store undefined: all stores. @throws RequestRefused for an unknown one */
+/**
+ * Returns the queries for one store, or for all.
+ * @param store the store's name; undefined selects all stores
+ * @throws RequestRefused for an unknown store
+ */
 export type AnswersOf = (store?: string) => Answers;
 
-/** Answers requests from the running stores. The answer about one store is that store's own, and several are merged. */
+/** Implements the queries on the running stores. One store's result is returned as it is, and several are merged. */
 export function answersFrom(
   stores: Stores,
   statusOf: (chosen: readonly Store[]) => Status,

@@ -1,11 +1,12 @@
-// An alert knows only the address of a sidecar's metrics. On the sidecar's host, that address leads a command to its API.
+// A sidecar serves its metrics and its API on different ports, and an alert contains only the metrics address. So the
+// metrics port sends a header with the API's address, which a CLI command on the same host can follow.
 
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 
 const HEADER = 'x-redis-lock-api';
 
-/** The header that names the local listener, for a caller on the same host. */
+/** Builds the header with the API's address. Returns no header unless the caller is on the same host. */
 export function apiPointer(caller: Socket, localAddress: string): Record<string, string> {
   if (!isSameHost(caller)) return {};
   const api = reachable(localAddress);
@@ -13,8 +14,8 @@ export function apiPointer(caller: Socket, localAddress: string): Record<string,
 }
 
 /**
- * The address in that header. Through a tunnel both ends look local, but the address would be that of another
- * exporter. The caller's port then differs, and the header is ignored.
+ * Reads the API's address from a response. Through a tunnel both ends look local, but the address would lead to another
+ * exporter on the caller's host. So the header is ignored unless the caller's port in it is this socket's own port.
  */
 export function readApiPointer({ headers, socket }: IncomingMessage): string | undefined {
   const pointer = new URLSearchParams(String(headers[HEADER] ?? ''));
@@ -22,7 +23,7 @@ export function readApiPointer({ headers, socket }: IncomingMessage): string | u
   return (isDirect && pointer.get('api')) || undefined;
 }
 
-/** The address of a listener for callers on its host. That of all interfaces cannot be opened. */
+/** Replaces the wildcard host `0.0.0.0` or `[::]`, which callers cannot open, with `localhost`. */
 export function reachable(address: string): string {
   return address.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//localhost:');
 }

@@ -11,12 +11,12 @@ export const MAX_LOCKS_LIMIT = 1000;
 export const DEFAULT_HOT_LIMIT = 20;
 export const MAX_HOT_LIMIT = 1024;
 
-/** A lock id, or an owner. */
+/** Matches a lock id or an owner id, both of which are hex digests. */
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
 
-/** A microsecond, for times in milliseconds. */
+/** Decimal places for times in milliseconds, which rounds them to a microsecond. */
 const MS_DECIMALS = 3;
-/** Ratios, and whatever else is no whole number. */
+/** Decimal places for ratios and all other fractions. */
 const DECIMALS = 4;
 
 /** Adds the paths under `/api/v1/`. Keys are accepted only in a body, because a URL ends up in logs. */
@@ -58,13 +58,13 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
     );
 }
 
-/** An empty value, as a form sends it, means all stores. */
+/** Reads the `store` parameter. An empty value, as an HTML form sends it, gives undefined, which selects all stores. */
 export function readStore(store: unknown): string | undefined {
   if (store === undefined || typeof store === 'string') return store || undefined;
   throw badQuery('The parameter store names one store');
 }
 
-/** Copies an answer, with its numbers rounded for people to read. */
+/** Copies a response body, with its numbers rounded for people to read. */
 export function roundNumbers(value: unknown, name = ''): unknown {
   if (typeof value === 'number') return Number.isInteger(value) ? value : round(value, name);
   if (Array.isArray(value)) return value.map((item) => roundNumbers(item, name));

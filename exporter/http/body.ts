@@ -7,7 +7,7 @@ import { RequestRefused } from './refusals.js';
 import type { Slots, Turn } from './slots.js';
 
 export interface BodyReading {
-  /** Largest body, also after inflation. */
+  /** Size limit of a body, both before and after decompression. */
   readonly maxBytes: number;
   readonly buffers: BodyBuffers;
   readonly slots: Slots;
@@ -31,8 +31,9 @@ const ONLY_UTF8: Charsets = {
 };
 
 /**
- * For requests that people write by hand: UTF-8 or UTF-16, with or without a byte order mark, and otherwise Latin-1, the
- * default of some Java clients. The bytes decide, because the declared charset is often wrong.
+ * Lenient decoding for hand-written requests. Accepts UTF-8 or UTF-16, with or without a byte order mark, and otherwise
+ * Latin-1, the default of some Java clients. The charset is detected from the bytes, because the declared one is often
+ * wrong.
  */
 export const ANY_CHARSET: Charsets = {
   contentType: /^application\/json *(;|$)/i,
@@ -80,7 +81,7 @@ function encodingOf(request: IncomingMessage): string {
   return (request.headers['content-encoding'] ?? 'identity').trim().toLowerCase();
 }
 
-/** Copies the body into `buffer`, which holds at least as much as its header says, or `maxBytes`. */
+/** Copies the body into `buffer`, which must have room for the Content-Length, or for `maxBytes` if there is none. */
 function collect(
   request: IncomingMessage,
   buffer: Buffer,
@@ -121,7 +122,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // The parser's own words quote the body.
+    // The parser's error message is not passed on, because it quotes the body.
     throw new RequestRefused('bad_json', 'The body is not JSON');
   }
 }
@@ -136,7 +137,7 @@ function overloaded(): RequestRefused {
   return new RequestRefused('overloaded', message, { 'retry-after': '1' });
 }
 
-/** Most buffers kept for the next bodies: more large ones at a time are rare. */
+/** Most buffers kept in the pool. More large bodies than this seldom arrive at the same time. */
 const MAX_SPARE = 4;
 /** Bodies up to this size get a buffer of their own. */
 const SMALL_BYTES = 65_536;
@@ -150,7 +151,10 @@ export class BodyBuffers {
     this.#maxBytes = maxBytes;
   }
 
-  /** A buffer with any content. @param bytes length of the body; undefined when it is not known before its end */
+  /**
+   * Returns an uninitialised buffer for a body.
+   * @param bytes length of the body; undefined if it is not known in advance
+   */
   take(bytes: number | undefined): Buffer {
     if (bytes !== undefined && bytes <= SMALL_BYTES) return Buffer.allocUnsafe(bytes);
     return this.#spare.pop() ?? Buffer.allocUnsafeSlow(this.#maxBytes);

@@ -5,9 +5,12 @@ import type { ReadFile } from '../model/read-file.js';
 export type ListenerName = 'metrics' | 'local';
 
 const LOG_EVERY_MS = 60_000;
-/** Open files besides connections: those to Redis, the log, the program's own. */
+/** File descriptors reserved for everything but HTTP connections: Redis connections, the log and the process itself. */
 const OTHER_FILES = 100;
-/** Where files are short, clients get most of them: a few scrapers are enough. */
+/**
+ * The metrics listener's share of the file descriptors when they are scarce. Lock clients get the rest, because there
+ * are only a few scrapers.
+ */
 const METRICS_SHARE = 0.1;
 
 interface ConnectionsContext {
@@ -17,8 +20,8 @@ interface ConnectionsContext {
 }
 
 /**
- * How many connections each listener takes, and a log line when one is full. Each connection is an open file: without
- * any left the exporter could not even connect to Redis, so the listeners leave some.
+ * Computes the connection limit of each listener, and logs when a listener is full. The limits leave some file
+ * descriptors free, because the exporter could not even connect to Redis without them.
  */
 export class Connections {
   readonly limits: Readonly<Record<ListenerName, number>>;
@@ -28,7 +31,7 @@ export class Connections {
   #loggedMs = Number.NEGATIVE_INFINITY;
   #refused = 0;
 
-  /** @param maxConnections of each listener, as far as the limit of open files allows */
+  /** @param maxConnections the wanted limit of each listener; lowered if the limit of open files requires it */
   constructor(maxConnections: number, context: ConnectionsContext) {
     this.#context = context;
     this.#wanted = maxConnections;
@@ -61,7 +64,7 @@ export class Connections {
   }
 }
 
-/** Most open files of this process; without a limit where the system does not say. */
+/** Reads this process's limit of open files. Returns Infinity if the system does not report one. */
 function readMaxFiles(readFile: ReadFile): number {
   try {
     const [, soft] = /^Max open files +(\d+)/m.exec(readFile('/proc/self/limits')) ?? [];

@@ -19,7 +19,7 @@ import { TlsGate } from './tls.js';
 
 interface ListenOptions {
   readonly clock: Clock;
-  /** Gets the client certificates that are refused. Default: nobody. */
+  /** Log for refused client certificates. Default: they are not logged. */
   readonly log?: Pick<Log, 'warn'>;
   /** Called with an error of the server itself, such as no file descriptor left for a connection. */
   onInternalError(error: unknown): void;
@@ -32,9 +32,9 @@ interface ListenOptions {
 }
 
 /**
- * Time-outs in ms. A request must be here within `requestTimeout`, so that a slow sender cannot occupy a slot. An idle
- * connection is kept longer than clients pause between batches: closing it in the moment of its next use would break
- * that request. The last bounds an answer that nobody reads.
+ * Timeouts in ms. A whole request must arrive within `requestTimeout`, so that a slow sender cannot occupy a slot.
+ * `keepAliveTimeout` is longer than the pause between a client's batches, because closing a connection just as it is
+ * reused would break that request. `SILENCE_MS`, below, ends a connection whose client does not read the response.
  */
 const SERVER_TIMES = {
   headersTimeout: 10_000,
@@ -45,7 +45,7 @@ const SERVER_TIMES = {
 const SILENCE_MS = 120_000;
 
 /**
- * Starts a server. `localhost` means 127.0.0.1, whatever the system makes of it, so that both sides mean the same.
+ * Starts a server. `localhost` always binds 127.0.0.1, however the system resolves it, so that client and server agree.
  * @throws RedisLockError `listen_failed`, naming the address and the reason
  */
 export async function listen(
@@ -62,7 +62,7 @@ export async function listen(
 
 /** A server that listens; made by {@link listen}. */
 export class Listener {
-  /** As it can be reached: `127.0.0.1:9723`, `[::1]:9723`, `unix:/path`. The port is the real one. */
+  /** The bound address with the actual port, such as `127.0.0.1:9723`, `[::1]:9723` or `unix:/path`. */
   address = '';
   readonly #server: Server;
   readonly #options: ListenOptions;
@@ -138,7 +138,7 @@ export class Listener {
     sendRefusal(request, response, { id: 'bad_request', message }, this.#options.clock);
   }
 
-  /** With 403, because after a 400 a client would drop its events. */
+  /** Refuses plain HTTP on a TLS port. The status is 403, because after a 400 a lock client would drop its events. */
   #refusePlain(request: IncomingMessage, response: ServerResponse): void {
     const message = 'This port speaks TLS only: use https:// in the address of the exporter';
     this.#options.countRefusal('forbidden');
@@ -150,7 +150,10 @@ export class Listener {
     );
   }
 
-  /** A connection whose answer ends while the server closes would stay open until its idle time is over. */
+  /**
+   * Records a socket's current response. During shutdown, also closes the connection when the response ends, because it
+   * would otherwise stay open until the keep-alive timeout.
+   */
   #watch(response: ServerResponse, socket: Socket): void {
     this.#answers.set(socket, response);
     if (this.#closed) response.setHeader('connection', 'close');
@@ -165,7 +168,7 @@ function isReadable(url: string | undefined): boolean {
   return url === undefined || url.startsWith('/') || URL.canParse(url, 'http://localhost');
 }
 
-/** With the port that the system chose. */
+/** The address that the server is bound to, including the port that the system chose. */
 function readBound(server: Server, wanted: ListenAddress): ListenAddress {
   const bound = server.address();
   if (bound === null || typeof bound === 'string') return wanted;

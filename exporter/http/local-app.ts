@@ -37,25 +37,25 @@ export interface LocalAppOptions extends BatchHandlerOptions, AppContext {
   readonly answersOf: AnswersOf;
   /** Receives the parsed report of a lost lock. @throws RequestRefused */
   receiveLoss(body: unknown): LossAnswer;
-  /** Adds the pages for people. */
+  /** Adds the routes of the web UI. */
   addPages(app: Express): void;
   readonly limits?: Partial<typeof LOCAL_LIMITS>;
 }
 
 const LOCAL_LIMITS = {
-  /** Largest body, also after inflation. */
+  /** Size limit of a body, both before and after decompression. */
   maxBodyBytes: MAX_BODY_BYTES,
   /** Batches being read at the same time; bounds the memory for bodies. */
   maxBatches: 64,
 };
-/** A body of 1 MB takes some milliseconds; one that takes longer than this gives way when others wait. */
+/** Time after which reading a body may be aborted if all slots are taken. A body of 1 MB needs only milliseconds. */
 const BODY_TURN_MS = 1000;
 
 /**
- * Ingest and the JSON API. Every answer is JSON, also to what cannot be understood.
+ * Creates the app that receives event batches and serves the JSON API. It responds in JSON, even to invalid requests.
  *
- * Batches go past Express unless their address is written in another way: Express gives each request another
- * prototype, for which V8 makes new hidden classes all the time.
+ * Batches posted to exactly `EVENTS_PATH` bypass Express, because Express changes the prototype of each request, which
+ * makes V8 create new hidden classes all the time. Other spellings of the URL go through Express.
  */
 export function createLocalApp(options: LocalAppOptions): RequestListener {
   const app = createBareApp();
@@ -103,7 +103,8 @@ function createBatchHandler(options: BatchHandlerOptions, reading: BodyReading) 
       if (request.destroyed) return options.countBatch('aborted');
       const body = await readJsonBody(request, reading);
       if (body === undefined) return options.countBatch('aborted');
-      // Checked again after a slow body, because events accepted after the last scrape would be lost.
+      // Check again for a shutdown that began while the body was read, because events accepted after the last scrape
+      // would be lost.
       checkOpen(options);
       const result = options.receiveBatch(body);
       sendJson(response, result.status, result.status === 200 ? result.answer : result.refusal);

@@ -3,15 +3,22 @@ import { compare } from 'bcryptjs';
 import type { Clock } from '../../contract/clock.js';
 import { RequestRefused } from './refusals.js';
 
-/** Bcrypt ignores all after 72 bytes, so one user can have many valid passwords. */
+/**
+ * Most cached logins. A limit is needed because bcrypt ignores everything after 72 bytes, so one user can have many
+ * valid passwords.
+ */
 const MAX_REMEMBERED = 1000;
 export const MAX_PENDING_CHECKS = 8;
-/** After a wrong password, bcrypt rests this many times as long as it worked: it gets a tenth of the time. */
+/**
+ * After a wrong password, checks pause for this many times as long as that check took. Wrong passwords can therefore
+ * use only a tenth of the thread's time.
+ */
 const REST_FACTOR = 9;
 
 /**
- * Checks the passwords of web users. Bcrypt shares the thread with the watch and with ingest, so checks run one at a
- * time, and successes are remembered as keyed digests that include the hash: a changed password ends them.
+ * Checks the passwords of web users. Checks run one at a time, because bcrypt runs on the thread that also handles key
+ * changes and client events. Successful logins are cached as HMACs that include the bcrypt hash, so changing a password
+ * invalidates them.
  */
 export class Logins {
   readonly #users: () => ReadonlyMap<string, string>;

@@ -1,3 +1,6 @@
+// Handles `POST /v1/losses`, by which an application in any language reports that it has lost a lock. Parsing is
+// lenient, because a refused report raises no alert. A store is one monitored Redis database.
+
 import { parseJson } from '../findings/state-format.js';
 import { matcherOf } from '../libraries/patterns.js';
 import { MAX_KEPT_KEY_BYTES } from '../model/revealed.js';
@@ -8,7 +11,7 @@ import { RequestRefused } from './refusals.js';
 
 export const LOSSES_PATH = '/v1/losses';
 
-/** The names of each field, in lower case and without separators. */
+/** The accepted spellings of each field, matched after lower-casing the name and removing its separators. */
 export const FIELD_NAMES = {
   key: /^(lock|redis)?key$/,
   store: /^store$/,
@@ -16,10 +19,10 @@ export const FIELD_NAMES = {
   holdMs: /^h[eo]ld(time)?(ms|millis)$/,
   leaseMs: /^lease(time)?(ms|millis)$/,
 } as const;
-/** A number in quotes. `Number` alone would also read `0x10` and `Infinity`. */
+/** Matches a decimal number sent as a string. `Number` alone would also accept `0x10` and `Infinity`. */
 export const DECIMAL = /^\s*[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?\s*$/;
 export const MAX_TIME_MS = 365 * 24 * 3_600_000;
-/** A longer name of a holder is cut, because a refusal would cost the page. */
+/** A longer holder name is truncated instead of refused, because a refused report would raise no alert. */
 const MAX_HOLDER_LENGTH = 200;
 const MAX_LISTED_STORES = 10;
 
@@ -44,18 +47,18 @@ export function receiveLoss(body: unknown, stores: KnownStores): LossAnswer {
 }
 
 function readReport(body: unknown): LossReport & { readonly store: string | undefined } {
-  // An HTTP client that is given JSON as a text may encode it again.
+  // Parse a string once more, because an HTTP client that is given JSON text may encode it a second time.
   const fields = readFields(typeof body === 'string' ? parseJson(body) : body);
   const key = Buffer.from(readText('key', fields.key) ?? '').toString('latin1');
   if (key === '' || key.length > MAX_KEPT_KEY_BYTES)
     throw badReport(`The field key must be the lock’s key in Redis, of 1 to ${MAX_KEPT_KEY_BYTES} bytes`);
-  // A pid is a name too. Any other value is ignored, because a refusal would cost the page.
+  // The holder may be a number, such as a pid. Other types are ignored, because a refused report would raise no alert.
   const holder = ['string', 'number'].includes(typeof fields.holder) ? String(fields.holder) : undefined;
   return {
     key,
     // PHP gives false for a variable that is not set.
     store: fields.store === false ? undefined : readText('store', fields.store),
-    // The copy frees a long text, which a slice would keep in memory.
+    // Copy through a Buffer, because a slice alone would keep the whole original string in memory.
     holder: holder && Buffer.from(holder.slice(0, MAX_HOLDER_LENGTH)).toString(),
     holdMs: readMs('holdMs', fields.holdMs),
     leaseMs: readMs('leaseMs', fields.leaseMs),
@@ -78,14 +81,17 @@ function readFields(body: unknown): Partial<Record<keyof typeof FIELD_NAMES, unk
   return fields;
 }
 
-/** A shell or PHP writes a text of digits as a number. */
+/** Reads a string field. Also accepts an integer, because a shell or PHP writes a string of digits as a number. */
 function readText(name: string, value: unknown): string | undefined {
   if (value === undefined || typeof value === 'string') return value;
   if (Number.isSafeInteger(value)) return String(value);
   throw badReport(`The field ${name} must be a text`);
 }
 
-/** 0 and less are unknown: serializers write 0 for a missing value, and Redisson's lease is -1 with its watchdog. */
+/**
+ * Reads a duration in ms. 0 and negative values mean unknown, because serializers write 0 for a missing value, and
+ * Redisson's lease is -1 with its watchdog.
+ */
 function readMs(name: string, value: unknown): number | undefined {
   const isDecimal = typeof value === 'string' && (DECIMAL.test(value) || value.trim() === '');
   const ms = isDecimal ? Number(value) : (value ?? 0);
@@ -100,7 +106,10 @@ function findStore(name: string, { byName }: KnownStores): Store {
   throw new RequestRefused('wrong_store', message);
 }
 
-/** The store that knows most about the key. Among the databases that `--discover` has added, a tie goes to the first. */
+/**
+ * Picks the store (monitored database) for a report that names none: the store that knows most about the key. In a tie
+ * the first wins if all the others were added by `--discover`. Any other tie is refused.
+ */
 function guessStore(report: LossReport, stores: KnownStores): Store {
   const all = [...stores.byName.values()];
   const ranks = all.map((store) => store.reportedLosses.rank(report));

@@ -9,7 +9,7 @@ import { type AppContext, closeApp, createBareApp, RequestRefused, refuseMethod 
 import { Slots, type Turn } from './slots.js';
 
 export interface MetricsAppOptions extends AppContext {
-  /** The page in pieces; called once per scrape, abandoned when the client goes away. */
+  /** Renders the metrics page in chunks. Called once per scrape, and abandoned when the client disconnects. */
   renderMetrics(connection: Socket): AsyncIterable<string>;
   /** Called when the last page rendered for this connection was sent to its end. */
   scraped?(connection: Socket): void;
@@ -19,13 +19,13 @@ export interface MetricsAppOptions extends AppContext {
   isReady(): boolean;
   /** The address of the listener that has the API. */
   localAddress?(): string;
-  /** Web users, who alone may scrape where there are any. The health routes need no login. */
+  /** Checks the logins of web users. If any exist, only they may scrape. The health routes need no login. */
   readonly logins?: Logins | undefined;
 }
 
-/** More scrapes at a time are refused: two Prometheus servers and a person are three. */
+/** Most concurrent scrapes; more are refused. Two Prometheus servers and a person need only three. */
 const MAX_SCRAPES = 16;
-/** Prometheus gives up after 10 s by default, so a page that takes longer gives way when others wait. */
+/** Time after which a scrape may be aborted if all slots are taken. It is Prometheus's default scrape timeout. */
 const SCRAPE_TURN_MS = 10_000;
 
 const NO_API =
@@ -42,9 +42,9 @@ const LANDING_PAGE = `<!doctype html>
 `;
 
 /**
- * `/metrics`, `/-/healthy`, `/-/ready` and a link at `/`, and nothing else. There are no conditional answers: a scrape is always
- * 200 with a page, or fails. A page that fails half-way is cut off, so that Prometheus drops it instead of
- * taking half of it for the whole.
+ * Creates the app that serves only `/metrics`, `/-/healthy`, `/-/ready` and a link at `/`. It sends no conditional
+ * responses (304), so a scrape either gets 200 with a page, or fails. If rendering fails halfway, the connection is
+ * cut, so that Prometheus does not accept a partial page.
  */
 export function createMetricsApp(options: MetricsAppOptions): RequestListener {
   const app = createBareApp();
@@ -106,7 +106,7 @@ async function sendPage(
   };
   const gone = whenGone(request, response);
   const pieces = options.renderMetrics(request.socket)[Symbol.asyncIterator]();
-  // The first piece comes before the status: a page that fails at once is answered as an error.
+  // Render the first chunk before sending the status, so that an immediate failure gets an error response.
   let piece = await Promise.race([pieces.next(), gone]);
   if (piece) response.writeHead(200, headers);
   const body = isGzip ? gzipInto(response, gone, options) : response;
@@ -142,8 +142,8 @@ function gzipInto(
 }
 
 /**
- * Resolves when nobody waits for the answer any more. A pipelined answer whose turn never came gets no `close` of its
- * own when the connection ends, so the connection is watched too.
+ * Resolves when the response or its connection closes. Both are needed, because a pipelined response that is still
+ * queued emits no `close` when the connection ends.
  */
 function whenGone(request: IncomingMessage, response: ServerResponse): Promise<undefined> {
   const { socket } = request;

@@ -6,7 +6,7 @@ import { REFUSALS, type RefusalId } from '../../contract/wire/refusals.js';
 
 export interface RefusalNote {
   readonly id: RefusalId;
-  /** One sentence that says what to do; holds nothing of the request. */
+  /** One sentence that says what to do. It never quotes the request. */
   readonly message: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -29,8 +29,8 @@ export function noteOf(error: unknown, onInternalError: (error: unknown) => void
 }
 
 /**
- * How long, and for how many bytes, a refused body is read on and thrown away. A client that still writes would
- * otherwise be cut off by a reset, and never see why.
+ * How long, and for how many bytes, the body of a refused request is still read and discarded. A client that is still
+ * sending would otherwise get a TCP reset, and never see the error response.
  */
 const LINGER_MS = 1000;
 const LINGER_BYTES = 16 * 1_048_576;
@@ -48,8 +48,8 @@ export function sendJson(
 }
 
 /**
- * Sends a refusal. When the body was not read to its end the connection is closed after the answer, and the
- * rest of the body is read for a moment only. An answer that has begun already is cut off instead.
+ * Sends an error response. If the request body was not fully read, the rest is drained briefly and the connection is
+ * then closed. If a response has already begun, the connection is cut instead.
  */
 export function sendRefusal(
   request: IncomingMessage,
@@ -73,7 +73,7 @@ export function sendRefusal(
   linger(request, clock, () => response.end());
 }
 
-/** As text: Node sends it with the headers in one piece, where bytes would make two. */
+/** Returns a string, because Node sends a string in one piece with the headers, and a Buffer as a second piece. */
 function encodeJson(value: unknown): string {
   return `${JSON.stringify(value ?? null)}\n`;
 }
@@ -115,13 +115,13 @@ export interface AppContext {
   readonly clock: Clock;
   /** Called with an error that a callback threw, which is a bug of this program and no problem of the request. */
   onInternalError(error: unknown): void;
-  /** Counts a refused request. Not called for a batch: those have their own counter. */
+  /** Counts a refused request. Not called for event batches, which have their own counter. */
   countRefusal(id: RefusalId): void;
-  /** Called for each request that `countRefusal` counts and that gets an answer. */
+  /** Called with each refused request that gets an error response, after `countRefusal` has counted it. */
   onRefused?(request: IncomingMessage, note: RefusalNote): void;
 }
 
-/** An app that reveals nothing about itself, and takes paths literally. */
+/** Creates an Express app without `X-Powered-By` or ETags, whose routes match case and trailing slashes exactly. */
 export function createBareApp(): Express {
   const app = express();
   app.disable('x-powered-by');
@@ -132,7 +132,7 @@ export function createBareApp(): Express {
   return app;
 }
 
-/** Refuses the methods of a path that no handler before took. */
+/** Returns a handler that responds with 405. Add it after the handlers of the methods that the path allows. */
 export function refuseMethod(allow: string): RequestHandler {
   return () => {
     throw new RequestRefused('method_not_allowed', `This path takes ${allow} only`, { allow });
@@ -140,8 +140,8 @@ export function refuseMethod(allow: string): RequestHandler {
 }
 
 /**
- * Adds the last handlers: unknown paths and thrown errors are answered in JSON, without internal details. A wrong path
- * is answered with the right ones: people often mistake one listener for the other.
+ * Adds the final handlers, which respond to unknown paths and thrown errors in JSON, without internal details. The 404
+ * response lists the valid paths, because people often confuse the metrics port and the API port.
  */
 export function closeApp(
   app: Express,

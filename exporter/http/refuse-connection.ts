@@ -10,8 +10,8 @@ export type ConnectionRefusal =
   | 'method_not_allowed';
 
 /**
- * Ends a connection on which no request could be read: broken HTTP, headers too large, or too slow. Says so in JSON,
- * unless an answer has begun there already or the client is gone.
+ * Ends a connection on which no request could be read: broken HTTP, headers too large, or too slow. Sends a JSON error
+ * first, unless a response has already begun or the client is gone.
  * @returns the refusal that was sent, if any
  */
 export function refuseConnection(
@@ -34,7 +34,7 @@ export function refuseConnection(
   }
 }
 
-/** Ends a connection that asks to be a tunnel (CONNECT): nothing is passed on here. */
+/** Refuses a CONNECT request and ends its connection, because the exporter is not a proxy. */
 export function refuseTunnel(socket: Duplex): ConnectionRefusal {
   return endWith(socket, 'method_not_allowed', 'CONNECT is not taken here: this is no proxy');
 }

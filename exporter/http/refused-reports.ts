@@ -3,24 +3,24 @@ import type { Clock } from '../../contract/clock.js';
 import type { Log, LogFields } from '../model/log.js';
 import type { RefusalNote } from './refusals.js';
 
-/** Also matches a mistyped address, such as `/api/v1/losses` or `/v1/loss/`. */
+/** Matches the URL for reporting a lost lock, even if mistyped as `/api/v1/losses` or `/v1/loss/`. */
 const REPORT_URL = /^[^?]*\/loss/i;
 const REPEAT_LOG_MS = 60_000;
 
-/** Refusals of one cause since its last line, and the fields of the latest. */
+/** For one cause: the number of refusals since it was last logged, and the log fields of the latest refusal. */
 interface Unlogged {
   readonly reports: number;
   readonly fields: LogFields;
 }
 
 /**
- * Logs refused reports of lost locks, because their senders usually ignore the answer. The first refusal of a cause is
- * logged at once. Further ones are counted, and logged as one line a minute.
+ * Logs refused reports of lost locks, because their senders usually ignore the response. The first refusal for each
+ * cause is logged at once. Further ones are counted, and logged as one line a minute.
  */
 export class RefusedReports {
   readonly #clock: Pick<Clock, 'setTimer'>;
   readonly #log: Log;
-  /** Has each cause that was logged in the last minute. */
+  /** Pending refusals for each cause that was logged in the last minute. The value is undefined if none are pending. */
   readonly #unlogged = new Map<string, Unlogged | undefined>();
 
   constructor({ clock, log }: { readonly clock: Pick<Clock, 'setTimer'>; readonly log: Log }) {
@@ -28,10 +28,11 @@ export class RefusedReports {
     this.#log = log;
   }
 
-  /** Ignores a request that is no report. */
+  /** Records a refused request if it was a report of a lost lock, and ignores any other. */
   add({ url = '', socket }: IncomingMessage, { id, message }: RefusalNote): void {
     if (!REPORT_URL.test(url)) return;
-    // Only this id has several causes, which are the fields. Its messages are fixed texts.
+    // `bad_query` covers every invalid field, so its message identifies the cause. The messages are fixed texts, which
+    // bounds the number of causes.
     const cause = id === 'bad_query' ? message : id;
     const isRepeat = this.#unlogged.has(cause);
     const reports = (this.#unlogged.get(cause)?.reports ?? 0) + 1;

@@ -1,11 +1,11 @@
 import type { Clock } from '../../contract/clock.js';
 
 export interface Turn {
-  /** Called when the slot is given to another; to be set by the work. */
+  /** Aborts the work. The work sets this callback, and `Slots` calls it when it gives the slot to newer work. */
   giveUp: () => void;
 }
 
-/** How many may work at a time, and for how long nobody else may take their slots. */
+/** `limit` is the number of slots. `turnMs` is how long work may run before newer work can take its slot. */
 interface SlotOptions {
   readonly clock: Pick<Clock, 'monoMs'>;
   readonly limit: number;
@@ -24,7 +24,7 @@ export class Slots {
     this.#options = options;
   }
 
-  /** Does the work in a slot, which is free again however it ends; undefined when there is none. */
+  /** Runs the work in a slot, and frees the slot when the work succeeds or fails. Undefined if no slot is available. */
   run<T>(work: (turn: Turn) => Promise<T>): Promise<T> | undefined {
     const nowMs = this.#options.clock.monoMs();
     if (this.#turns.size >= this.#options.limit && !this.#endOldest(nowMs)) return undefined;

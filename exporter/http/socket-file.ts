@@ -4,15 +4,15 @@ import { dirname } from 'node:path';
 import type { Clock } from '../../contract/clock.js';
 
 const MAX_PATH_BYTES = 107;
-/** A server that does not even accept for that long is busy, not dead. */
+/** Timeout for probing an existing socket. A server that neither accepts nor refuses in this time counts as alive. */
 const PROBE_MS = 1000;
-/** Whoever may write to the socket may connect: owner and group, nobody else. */
+/** Lets only the owner and the group write to the socket file, which is the permission needed to connect. */
 const SOCKET_UMASK = 0o117;
 
 /**
- * Makes a path free to listen at: a socket file that a killed process left behind is removed, once a connection
- * to it was refused. Never removes a file of another kind, or a socket that somebody serves. Two processes
- * that start at one path in the same instant may both find it dead; the later one then has it.
+ * Removes a stale socket file that a killed process left at the path. A socket is stale if it refuses a connection.
+ * Never removes a file of another kind, or a socket that is in use. If two processes start in the same instant, both
+ * may find the socket stale, and the later one gets the path.
  *
  * @returns why the path cannot be used, or undefined
  */
@@ -32,7 +32,7 @@ export async function clearSocketPath(path: string, clock: Clock): Promise<strin
   );
 }
 
-/** Runs a call that makes a socket file, with rights for owner and group only from its first moment. */
+/** Runs a call that creates a socket file under {@link SOCKET_UMASK}, so that other users never have access to it. */
 export function withSocketRights<T>(make: () => T): T {
   const before = process.umask(SOCKET_UMASK);
   try {
@@ -42,7 +42,7 @@ export function withSocketRights<T>(make: () => T): T {
   }
 }
 
-/** Nobody serves the socket: a connection is refused. Any other answer, or none, counts as life. */
+/** Whether nobody listens on the socket: it refuses a connection, or is gone. False on any other error or a timeout. */
 function isDead(path: string, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = connect({ path });

@@ -8,9 +8,9 @@ import type { Log } from '../model/log.js';
 interface TlsGateOptions {
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'> | undefined;
-  /** Asked for each connection; returns the same object while nothing changes. */
+  /** Returns the current TLS settings, as the same object while they are unchanged. Called for each connection. */
   readonly tls: () => ServerTls;
-  /** Time from connecting to the end of the handshake, however the bytes trickle in. */
+  /** Time limit from connecting to the end of the handshake. Bytes that trickle in do not extend it. */
   readonly handshakeMs: number;
   countRefusal(reason: 'request_timeout' | 'bad_request' | 'unauthorized'): void;
 }
@@ -20,13 +20,16 @@ const HANDSHAKE_RECORD = 0x16;
 const LOG_EVERY_MS = 60_000;
 
 /**
- * Does the TLS handshake before an HTTP server gets a connection. A connection that does not begin with a handshake
- * is passed on as it is, so that the server can refuse it in words; `node:https` would only hang up.
+ * Does the TLS handshake before an HTTP server gets a connection. A connection that does not begin with a handshake is
+ * passed on as it is, so that the server can send an error message; `node:https` would only hang up.
  */
 export class TlsGate {
   readonly #options: TlsGateOptions;
   readonly #serve: (socket: Socket) => void;
-  /** Connections before the end of their handshake, by their endpoints: a TLS socket does not name its TCP socket. */
+  /**
+   * Connections whose handshake has not finished. They are keyed by addresses and port, because a TLS socket does not
+   * expose its TCP socket.
+   */
   readonly #pending = new Map<string, { readonly socket: Socket; readonly settle: () => void }>();
   readonly #loggedMs = new Map<string, number>();
   #current: { readonly tls: ServerTls; readonly server: Server } | undefined;
@@ -69,7 +72,10 @@ export class TlsGate {
     });
   }
 
-  /** A new server for new settings, so that no session of the old ones can be resumed. */
+  /**
+   * Returns the TLS server for the current settings. Changed settings get a new server, so that no TLS session from the
+   * old settings can be resumed.
+   */
   #tlsServer(): Server {
     const tls = this.#options.tls();
     if (this.#current?.tls === tls) return this.#current.server;
@@ -111,7 +117,10 @@ export class TlsGate {
 }
 
 const NONE = 'none was given';
-/** Node.js writes a name with special characters as JSON, so that it cannot pass for two. */
+/**
+ * Matches one `type:name` entry of `subjectaltname`. Node.js quotes a name with special characters as a JSON string, so
+ * that one name cannot be mistaken for two.
+ */
 const ALT_NAME = /(?:^|, )([\w ]+):("(?:[^"\\]|\\.)*"|[^,]*)/g;
 
 function whyRefused(socket: TLSSocket, { clientCert, allowedNames }: ServerTls): string | undefined {

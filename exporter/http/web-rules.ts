@@ -8,13 +8,16 @@ interface WebRulesOptions {
   readonly isLimited: boolean;
 }
 
-/** Adds the `headers` of the web configuration to each answer, and applies its `rate_limit`. The app's own headers win. */
+/**
+ * Adds the `headers` of the web configuration to each response, and applies its `rate_limit`. The app's own headers
+ * win.
+ */
 export function withWebRules(
   app: RequestListener,
   web: () => WebConfig,
   { clock, isLimited }: WebRulesOptions,
 ): RequestListener {
-  /** The time at which the whole burst is allowed again. */
+  /** State of the rate limit: the time at which its token bucket is full again. */
   let fullAtMs = Number.NEGATIVE_INFINITY;
   return (request, response) => {
     const { headers, rateLimit } = web();
