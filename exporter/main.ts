@@ -37,7 +37,10 @@ import { addPages } from './web/pages.js';
 
 export interface ExporterContext extends InferenceSurroundings {
   readonly version: string;
-  /** Add Node's process metrics. Default true; each true starts watches that last with the process. */
+  /**
+   * Add Node's process metrics. Default true. Each exporter that adds them starts monitors that run until the process
+   * ends.
+   */
   readonly processMetrics?: boolean;
 }
 
@@ -45,25 +48,27 @@ export interface ExporterContext extends InferenceSurroundings {
 export interface RunningExporter {
   /** `http://host:port` or `https://host:port`, with the real port. */
   readonly metricsAddress: string;
-  /** The same, or `unix:/path`. */
+  /** Address of the listener for events, the API and the web UI: a URL like `metricsAddress`, or `unix:/path`. */
   readonly localAddress: string;
   /**
-   * Applies settings that were read again. With problems, the earlier ones stay in force. Options of the process keep their
-   * values until a restart. Never rejects.
+   * Applies reloaded settings. If they are invalid, the earlier settings stay in force. Process-wide options, such as
+   * the listen addresses, keep their values until a restart. Never rejects.
    */
   reload(reading: ConfigReading): Promise<void>;
   /**
-   * Ends it in order: sampling; after the grace, in which events are still accepted and metrics served, the local
-   * listener, which refuses with 503 for up to a second (not longer than the grace) before it closes; the metrics
-   * last. May be repeated. Never rejects.
+   * Shuts the exporter down. During the grace period (`shutdownGraceMs`) it still accepts events and serves metrics.
+   * Then the local listener responds with 503 for up to a second, and no longer than the grace period. Finally the
+   * stores are closed, then the local listener, and the metrics listener last. Safe to repeat. Never rejects.
    *
    * @param how default `after-grace`; `after-scrape` also waits until a scrape has shown all counts, up to
-   *   `finalScrapeWaitMs`; `at-once` leaves out the grace
+   *   `finalScrapeWaitMs`; `at-once` skips the grace period
    */
   stop(how?: StopMode): Promise<void>;
 }
 
-/** How long clients are asked to come back later before nobody answers them: one round of their retries. */
+/**
+ * How long the local listener responds with 503 at shutdown before it closes. Covers one round of the clients' retries.
+ */
 const REFUSE_MS = 1000;
 const VERDICT_MAX_AGE_MS = 4000;
 const CLOSE_GRACE_MS = 1000;
@@ -133,7 +138,10 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
 
 export type StatusAnswer = ReturnType<Exporter['status']>;
 
-/** `starting` → `serving` → `closing`: events are refused, and the counts stand still until the last scrape. */
+/**
+ * Wires the listeners to the stores, each of which monitors one Redis database. The phases are `starting`, `serving`
+ * and `closing`. While closing, events are refused, so that the counters no longer change before the last scrape.
+ */
 class Exporter implements RunningExporter {
   readonly #settings: Settings;
   readonly #context: ExporterContext;
@@ -141,7 +149,7 @@ class Exporter implements RunningExporter {
   readonly #onInternalError: OnInternalError;
   readonly #web: (() => WebConfig) | undefined;
   readonly #logins: Logins | undefined;
-  /** In the order in which they close. */
+  /** The open listeners, in the order in which they are closed. */
   readonly #listeners: Listener[] = [];
   metricsAddress = '';
   localAddress = '';
@@ -164,7 +172,8 @@ class Exporter implements RunningExporter {
 
   async start(): Promise<void> {
     const { metricsListen, localListen, store, stores } = this.#settings;
-    // Before listening, because the local listener refuses every request until the stores run.
+    // Load before listening, to shorten the time in which the local listener refuses requests because no store runs
+    // yet.
     await this.#parts.stores.load(storesOf(this.#settings));
     try {
       this.metricsAddress = await this.#listen('metrics', metricsListen, this.#metricsApp());
@@ -173,7 +182,8 @@ class Exporter implements RunningExporter {
       await this.#closeAll();
       throw error;
     }
-    // After listening, so that a second exporter with the same settings ends before it touches the file.
+    // Start the stores after listening, so that a second exporter with the same settings fails on the busy port before
+    // it touches the state file.
     await this.#applyStores(this.#settings, storesOf(this.#settings));
     this.#phase = 'serving';
     const [metrics, local] = [reachable(this.metricsAddress), reachable(this.localAddress)];
@@ -208,7 +218,8 @@ class Exporter implements RunningExporter {
       log.warn('some settings change only with a restart', {
         options: fixed.map((option) => OPTIONS[option].flag).join(' '),
       });
-    // The listener keeps its address, so keys must not be shown because the new one would be local.
+    // A bare Redis address turns on `--reveal-keys` if `--local-listen` is local. A changed `--local-listen` needs a
+    // restart, so keep the old `revealKeys` too, or keys could appear on a listener that other machines still reach.
     if (fixed.includes('localListen') && reading.config.origins.revealKeys === ADDRESS)
       fixed.push('revealKeys');
     const running = Object.fromEntries(fixed.map((option) => [option, this.#settings[option]]));
@@ -254,7 +265,10 @@ class Exporter implements RunningExporter {
     finalScrape.logUnseen(waitMs > 0 ? 'warn' : 'info');
   }
 
-  /** Accepts no more events, so that counts stand still: clients keep theirs for the next exporter. Returns since when. */
+  /**
+   * Stops accepting events, so that the counters no longer change. Clients keep their unsent events for the next
+   * exporter. Returns the monotonic time of the first call.
+   */
   #refuse(): number {
     this.#phase = 'closing';
     for (const store of this.#parts.stores.all()) store.freeze();
@@ -306,7 +320,10 @@ class Exporter implements RunningExporter {
     });
   }
 
-  /** Judging reads every resource and held lock, so scrapes in quick succession share one result, unless a lock was lost. */
+  /**
+   * Updates the metrics of the health verdict. This reads every resource and held lock, so scrapes in quick succession
+   * share one result, unless a lock was lost in between.
+   */
   #publishVerdicts(): void {
     const { clock } = this.#context;
     const { stores, ingest, metrics } = this.#parts;
@@ -342,7 +359,10 @@ class Exporter implements RunningExporter {
     });
   }
 
-  /** In the order in which people read it. Holds no URL of Redis, no key and no token. */
+  /**
+   * Builds the response of `/api/v1/status`, with its fields ordered for people. It contains no Redis URL, key or
+   * token.
+   */
   status(chosen: readonly Store[]) {
     const { epoch, startedAtMs, startedMonoMs, metrics, ingest } = this.#parts;
     const { store, sampler, producers, ledger, stores } = statusOfStores(chosen, ingest.producersByStore());

@@ -7,19 +7,19 @@ import { startExporter } from './main.js';
 import { busyMs } from './metrics/process.js';
 import { readRegularFile } from './model/read-file.js';
 
-/** A terminal and npm both pass Ctrl-C on, so that one press arrives twice. */
+/** Signals within this time count as one. A terminal and npm both pass Ctrl-C on, so that one press arrives twice. */
 const SAME_PRESS_MS = 500;
 
 /**
- * The program as a process: the command line on the exporter, with this process's arguments, environment, files,
- * output and signals. A second signal ends the process at once, without the grace.
+ * Runs the CLI with this process's arguments, environment, files, output and signals. A second SIGTERM or SIGINT ends
+ * the process at once, without the shutdown grace period.
  *
  * @param version given by the single executable, which has no package.json
  * @returns the exit status, when all is done
  */
 export function runProgram(version = packageVersion()): Promise<number> {
   const clock = systemClock();
-  // A reader that goes away must not end the exporter.
+  // Ignore write errors, so that a closed pipe does not crash the exporter.
   process.stdout.on('error', () => {});
   process.stderr.on('error', () => {});
   const tools: CliTools = {
@@ -60,7 +60,7 @@ function packageVersion(): string {
   return createRequire(import.meta.url)('redis-lock-exporter/package.json').version;
 }
 
-/** On standard error, so that the answer to a command can be piped. */
+/** Prompts the user on standard error, so that the command's standard output can be piped. */
 async function askPerson(question: string): Promise<string> {
   const { createInterface } = await import('node:readline/promises');
   const terminal = createInterface({ input: process.stdin, output: process.stderr });

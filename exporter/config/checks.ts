@@ -13,7 +13,7 @@ type AddProblem = (option: OptionName, text: string) => void;
 
 /**
  * Checks individually valid settings against each other, and checks the files that they name.
- * @param settings an invalid value is undefined, and causes no further problem
+ * @param settings values that failed to parse are undefined here, and are not reported again
  */
 export function checkSettings(
   settings: Partial<Settings>,
@@ -27,7 +27,8 @@ export function checkSettings(
   const web =
     webConfigFile &&
     orProblem(problems, sources.webConfigFile.subject, () => readWebConfig(webConfigFile, readFile));
-  // A web configuration with a problem may have users.
+  // Without any login, the local listener needs a token or a local address. The check is skipped if the web
+  // configuration is invalid, because that file may define users.
   if (web ? web.users.size === 0 && !web.isByProxy : webConfigFile === undefined)
     checkLocalOnly(settings, addProblem);
   checkPorts(settings, addProblem);
@@ -66,7 +67,8 @@ function checkCommandLogin(settings: Partial<Settings>, sources: Sources, addPro
   const { clientCertFile, clientKeyFile, webUser, webPassword, webPasswordFile } = settings;
   if (clientCertFile && !clientKeyFile) addProblem('clientCertFile', 'needs --client-key-file too');
   if (clientKeyFile && !clientCertFile) addProblem('clientKeyFile', 'needs --client-cert-file too');
-  // The chart sets the variable from a Secret that may lack the password, which must not keep a pod from starting.
+  // A user from REDIS_LOCK_WEB_USER may lack a password. The Helm chart sets that variable from a Secret that may have
+  // no password, and the pod must still start.
   if (webUser && !webPassword && !webPasswordFile && !sources.webUser.subject.includes('REDIS_LOCK_WEB_USER'))
     addProblem('webUser', 'needs --web-password-file or REDIS_LOCK_WEB_PASSWORD too');
   if (webPasswordFile && !webUser) addProblem('webPasswordFile', 'needs --web-user too');
@@ -107,7 +109,10 @@ const CERTIFICATE = /^-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----/m;
 const PRIVATE_KEY = /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m;
 const ENCRYPTED_KEY = /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m;
 
-/** Problems never quote the contents of a file. */
+/**
+ * Checks that the CA, certificate and key files are PEM, and that the key fits the certificate. Problems never quote a
+ * file's contents.
+ */
 function checkCertificates(
   [caOption, certOption, keyOption]: readonly [OptionName, OptionName, OptionName],
   files: FileTexts,

@@ -6,7 +6,10 @@ const ENDPOINT = '(?:[\\w.-]+|\\[[\\da-f:.]+\\])(?::\\d{1,5})?';
 const SCHEME = '[a-z+]+://';
 
 const BARE = new RegExp(`^(?:[^/@]*[,;]\\s*)?${OPTION}`, 'i');
-/** After a scheme, only hosts may come before the option, because the password of a URL may contain anything. */
+/**
+ * Matches a connection string that begins with a scheme. Only hosts may come before the option, so that a URL whose
+ * password contains text like `,ssl=` does not match.
+ */
 const AFTER_SCHEME = new RegExp(`^${SCHEME}(?:${ENDPOINT}\\s*[,;]\\s*)+${OPTION}`, 'i');
 
 /** Ports on which Azure expects TLS, so that its strings may leave `ssl=true` out. */
@@ -17,7 +20,7 @@ export function isConnectionString(text: string): boolean {
   return BARE.test(text) || AFTER_SCHEME.test(text);
 }
 
-/** Says how to write a connection string as a URL and options, in words that follow the option's name. */
+/** Explains how to write a connection string as a URL and flags. The caller puts the option's name before this text. */
 export function explainConnectionString(text: string): string {
   const parts = text
     .replace(new RegExp(`^${SCHEME}`, 'i'), '')
@@ -25,7 +28,7 @@ export function explainConnectionString(text: string): string {
     .map((part) => part.trim());
   const partOf = (name: string) => parts.findIndex((part) => new RegExp(`^${name}\\s*=`, 'i').test(part));
   const option = (name: string) => /=\s*([\w.-]{1,253})$/.exec(parts[partOf(name)] ?? '')?.[1];
-  // What looks like a host after a password may be the rest of that password.
+  // Take hosts only from before the password, because a later part may be the rest of a password that contains a comma.
   const secretAt = parts.findIndex((part) => /password\s*=/i.test(part));
   const endpoints = parts
     .slice(0, secretAt < 0 ? undefined : secretAt)

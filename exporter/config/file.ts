@@ -8,18 +8,23 @@ import { MAX_DB } from './redis-url.js';
 import { count, InvalidValue, quote, suggest } from './values.js';
 import { describeYamlErrors, scalarText, scalarValue } from './yaml.js';
 
-/** In UTF-16 units. Real settings files are short, and parsing must not stall startup. */
+/** Longest settings file, in UTF-16 units. Real files are short, and parsing must not stall startup. */
 const MAX_LENGTH = 262_144;
 
-/** Each store takes connections, timers and about a megabyte. */
+/**
+ * Most entries in `stores:`. Each store (one monitored Redis database) needs connections, timers and about a megabyte.
+ */
 const MAX_STORES = 256;
 
-/** Comfortably above the number of resources that can have their own series. */
+/** Most entries in `resources:`. Comfortably above the number of resources that can have their own series. */
 const MAX_POLICIES = 1000;
 
 const DATABASE = count(0, MAX_DB);
 
-/** The entries of `resources`. A team is kept apart from the policy, so that naming one does not change what pages. */
+/**
+ * The entries of `resources:`. Teams are kept apart from policies, so that giving a resource a team does not also give
+ * it a policy, which would change which alerts page.
+ */
 interface Resources {
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
   readonly teams: ReadonlyMap<string, string>;
@@ -31,7 +36,7 @@ export interface SettingsMap extends Resources {
 }
 
 export interface StoreEntry extends SettingsMap {
-  /** File and line. */
+  /** Where the entry begins, as `file:line`. */
   readonly origin: string;
   readonly database: number | undefined;
 }
@@ -41,7 +46,7 @@ export interface SettingsFile extends SettingsMap {
 }
 
 interface Reading {
-  /** Names file and line of an offset. */
+  /** Converts a character offset to `file:line`. */
   readonly at: (offset: number) => string;
   readonly diagnostics: Diagnostics;
 }
@@ -146,8 +151,8 @@ function readStore({ items, range }: YAMLMap.Parsed, reading: Reading): StoreEnt
 
 /**
  * Reads the value of `resources`: a map from a resource to a map of {@link POLICY_FIELDS}.
- * @param at names file and line of an offset
- * @param origin names file and line of the key
+ * @param at converts a character offset to `file:line`
+ * @param origin `file:line` of the `resources` key
  */
 function readResources(
   node: unknown,
@@ -226,7 +231,7 @@ function toPolicy(fields: Record<string, unknown>, subject: string, problems: st
     'hold-limit': holdLimitMs,
     ...others
   } = fields;
-  // An invalid kind may be a misspelling of cron.
+  // An invalid kind is undefined here. It may be a misspelling of cron, so the interval is not reported as well.
   if ('interval' in fields && others.kind !== undefined && others.kind !== 'cron')
     problems.push(`${subject} interval is allowed only with kind cron`);
   if (holdLimitMs !== undefined && others.kind === 'leader')

@@ -6,7 +6,10 @@ import { InvalidValue, quote, suggest, type ValueForm } from './values.js';
 /** The arguments that a command takes besides the exporter's options. */
 export interface CommandSyntax {
   readonly flags: Readonly<Record<string, FlagSpec>>;
-  /** Positional arguments. A key may begin with one dash, because no flag of a command does. */
+  /**
+   * Which positional arguments the command takes. With `key`, an argument that begins with a single dash is a Redis
+   * key, because a command's flags begin with two.
+   */
   readonly takes: 'nothing' | 'words' | 'key';
 }
 
@@ -14,17 +17,22 @@ export interface CommandSyntax {
 export interface Arguments {
   /** The exporter's options and actions. */
   readonly options: Given;
-  /** The same as they were typed. */
+  /** The arguments behind `options`, as they were typed. */
   readonly typedOptions: string[];
-  /** The command's own flags, by the names of their rows. */
+  /** The command's own flags, under the same names as in {@link CommandSyntax.flags}. */
   readonly own: Record<string, GivenTexts | undefined>;
   readonly words: string[];
 }
 
-/** The origin of `--redis-url` when an address stands alone on the command line, and of the settings that it implies. */
+/**
+ * How messages name the source of `--redis-url` when it was given as a bare address, without the flag. The settings
+ * that a bare address turns on have this source too.
+ */
 export const ADDRESS = 'the address';
 
-/** Flags of redis_exporter and redis-cli, whose nearest names here mean something else. */
+/**
+ * Suggestions for flags of redis_exporter and redis-cli. The closest match by spelling would suggest the wrong flag.
+ */
 const FOREIGN_FLAGS: Readonly<Record<string, string>> = {
   '--redis.addr': '--redis-url',
   '--redis.password': '--redis-password-file',
@@ -105,7 +113,8 @@ function valueAfter(
   command: CommandSyntax | undefined,
 ): string | undefined {
   if (next === undefined || next.startsWith('--') || form === 'none') return undefined;
-  // In `who --reveal-keys true`, the last word is the key.
+  // In a command, a switch never takes the next word as its value: in `who --reveal-keys true`, `true` is the Redis
+  // key.
   if (form === 'switch') return !command && /^(true|false)$/i.test(next) ? next : undefined;
   return next;
 }
@@ -124,11 +133,14 @@ function unknownFlag(flag: string, command: CommandSyntax | undefined): string {
   const shown = /^--?[A-Za-z0-9.-]{1,64}$/.test(flag) ? flag : 'an argument that begins with "-"';
   const foreign = FOREIGN_FLAGS[flag.replace(/^-+/, '--')];
   const hint = foreign ? ` (did you mean ${foreign}?)` : suggest(flag, known);
-  // A command prints its usage after all problems.
+  // A command needs no pointer to --help here, because it prints its usage after all problems.
   return `${shown} is not an option${hint}${command ? '' : '; --help shows all'}`;
 }
 
-/** Quotes only a plain word or the name of a settings file, because anything else may be a misplaced secret. */
+/**
+ * The error message for an argument that belongs to no flag. It quotes only a plain word or the name of a settings
+ * file, because anything else may be a misplaced secret.
+ */
 function strayArgument(text: string, index: number): string {
   if (/^[\w./-]{1,80}\.ya?ml$/.test(text))
     return `${quote(text)} belongs to no flag; a settings file is named with --config`;

@@ -5,9 +5,11 @@ import { InvalidValue, quote } from './values.js';
 /** Unparsed values of one option from one source. */
 export interface GivenTexts {
   readonly texts: readonly string[];
-  /** `--store`, `REDIS_URL`, `exporter.yaml:3` or `default`. */
+  /** Where the values come from, such as `--store`, `REDIS_URL`, `exporter.yaml:3` or `default`. */
   readonly origin: string;
-  /** How a problem names the option, so that it is easy to find: the origin, in a file also the key. */
+  /**
+   * How error messages name the option: by its origin, and in a file also by its key, as in `exporter.yaml:3 store`.
+   */
   readonly subject: string;
 }
 
@@ -21,7 +23,7 @@ export interface Diagnostics {
   readonly warnings: string[];
 }
 
-/** Returns the result of `read`; an {@link InvalidValue} becomes a problem of `subject`. */
+/** Returns the result of `read`. If it throws {@link InvalidValue}, adds the message to `problems`, after `subject`. */
 export function orProblem<T>(problems: string[], subject: string, read: () => T): T | undefined {
   try {
     return read();
@@ -37,7 +39,8 @@ const NO_PATH: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG
 
 /**
  * Reads the file that an option names.
- * @throws InvalidValue whose message omits a path that does not exist, because it may be the secret itself
+ * @throws InvalidValue. If the path does not exist, the message omits it, because the user may have passed the secret
+ *   instead of its path
  */
 export function readOptionFile(path: string, readFile: ReadFile): string {
   let text: string;

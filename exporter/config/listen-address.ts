@@ -24,7 +24,7 @@ export function readTcpAddress(text: string): ListenAddress & { kind: 'tcp' } {
   return { kind: 'tcp', host, port: Number(digits) };
 }
 
-/** Whether only this machine can reach the address. A host name other than `localhost` counts as reachable. */
+/** Whether only this machine can reach the address. False for every host name other than `localhost`. */
 export function isLocalOnly(address: ListenAddress): boolean {
   return address.kind === 'unix' || /^(127\.[\d.]+|::1|localhost)$/.test(address.host);
 }

@@ -15,7 +15,10 @@ export function loadConfig(sources: ConfigSources): ConfigReading {
   return loadWithFlags(readArguments(sources.argv, problems).options, problems, sources);
 }
 
-/** As {@link loadConfig}, for a command line that is already read. @param earlier its problems, which come first */
+/**
+ * Like {@link loadConfig}, for a command line that is already parsed.
+ * @param earlier problems found in the command line, which are listed first
+ */
 export function loadWithFlags(
   flags: Given,
   earlier: readonly string[],

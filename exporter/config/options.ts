@@ -31,8 +31,10 @@ import {
 } from './values.js';
 
 /**
- * How many values an option has: `one` always has one, by its default; `optional` has one or none; `many` may be
- * repeated (as a flag, as a list in the file), and commas divide a text into several values everywhere.
+ * How many values an option has:
+ * - `one`: always one, because it has a default.
+ * - `optional`: one or none.
+ * - `many`: any number, from a repeated flag or a list in the file. In every source, commas also separate values.
  */
 export type Count = 'one' | 'optional' | 'many';
 
@@ -45,7 +47,7 @@ export interface FlagSpec<T = unknown, C extends Count = Count> {
   readonly flag: `--${string}` | null;
   readonly type: ValueType<T>;
   readonly count: C;
-  /** In the syntax of the command line. */
+  /** The default value, written as on the command line. */
   readonly default?: string;
   readonly description: string;
 }
@@ -65,7 +67,7 @@ export interface OptionSpec<T = unknown, C extends Count = Count> extends FlagSp
 type Row<C extends Count> = Pick<OptionSpec, 'default' | 'description'> &
   Partial<Pick<OptionSpec<unknown, C>, 'count' | 'env'>>;
 
-/** Makes a row. By default it has one value, and the variable `REDIS_LOCK_` + the flag in capitals. */
+/** Defines an option. By default it has one value, and its variable is `REDIS_LOCK_` + the flag in capitals. */
 export function option<T, C extends Count = 'one'>(
   flag: OptionSpec['flag'],
   type: ValueType<T>,
@@ -96,7 +98,7 @@ const SERVER_NAME: ValueType<string> = {
   range: 'host name or IP address, without a port',
   read: readServerName,
   write: String,
-  // The user may have passed a whole URL.
+  // Hidden in messages, because the user may have passed a whole URL with a password.
   isSecret: true,
 };
 
@@ -187,7 +189,9 @@ function readStore(store: string): string {
   return store;
 }
 
-/** How commands reach an exporter that has a web configuration. The exporter itself does not use them. */
+/**
+ * TLS and login options for CLI commands that query an exporter with `--web.config.file`. The exporter ignores them.
+ */
 export const COMMAND_OPTIONS = {
   caFile: option('--ca-file', path(), {
     count: 'optional',
@@ -432,7 +436,10 @@ export const SAMPLING_OPTIONS = {
   }),
 };
 
-/** Catches two silent mistakes: quotes left by a template, and a pattern, which would match nothing. */
+/**
+ * Reads a key prefix. Rejects quotes left by a template, and warns of glob characters, because either would silently
+ * match no key.
+ */
 function readPrefix(prefix: string, warn: Warn): string {
   if (/^["']|["']$/.test(prefix))
     throw new InvalidValue('begins or ends with a quote, which would be part of it: drop the quotes');
@@ -443,7 +450,10 @@ function readPrefix(prefix: string, warn: Warn): string {
   return PREFIX.read(prefix, warn);
 }
 
-/** Limits the stars, because matching long names gets slow. Stars alone would make every key a lock. */
+/**
+ * Reads a key pattern. Limits the number of `*`, because many make matching long keys slow. Rejects a pattern of only
+ * `*`, which would make every key a lock.
+ */
 function readKeyPattern(pattern: string, warn: Warn): string {
   const texts = PATTERN.read(pattern, warn).split(/\*+/);
   if (texts.every((part) => part === '')) throw new InvalidValue('must have more than *');
@@ -462,7 +472,7 @@ function readRule(rule: string): ResourceRule {
 }
 
 const MODE = choice(...TRACE_MODES, 'auto');
-/** Helm and Ansible read a bare `off` as a boolean, and pass it on as `false`. */
+/** Accepts `false` for `off`, because Helm and Ansible read a bare `off` as a boolean, and pass it on as `false`. */
 const readMode: typeof MODE.read = (text, warn) => MODE.read(/^false$/i.test(text) ? 'off' : text, warn);
 
 export const TRACE_OPTIONS = {

@@ -2,19 +2,22 @@ import { TEAM } from './teams.js';
 import { choice, duration, SWITCH, type ValueType, writeDuration } from './values.js';
 
 export const POLICIES_KEY = 'resources';
-/** Name in the file for every resource without a policy of its own. */
+/** The entry of `resources:` that applies to every resource without a policy of its own. */
 export const ALL_RESOURCES = '*';
 
-/** How alerts judge the locks of one resource, so that nobody has to change a rule for it. {@link POLICY_FIELDS} has the meanings. */
+/**
+ * Per-resource settings for the alerts, so that nobody has to edit an alert rule for one resource. {@link
+ * POLICY_FIELDS} describes each field.
+ */
 export interface ResourcePolicy {
   readonly kind: 'mutex' | 'try' | 'cron' | 'leader' | 'unknown';
   readonly page: boolean;
   readonly expiry: 'required' | 'optional' | 'none';
   readonly events: 'expected' | 'none';
   readonly pageOn: 'expiries' | 'overruns';
-  /** Only with kind `cron`. */
+  /** Longest expected time between two acquires. Only with kind `cron`. */
   readonly intervalMs: number | undefined;
-  /** Default: learnt from the released holds. */
+  /** Holding a lock for longer than this is reported. Default: derived from how long released locks were held. */
   readonly holdLimitMs?: number | undefined;
 }
 
@@ -37,7 +40,9 @@ interface PolicyField {
 const INTERVAL = duration(60_000, 2_880_000_000);
 const HOLD_LIMIT = duration(1000, 2_880_000_000);
 
-/** The fields of a policy, by their keys. The options page comes from here too. */
+/**
+ * The fields of a policy, by their keys in the settings file. The options reference is generated from this table too.
+ */
 export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
   kind: {
     type: choice('mutex', 'try', 'cron', 'leader', 'unknown'),

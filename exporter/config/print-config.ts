@@ -41,7 +41,8 @@ function optionLine(
     type.form === 'switch' ? type.write(one) : JSON.stringify(type.write(one)),
   );
   const text = count === 'many' ? `[${texts.join(', ')}]` : texts[0];
-  // Read back from a file, a default limit would count as set.
+  // A limit that has only its default is commented out. If this output were used as a settings file, the limit would
+  // otherwise count as set by the user, and restrict `--trace auto`.
   const isComment = flag === null || isUnsetLimit(settings, option);
   return `${isComment ? '# ' : ''}${name}: ${text} # ${origins[option]}`;
 }

@@ -35,7 +35,7 @@ export interface RedisTarget {
 
 const DEFAULT_PORT = 6379;
 const DEFAULT_SENTINEL_PORT = 26_379;
-/** Redis itself has no limit; a number above this is a typing error. */
+/** Highest accepted database number. Redis itself has no limit, but a higher number is taken for a typo. */
 export const MAX_DB = 99_999;
 export const REDIS_URL_FORMS =
   'redis://[user[:password]@]host[:port][/db], redis+sentinel://[…@]host[:port],…/master[/db], ' +
@@ -44,12 +44,12 @@ const ENCODE =
   'must be percent-encoded where user or password hold a character such as @ : / # % (@ is %40); ' +
   'or hand the password over with --redis-password-file';
 
-/** `scheme://[login@]hosts[/path][/]`. No URL class reads a list of hosts. */
+/** Matches `scheme://[login@]hosts[/path][/]`. The `URL` class cannot parse a list of hosts. */
 const SERVER_URL = /^(rediss?)(?:\+(sentinel|cluster))?:\/\/(?:([^/#]*)@)?([^@/#]*)(?:\/([^@#]*?))?\/?$/i;
 
 const HOST_PORT = /^(?:(?:[\w.-]+|\[[\da-f:.]+\]):\d{1,5}|localhost|\d+\.\d+\.\d+\.\d+)(?:\/\d+)?$/i;
 
-/** The end of a URL with which Rust's client turns verification off. */
+/** The URL suffix with which Rust's Redis client turns certificate verification off. */
 const INSECURE = /#insecure$/i;
 
 /** Whether a word on the command line is meant as the address of Redis, be it valid or not. */
@@ -80,7 +80,7 @@ export function readRedisUrl(text: string, warn: Warn): RedisTarget {
   return { ...target, db, address: asksForTls ? { ...address, tls: true } : address };
 }
 
-/** Whether a valid URL has the number of a database, also if that is 0. */
+/** Whether a valid URL names a database explicitly, even database 0. */
 export function namesDatabase(text: string): boolean {
   const [url = '', query = ''] = text
     .replace(/["'\s]+$/, '')
@@ -149,7 +149,9 @@ function readDb(text: string): number {
   return Number(text);
 }
 
-/** The database that the parameters of a URL name, else `db`. */
+/**
+ * Returns the value of the URL's `db=` parameter, or without one the argument `db`, which comes from the URL's path.
+ */
 function readDbParameter(parameters: URLSearchParams, db: number): number {
   const text = parameters.get('db') ?? String(db);
   if (!/^\d{1,5}$/.test(text))
@@ -161,12 +163,14 @@ function readDbParameter(parameters: URLSearchParams, db: number): number {
 
 type Parameter = readonly [name: string, value: string];
 
-/** Ignoring `ssl=true` would send the password in the clear. */
+/** Whether a URL parameter turns TLS on, such as `ssl=true`. Ignoring it would send the password in the clear. */
 function isTlsSwitch([name, value]: Parameter): boolean {
   return /^(?:ssl|tls)$/i.test(name) && /^(?:true|1|yes)$/i.test(value);
 }
 
-/** What replaces the parameters of client libraries, by a pattern of `name=value`. The first match counts. */
+/**
+ * Advice on which flag to use instead of an ignored URL parameter. Patterns match `name=value`; the first match wins.
+ */
 const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [
     /^[^=]*(?:cert_?reqs|verif|check_?hostname|unauthorized|insecure|self_?signed)[^=]*=(?!(?:cert_)?required$|full$)/i,
@@ -182,10 +186,10 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/^(?:password|auth|user(?:name)?)\b/i, 'Give the login with --redis-user and --redis-password-file'],
 ];
 
-/** These parameters are for the client library of an application. The warning never shows a value. */
+/** Warns of ignored URL parameters, which are meant for an application's client library. Never shows their values. */
 function warnOfIgnored(ignored: readonly Parameter[], warn: Warn): void {
   if (ignored.length === 0) return;
-  // An unusual name, or one without a value, may be part of a password.
+  // Hide an unusual name, or a name without a value, because it may be part of a password.
   const names = ignored.map(([name, value]) =>
     value !== '' && /^[a-z_]{1,32}(?:\[[a-z_]{1,32}\]|\.[a-z_]{1,32})?$/i.test(name) ? name : '…',
   );
@@ -201,7 +205,11 @@ function decode(text: string): string {
   }
 }
 
-/** Reads a name of a certificate, also as OpenSSL prints it: `DNS:*.example.com`. @throws InvalidValue */
+/**
+ * Reads the host name or IP address that a certificate is for. Also accepts OpenSSL's notation, such as
+ * `DNS:*.example.com`.
+ * @throws InvalidValue
+ */
 export function readServerName(text: string): string {
   const name = text.replace(/^(?:DNS:|IP(?: Address)?:|CN ?= ?)/i, '');
   if (isIP(name) === 0 && !/^(?:\*\.)?[\w-][\w .-]{0,252}$/.test(name))
@@ -232,7 +240,7 @@ function writeHosts(address: Exclude<RedisAddress, { kind: 'unix' }>): string {
 
 const LOOPBACK_NAMES: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1']);
 
-/** Equal for the databases of one server, as far as their URLs show it. Names are not resolved. */
+/** Identifies the server of a URL, so that all its databases get the same key. Host names are not resolved. */
 export function serverKey({ address }: RedisTarget): string {
   if (address.kind === 'unix') return `unix:${address.path}`;
   const hosts = (address.kind === 'tcp' ? [address] : address.hosts).map(({ host, port }) => {

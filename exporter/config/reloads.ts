@@ -1,17 +1,17 @@
 import type { Clock } from '../../contract/clock.js';
 import { type ConfigReading, type ConfigSources, type LoadConfig, settingsPath } from './resolve.js';
 
-/** A reload waits until neither a signal nor a change of the file has come for this long. */
+/** Debounce time: a reload starts once there has been no new signal and no change to the file for this long. */
 const QUIET_MS = 200;
 const MAX_WAITS = 15;
 
-/** Turns signals into reloads: one for a burst of them, and none of a file that is only partly written. */
+/** Reloads the settings on a signal. A burst of signals causes one reload, and a half-written file is refused. */
 export class Reloads {
   readonly #sources: ConfigSources & { readonly clock: Clock };
   readonly #loadConfig: LoadConfig;
   readonly #apply: (reading: ConfigReading) => Promise<void>;
   readonly #path: string | undefined;
-  /** The text of the settings in force. */
+  /** The content of the settings file when it was last loaded successfully. */
   #text: string | undefined;
   #isAsked = false;
   #isRunning = false;
@@ -66,7 +66,10 @@ export class Reloads {
   }
 }
 
-/** A file that ends after a whole line cannot be told from one whose last entries were removed on purpose. */
+/**
+ * Returns why the file looks half written, or undefined. It cannot detect a file that is cut after a whole line, which
+ * looks as if its last entries were removed on purpose.
+ */
 function whyIncomplete(text: string | undefined, before = ''): string | undefined {
   if (text === undefined || text === before) return undefined;
   const last = settingLines(text).at(-1);

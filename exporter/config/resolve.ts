@@ -24,7 +24,7 @@ export interface ConfigSources {
 export interface Config {
   readonly settings: Settings;
   readonly origins: Origins;
-  /** One for each of `settings.stores`. */
+  /** The origins of each store's settings, in the order of `settings.stores`. */
   readonly storeOrigins: readonly Origins[];
 }
 
@@ -38,7 +38,10 @@ export type ConfigReading = { readonly warnings: readonly string[] } & (
 
 export type LoadConfig = (sources: ConfigSources) => ConfigReading;
 
-/** Readers of the two files in YAML. They are passed in, so that a process without these files loads no parser. */
+/**
+ * Readers of the settings file and the web configuration. They are passed in, so that a process without these files
+ * does not load the YAML parser.
+ */
 interface YamlReaders {
   readonly readSettingsFile: (path: string, readFile: ReadFile, diagnostics: Diagnostics) => SettingsFile;
   readonly readWebConfig: ReadWebConfig;
@@ -55,7 +58,9 @@ const DEFAULTS = Object.fromEntries(
   }),
 ) as Sources;
 
-/** Rules are split only at a comma after "=", so that a pattern may contain commas. */
+/**
+ * Separators of list values. Resource rules are split only at a comma after "=", so that a pattern may contain commas.
+ */
 const COMMAS = { rule: /(?<==[^,]*),/, other: ',' };
 
 /** Reads the requested action. Needs no valid configuration, so that `--help` always works. */
@@ -64,7 +69,7 @@ export function readAction(argv: readonly string[]): (typeof ACTIONS)[number] | 
   return ACTIONS.find((name) => flags[name] !== undefined) ?? 'run';
 }
 
-/** Whether a flag or a variable names a file in YAML. If none does, {@link resolveWithoutYaml} is enough. */
+/** Whether a flag or a variable names a YAML file. If none does, {@link resolveWithoutYaml} is enough. */
 export function namesYamlFile({ argv, env }: Omit<ConfigSources, 'readFile'>): boolean {
   const given: Given = { ...readVariables(env, []), ...readArguments(argv, []).options };
   return given.config !== undefined || given.webConfigFile !== undefined;
@@ -109,7 +114,7 @@ export function resolveConfig(
     ),
     ...given,
   };
-  // A value with a problem is undefined, and then the settings are not returned.
+  // Invalid values are undefined in `options`. They never reach the caller, who gets only the problems in that case.
   const options = readOptions(sources, diagnostics);
   const top = {
     ...options,
@@ -141,7 +146,7 @@ export function resolveConfig(
       sources: { ...sources, ...entry.given },
     };
   });
-  // Beside `stores:` the top level only gives defaults, so it is checked as a part of each store.
+  // If the file has `stores:`, the top level only provides defaults, so it is checked as a part of each store.
   const checked = stores.length > 0 ? stores : [{ settings: top, sources }];
   problems.push(
     ...new Set(checked.flatMap((one) => checkSettings(one.settings, one.sources, readFile, readWebConfig))),
@@ -164,7 +169,11 @@ export function resolveConfig(
   return { ok: true, config: { settings, origins: originsOf(sources), storeOrigins }, warnings };
 }
 
-/** An address alone changes three defaults, of which a sidecar needs one. Keys are shown only where no other machine can reach the web UI. */
+/**
+ * The defaults that change when Redis is given as a bare address. `--discover` and `--watch-connections` are turned on
+ * if a store reads all lock keys, which a sidecar does not. `--reveal-keys` is turned on if no other machine can reach
+ * the web UI.
+ */
 function impliedByAddress({ redisUrl, localListen, sampleMode }: Sources, stores: readonly Given[]): Given {
   if (redisUrl.origin !== ADDRESS) return {};
   const on: GivenTexts = { texts: ['true'], origin: ADDRESS, subject: ADDRESS };
@@ -187,7 +196,7 @@ function readOptions(given: Given, diagnostics: Diagnostics): Partial<Settings> 
   );
 }
 
-/** One value or a list, depending on the option's count; undefined after a problem. */
+/** Parses an option's texts into one value or a list, depending on its `count`. Undefined if a text is invalid. */
 function readValues(
   { texts, subject }: GivenTexts,
   { type, count }: OptionSpec,

@@ -8,19 +8,27 @@ import { Secret } from './values.js';
  * fractions.
  */
 export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[N]> } & {
-  /** Whether the user gave `--trace-budget` and `--trace-share`, which then bind `--trace auto` too. */
+  /** Whether the user set `--trace-budget` (below: `--trace-share`). `--trace auto` obeys these limits only if set. */
   readonly isTraceBudgetSet: boolean;
   readonly isTraceShareSet: boolean;
-  /** The user has turned on `--reveal-keys`, and not only given an address. */
+  /**
+   * Whether session ids in keys are shown unmasked. True only if `--reveal-keys` was turned on explicitly, and not just
+   * implied by a bare address on the command line.
+   */
   readonly showsSessionIds: boolean;
-  /** False if the address names no database, so that `--discover` may add stores for others. */
+  /**
+   * False if the Redis URL names no database, in which case `--discover` may also monitor the server's other databases.
+   */
   readonly isDatabaseNamed: boolean;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
   /** Applies to every resource without a policy of its own. */
   readonly commonPolicy: ResourcePolicy;
   /** Teams by the name or the pattern of a resource. */
   readonly teams: ReadonlyMap<string, string>;
-  /** The entries of `stores:`, each completed from the top level. Empty without that list. */
+  /**
+   * The entries of `stores:`, one for each monitored database, with defaults from the top level. Empty without that
+   * list.
+   */
   readonly stores: readonly Settings[];
 };
 
@@ -38,12 +46,15 @@ export function selectionOf(settings: Settings): GivenSelection {
   return { ...settings, discover: discovers(settings), resources, teamResources };
 }
 
-/** `--discover` needs a mode that reads all lock keys. */
+/** Whether lock discovery runs: `--discover` is on, and the sample mode scans all lock keys. */
 export function discovers(settings: Settings): boolean {
   return settings.discover && sampledBy(settings) === 'sweep';
 }
 
-/** A watch goes on beside sweeps; alert rules and readers of the status ask whether there are any. */
+/**
+ * The sample mode as alert rules and the status see it. `watch` is reported as `sweep`, because that mode also scans
+ * all lock keys, and they only need to know whether scans run.
+ */
 export function sampledBy({ sampleMode }: Settings): 'sweep' | 'held' | 'off' {
   return sampleMode === 'watch' ? 'sweep' : sampleMode;
 }
@@ -72,7 +83,10 @@ export function storeOfDatabase(db: number): string {
   return `db${db}`;
 }
 
-/** Whether a store needs the watch, the trace or discovery. The trace needs the watch. */
+/**
+ * Whether a store uses change notifications (sample mode `watch`), MONITOR or discovery. MONITOR needs no check of its
+ * own, because it requires the mode `watch`.
+ */
 export function needsInference(settings: Settings): boolean {
   return settings.sampleMode === 'watch' || discovers(settings);
 }

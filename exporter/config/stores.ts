@@ -48,7 +48,7 @@ function notInherited({ address }: RedisTarget, own: Unchecked): OptionName[] {
   ];
 }
 
-/** Finds entries with one name, or with the same server and database, whose locks would count twice. */
+/** Reports entries that share a name, or that share a server and database, so that their locks would count twice. */
 export function findDoubles(stores: readonly { entry: StoreEntry; settings: Unchecked }[]): string[] {
   const problems: string[] = [];
   const byName = new Map<string, string>();

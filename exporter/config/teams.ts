@@ -15,7 +15,7 @@ export const TEAM: ValueType<string> = {
   write: String,
 };
 
-/** Who owns a store and its resources. */
+/** The teams that own a store (one monitored Redis database) and its resources. */
 export interface Teams {
   /** Owns the store, and every resource that no entry of `teams` matches. */
   readonly team?: string | undefined;

@@ -3,15 +3,15 @@ import { validateDetailed } from 'node-cron';
 import { MS_PER_DAY } from '../model/basics.js';
 
 /**
- * Thrown for an invalid option value. The message follows the option's name, as `must be …`, and never repeats a text
- * that may be a secret.
+ * Thrown for an invalid option value. The message is printed after the option's name, so it reads like `must be …`. It
+ * never repeats a text that may be a secret.
  */
 export class InvalidValue extends Error {}
 
-/** Reports a value that is valid but probably a mistake. The text follows the option's name. */
+/** Reports a value that is valid but probably a mistake. The text is printed after the option's name. */
 export type Warn = (warning: string) => void;
 
-/** The form of a value, for help: `--store TEXT`. */
+/** The kind of a value. Help shows it in capitals as the placeholder, as in `--store TEXT`. */
 export type ValueForm =
   | 'url'
   | 'text'
@@ -51,7 +51,7 @@ export function writeDuration(ms: number): string {
   return unit === undefined ? '0s' : `${ms / unit[1]}${unit[0]}`;
 }
 
-/** An upper-case M is left out, because it means a month in some programs. */
+/** Accepted spellings of duration units. An upper-case M is left out, because it means a month in some programs. */
 const UNIT_WORDS: readonly (readonly [RegExp, number])[] = [
   [/^(ms|msecs?|millis|milliseconds?)$/i, UNIT_MS.ms],
   [/^(s|secs?|seconds?)$/i, UNIT_MS.s],
@@ -132,7 +132,7 @@ export function choice<const C extends string>(...choices: readonly C[]): ValueT
   const range = choices.join(', ').replace(/, ([^,]*)$/, ' or $1');
   const read = (text: string) => {
     const chosen = choices.find((word) => word === text.toLowerCase());
-    // A short list is its own suggestion.
+    // Suggest the closest word only for a long list, because the message shows all choices anyway.
     const hint = chosen === undefined && choices.length > 5 ? suggest(text, choices) : '';
     if (chosen === undefined)
       throw new InvalidValue(hint ? `is not known${hint}: it must be ${range}` : `must be ${range}`);
@@ -191,7 +191,8 @@ const TEXT = text(2048, `http or https address with ${PLACEHOLDER}`);
 export const TRACE_LINK: ValueType<string> = {
   ...TEXT,
   read: (given, warn) => {
-    // Grafana's addresses have the id inside encoded JSON, so one that is copied from there has encoded braces.
+    // Accept percent-encoded braces too. A link copied from Grafana has them, because its id is inside URL-encoded
+    // JSON.
     const link = TEXT.read(given, warn).replace(/%7BtraceId%7D|\{traceId\}/gi, PLACEHOLDER);
     if (!link.includes(PLACEHOLDER)) throw new InvalidValue(`must contain ${PLACEHOLDER}`);
     if (!/^https?:\/\/[^\s\p{Cc}]+$/iu.test(link))
@@ -216,7 +217,7 @@ export const CRON: ValueType<string> = {
   },
 };
 
-/** Describes why a cron expression is invalid, in words that follow the option's name; undefined when it is valid. */
+/** Explains why a cron expression is invalid, for printing after the option's name. Undefined if it is valid. */
 export function cronProblem(expression: string): string | undefined {
   const { valid, errors } = validateDetailed(expression);
   if (valid) return undefined;
@@ -243,7 +244,7 @@ function describeCronField(field: string, value: unknown, expression: string): s
 
 const MAX_QUOTED = 80;
 
-/** Longer names are not typos, and comparing them is slow. */
+/** Longest name for which `suggest` looks for a match. Longer names are not typos, and comparing them is slow. */
 const MAX_COMPARED = 64;
 
 /**
@@ -257,7 +258,7 @@ export function suggest(unknown: string, known: readonly string[], prefix = ''):
     .filter((name) => name.startsWith(prefix))
     .map((name) => ({ name, steps: distance(text, name.slice(prefix.length).toLowerCase()) }));
   const [nearest] = distances.sort((a, b) => a.steps - b.steps);
-  // Two edits turn most words of three letters into each other.
+  // Allow only one edit for a short name, because two edits turn most words of three letters into each other.
   const maxSteps = text.length <= 3 ? 1 : Math.max(2, Math.floor(text.length / 3));
   const isNear = nearest !== undefined && nearest.steps <= maxSteps;
   return isNear ? ` (did you mean ${nearest.name}?)` : '';

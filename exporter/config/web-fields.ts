@@ -8,7 +8,10 @@ function isEmpty(value: unknown): boolean {
   return ['', '~', 'null'].includes((value ?? '') as string);
 }
 
-/** @param problems gets each field that is not `known` */
+/**
+ * Reads a YAML section as a map.
+ * @param problems receives a message for each field that is not in `known`
+ */
 export function fieldsOf(
   value: unknown,
   section: string,
@@ -52,7 +55,9 @@ export function listOf(fields: Fields, name: string): string[] | undefined {
   return value;
 }
 
-/** Runs a reader, and notes its problem, so that one run names them all. */
+/**
+ * Runs `read`, and adds a validation error to `problems` instead of throwing, so that all errors are reported together.
+ */
 export function collect<T>(problems: string[], read: () => T): T | undefined {
   return orProblem(problems, '', read);
 }

@@ -5,14 +5,14 @@ import { codeOf } from './given.js';
 import { InvalidValue, quote } from './values.js';
 import { choiceOf, collect, type Fields, listOf, textOf } from './web-fields.js';
 
-/** Certificates and key are PEM texts. */
+/** TLS settings of the exporter's HTTP listeners. Certificates and key are PEM texts. */
 export interface ServerTls {
   readonly cert: string;
   readonly key: string;
   readonly ca: string | undefined;
   readonly minVersion: SecureVersion;
   readonly maxVersion: SecureVersion;
-  /** In OpenSSL's notation. Left out: the defaults of Node.js. */
+  /** Cipher list in OpenSSL's notation. If omitted, Node.js uses its defaults. */
   readonly ciphers?: string;
   readonly ecdhCurve?: string;
   /** A client's certificate must have one of these names. Undefined: any. */
@@ -33,9 +33,9 @@ const CLIENT_AUTH_TYPES = {
   RequireAndVerifyClientCert: { isAsked: true, isRequired: true, isVerified: true },
 };
 const VERSIONS = { TLS12: 'TLSv1.2', TLS13: 'TLSv1.3' } as const;
-/** Older versions are never spoken, which is stricter than asked. */
+/** Values of `min_version`. TLS 1.0 and 1.1 are accepted in the file, but raised to TLS 1.2. */
 const MIN_VERSIONS = { TLS10: VERSIONS.TLS12, TLS11: VERSIONS.TLS12, ...VERSIONS };
-/** Go does not let anybody turn these off either. */
+/** The TLS 1.3 suites are always enabled, as in Go, whose exporters use the same file format. */
 const TLS_13_SUITES = ['TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256', 'TLS_AES_128_GCM_SHA256'];
 const CURVES: Readonly<Record<string, string>> = {
   CurveP256: 'P-256',
@@ -50,7 +50,10 @@ export const TLS_FIELDS = [
   ...['cipher_suites', 'curve_preferences', 'prefer_server_cipher_suites'],
 ];
 const CERTIFICATES = /-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?/g;
-/** OpenSSL's mark, in DER, for a certificate that is trusted for clients even if it is no root. */
+/**
+ * OpenSSL trust settings, in DER. Appended to a certificate, they make it a trust anchor for clients even if it is not
+ * a root.
+ */
 const TRUSTED_FOR_CLIENTS = Buffer.from('300c300a06082b06010505070302', 'hex');
 
 /** Reads `tls_server_config`. Undefined if it has problems, which are added to the list. */
@@ -80,7 +83,7 @@ function readClients(
   const allowedNames = listOf(fields, 'client_allowed_sans');
   const clientCert =
     choiceOf(fields, 'client_auth_type', CLIENT_AUTH_TYPES) ?? CLIENT_AUTH_TYPES.NoClientCert;
-  // Without a list, any public authority would do.
+  // Require a CA file, because a client certificate from any public authority would otherwise be accepted.
   if (clientCert.isVerified && (clientCert.isRequired || allowedNames) && ca === undefined)
     throw new InvalidValue('needs client_ca_file for its client_auth_type');
   const unused =
@@ -97,7 +100,10 @@ function readClients(
   };
 }
 
-/** As in Go, each listed certificate is trusted, and an intermediate one admits only its own clients. */
+/**
+ * Marks a certificate of `client_ca_file` as a trust anchor. As in Go, an intermediate CA then works without its root,
+ * and admits only the clients that it has signed.
+ */
 function asTrusted({ raw }: X509Certificate): string {
   const lines = Buffer.concat([raw, TRUSTED_FOR_CLIENTS])
     .toString('base64')
@@ -120,14 +126,16 @@ function readProtocol(fields: Fields): Pick<ServerTls, 'minVersion' | 'maxVersio
   return { minVersion, maxVersion, ...(older.length > 0 && { ciphers }) };
 }
 
-/** `TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA` is `ECDHE-RSA-AES128-SHA`. */
+/** Converts a cipher suite to OpenSSL's name: `TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA` becomes `ECDHE-RSA-AES128-SHA`. */
 function openSslName(suite: string): string {
   const [, exchange = '', cipher = 'unknown'] = /^TLS_(?:RSA_|(ECDHE_\w+_))WITH_(\w+)$/.exec(suite) ?? [];
   const name = cipher.replace('AES_', 'AES').replace('_CBC', '').replace('POLY1305_SHA256', 'POLY1305');
   return (exchange + name).replaceAll('_', '-');
 }
 
-/** Leaves out a curve that this OpenSSL lacks, if another remains. */
+/**
+ * Reads `curve_preferences`. Curves that this OpenSSL lacks are skipped, as long as at least one usable curve remains.
+ */
 function readCurves(fields: Fields): Pick<ServerTls, 'ecdhCurve'> {
   const asked = listOf(fields, 'curve_preferences') ?? [];
   const usable = asked
@@ -163,7 +171,10 @@ function readPem(fields: Fields, name: string, readFile: ReadFile): string | und
   }
 }
 
-/** All are parsed, because OpenSSL skips the damaged rest of a list of authorities. */
+/**
+ * Parses every certificate in a PEM text to detect damage, because OpenSSL silently skips the damaged rest of a CA
+ * list.
+ */
 function readCertificates(text: string, field: string): [X509Certificate, ...X509Certificate[]] {
   const problem = `has a ${field} that holds no complete certificate in PEM form`;
   const [first, ...more] = (text.match(CERTIFICATES) ?? []).map((pem) =>

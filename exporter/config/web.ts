@@ -17,10 +17,10 @@ export interface WebConfig {
   readonly users: ReadonlyMap<string, string>;
   /** A proxy in front of the exporter checks the logins. There are no users then. */
   readonly isByProxy: boolean;
-  /** Users who cannot log in here, because a check of their hash would take too long. */
+  /** Users who cannot log in, because the bcrypt cost of their hash is so high that a check would take too long. */
   readonly lockedOut: readonly string[];
   readonly headers: ReadonlyMap<string, string>;
-  /** One request for each interval, after a first burst. */
+  /** Allows `burst` requests at once, and after that one request per `intervalMs`. */
   readonly rateLimit: { readonly intervalMs: number; readonly burst: number } | undefined;
 }
 
@@ -43,7 +43,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 const DURATION_PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g;
 const BCRYPT_HASH = /^\$2[aby]\$(\d\d)\$[./A-Za-z0-9]{53}$/;
-/** Each step doubles the work, and one check at the highest cost already takes about a second. */
+/** Accepted range of the bcrypt cost. Each step doubles the work, and a check at the maximum takes about a second. */
 const COST = { min: 4, max: 14 };
 
 /** @throws InvalidValue with one line that names each field with a problem, and quotes no key, hash or password */
@@ -100,7 +100,7 @@ function readUsers(fields: Fields, problems: string[]): Pick<WebConfig, 'users' 
     else if (Number(cost) > COST.max) lockedOut.push(name);
     else users.set(name, hash);
   }
-  // Without any user the ports would be open.
+  // Fail if all users are locked out, because with no users the listeners would require no login.
   if (users.size === 0 && lockedOut.length > 0)
     problems.push(`has only hashes of too high a cost; use ${COST.min} to ${COST.max}`);
   return { users, lockedOut };
@@ -136,8 +136,9 @@ interface SourceContext {
 }
 
 /**
- * Gives the web configuration in force: the same object until the content of a file changes. Files are read by their
- * paths, so a swapped symlink is noticed. A problem leaves the last configuration in force, and is logged once.
+ * Returns a getter for the current web configuration, which yields the same object until the content of a file changes.
+ * Files are read by their paths, so a swapped symlink is noticed. After an invalid change, the last configuration stays
+ * in force, and the problem is logged once.
  *
  * @throws InvalidValue when the first reading fails
  */
@@ -177,7 +178,10 @@ export function createWebConfigSource(
   };
 }
 
-/** A half-written file can be valid YAML, and must not open the ports. */
+/**
+ * Rejects changes that need a restart, such as removing TLS or the last user. A half-written file can be valid YAML,
+ * and must not remove the protection of the listeners.
+ */
 function checkChange(old: WebConfig, fresh: WebConfig): void {
   if ((old.tls === undefined) !== (fresh.tls === undefined))
     throw new InvalidValue('turns TLS on or off, which needs a restart');

@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, type YAMLError } from 'yaml';
 import { InvalidValue, quote, type ValueType } from './values.js';
 
-/** Null for an empty value, undefined for a list, a map or an alias. */
+/** The value of a scalar node. Null for an empty value, and undefined for a list, a map or an alias. */
 export function scalarValue(node: unknown): unknown {
   return isScalar(node) ? node.value : node === null ? null : undefined;
 }
@@ -19,7 +19,10 @@ export function scalarText(node: unknown, { range }: ValueType<unknown>): string
   return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value));
 }
 
-/** Tried in order. A pattern matches the parser's error code, or its message where the code is ambiguous. */
+/**
+ * Plain messages for YAML errors, tried in order. A pattern matches the parser's error code, or its message where the
+ * code is ambiguous.
+ */
 const ERROR_TEXTS: readonly (readonly [RegExp, string])[] = [
   [/closing ['"].*quote/i, 'has a quote that is never closed'],
   [/end with a [\]}]/, 'has a [ or { that is never closed'],
@@ -56,7 +59,7 @@ export function describeYamlErrors(
 
 function wordsOf({ code, message, pos }: YAMLError, text: string): string {
   if (code === 'DUPLICATE_KEY') {
-    // A key ends at its colon; only names are quoted, never a possible value.
+    // Quote only the key, up to its colon, because the value may be a secret.
     const [, key = 'a key'] = /^["']?([\w.*<>:$-]*[\w.*<>$-])["']?\s*:/.exec(text.slice(pos[0])) ?? [];
     return `${quote(key)} appears twice`;
   }
