@@ -6,7 +6,9 @@ import { checkServerIdentity, type PeerCertificate, rootCertificates } from 'nod
 import { explainTlsFailure } from '../../contract/tls-hint.js';
 import { readApiPointer } from '../http/api-pointer.js';
 
-/** How a command logs in, and whom it trusts. Certificates and key are PEM texts. */
+/**
+ * Credentials and trusted certificates for a CLI command's requests to an exporter. Certificates and key are PEM texts.
+ */
 export interface ExporterAccess {
   readonly token?: string;
   /** `user:password`; sent instead of the token. */
@@ -24,7 +26,7 @@ export interface ExporterRequest extends ExporterAccess {
   readonly path: string;
   /** Posted as JSON; left out for a GET. */
   readonly body?: object;
-  /** Longest silence. Default 5 s. */
+  /** Timeout for inactivity on the socket. Default 5 s. */
   readonly timeoutMs?: number;
 }
 
@@ -43,7 +45,7 @@ export interface HttpAnswer {
 
 const TIMEOUT_MS = 5000;
 
-/** The start of the URLs of the exporter at this address. */
+/** The URL origin (scheme, host and port) for requests to the exporter at this address. */
 export function originOf(address: string): string {
   if (address.startsWith('unix:')) return 'http://localhost';
   return /^https?:\/\//i.test(address) ? address : `http://${address}`;
@@ -56,7 +58,11 @@ export const askExporter: AskExporter = async (request) => {
   return { status, text };
 };
 
-/** @returns with `api` if the address is that of the metrics of an exporter on this host */
+/**
+ * Sends one request.
+ * @returns the response. If the request reached the metrics port of an exporter on this host, `api` is the address of
+ *   that exporter's API
+ */
 async function send(request: ExporterRequest): Promise<HttpAnswer & { readonly api: string | undefined }> {
   const { address, path, body, token, login, timeoutMs = TIMEOUT_MS } = request;
   const url = new URL(path, originOf(address));
@@ -91,13 +97,13 @@ function tlsOptions({ ca, cert, key, serverCert }: ExporterAccess) {
     key,
     ca: [own.toString(), ...(ca === undefined ? rootCertificates : [ca])],
     allowPartialTrustChain: true,
-    // A certificate for the name of a service seldom names localhost too.
+    // Skip the host name check for the exporter's own certificate, which usually names a service and not localhost.
     checkServerIdentity: (host: string, peer: PeerCertificate) =>
       own.raw.equals(peer.raw) ? undefined : checkServerIdentity(host, peer),
   };
 }
 
-/** Queries over many days and exporters are slow. */
+/** Timeout of {@link fetchAnswer}. Long, because Prometheus queries over many days and exporters are slow. */
 const FETCH_TIMEOUT_MS = 60_000;
 
 /** Fetches a URL, and follows no redirect. Rejects when there is no response. */

@@ -11,7 +11,7 @@ import { CommandError, UsageError } from './command.js';
 export interface CommandFlag<T = unknown, C extends Count = Count> extends FlagSpec<T, C> {
   /** The flag as help shows it: `--for TIME`. */
   readonly head: string;
-  /** A value of a repeated flag is not split at commas, as a path must not be. Default false. */
+  /** Do not split the values of a repeatable flag at commas, for example because they are paths. Default false. */
   readonly keepsCommas?: boolean;
 }
 
@@ -19,7 +19,10 @@ type CommandFlags = Readonly<Record<string, CommandFlag>>;
 
 /** The arguments after the name of a command. */
 export interface CommandLine<Flags extends CommandFlags = Record<never, never>> {
-  /** An invalid value is undefined, whatever its type says, until {@link readSettings} has accepted the line. */
+  /**
+   * The parsed values. Despite the type, an invalid value is undefined, so rely on them only after {@link
+   * readSettings}, which throws in that case.
+   */
   readonly flags: { readonly [Name in keyof Flags]: FlagValue<Flags[Name]> };
   /** Whether a flag was typed, also with an invalid value. */
   readonly isGiven: { readonly [Name in keyof Flags]: boolean };
@@ -30,7 +33,7 @@ export interface CommandLine<Flags extends CommandFlags = Record<never, never>> 
   readonly problems: string[];
 }
 
-/** Makes the row of a flag with a value. By default the flag is optional. @param head such as `--for TIME` */
+/** Defines a flag with a value. By default the flag is optional. @param head such as `--for TIME` */
 export function valueFlag<T, C extends Count = 'optional'>(
   head: `--${string} ${string}`,
   type: ValueType<T>,
@@ -39,7 +42,7 @@ export function valueFlag<T, C extends Count = 'optional'>(
   return { head, flag: head.split(' ')[0] as `--${string}`, type, count: 'optional' as C, ...row };
 }
 
-/** Makes the row of a flag without a value. */
+/** Defines a flag without a value. */
 export function switchFlag(flag: `--${string}`, description: string): CommandFlag<boolean, 'optional'> {
   return {
     head: flag,
@@ -55,7 +58,7 @@ export function anyText(range: string): ValueType<string> {
   return { form: 'text', range, read: String, write: String };
 }
 
-/** An empty value counts as none, as in `--last "$LAST"`. */
+/** Wraps a type so that an empty value counts as not given, as in `--last "$LAST"` with an unset variable. */
 export function orEmpty<T>(type: ValueType<T>): ValueType<T | undefined> {
   return { ...type, read: (text, warn) => (text === '' ? undefined : type.read(text, warn)) };
 }
@@ -114,7 +117,10 @@ export function readSettings({ options, problems }: CommandLine, sources: Config
   return reading.config.settings;
 }
 
-/** The store that `--store` names; undefined: all. A name in the settings file or a variable chooses none. */
+/**
+ * The store (configured Redis database) that the `--store` flag selects; undefined selects all. A store name from the
+ * settings file or a variable is ignored here.
+ */
 export function chosenStore({ options }: CommandLine): string | undefined {
   return options.store?.texts[0]?.trim();
 }
@@ -140,7 +146,10 @@ export function oneChosenStore(line: CommandLine, top: Settings): Settings {
   return settings;
 }
 
-/** The store to ask an exporter about. An exporter for one Redis may call it otherwise than the command does. */
+/**
+ * The store name to send in a request to an exporter. Undefined without a `stores:` list, because an exporter for a
+ * single Redis may know it under another name.
+ */
 export function exporterStore(top: Settings, { store }: Settings): string | undefined {
   return top.stores.length > 0 ? store : undefined;
 }

@@ -43,7 +43,7 @@ export interface ProcessTools extends ConfigSources {
   readonly writeFile: (path: string, text: string) => void;
   /** Prompts the user; undefined without a terminal. */
   readonly question?: ((text: string) => Promise<string>) | undefined;
-  /** Resolves with the signal's name when the process is asked to end, or gets one of the further signals. */
+  /** Resolves with the signal's name on SIGTERM, SIGINT, or one of the signals in `further`. */
   readonly untilAsked: (further?: readonly NodeJS.Signals[]) => Promise<string>;
   /** Standard error is a terminal, so that progress is drawn. Default false. */
   readonly showsProgress?: boolean;
@@ -138,7 +138,10 @@ export class ProgressBar {
     this.draw(share, `${keys} keys${locks === undefined ? '' : `, ${locks} locks`}`);
   }
 
-  /** @param done from 0 to 1; undefined: only the text is shown */
+  /**
+   * Redraws the line.
+   * @param done share of the work that is done, from 0 to 1; if undefined, only the text is shown
+   */
   draw(done: number | undefined, text: string): void {
     const { clock, showsProgress = false, writeError } = this.#tools;
     const nowMs = clock.monoMs();

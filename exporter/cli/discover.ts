@@ -77,7 +77,10 @@ export async function discoverSettings(
   }
 }
 
-/** Watches all keys until the time is up. @throws StepFailure when a server does not answer at the start, or refuses */
+/**
+ * Observes all keys until the time is up, and returns the locks found among them.
+ * @throws StepFailure if a server does not reply at the start, or refuses a command
+ */
 async function discoverLocks(
   nodes: NodeSet,
   settings: Settings,

@@ -28,7 +28,7 @@ export const GROUP_FLAGS = {
   }),
 };
 
-/** Help on the exporter's options that these commands use. */
+/** Help on the exporter's options that apply to every command with {@link GROUP_FLAGS}. */
 export const GROUP_HELP = `${helpEntry('--store NAME', 'only this store, where an exporter has several')}
 ${helpEntry('--ca-file FILE, --web-user NAME, --web-password-file FILE', 'for an exporter at https://host:port, and one with web users')}
 `;
@@ -41,7 +41,7 @@ export const NOT_FOUND = 404;
 export class ExporterClient {
   /** `host:port`, a URL or `unix:/path`. */
   readonly address: string;
-  /** Every question is about this store; undefined: about all. */
+  /** The store (monitored Redis database) that every request is limited to; undefined for all stores. */
   readonly store: string | undefined;
   readonly #tools: CommandTools;
   readonly #access: ExporterAccess;
@@ -60,7 +60,7 @@ export class ExporterClient {
     this.address = impliesTls ? `https://${address}` : address;
   }
 
-  /** The answer to a GET, or to a POST of `body`. @throws CommandError */
+  /** Sends a GET, or a POST of `body`, and returns the parsed JSON response. @throws CommandError */
   async ask(path: string, body?: object): Promise<unknown> {
     const query = this.store === undefined ? '' : `${path.includes('?') ? '&' : '?'}store=${this.store}`;
     const request = { address: this.address, path: path + query, ...(body && { body }), ...this.#access };
@@ -95,7 +95,9 @@ export class ExporterClient {
   }
 }
 
-/** The exporters that `--exporter` names. One that cannot be asked does not hide the answers of the others. */
+/**
+ * Sends requests to all exporters that `--exporter` names. If one fails, the responses of the others are still used.
+ */
 export class ExporterGroup {
   readonly #clients: readonly ExporterClient[];
   readonly #failures = new Map<ExporterClient, CommandError>();
@@ -113,7 +115,7 @@ export class ExporterGroup {
     );
   }
 
-  /** The answers of those that have one. @throws CommandError when none has */
+  /** Sends the request to every exporter, and returns the successful responses. @throws CommandError if all fail */
   async ask<T>(path: string, body?: object): Promise<[T, ...T[]]> {
     const errors: CommandError[] = [];
     const asked = this.#clients.map((client) =>
@@ -122,7 +124,8 @@ export class ExporterGroup {
         (error: unknown) => {
           if (!(error instanceof CommandError)) throw error;
           errors.push(error);
-          // An exporter without this finding or store has answered.
+          // A 404 does not make the output incomplete. It only means that this exporter lacks the requested finding or
+          // store.
           if (error.cause !== NOT_FOUND) this.#failures.set(client, error);
           return [];
         },
@@ -133,7 +136,10 @@ export class ExporterGroup {
     throw new CommandError([...new Set(errors.map(({ message }) => message))].join('; '));
   }
 
-  /** Call it after the output. @throws CommandError if an exporter is missing from it */
+  /**
+   * Reports the exporters that failed. Call it after printing the output, so that partial results are still shown.
+   * @throws CommandError if any exporter failed
+   */
   requireAll(): void {
     const missing = [...this.#failures].map(([{ address }, { message }]) =>
       message.includes(address) ? message : `${address}: ${message}`,
@@ -144,7 +150,10 @@ export class ExporterGroup {
 
 /** An exporter that may not be running. */
 export interface OptionalExporter {
-  /** Resolves with undefined where no exporter was named and none answers. @throws CommandError */
+  /**
+   * Runs `question` with the exporter's client. A failure resolves with undefined, unless the user named the exporter.
+   * @throws CommandError
+   */
   ask<T>(question: (client: ExporterClient) => Promise<T>): Promise<T | undefined>;
 }
 

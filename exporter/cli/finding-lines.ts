@@ -1,18 +1,18 @@
 import type { Clock } from '../../contract/clock.js';
 import { BoundedMap } from '../model/bounded-map.js';
 
-/** How long the line of a possible loss waits to be replaced by that of the loss. */
+/** How long the line about a possibly lost lock is held back, in case a confirmation replaces it. */
 const WAIT_MS = 30_000;
 const MAX_REMEMBERED = 1000;
 
 /**
- * Prints one line for a finding, although the log has an entry for each new piece of evidence. Only a loss that is
- * confirmed after {@link WAIT_MS} gets a second line.
+ * Prints one terminal line per finding (a detected incident, such as a lost lock), although the log has an entry for
+ * each new piece of evidence. Only a loss that is confirmed later than {@link WAIT_MS} gets a second line.
  */
 export class FindingLines {
   readonly #clock: Pick<Clock, 'setTimer'>;
   readonly #write: (line: string) => void;
-  /** Lines by the id of their finding. Bounded by the rate limit of the findings' log. */
+  /** Lines that are held back, by finding id. The map stays small, because the log of findings is rate-limited. */
   readonly #pending = new Map<string, string>();
   readonly #printed = new BoundedMap<string, 'possible' | 'confirmed'>(MAX_REMEMBERED);
 

@@ -29,7 +29,9 @@ const FLAGS = {
   ...GROUP_FLAGS,
 };
 
-/** Lists an exporter's recent findings, or shows one with its timeline. */
+/**
+ * Lists an exporter's recent findings (expired or lost locks, and overlapping holders), or shows one with its timeline.
+ */
 export const FINDINGS: Command = {
   name: 'findings',
   usage: '[ID [--timeline]] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
@@ -97,7 +99,9 @@ ${GROUP_HELP}`,
   },
 };
 
-/** The answer first, then the other facts, then the bars of the holds around it or the whole timeline. */
+/**
+ * Formats one finding: its summary, its other facts, and then a bar chart of the nearby holds or the whole timeline.
+ */
 function findingText(finding: FindingAnswer, nowMs: number, shown: 'bars' | 'timeline'): string {
   const { id, store, keysRevealed, entries } = finding;
   const facts = findingFacts(finding, nowMs);
@@ -117,7 +121,7 @@ function findingText(finding: FindingAnswer, nowMs: number, shown: 'bars' | 'tim
   return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries, [finding])}`;
 }
 
-/** The advice for the gravest of the latest findings. */
+/** Advice for the most severe of the recent findings, or for the newest finding if none is recent. */
 function adviceLines(findings: readonly ShownFinding[], nowMs: number): string[] {
   const [worst = findings[0]] = findings
     .filter(({ foundAtMs }) => nowMs - foundAtMs < RECENT_MS)
@@ -125,7 +129,9 @@ function adviceLines(findings: readonly ShownFinding[], nowMs: number): string[]
   return worst?.id ? ['', `What to do about ${worst.id}: ${judgeFinding(worst).advice}`] : [];
 }
 
-/** Undefined from exporters of a version that gives none. */
+/**
+ * Fetches and merges the exporters' health summaries. Undefined if all requests fail, as with older exporter versions.
+ */
 async function askVerdict(
   exporters: ExporterGroup,
   resource: string | undefined,
@@ -146,7 +152,7 @@ async function partialLines(exporters: ExporterGroup): Promise<string[]> {
     : [];
 }
 
-/** One line for each exporter, because two may count the same holds. */
+/** Formats the counts of the last 15 minutes. Each exporter gets its own line, because two may count the same holds. */
 async function countLines(exporters: ExporterGroup, resource: string | undefined): Promise<string[]> {
   const answers = await exporters.ask<{ resources: ResourceFigures[] }>('/api/v1/resources');
   const each = answers.map((one) => one.resources.filter((row) => !resource || row.resource === resource));
@@ -159,7 +165,7 @@ interface NothingForm {
   readonly nowMs: number;
 }
 
-/** Says since when nothing was found, and what may have been missed. */
+/** The output for an empty list: how long the exporter has run without a finding, and what it may have missed. */
 function nothingLines(
   { sinceAtMs, findings }: FindingsAnswer,
   { resource, verdict, nowMs }: NothingForm,
@@ -199,7 +205,7 @@ function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }:
       : `${countText(total, 'finding')} since ${start}`,
     total > listed && `${findings.length} of them listed`,
   ];
-  // A terminal has no space for the whole id of a process.
+  // Shorten holder names on a terminal, which has no room for a whole process id.
   const nameOf = width === undefined ? partyText : shortPartyText;
   const columns: readonly Column<ShownFinding>[] = [
     { title: 'ID', text: ({ id = '' }) => id },

@@ -8,7 +8,8 @@ function check(url: string): Promise<string | undefined> {
   const get = url.startsWith('https:') ? getSecure : getPlain;
   return new Promise((resolve) => {
     let hasShakenHands = false;
-    // The certificate is not issued for loopback, and the request carries no secret.
+    // Skip verification, because the certificate is not issued for loopback. That is safe, as the request has no
+    // secret.
     get(url, { rejectUnauthorized: false }, ({ statusCode }) =>
       resolve(statusCode === 200 ? undefined : `status ${statusCode}`),
     )

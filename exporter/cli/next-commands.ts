@@ -8,15 +8,20 @@ import { type CommandLine, readSettings } from './command-line.js';
 import type { ExporterGroup, GROUP_FLAGS } from './exporter-client.js';
 import { askForFinds } from './locks/found-stores.js';
 
-/** Commands to print. They repeat the options, so that they reach the same exporter and its Redis. */
+/**
+ * Follow-up commands to suggest in the output. They repeat the user's options, to reach the same exporter and Redis.
+ */
 export interface NextCommands {
-  /** With `ID` for that of a finding. */
+  /** The command that shows the details of one finding, with the placeholder `ID`. */
   readonly finding: string;
   locks(store: string, resource: string): string;
   release(store: string, key: Buffer): string;
 }
 
-/** @param exporters asked for the address of their Redis; undefined if no command needs that */
+/**
+ * Builds the follow-up commands.
+ * @param exporters used to look up the address of their Redis; undefined if no suggested command needs it
+ */
 export async function nextCommands(
   line: CommandLine<typeof GROUP_FLAGS>,
   exporters: ExporterGroup | undefined,

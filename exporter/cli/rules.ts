@@ -7,7 +7,10 @@ import { MS_PER_SECOND } from '../model/basics.js';
 import { type Command, UsageError } from './command.js';
 import { anyText, flagsHelp, orEmpty, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 
-/** Text that becomes a part of a query or of a template, and must stay text there. */
+/**
+ * A flag type for text that is inserted into PromQL or an alert template. `pattern` keeps out characters with a meaning
+ * there.
+ */
 function checked(pattern: RegExp, range: string): ValueType<string> {
   const read = (text: string) => {
     if (!pattern.test(text)) throw new InvalidValue(`must be ${range}`);
@@ -30,7 +33,10 @@ export const WEB_UI_FLAG = valueFlag('--exporter URL', LINK, {
   description: 'the web UI, as the people on call reach it',
 });
 
-/** Labels that the alerts set or carry themselves. A fixed value would break routing, or make two alerts one. */
+/**
+ * Labels that `--label` must not set, because the alerts already have them. A fixed value would break routing, or merge
+ * two alerts into one.
+ */
 const OWN_LABELS = [
   ...[
     'alertname',

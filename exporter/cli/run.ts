@@ -18,7 +18,9 @@ import { createLog, type Log } from '../model/log.js';
 import { type CommandClients, type ProcessTools, runCommand } from './command.js';
 import { createTerminalLog, impliedFlags, STOPPED } from './terminal-log.js';
 
-/** When an exporter may end: at once, after the grace for events, or also after a scrape of its last counts. */
+/**
+ * When a stopping exporter exits: at once, after the grace period for late events, or after that and a final scrape.
+ */
 export type StopMode = 'at-once' | 'after-grace' | 'after-scrape';
 
 interface Served {
@@ -41,7 +43,7 @@ const EXIT = { ok: 0, failed: 1, config: 2 } as const;
 
 /**
  * Runs the command line, and resolves with the exit status. The commands and the YAML parser are loaded only when
- * needed, because a sidecar would pay for them in every pod.
+ * needed, because they would otherwise cost memory in every sidecar.
  */
 export async function run(tools: CliTools, loadClients: () => Promise<CommandClients>): Promise<number> {
   const { argv, writeOut, writeError } = tools;
@@ -110,7 +112,7 @@ async function serve(
     const exporter = await started;
     const signal = await asked;
     log.info('stopping', { signal });
-    // SIGTERM comes from a service manager, which allows time to shut down.
+    // Wait for a final scrape only on SIGTERM, which comes from a service manager that allows time to shut down.
     const atInterrupt = tools.isTerminal ? 'at-once' : 'after-grace';
     await exporter.stop(signal === 'SIGTERM' ? 'after-scrape' : atInterrupt);
     log.info(STOPPED);

@@ -12,23 +12,26 @@ import { FindingLines } from './finding-lines.js';
 /** The last message of the log. */
 export const STOPPED = 'stopped';
 
-/** Messages of findings that may still turn out to be losses. */
+/** Matches log messages about a lock that may have been lost, but whose loss is not confirmed yet. */
 const POSSIBLE_LOSS = /^(expired|likely lost):|, probably$/;
 const MAX_ANNOUNCED = 10_000;
 
-/** The switches that are on because an address stood alone on the command line. */
+/** The flags that are implied because Redis was given as a bare address on the command line. */
 export function impliedFlags({ origins }: Config): string[] {
   return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
 }
 
-/** Leaves out the kind and the policy, because both change while the exporter learns how a resource is used. */
+/**
+ * Announces a discovered resource. Its kind and policy are left out, because both change while the exporter learns how
+ * the resource is used.
+ */
 function foundText({ resource, library, guessed, store }: LogFields, mainStore: string): string {
   const title = libraryById(String(library))?.title ?? 'no known library';
   const where = store === undefined || store === mainStore ? '' : ` in the store ${store}`;
   return `Found ${plainText(String(resource))} (${guessed ? 'perhaps ' : ''}${title})${where}.`;
 }
 
-/** A browser cannot open a unix socket, so a command stands in for each link. */
+/** Whether the web UI is on a unix socket. A browser cannot open that, so the log prints commands instead of links. */
 function isSocket(address: string): boolean {
   return address.startsWith('unix:');
 }
@@ -48,7 +51,10 @@ function startText(config: Config, local: string, metricsPort: string): string {
   ].join('\n');
 }
 
-/** A log for a person at a terminal: a few sentences about the start, the finds, the findings and every warning. */
+/**
+ * A log in plain sentences for a person at a terminal. It shows the start, discovered locks, findings (such as lost
+ * locks) and every warning.
+ */
 export function createTerminalLog(
   config: Config,
   { writeOut, clock }: Pick<CommandTools, 'writeOut' | 'clock'>,
@@ -88,7 +94,8 @@ export function createTerminalLog(
     const link = isSocket(web)
       ? `Run: redis-lock-exporter findings ${id} --exporter ${shellWord(web)}`
       : `${web}/finding/${id}`;
-    // A sidecar's findings end with its pod, and only its log remains. So an overlap gets a line after its loss.
+    // A sidecar prints all details, because only its log outlives its pod. For the same reason, it prints a second line
+    // if a lost lock turns out to have had overlapping holders.
     const details = isSidecar ? plainText(detailsText(facts)) : '';
     const line = `${time} UTC ${plainText(String(resource))}: ${msg.replace(/^overrun/, 'lost')}${details}. ${link}\n`;
     if (POSSIBLE_LOSS.test(msg)) findings.addPossible(String(id), line);

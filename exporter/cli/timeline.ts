@@ -65,7 +65,10 @@ function joinTimelines(answers: readonly [ShownTimeline, ...ShownTimeline[]]): S
   return others.length === 0 ? first : mergeTimelines(first, others);
 }
 
-/** A lock id is found only among the first locks that an exporter lists. */
+/**
+ * Looks for the lock among those held now. The API has no lookup by lock id, so an id is found only if it is among the
+ * first locks that an exporter lists.
+ */
 async function findHeld(
   exporters: ExporterGroup,
   name: string,
@@ -89,7 +92,10 @@ function requestOf(name: string): Request {
   return isId ? { path: `/api/v1/timeline?lock=${name}` } : { path: '/api/v1/timeline', body: { key: name } };
 }
 
-/** A hold is shown whole or not at all, because a bar begins with its grant. */
+/**
+ * Keeps all entries of the holders that appear in the last `last` entries. A hold is never cut in the middle, because
+ * its bar in the chart begins at its grant.
+ */
 function shorten(timeline: ShownTimeline, last: number): ShownTimeline {
   const owners = new Set(timeline.entries.slice(-last).map(({ owner }) => owner));
   const entries = timeline.entries.filter(({ owner }) => owners.has(owner));

@@ -16,7 +16,7 @@ import type { NextCommands } from './next-commands.js';
 
 const MAX_TROUBLES = 10;
 
-/** The troubles of a verdict, each with its locks and its advice. */
+/** Formats the current problems that an exporter reports, such as deadlocks, each with its locks and advice. */
 export function troubleLines(troubles: readonly Trouble[], commands: NextCommands): string[] {
   const lines = troubles.slice(0, MAX_TROUBLES).flatMap((trouble) => {
     const { store, resource, statement, advice } = trouble;
@@ -33,7 +33,7 @@ export function troubleLines(troubles: readonly Trouble[], commands: NextCommand
     : lines;
 }
 
-/** The warnings of a verdict that name a lock. */
+/** Formats an exporter's warnings about specific held locks, and skips all other warnings. */
 export function warningLines(warnings: readonly Warning[]): string[] {
   return warnings.slice(0, MAX_TROUBLES).flatMap(({ resource = '', statement, advice, held }) => {
     if (!held) return [];
@@ -75,7 +75,7 @@ function lockLines({ held, cycle, free, hot, kind, others = [] }: Trouble): stri
 function commandLines({ kind, store, resource, held, free }: Trouble, commands: NextCommands): string[] {
   if (free) return [`\`${commands.locks(store, resource)}\` shows its queue.`];
   if (!held) return [];
-  // Only a key that is not monitored blocks without an owner.
+  // A `blocking` problem without an owner is about a key that is not monitored, so `locks` is not suggested for it.
   const isListed = kind !== 'blocking' || held.owner !== undefined;
   const key = mayBeLeftOver(kind) ? commandKey(held) : undefined;
   return [

@@ -8,11 +8,16 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import type { Omission } from './omissions.js';
 
-/** The receiver of one audit. */
+/**
+ * Callbacks of an audit. An audit is one run of the `trace` command: it reads MONITOR output, live or from a file, and
+ * a tracer derives lock events from the commands.
+ */
 export interface AuditListener {
   readonly emit: (event: Conclusion) => void;
   readonly onCommand: (command: ClientCommand) => void;
-  /** `share` of the input, from 0 to 1; undefined when its length is not known. */
+  /**
+   * Reports progress. `share` is the part of the input read so far, from 0 to 1; undefined if its length is not known.
+   */
   readonly onProgress: (share: number | undefined, commands: number) => void;
   /** Resolves when the user ends the audit early. */
   readonly interrupted: Promise<unknown>;
@@ -26,7 +31,7 @@ export interface AuditOptions extends AuditListener {
 export interface TrafficRead {
   /** Redis's clock at the start. */
   sinceUs: number | undefined;
-  /** Without the gaps. */
+  /** Length of time that the input covers, not counting gaps in it. */
   tracedMs: number;
   /** Commands of clients, without those inside scripts. */
   commands: number;
@@ -39,12 +44,17 @@ export interface TrafficRead {
   stopped: { readonly reason: string; readonly message: string } | undefined;
 }
 
-/** `obstacles`: why the exporter would not trace the masters of a live audit. */
+/**
+ * What an audit has read, or why it failed. After a live audit, `obstacles` lists the reasons why a running exporter
+ * would refuse to use MONITOR on these masters.
+ */
 export type AuditResult =
   | (TrafficRead & { readonly obstacles?: readonly Stopped[] })
   | { readonly problem: string };
 
-/** A holder that comes back later is not found. */
+/**
+ * How long after a lock has expired the tracer waits for its holder's next command. A later command is not detected.
+ */
 const WAIT_FOR_HOLDER_MS = 3_600_000;
 export const INTERRUPTED = { reason: 'interrupted', message: 'it was interrupted' } as const;
 
@@ -54,20 +64,23 @@ export function nothingRead(): TrafficRead {
 }
 
 export interface AuditRequest extends AuditListener {
-  /** The settings choose the keys. Otherwise locks are found by how they are used. */
+  /** True if the settings select which keys are locks. Otherwise locks are recognised by how they are used. */
   readonly hasSelection: boolean;
   /** The only key that is traced, with one character for each byte. It needs no proof that it is a lock. */
   readonly key: string | undefined;
 }
 
-/** The sources of an audit, for one store. */
+/** Runs an audit on a file, or on one configured Redis. */
 export interface Auditor {
-  /** A problem continues a sentence that names the file. @param path `-` is standard input */
+  /**
+   * Audits saved MONITOR output. A `problem` is worded to follow the file's name, such as "does not exist".
+   * @param path `-` is standard input
+   */
   readFile(path: string, request: AuditRequest): Promise<AuditResult>;
   readRedis(forMs: number, request: AuditRequest): Promise<AuditResult>;
 }
 
-/** A tracer for one stream of an audit, which includes the locks of our own client. */
+/** Creates the tracer for one MONITOR stream. It also traces the locks of this project's own lock client. */
 export function auditTracer({ selection, emit }: AuditOptions, coverage: TrafficRead): Tracer {
   const onEvicted = () => {
     coverage.evicted += 1;
@@ -92,12 +105,12 @@ interface Stream {
   close(): Promise<void>;
 }
 
-/** At the end, commands that Redis has run already get this long to arrive. */
+/** How long MONITOR stays open after the audit ends, to receive commands that Redis has already run. */
 const DRAIN_MS = 300;
 
 /**
- * Traces all masters side by side, until the time is up, the user interrupts, or a guard stops one of them.
- * Resolves with `Stopped` if one of them cannot be traced at all.
+ * Runs MONITOR on all masters in parallel, until the time is up, the user interrupts, or a safety limit such as the
+ * byte budget stops one stream. Resolves with `Stopped` if a master cannot be traced at all.
  */
 export async function auditServers(
   masters: readonly SampledNode[],
@@ -161,7 +174,7 @@ async function openStream(
   return { ended: monitor.ended, close };
 }
 
-/** Adds up the files of several servers. Time that they have in common counts once. */
+/** Adds up the results from the files of several servers. Time in which the files overlap counts once. */
 export function sumOf(parts: readonly TrafficRead[]): TrafficRead {
   const sum = nothingRead();
   let untilMs = 0;

@@ -48,7 +48,7 @@ async function readRedis(
   try {
     const nodes = await deployment.nodes();
     for (const node of nodes.masters) {
-      // Fails with the usual advice on addresses and logins.
+      // Send PING first, so that a wrong address or login fails with the usual advice from `explain`.
       await node.redis.untilReady(READY_MS);
       await node.ask([['PING']]);
     }
@@ -81,7 +81,10 @@ function selectionOf(settings: Settings): TraceSelection {
   };
 }
 
-/** Why the exporter would not trace these masters. Unlike an audit, it must not rely on its own health. */
+/**
+ * Finds why a running exporter would refuse to use MONITOR on these masters. It is stricter than this command: the
+ * server must be able to end the stream by itself, in case the exporter freezes.
+ */
 async function obstaclesOf(
   masters: readonly SampledNode[],
   { clock }: ConnectionContext,

@@ -7,15 +7,15 @@ import { SavedLines } from './saved-lines.js';
 /** Bytes of a saved `redis-cli monitor`. */
 export interface Capture {
   readonly chunks: AsyncIterable<Buffer>;
-  /** Undefined for a pipe. */
+  /** File size in bytes; undefined for a pipe. */
   readonly size: number | undefined;
   close(): void;
 }
 
-/** Enough to recognise a format, or an error of Redis. */
+/** Bytes inspected at the start of the input. Enough to recognise a file format, or an error of Redis. */
 const HEAD_BYTES = 64;
 
-/** A larger step back in time is a gap. */
+/** If a timestamp goes back by more than this, the capture counts as interrupted there. */
 const MAX_STEP_BACK_US = 10_000;
 const TICK_US = 100_000;
 const HOW = 'save one with: redis-cli monitor > monitor.txt';
@@ -37,7 +37,9 @@ const CAUSES: Readonly<Record<string, string>> = {
   EISDIR: 'is a folder: name the file that redis-cli monitor wrote',
 };
 
-/** Opens a file, or standard input for `-`. A problem continues a sentence that names the file. */
+/**
+ * Opens a file, or standard input for `-`. A `problem` is worded to follow the file's name, such as "does not exist".
+ */
 export async function openCapture(path: string): Promise<Capture | { readonly problem: string }> {
   if (path === '-') {
     const { stdin } = process;
@@ -58,7 +60,7 @@ export async function openCapture(path: string): Promise<Capture | { readonly pr
   }
 }
 
-/** Applies the rules to a saved `redis-cli monitor`. A problem continues a sentence that names the file. */
+/** Derives lock events from a saved `redis-cli monitor`. A `problem` is worded to follow the file's name. */
 export async function auditCapture(capture: Capture, options: AuditOptions): Promise<AuditResult> {
   const coverage = nothingRead();
   const tracer = auditTracer(options, coverage);
@@ -134,7 +136,7 @@ async function* plainBytes(
 ): AsyncGenerator<Buffer> {
   const packed = await peek(chunks);
   const isGzip = packed.head[0] === 0x1f && packed.head[1] === 0x8b;
-  // The pipeline passes a failure on to the reader of its last stream.
+  // The callback can ignore errors, because `pipeline` also raises them on the gunzip stream, which is read here.
   const text = isGzip ? await peek(pipeline(Readable.from(packed.all), createGunzip(), () => {})) : packed;
   const encoding = wideEncoding(text.head);
   const plain = encoding === undefined ? text : await peek(narrowed(text.all, encoding));
@@ -157,7 +159,7 @@ async function peek(chunks: AsyncIterable<Buffer>): Promise<{ head: Buffer; all:
   return { head, all: all() };
 }
 
-/** MONITOR writes only ASCII, so a zero byte shows UTF-16 without a byte order mark too. */
+/** Detects UTF-16 by its byte order mark, or else by a zero byte, which works because MONITOR writes only ASCII. */
 function wideEncoding([first, second]: Buffer): string | undefined {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';

@@ -25,7 +25,7 @@ import { auditText } from './text.js';
 
 const DEFAULT_LIMIT = { text: 10, json: 1000 };
 
-/** A file with at most this many holds is an excerpt, and the audit lists each hold. */
+/** If a file has at most this many holds (acquisitions of a lock), the report lists each of them. */
 const SMALL_FILE_HOLDS = 12;
 const DEFAULT_KEY_HOLDS = 50;
 
@@ -89,7 +89,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
     const request: AuditRequest = {
       hasSelection: hasSelection(line, settings),
       key: key && Buffer.from(key).toString('latin1'),
-      // A suspended process would leave MONITOR open, and its stream would fill Redis's memory.
+      // Ctrl-Z also ends a live audit, because a suspended process would leave MONITOR open and fill Redis's memory.
       interrupted: tools.untilAsked(isLive ? ['SIGTSTP'] : []),
       emit: (event) => {
         if (database !== null && ('hold' in event ? event.hold : event).db !== database) return;
@@ -123,7 +123,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
   },
 };
 
-/** Each file is the stream of its own server. */
+/** Audits each file separately, as the MONITOR output of one server, and adds up the results. */
 async function readFiles(
   auditor: Auditor,
   files: readonly string[],
@@ -149,7 +149,7 @@ function typedSelection({ options: { config, keyPrefixes, keyPatterns, locksOf }
   };
 }
 
-/** The default prefix selects keys only when a flag names it. */
+/** Whether the user has selected which keys are locks. The default prefix counts only if `--key-prefix` was typed. */
 function hasSelection({ options }: CommandLine, { keyPrefixes, keyPatterns, locksOf }: Settings): boolean {
   const hasPrefix = keyPrefixes.join() !== DEFAULT_KEY_PREFIX || options.keyPrefixes !== undefined;
   return hasPrefix || keyPatterns.length + locksOf.length > 0;

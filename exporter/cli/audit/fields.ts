@@ -9,7 +9,10 @@ export function keyOf({ key, resource, db }: TracedKey) {
   return { ...name, resource, database: db };
 }
 
-/** The holder has its short name, because all details together can be the token. */
+/**
+ * A lock's holder as `--json` prints it. Only its short name is shown, because all its details together could reveal
+ * the lock's token.
+ */
 export function holderOf({ owner, ownerInfo, client, grantedUs }: TracedHold) {
   const holder = holderText({ holder: showHolder(ownerInfo, undefined), owner, holders: 1 });
   return {

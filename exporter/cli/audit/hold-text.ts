@@ -22,7 +22,7 @@ const HIDDEN: Readonly<Record<BlindSpot, string>> = {
   shared_address: 'a client of a unix socket deleted the key',
 };
 
-/** Each hold of each key in order, and the lease that the key needs. */
+/** Formats the history of each key: a timeline for each time it was held, followed by advice on its lease. */
 export function storySections({ stories, moreHolds, omissions }: AuditReport): string[][] {
   const silence =
     omissions.length === 0
@@ -38,7 +38,7 @@ export function storySections({ stories, moreHolds, omissions }: AuditReport): s
   ];
 }
 
-/** The lost locks that no story has told, and what to change in their libraries. */
+/** Formats the lost locks, unless {@link storySections} has shown them all, and advice for their lock libraries. */
 export function lossSections({
   lostLocks,
   moreLostLocks,
@@ -69,7 +69,10 @@ function lossLines(lock: LostLock): string[] {
   return linesOf(lock, lock, [[lock.grantedAt, `granted${leaseText(lock)}${renewed}`], ...lateSteps(lock)]);
 }
 
-/** @param silence what it means that a holder did not come back */
+/**
+ * Formats the timeline of one hold.
+ * @param silence the explanation to print if the holder sent nothing after its lock ended
+ */
 function holdLines(story: KeyStory, hold: ToldHold, silence: string): string[] {
   const { grantedAt, waitMs, renewals, renewedAt } = hold;
   const waited = waitMs ? ` after a wait of ${measuredTime(waitMs)}` : '';

@@ -13,15 +13,15 @@ const MAX_SHOWN = 5;
 const TYPABLE = /^(?!--)[ -~]+$/;
 const LOCK_WORD = /lock|mutex|semaphore/i;
 
-/** Keys of one shape that may be locks. */
+/** A group of keys that share a pattern, such as `order:*`, and may be locks. */
 export interface LikelyKey {
   readonly pattern: string;
-  /** Null if its name may be a secret, or cannot be typed. */
+  /** One key of the group. Null if its name may be a secret, or cannot be typed on a command line. */
   readonly example: string | null;
   readonly commands: number;
 }
 
-/** Collects the keys that are used or named as locks are, for an audit in which nothing proves a lock. */
+/** Collects keys that look like locks by their name or use. They are suggested when an audit finds no definite lock. */
 export class LikelyKeys {
   readonly #commands = new Map<string, number>();
 
@@ -33,7 +33,7 @@ export class LikelyKeys {
     }
   }
 
-  /** The likeliest first. */
+  /** Groups the keys by pattern, and returns the groups that are most likely locks, the likeliest first. */
   list(): LikelyKey[] {
     const byShape = new Map<string, LikelyKey>();
     for (const [key, count] of this.#commands) {

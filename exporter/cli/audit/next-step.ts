@@ -7,27 +7,30 @@ import { type KeySelection, selectedPatterns } from '../../libraries/selection.j
 import { plainText, shellWord } from '../../text/plain.js';
 import { type Line, listText } from './lines.js';
 
-/** The facts from which the exporter's command is built. */
+/** Input for the last section of an audit's report, which suggests a command line for running the exporter. */
 export interface NextStep {
-  /** The selection that the audit had. */
+  /** The key prefixes, patterns and libraries that the audit ran with. */
   readonly settings: KeySelection;
   /** The value of `--config`. */
   readonly config: string | undefined;
-  /** The selection was typed, and does not come from the settings file or from variables. */
+  /** True if the keys were selected by flags, and not by the settings file or by variables. */
   readonly isSelectionTyped: boolean;
-  /** Keys that the audit has shown, and examples of the others. */
+  /** The keys that appear in the report, and some example keys of each resource. */
   readonly keys: readonly TracedKey[];
-  /** Why the exporter would not trace the masters. Undefined for a file, whose server is not known. */
+  /** Why the exporter would refuse to use MONITOR on the masters. Undefined for a file, whose server is not known. */
   readonly obstacles: readonly Stopped[] | undefined;
 }
 
 type Flag = readonly [flag: string, value: string];
 
 const START = 'redis-lock-exporter --trace auto';
-/** With more flags, each gets a line of its own. */
+/** Most flags in a one-line command. With more, each flag gets a line of its own. */
 const FLAGS_IN_LINE = 4;
 
-/** The steps from an audit to alerts: what the trace lacks, and an exporter that selects the same keys. */
+/**
+ * Explains how to get alerts for the audited locks: what prevents the exporter from using MONITOR, if anything, and the
+ * command that starts an exporter for the same keys.
+ */
 export function nextLines(step: NextStep): Line[] {
   const isUnnamed = (key: TracedKey) => shapeOf(key.key) === '*' && !selects(step.settings, key);
   const unnamed = step.keys.filter(isUnnamed);
@@ -58,7 +61,7 @@ function flagsFor({ settings, config, isSelectionTyped, keys }: NextStep): Flag[
   const keyPrefixes = settings.keyPrefixes.join() === DEFAULT_KEY_PREFIX ? [] : settings.keyPrefixes;
   const file: Flag[] = config === undefined ? [] : [['--config', config]];
   if (config !== undefined && !isSelectionTyped && keys.every((key) => selects(settings, key))) return file;
-  // A flag replaces the whole list of the settings file.
+  // Repeat the values that are already configured, because a flag replaces the whole list of the settings file.
   const each = (flag: string, values: readonly string[]) => values.map((value): Flag => [flag, value]);
   return [
     ...file,

@@ -6,7 +6,10 @@ import { isCall } from './script-grouping.js';
 
 const BY_KEY = 'Filter by the key alone, or not at all';
 
-/** The ways in which a saved file is not the whole stream of one server, and what to do about each. */
+/**
+ * The ways in which saved MONITOR output can differ from the complete stream of one server, for example after grep,
+ * with advice for each. MONITOR shows a script as its call, such as EVAL, plus a `lua` line for each command it runs.
+ */
 export const OMISSIONS = {
   calls: `it has lines of scripts without their calls, which name the holder. ${BY_KEY}`,
   script_lines: `it has calls of scripts without their lines ("lua"), which show the result. ${BY_KEY}`,
@@ -20,23 +23,27 @@ export const OMISSIONS = {
 
 export type Omission = keyof typeof OMISSIONS;
 
-/** A whole stream has a few scripts that run no command. */
+/**
+ * Share of scripts that may look incomplete before the file counts as filtered. Even a complete stream has a few
+ * scripts that run no command.
+ */
 const RARE_SHARE = 0.1;
-/** A client sends one attempt to all its masters within this time. */
+/** A Redlock client sends the copies of one acquire attempt to all its masters within this time. */
 const COPY_US = 5000;
-/** Most scripts take less time. */
+/** Assumed duration of a script; most take less. A script this close to either end of the input may be cut off. */
 const SCRIPT_US = 1000;
 const ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'g');
 const WITHOUT_KEY = /^(?:ping|multi|exec|info|select|client|auth|hello|script)$/;
 const LEASE = /^\d{1,13}$/;
 
-/** Finds the signs of a filter in successive commands. */
+/** Detects from a run of consecutive commands which of the {@link OMISSIONS} apply. */
 export function omissionsOf(commands: readonly ClientCommand[]): Omission[] {
   const scripts = commands.filter(isCall);
   const attempts = commands.filter(
     (command) => !isCall(command) && operationsOf(command, 0)[0]?.does === 'take',
   );
-  // A script at either end is cut, and not filtered.
+  // Leave out scripts at the very start or end, whose lines may be missing because the input is cut there, not
+  // filtered.
   const [firstUs = 0, lastUs = 0] = [commands[0]?.atUs, commands.at(-1)?.atUs];
   const inside = scripts.filter(({ atUs }) => atUs - firstUs > SCRIPT_US && lastUs - atUs > SCRIPT_US);
   const hasInner = scripts.some(({ inner }) => inner.length > 0);
@@ -64,7 +71,9 @@ export function omissionsOf(commands: readonly ClientCommand[]): Omission[] {
   return (Object.keys(signs) as Omission[]).filter((omission) => signs[omission]);
 }
 
-/** Whether the file may lack writes of this script, although it has the call and some of the lines. */
+/**
+ * Returns a test of whether the file may lack some writes of a script, although it has the call and some of its lines.
+ */
 export function mayLackWrites(
   commands: readonly ClientCommand[],
   omissions: readonly Omission[],
@@ -75,7 +84,10 @@ export function mayLackWrites(
   return (script) => script.inner.length > 0 && (isFiltered || (!hasExpiries && hasLease(script)));
 }
 
-/** The commands after which an excerpt may be cut. One that was put together from greps for keys has an end for each key. */
+/**
+ * Finds commands whose continuation may be cut off in an excerpt. An excerpt made of one grep per key ends separately
+ * for each key, so this returns each key's last command if it is a script, SETNX or GET.
+ */
 export function lastOfEachKey(commands: readonly ClientCommand[]): Set<ClientCommand> {
   if (commands.some(({ name }) => WITHOUT_KEY.test(name))) return new Set();
   const byKey = new Map(commands.map((one) => [(one.inner[0] ?? one).args[0], one]));
@@ -96,7 +108,9 @@ function hasLease({ args }: Command): boolean {
   return args.slice(2).some((arg) => LEASE.test(arg));
 }
 
-/** Whether every line has one token, which is not just a part of the key. */
+/**
+ * Whether all lines contain the same lock token, as after a grep for it. Text that is part of every key does not count.
+ */
 function hasCommonToken(commands: readonly ClientCommand[]): boolean {
   const inner = commands.flatMap((command) => command.inner);
   const tokens = (inner[0]?.args ?? []).flatMap((arg) => arg.match(ID) ?? arg).filter(isRandom);

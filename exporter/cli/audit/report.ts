@@ -1,3 +1,6 @@
+// Builds the result of an audit, which is one run of the `trace` command over MONITOR output. It has figures for each
+// resource, the lost locks, and mistakes in how the application uses its locks.
+
 import type { Mistake } from '../../inference/trace/events.js';
 import { libraryAdvice } from '../../libraries/advice.js';
 import type { TrafficRead } from './audit.js';
@@ -58,12 +61,12 @@ const MISTAKES: Readonly<Record<Mistake, { title: string; risk: string; fix: str
 export interface AuditScope {
   /** A file, or the address of Redis. */
   readonly source: string;
-  /** Null: all. */
+  /** The audited database; null for all databases. */
   readonly database: number | null;
   readonly hasSelection: boolean;
   /** The most lost locks that are listed. */
   readonly limit: number;
-  /** Undefined if the audit lists no single holds. */
+  /** The histories of individual holds; undefined if the report does not list them. */
   readonly stories: Stories | undefined;
   readonly likelyKeys: readonly LikelyKey[];
 }
@@ -85,7 +88,8 @@ export function auditReport(
   const resources = [...tally.resources]
     .map(([name, resource]) => resourceRow(name, resource, { isWhole }))
     .sort((a, b) => b.lost - a.lost || b.grants - a.grants || a.resource.localeCompare(b.resource));
-  // One busy resource must not hide the others, nor a likely loss a certain one.
+  // List each resource's first loss, then each one's second, and so on, so that a busy resource does not hide the
+  // others. Within each round, certain losses come before likely ones.
   const isLikely = ({ first }: Loss) => Number(first.proof === 'connection');
   const listed = tally.losses
     .toSorted((a, b) => a.rank - b.rank || isLikely(a) - isLikely(b))
@@ -93,7 +97,7 @@ export function auditReport(
     .sort((a, b) => a.first.lapse.atUs - b.first.lapse.atUs);
   const mistakes = (Object.keys(MISTAKES) as Mistake[]).flatMap((mistake) => {
     const seen = tally.mistakes.get(mistake);
-    // Most mistakes are a command that is absent.
+    // Report no mistakes for a filtered file, because most are detected by a missing command.
     if (seen === undefined || !isWhole) return [];
     const { client, atUs, detail = null } = seen.example;
     const example = { ...keyOf(seen.example), client, at: timeOf(atUs), detail };
@@ -121,7 +125,8 @@ export function auditReport(
 
 function resourceRow(resource: string, tally: ResourceTally, { isWhole }: { readonly isWhole: boolean }) {
   const { counts, calls, blindSpots } = tally;
-  // Whether an attempt is refused follows from our copy of the lock, which an unknown command has made a guess.
+  // MONITOR shows no replies, so refused attempts are inferred from the simulated state of the lock. After an unknown
+  // command, that state is unreliable.
   const areCallsKnown = calls.areKnown && isWhole && !blindSpots.has('unknown_command');
   const ifKnown = (value: number | null) => (areCallsKnown ? value : null);
   const ifToldApart = (value: number | null) => (blindSpots.has('shared_address') ? null : value);

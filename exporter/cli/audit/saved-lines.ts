@@ -5,21 +5,24 @@ import { IN_SCRIPT, type SavedLine, ScriptGrouping } from './script-grouping.js'
 
 export interface SavedLinesOptions {
   readonly onCommand: (command: ClientCommand) => void;
-  /** A capture begins here, so there may be a gap. */
+  /** Called at MONITOR's `OK` line, where a new capture begins. Commands may be missing before it. */
   readonly onStart: () => void;
   readonly onOmission: (omission: Omission) => void;
 }
 
-/** Lines are judged together, because one line does not show how its file was filtered or merged. */
+/**
+ * Size limits of a batch. Lines are analysed in batches, because one line does not show how its file was filtered or
+ * merged.
+ */
 const BATCH = { lines: 20_000, characters: 16 * 1024 * 1024 } as const;
-/** MONITOR's time, database and client, behind any prefix. */
+/** Matches the timestamp, database and client that start a MONITOR line, even after a prefix. */
 const HEADER = /(?<![\d.])\d{9,10}\.\d{1,9} \[\d{1,10} [^"]{1,300}?\] "/;
 const MAX_PREFIX = 1000;
-/** The reply to MONITOR itself, after a byte order mark or a prefix without words. */
+/** Matches the `OK` reply to MONITOR itself, optionally after a byte order mark or a prefix without words. */
 const START = /^(?:\xef\xbb\xbf)?(?:[^a-z]{0,100}[\s:>*|])?\+?OK\s*$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of grep
 const COLOUR = /\x1b\[[\d;]*[mK]/g;
-/** The end of a table row, a comment or a code span. */
+/** Matches markup after a pasted line: the end of a table row, a comment or a code span. */
 const SUFFIX = /(?<=")\s*(?:\||\*\/|`+)\s*$/;
 
 /** Reads the output of MONITOR as people pass it on: prefixed, cut, filtered, or merged from several servers. */
@@ -80,7 +83,7 @@ export class SavedLines {
     const isExcerpt = this.#isExcerpt;
     const cut = lastOfEachKey(isExcerpt && end === 'cut' ? commands : []);
     for (const [at, command] of commands.entries()) {
-      // Where the time steps back, another file was appended.
+      // If the next timestamp is earlier, another file was appended there, so this script may be cut off.
       const isBeforeStep = command.inner.length > 0 && (commands[at + 1]?.atUs ?? Infinity) < command.atUs;
       const mayBeCut = cut.has(command) || isBeforeStep || isPartial(command);
       this.#options.onCommand(

@@ -3,43 +3,61 @@ import { operationsOf, RUNS_SCRIPT } from '../../inference/trace/rules/operation
 
 export const IN_SCRIPT = 'lua';
 
-/** One line of a saved file. */
+/** One line of saved MONITOR output. */
 export interface SavedLine extends Omit<ClientCommand, 'inner' | 'isPartial' | 'isExcerpt'> {
   /** An unreadable line follows, such as grep's `--` or an ellipsis. */
   isBeforeHole?: boolean;
 }
 
-/** A command of a client, or a script whose call is missing. */
+/**
+ * A client's command (`head`) and the commands that its script ran (`inner`). A missing call gets a placeholder head.
+ */
 interface Group {
   readonly head: SavedLine;
   readonly inner: SavedLine[];
 }
 
-/** The longest pause within a script, for a line whose key the call names, does not name, or that has no call. */
+/**
+ * Longest pause after which a `lua` line still belongs to the preceding script. `named`: the script's call has the
+ * line's key among its arguments. `unnamed`: it does not. `withoutCall`: the call is missing from the file.
+ */
 const PAUSE_US = { named: 1_000_000, unnamed: 50_000, withoutCall: 1000 } as const;
-/** A line belongs to an earlier call that names its key only if it is this close, until a merge is proven. */
+/**
+ * Longest pause after which a `lua` line is assigned to an earlier, non-adjacent call that declares its key. Once the
+ * file is known to mix several servers, `PAUSE_US.named` applies instead.
+ */
 const STRAY_US = 2000;
 const RECENT_CALLS = 64;
-/** One server's clock seldom steps back. Servers that append to one file do so all the time, by a little. */
+/**
+ * A file counts as written by several servers if its timestamps go back at least `steps` times, each by less than
+ * `withinUs`. A single server's clock seldom steps back.
+ */
 const APPENDED = { steps: 3, withinUs: 1_000_000 } as const;
-/** A client that got NOSCRIPT sends its call again within so many commands. */
+/** A client that got NOSCRIPT is expected to send its call again within this many commands. */
 const RETRY_WITHIN = 200;
 const ALPHANUMERIC = /^[A-Za-z\d]{2}$/;
 
 /**
- * Finds the call of each line of a script. In a live stream that is its neighbour. In a saved file the call may be
- * missing, or the lines of another server may be between them, so the time and the key decide.
+ * Assigns each `lua` line of MONITOR, a command run by a script, to the call (such as EVAL) that started the script. In
+ * a live stream the call is next to its lines. In a saved file the call may be missing, or lines of another server may
+ * come between, so they are matched by timestamp and key.
  */
 export class ScriptGrouping {
   #isMerged = false;
-  /** Scripts whose call came before their lines, minus those whose call came after them, as in Redis 6. */
+  /**
+   * Number of scripts whose call came before their lines, minus the number whose call came after them. Negative means
+   * that calls come last, as in Redis 6.
+   */
   #order = 0;
 
   callsComeLast(lines: readonly SavedLine[]): boolean {
     return this.#order + orderOf(lines) < 0;
   }
 
-  /** @param end `cut`: the last script may go on after the last line */
+  /**
+   * Groups the lines into client commands.
+   * @param end `cut` if the last script may continue after the last line
+   */
   group(lines: SavedLine[], end: 'cut' | 'whole'): ClientCommand[] {
     this.#isMerged ||= isAppended(lines);
     if (this.#isMerged) lines.sort((a, b) => a.atUs - b.atUs);
@@ -122,14 +140,20 @@ function names({ args }: Command, key: string): boolean {
   );
 }
 
-/** A script checks a key before it writes it or asks for its expiry, so a check after those begins the next script. */
+/**
+ * Guesses whether a line begins a new script, where calls are missing. A script reads a key before it writes the key or
+ * asks for its TTL, so a read after either of these, or a repeated read, begins the next script.
+ */
 function startsScript(line: SavedLine, { inner }: Group): boolean {
   const isCheck = (one: SavedLine) => !one.name.endsWith('ttl') && operationsOf(one, 0)[0]?.does === 'read';
   const before = inner.slice(-RECENT_CALLS).findLast(({ args }) => args[0] === line.args[0]);
   return before !== undefined && isCheck(line) && (!isCheck(before) || before.name === line.name);
 }
 
-/** Counts the runs of lines that have a call with their key on one side only: +1 before them, and -1 after them. */
+/**
+ * Votes on whether calls come before or after their `lua` lines. Each run of `lua` lines adds 1 if only the call before
+ * it declares one of its keys, and subtracts 1 if only the call after it does.
+ */
 function orderOf(lines: readonly SavedLine[]): number {
   let order = 0;
   let from = 0;
@@ -145,7 +169,7 @@ function orderOf(lines: readonly SavedLine[]): number {
               Math.abs(atUs - call.atUs) <= PAUSE_US.unnamed && declares(call, key),
           ),
       );
-    // The run at either end may be cut off from its call.
+    // Skip the runs at the start and end of the input, which may be cut off from their calls.
     if (from > 0 && line !== undefined) order += fits(lines[from - 1]) - fits(line);
     from = at + 1;
   }

@@ -1,24 +1,24 @@
 import type { BlindSpot, Comeback, Conclusion, Lapse, TracedHold } from '../../inference/trace/events.js';
 
-/** Everything that was seen of one hold. */
+/** Everything that MONITOR showed about one hold, which is one holder's possession of a lock from grant to end. */
 export interface HoldStory {
-  /** As at its latest event. */
+  /** The state of the hold at its latest event. */
   hold: TracedHold;
-  /** As at its first event. */
+  /** The lease at the hold's first event. */
   readonly firstLeaseMs: number | undefined;
   readonly firstUs: number;
   lastUs: number;
   waitMs?: number | undefined;
   renewedUs?: number;
   lapse?: Lapse | undefined;
-  /** The first command of its holder after the lapse. */
+  /** The holder's first command on the lock after `lapse`, the moment when the lock expired or was taken away. */
   comeback?: Extract<Conclusion, { kind: 'lost' }>;
   next?: Comeback['next'];
   releasedUs?: number;
   hiddenBy?: BlindSpot | undefined;
 }
 
-/** Keeps the first holds of an audit one by one, where the tally only sums them up. */
+/** Keeps the individual histories of the first `maxHolds` holds of an audit. `Tally` keeps the totals of all holds. */
 export class Stories {
   readonly holds: HoldStory[] = [];
   /** There were more holds than are kept. */

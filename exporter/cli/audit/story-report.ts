@@ -7,7 +7,7 @@ type HoldEnd = 'released' | 'lost' | 'unreleased' | 'held' | 'unknown';
 export type KeyStory = ReturnType<typeof keyStories>[number];
 export type ToldHold = ReturnType<typeof toldHold>;
 
-/** The holds of each key in order, with the lease that they need. */
+/** Groups the holds (acquisitions of a lock) by key, in order of time, and adds a suggested lease for each key. */
 export function keyStories(stories: readonly HoldStory[]) {
   const byKey = new Map<string, [HoldStory, ...HoldStory[]]>();
   for (const story of stories.toSorted((a, b) => a.firstUs - b.firstUs)) {
@@ -49,7 +49,7 @@ function endOf({ comeback, releasedUs, hiddenBy, lapse }: HoldStory): HoldEnd {
   return lapse ? 'unreleased' : 'held';
 }
 
-/** Judges the lease of the hold that used the most of its own. */
+/** Gives advice on a key's lease, based on the finished hold that used the largest share of its lease. */
 function leaseOf(stories: readonly HoldStory[]) {
   const ended = stories.filter(
     (story) => story.hold.peakUse !== undefined && !['held', 'unknown'].includes(endOf(story)),

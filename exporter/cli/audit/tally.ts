@@ -8,13 +8,13 @@ import type {
 } from '../../inference/trace/events.js';
 import { stuckMsOf } from '../../model/verdict.js';
 
-/** Further resources are counted together. */
+/** Most resources that are counted separately. Any further ones are counted together as `(others)`. */
 const MAX_RESOURCES = 1000;
 const MAX_COMMAND_NAME = 32;
 const OTHER_RESOURCES = '(others)';
-/** Keys of a resource from which flags are suggested. */
+/** Most example keys kept for each resource. The report derives its suggested exporter flags from them. */
 const MAX_EXAMPLE_KEYS = 10;
-/** Keys that differ only in this count as one example. */
+/** Keys that differ only in their digits count as one example. */
 const ID = /\d+/g;
 
 /** Counts of one resource. */
@@ -37,18 +37,20 @@ export class ResourceTally {
   readonly holdsMs = new Quantiles();
   readonly leasesMs = new Quantiles();
   readonly leaseUses = new Quantiles();
-  /** Each with the name of the first command that caused it. */
+  /** Reasons why this resource's counts may be incomplete, each with the name of the first command that caused it. */
   readonly blindSpots = new Map<BlindSpot, string>();
   readonly databases = new Set<number>();
   readonly examples = new Map<string, TracedKey>();
-  /** Any caller can then release the lock, and nothing shows that it was another's. */
+  /**
+   * The lock always has the same token. Any caller can then release it, and releasing another's lock is undetectable.
+   */
   hasConstantToken = false;
 }
 
-/** A holder that came back after its hold had lapsed. */
+/** A lost lock: its holder used it again, for example to release it, after it had expired or was taken away. */
 export interface Loss {
   readonly first: Extract<Conclusion, { kind: 'lost' }>;
-  /** Its number within its resource, from 1. */
+  /** Position of this loss among the losses of its resource, from 1. */
   readonly rank: number;
   last: Comeback & { readonly atUs: number };
   releasedUs: number | undefined;
@@ -64,11 +66,11 @@ export interface MistakeTally {
 export class Tally {
   readonly resources = new Map<string, ResourceTally>();
   readonly mistakes = new Map<Mistake, MistakeTally>();
-  /** The earliest losses, and the first of each resource. */
+  /** The first `maxLosses` losses, plus the first loss of each resource. */
   readonly losses: Loss[] = [];
   grants = 0;
   readonly #maxLosses: number;
-  /** Losses whose hold has not had its last event. The tracer bounds their number. */
+  /** Losses that still await a final event, such as the late release. The tracer bounds their number. */
   readonly #open = new Map<string, Loss>();
 
   constructor(maxLosses: number) {
@@ -122,7 +124,8 @@ export class Tally {
         this.mistakes.set(event.mistake, seen);
         return;
       }
-      // Counted at the hold's last event, when it is known whether the holder came back.
+      // A lock that ended without a release is counted at its final event, when it is known whether the holder used it
+      // again.
       case 'lapsed':
         return;
       default:
@@ -168,7 +171,8 @@ export class Tally {
     this.#open.delete(id);
     if (event.kind === 'late_release') loss.releasedUs = event.atUs;
     if (loss.last.next !== undefined) counts.grantedToAnother += 1;
-    // A command without a token may be another thread's, so it does not show how long the hold was.
+    // Count the hold time up to the late command only if that command had the token. Without one it may come from
+    // another thread, so the hold time ends where the lock ended.
     if (loss.last.proof === 'token') addHold(resource, loss.last.hold, loss.last.atUs);
     else
       addHold(
@@ -179,7 +183,10 @@ export class Tally {
   }
 }
 
-/** Whether an open hold was renewed for many leases. Without its grant, the pace of its renewals gives its age. */
+/**
+ * Whether a lock that is still held has been renewed for many times its lease. If its grant was not seen, its age is
+ * estimated from the number of renewals and their interval.
+ */
 function isStuck({ grantedUs, renewals, leaseMs = 0, peakUse = 0 }: TracedHold, atUs: number): boolean {
   const heldMs = grantedUs === undefined ? renewals * peakUse * leaseMs : (atUs - grantedUs) / 1000;
   return renewals > 0 && heldMs > stuckMsOf(leaseMs);
@@ -192,7 +199,7 @@ function addHold(resource: ResourceTally, { grantedUs, peakUse }: TracedHold, en
 
 const BUCKETS_PER_E = 50;
 
-/** Quantiles in bounded memory. An answer is a value that was added, at most 2 % above the exact one. */
+/** Quantiles in bounded memory. A result is one of the added values, at most 2 % above the exact quantile. */
 class Quantiles {
   readonly #buckets = new Map<number, { count: number; max: number }>();
   #count = 0;
@@ -208,7 +215,7 @@ class Quantiles {
     this.#count += 1;
   }
 
-  /** Null without values. */
+  /** The quantile for `share`, from 0 to 1. Null if no value was added. */
   at(share: number): number | null {
     let rank = Math.ceil(share * this.#count);
     for (const [, { count, max }] of [...this.#buckets].sort(([a], [b]) => a - b)) {

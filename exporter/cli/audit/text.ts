@@ -184,7 +184,10 @@ function mistakeSections({ mistakes, omissions }: AuditReport): string[][] {
   ];
 }
 
-/** Trouble that is no loss comes before the next step, because it needs a person now. */
+/**
+ * Lists problems other than lost locks: stuck locks, locks without expiry, and nearly used-up leases. They are printed
+ * before the advice on alerts, because they need attention now.
+ */
 function troubleSections({ resources, mistakes }: AuditReport): string[][] {
   const named = (applies: (row: ResourceRow) => boolean) =>
     resources.filter(applies).map(({ resource }) => resource);

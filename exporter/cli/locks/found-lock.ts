@@ -16,11 +16,11 @@ export interface FoundHolder extends Holder {
 
 /** A lock as stored in Redis, tokens included, for a user who is allowed to read it. */
 export interface FoundLock extends KeyWithCompanions {
-  /** The text to show for a key with a session id. */
+  /** The key with its session id masked, for display. Undefined if nothing is masked. */
   readonly maskedKey?: string | undefined;
   readonly resource: string;
   readonly type: string | null;
-  /** Undefined: not known. */
+  /** The lock library that wrote the key; undefined if it is not known. */
   readonly library: Library | undefined;
   /** Empty when the content identifies no holder, or may not be read. */
   readonly holders: readonly FoundHolder[];
@@ -28,7 +28,7 @@ export interface FoundLock extends KeyWithCompanions {
   readonly isReporting: boolean;
   /** Its holders are not known, because the content was too large to read. */
   readonly isTooLarge: boolean;
-  /** The key is not a lock, but a helper key that may be a problem. It has no holders. */
+  /** Set if the key is not a lock, but a library's helper key (see {@link SuspectHelper}). It then has no holders. */
   readonly helper?: SuspectHelper;
 }
 
@@ -95,7 +95,10 @@ function readHelper(
   };
 }
 
-/** A helper key that is a problem if its lock is gone. Its companions find that out. */
+/**
+ * A key that a library keeps next to a lock, such as its queue of waiters, and that is a problem if the lock is gone.
+ * `companions` are the follow-up reads that check whether it is gone.
+ */
 interface SuspectHelper {
   readonly library: Library;
   readonly kind: HelperProblem['kind'];
@@ -104,7 +107,7 @@ interface SuspectHelper {
   readonly companions: readonly Companion[];
 }
 
-/** A lock or a helper key, after its companions were read. */
+/** A lock or a helper key, with the results of its follow-up reads (companions). */
 type CheckedKey = Pick<KeyWithCompanions, 'passedChecks' | 'waiters'> & { readonly helper?: SuspectHelper };
 
 /** Replies of PTTL. */
@@ -127,7 +130,10 @@ function readSuspectHelper(name: string, { type, reply, leftMs }: LiveKey): Susp
   return { library: found.library, kind, lockKey: lockKeys[0] ?? name, companions };
 }
 
-/** The problem of a helper key whose companions were read; undefined for a lock, and for a helper of a held lock. */
+/**
+ * Decides from the follow-up reads which problem a helper key has. Undefined for a lock, and for a helper key whose
+ * lock still exists.
+ */
 export function helperProblemOf({
   helper,
   passedChecks,
@@ -149,7 +155,7 @@ export function suspectPatterns(locksOf: readonly string[]): readonly KeyPattern
     .flatMap(({ problem }) => (problem ? [readPattern(problem.keys)] : []));
 }
 
-/** Keys in which callers may wait for a lock that does not exist. */
+/** The keys of the waiter queues that libraries would keep for this lock. A queue can outlive its lock. */
 export function queueKeysOf(name: string): readonly string[] {
   return LIBRARIES.filter(({ helpers }) =>
     helpers?.some(({ problem }) => problem?.kind === 'queue_without_lock'),

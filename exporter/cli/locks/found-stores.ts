@@ -12,8 +12,9 @@ export interface FoundStore {
 }
 
 /**
- * The stores that a command reads. Where the address names no database, they include those in which the exporter has
- * found locks. `top` then lists them, as a settings file would.
+ * Returns the stores (Redis databases) that a command should read, each with the locks that a running exporter has
+ * discovered in it. If the Redis URL names no database, the other databases in which the exporter found locks are
+ * included. The returned settings, `top`, then list them under `stores`, as a settings file would.
  * @param exporter the value of `--exporter`
  * @throws CommandError when `--store` names none of them
  */
@@ -42,7 +43,10 @@ export async function withFinds(
   return { top, stores };
 }
 
-/** Empty without an answer. An earlier release has no such page, and a later question reports any other failure. */
+/**
+ * Fetches what an exporter has discovered. Returns an empty list on failure, because older versions lack this endpoint,
+ * and any other failure is reported by a later request.
+ */
 export async function askForFinds(exporter: Pick<ExporterClient, 'ask'>): Promise<FindsAnswer['stores']> {
   const answer = await exporter.ask('/api/v1/finds').catch((error: unknown) => {
     if (!(error instanceof CommandError)) throw error;

@@ -12,19 +12,28 @@ interface HoldContext {
   readonly find: (key: string) => Promise<FoundLock | undefined>;
 }
 
-/** `renewed`: or granted again with the same token, which looks the same in Redis. `ended`: the holder no longer has the lock. */
+/**
+ * How the hold has changed since it was first read. `renewed` also covers a new grant with the same token, which looks
+ * the same in Redis. `ended`: the holder no longer has the lock.
+ */
 type HoldToFreeState = 'same' | 'renewed' | 'ended';
 
-/** `others`: this holder is gone, and others still hold the lock. `in_part`: some keys of the lock could not be deleted. */
+/**
+ * Result of freeing a hold. `others`: this holder was removed, and others still hold the lock. `in_part`: some keys of
+ * the lock could not be deleted.
+ */
 export type Freed = 'free' | 'others' | 'in_part' | Exclude<HoldToFreeState, 'same'>;
 
-/** Other holders and waiters may change a lock between its reads and the writes. */
+/**
+ * Most attempts to free a lock. An attempt fails if other holders or waiters change the lock between read and write.
+ */
 const MAX_ATTEMPTS = 5;
 const NO_KEY = '-2';
 
 /**
- * One hold of a lock by one holder. A token does not identify it, because many libraries reuse theirs. So a hold is
- * also known by the end of its lease on Redis's clock, and one without an end by a WATCH on its key.
+ * Frees one specific hold (one acquisition of a lock by one holder), and not a later one. The token alone does not
+ * identify a hold, because many libraries reuse their tokens. So the lease's expiry time on Redis's clock is compared
+ * too, and a lock without expiry is guarded by a WATCH on its key.
  * Methods reject with StepFailure or {@link UnlockRefused}.
  */
 export class HoldToFree {
@@ -34,7 +43,7 @@ export class HoldToFree {
   readonly #node: SampledNode;
   #unlock = UNKNOWN_LIBRARY;
   #lease: readonly Required<Read>[] = [];
-  /** Number of the connection that watches the key. */
+  /** The value of `connections()` when WATCH was sent. A change means a reconnect, which has dropped the WATCH. */
   #watchedOn: number | undefined;
 
   private constructor(lock: FoundLock, holder: FoundHolder, context: HoldContext, node: SampledNode) {
@@ -51,13 +60,13 @@ export class HoldToFree {
     return hold;
   }
 
-  /** The rest of the holder's lease when the lock was read; `null` without an end. */
+  /** Time left on the holder's lease when the lock was read; `null` if it has no expiry. */
   get leftMs(): number | null {
     const { endsAtMs } = this.#holder;
     return endsAtMs === undefined ? this.#lock.leftMs : endsAtMs - this.#lock.lastSeen.serverUs / US_PER_MS;
   }
 
-  /** No library is known, so waiters that sleep until a message are not woken. */
+  /** Whether the lock's library is unknown. Freeing it then publishes no message, so sleeping waiters are not woken. */
   get isOfUnknownLibrary(): boolean {
     return this.#unlock === UNKNOWN_LIBRARY;
   }
@@ -85,7 +94,7 @@ export class HoldToFree {
         if (results.some(({ status }) => status === 'rejected')) return 'in_part';
         return holders.some(({ token }) => !isRemoved(name, token, writes)) ? 'others' : 'free';
       }
-      // EXEC has ended the WATCH.
+      // Do not retry, because EXEC has ended the WATCH, and a new grant would no longer be noticed.
       if (isWatching) return (await this.state()) === 'ended' ? 'ended' : 'renewed';
     }
     throw new UnlockRefused('other holders or waiters keep changing the lock. Try again');
@@ -108,7 +117,7 @@ export class HoldToFree {
 
   async #watch(): Promise<void> {
     const { name, library } = this.#lock;
-    // The empty transaction shows whether the login may use one.
+    // The empty MULTI/EXEC tests whether this Redis user may run transactions.
     const { replies } = await this.#node.ask([['MULTI'], ['EXEC'], ['WATCH', Buffer.from(name, 'latin1')]]);
     if (!replies.some((reply) => reply instanceof Error)) this.#watchedOn = this.#node.redis.connections();
     else if (library?.isTokenReused)
@@ -130,7 +139,10 @@ export class HoldToFree {
     return (await held.read('TYPE', held.key))[0] === held.type && (this.#unlock.isHeld ?? hasToken)(held);
   }
 
-  /** Reads the other keys of the lock before anything is written. @returns a commit for each that has the token */
+  /**
+   * For a lock that consists of several keys, reads the other keys before anything is written.
+   * @returns a function for each key that has the holder's token, which frees that key
+   */
   async #prepareOtherKeys(): Promise<(() => Promise<boolean>)[]> {
     const commits = (this.#unlock.otherKeys?.(this.#lock.name) ?? []).map(async (key) => {
       const transaction = new Transaction(await this.#context.nodeOf(key));
@@ -161,7 +173,7 @@ function isSameLease(
 ): boolean {
   if (now === before) return true;
   if (!name.endsWith('PTTL')) return false;
-  // The lease has run out, and the holder was left behind.
+  // The key that carried the lease has expired, although the holder is still listed. That is not a renewal.
   if (now === NO_KEY) return true;
   const [beforeUs, nowUs] = [Number(before) * US_PER_MS, Number(now) * US_PER_MS];
   return beforeUs > 0 && nowUs > 0 && !isRenewal(beforeUs, nowUs) && !isRenewal(nowUs, beforeUs);

@@ -66,7 +66,8 @@ export interface Inspection {
 /**
  * Connects to the configured Redis, to read its locks once. Unless the user selected keys, it scans all keys and finds
  * those that are certainly locks.
- * @param found by a running exporter. Those keys are locks too, and have the resources that it gives them
+ * @param found the locks that a running exporter has discovered. These keys count as locks too, under the exporter's
+ *   resource names
  */
 export function openInspection(
   settings: Settings,
@@ -115,12 +116,15 @@ class Inspector {
   async findAll({ deadlineMs, onProgress, onLocks }: LockSearch): Promise<InspectedLocks> {
     const { deployment, clock, searched, recognizer } = this.#options;
     const seen = new Set<string>();
-    /** Further keys of a lock, by its main key. One is listed only if the main key is not found. */
+    /**
+     * For locks with several keys: a secondary key, by the lock's main key. It is listed only if the main key is not
+     * found.
+     */
     const standIns = new Map<string, FoundLock>();
     const batch: FoundLock[] = [];
     const tooLarge = new Set<string>();
     let unreadable = 0;
-    /** One batch is passed on while the next is read. */
+    /** The pending call of `onLocks`, which handles one batch while the next is read. */
     let passing: Promise<void> = Promise.resolve();
     const flush = async (least: number) => {
       while (batch.length >= least) {
@@ -128,7 +132,7 @@ class Inspector {
         await this.#readCompanions(locks);
         await passing;
         passing = Promise.resolve(onLocks(locks.filter(isListed)));
-        // Its failure is thrown where it is awaited.
+        // Prevent an unhandled rejection. The error is still thrown at the next `await passing`.
         passing.catch(() => {});
       }
     };
@@ -194,7 +198,8 @@ class Inspector {
       clock,
       deadlineMs,
       onProgress: () => {},
-      // Only plain characters are printed as they are stored.
+      // Build the scan pattern only from parts with plain characters, because others may have been escaped for
+      // printing.
       lockKeys: lockKeys([['', ...text.split(MASK).filter((part) => /^[\w:.{}/-]+$/.test(part)), '']]),
       onKey: (name) => {
         if (hasMaskOf(text, name)) found = name;
@@ -204,7 +209,7 @@ class Inspector {
     return isCut ? 'cut' : undefined;
   }
 
-  /** The holder's current hold, which can be freed. Also rejects with UnlockRefused. */
+  /** Records the holder's current hold, so that exactly this hold can be freed. May also reject with UnlockRefused. */
   holdToFree(lock: FoundLock, holder: FoundHolder): Promise<HoldToFree> {
     return HoldToFree.of(lock, holder, { nodeOf: (key) => this.#nodeOf(key), find: (key) => this.find(key) });
   }
@@ -213,7 +218,10 @@ class Inspector {
     this.#options.deployment.close();
   }
 
-  /** A long string is never a lock that would be recognised. */
+  /**
+   * Whether a key that was not fully read might contain a lock. Strings are excluded, because no known lock is that
+   * long.
+   */
   #mayHideLock(name: string, { type, unread }: LiveKey): boolean {
     return unread !== undefined && type !== 'string' && !this.#options.recognizer.isHelper(name);
   }

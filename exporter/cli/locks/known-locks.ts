@@ -7,19 +7,21 @@ import { CommandError } from '../command.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { FoundLock } from './found-lock.js';
 
-/** A lock as a running exporter reports it. Repeated readings of Redis give only some of the fields. */
+/** A lock as a running exporter reports it. Without an exporter, `locks --watch` fills in a few of the fields. */
 export type KnownLock = Pick<ShownLock, 'owner'> &
   Partial<ShownLock> & {
-    /** The largest TTL that `--watch` has read, which stands for the lease. */
+    /** The largest TTL that `--watch` has read, used as an estimate of the lease. */
     readonly longestLeftMs?: number;
   };
 
-/** The client behind one holder. */
+/** The lock client that has reported a hold to the exporter. */
 export type KnownClient = ShownLock['clients'][number];
 
 /** Data from a running exporter about the locks that were read from Redis. */
 export interface ExporterKnowledge {
-  /** By lock name. Only locks whose holder matches, because the exporter may watch another Redis. */
+  /**
+   * The exporter's records by lock key. Only those whose holder matches Redis, because it may monitor another Redis.
+   */
   readonly locks: ReadonlyMap<string, KnownLock>;
   readonly troubles: readonly Trouble[];
 }
@@ -28,13 +30,13 @@ export interface ExporterKnowledge {
 export interface LockContext {
   /** The exporter's record of the lock, if the holder matches. */
   readonly known: KnownLock | undefined;
-  /** The locks of its deadlock. */
+  /** If the lock is in a deadlock, all locks of that deadlock. */
   readonly cycle?: readonly TroubledLock[] | undefined;
   /** Wall time. */
   readonly nowMs: number;
 }
 
-/** Maximum that an exporter accepts. */
+/** Most keys that an exporter accepts in one request. */
 const KEYS_PER_REQUEST = 1000;
 
 /** @throws CommandError */
@@ -67,7 +69,10 @@ export async function askForLocks(
   return known;
 }
 
-/** Empty from an exporter of a version without a verdict. A later question reports any other failure. */
+/**
+ * Fetches the current problems, such as deadlocks, from an exporter. Returns an empty list on failure, because older
+ * versions lack this endpoint, and any other failure is reported by a later request.
+ */
 export async function askTroubles(exporter: ExporterClient): Promise<readonly Trouble[]> {
   const verdict = await exporter.ask('/api/v1/verdict').catch((error: unknown) => {
     if (!(error instanceof CommandError)) throw error;

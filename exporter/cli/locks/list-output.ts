@@ -7,7 +7,7 @@ import { holderText, type LockRow, locksText } from './rows.js';
 
 export interface ListForm {
   readonly form: 'text' | 'json' | 'csv';
-  /** Undefined: all rows. */
+  /** Most rows to print; undefined prints all. */
   readonly limit: number | undefined;
   readonly hasStores: boolean;
   /** Terminal width in columns. */
@@ -17,13 +17,13 @@ export interface ListForm {
 /** The facts that are known only when the search has ended. */
 export interface ListEnd {
   readonly redis: string;
-  /** The same with its database. */
+  /** The address in `redis`, followed by the database number. */
   readonly place: string;
-  /** `null` for several stores. */
+  /** The database number; `null` if several databases were read. */
   readonly database: number | null;
   readonly otherDatabases: readonly number[];
   readonly tooLarge: number;
-  /** No store failed, and the time sufficed. */
+  /** Every database was read without an error, and within the time limit. */
   readonly complete: boolean;
   readonly notes: readonly string[];
 }
@@ -35,7 +35,7 @@ const CSV_HEAD = 'key resource library holder owner holders held_ms left_ms rene
   ' ',
 );
 
-/** Collects rows and writes them: warning signs first, then the longest held. */
+/** Collects rows and writes them: locks with problems first, then the longest held. */
 export class LockList {
   readonly #options: ListForm;
   readonly #write: (text: string) => void;
@@ -91,7 +91,7 @@ export class LockList {
     if (rows.length === 0) return;
     const isJson = this.#options.form === 'json';
     const before = this.#written === 0 ? this.#head() : isJson ? ',' : '';
-    // Two levels of lists give the rows their indent.
+    // Wrap the rows in a second array to get the right indent, then cut off both pairs of brackets.
     const text = isJson
       ? JSON.stringify([rows], null, 2).slice('[\n  ['.length, -'\n  ]\n]'.length)
       : rows.map(csvRow).join('');
@@ -117,11 +117,11 @@ function csvRow(row: LockRow): string {
 export interface RowChoice {
   readonly holder: string | undefined;
   readonly resource: string | undefined;
-  /** 0: of any age. */
+  /** Show only locks that are held for longer than this; 0 shows all. */
   readonly olderThanMs: number;
 }
 
-/** Bounds the names that are kept for a suggestion. */
+/** Most resource names kept for the "did you mean" suggestion. */
 const MAX_RESOURCES = 1000;
 
 /** Applies `--holder`, `--resource` and `--older-than`, and explains what they left out. */
@@ -151,7 +151,7 @@ export class RowFilter {
     return rows.filter(({ heldMs }) => Number(heldMs) > olderThanMs);
   }
 
-  /** Explains an empty list. @param keys that were read */
+  /** Explains an empty list. @param keys the number of keys that were read */
   whyNothing(keys: number): string[] {
     const { resource } = this.#choice;
     if (resource !== undefined && this.#locks > 0 && !this.#resources.has(resource))
@@ -163,7 +163,10 @@ export class RowFilter {
     ];
   }
 
-  /** Reports locks of unknown age, because an empty list would read as: no lock is that old. */
+  /**
+   * Reports how many locks `--older-than` dropped because their age is unknown. An empty list would otherwise suggest
+   * that no lock is that old.
+   */
   leftOut(): string[] {
     if (this.#ofUnknownAge === 0) return [];
     return [

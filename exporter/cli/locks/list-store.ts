@@ -24,13 +24,13 @@ export type SearchedStore = InspectedLocks & {
   readonly troubles: readonly Trouble[];
 };
 
-/** Reads the locks of one store as rows, with what a running exporter knows of them. */
+/** Reads the locks of one store (Redis database) as table rows, and adds what a running exporter knows about them. */
 export class ListStore {
   readonly settings: Settings;
   readonly inspection: Inspection;
   readonly top: Settings;
   readonly #tools: CommandTools;
-  /** Undefined where the settings list no stores. */
+  /** The store's name; undefined if the settings have no `stores:` list. */
   readonly #store: string | undefined;
   readonly #exporter: OptionalExporter;
   readonly #history = new LockHistory();
@@ -101,7 +101,10 @@ class LockHistory {
   #seen = new Map<string, Seen>();
   #next = new Map<string, Seen>();
 
-  /** Records a part of a reading. @param nowMs monotonic */
+  /**
+   * Records one batch of the current scan. Returns the age and renewals of the locks that an earlier scan saw too.
+   * @param nowMs monotonic time
+   */
   record(locks: readonly FoundLock[], nowMs: number): ReadonlyMap<string, KnownLock> {
     const known = new Map<string, KnownLock>();
     for (const lock of locks) {

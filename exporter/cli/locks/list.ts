@@ -157,7 +157,7 @@ function notesOf(
   ];
 }
 
-/** Lists again and again. Resolves with the gaps of the last list. */
+/** Repeats the list until the user interrupts. Resolves with the reasons why the last list is incomplete. */
 async function watch(
   stores: readonly ListStore[],
   options: ListOptions,

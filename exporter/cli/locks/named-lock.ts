@@ -20,7 +20,7 @@ export const KEY_FLAGS = {
   }),
 };
 
-/** Time to search for a key that a narrow table has shortened. */
+/** Time limit of the scan for a key that the user gave shortened (with `…`) or masked, as `locks` printed it. */
 const SEARCH_MS = 30_000;
 
 /** A lock, with the open connection to its Redis and the exporter that may know more. */
@@ -28,7 +28,7 @@ export interface NamedLock {
   readonly lock: FoundLock;
   readonly inspection: Inspection;
   readonly exporter: OptionalExporter;
-  /** Undefined where the settings list no stores. */
+  /** The name of the store (Redis database) that has the lock; undefined if the settings have no `stores:` list. */
   readonly store: string | undefined;
 }
 
@@ -41,7 +41,7 @@ export function readKey({ words, flags, problems }: CommandLine<typeof KEY_FLAGS
 }
 
 /**
- * Finds a lock in the chosen stores, and passes it to `use`. It never guesses between stores.
+ * Finds a lock in the chosen stores (Redis databases), and passes it to `use`. Fails if several stores have the key.
  * @throws CommandError, UsageError
  */
 export async function withNamedLock(
@@ -86,7 +86,7 @@ function spellingsOf(name: string): string[] {
   return [...new Set([name, ...keysPrintedAs(Buffer.from(name, 'latin1').toString())])];
 }
 
-/** The key may be given as it was printed, and with or without a configured prefix. */
+/** Looks up a lock in one store. The key may be given as it was printed, and with or without a configured prefix. */
 async function findInStore(
   name: string,
   inspection: Inspection,
@@ -107,9 +107,12 @@ async function findInStore(
   return await (tail === undefined ? findRelated(name, inspection) : findShortened(head, tail, inspection));
 }
 
-/** The key as a serializer stores it, or the waiters of a lock that nobody holds. */
+/**
+ * Fallback for a key that was not found. Tries the key as an application's serializer would have encoded it, and then a
+ * queue of waiters that has outlived the lock.
+ */
 async function findRelated(name: string, { inspector, explain }: Inspection): Promise<FoundLock | undefined> {
-  // The login need not cover the keys of serializers and libraries that are not in use.
+  // Ignore Redis errors, because these keys are guesses, and the user may have no ACL permission for them.
   const find = (key: string) => inspector.find(key).catch((error: unknown) => void explain(error));
   for (const key of spellingsOf(name).flatMap((one) => storedForms(one).slice(1))) {
     const lock = await find(key);

@@ -36,7 +36,7 @@ export async function readAllKeys(options: AllKeysOptions): Promise<KeysRead & {
   return { ...read, isCut };
 }
 
-/** Returns false when the time was up. */
+/** Scans one server. Returns false if the time ran out before the scan was complete. */
 async function readNode(
   node: SampledNode,
   { clock, lockKeys, onKey, onUnreadable, afterStep, onProgress }: AllKeysOptions,

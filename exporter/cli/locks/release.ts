@@ -12,12 +12,12 @@ import { askAbout, clientOf, type KnownClient, lockContext } from './known-locks
 import { KEY_FLAGS, type NamedLock, readKey, withNamedLock } from './named-lock.js';
 import { describeHolder, lockDetails, lockName } from './rows.js';
 
-/** Watchdogs of most libraries renew more often than this: Redisson every 10 s, BullMQ every 15 s. */
+/** Shortest time to watch for a renewal. Most libraries renew more often: Redisson every 10 s, BullMQ every 15 s. */
 const MIN_OBSERVE_MS = 16_000;
 const DEFAULT_OBSERVE = `${MIN_OBSERVE_MS / 1000}s`;
-/** A shorter prefix of a digest could match two holders. */
+/** Shortest prefix of an owner digest that `--owner` accepts. A shorter one could match two holders. */
 const MIN_OWNER_DIGITS = 8;
-/** A holder that is forced may renew just between the read and the unlock. */
+/** Most attempts with `--force --yes`. An attempt fails if the live holder renews between the read and the unlock. */
 const FORCED_ATTEMPTS = 3;
 
 const FLAGS = {
@@ -95,16 +95,20 @@ async function release(named: NamedLock, request: Request, tools: CommandTools, 
   });
   if (freed === 'renewed' && isForced && isConfirmed && attempt < FORCED_ATTEMPTS) {
     const now = await inspection.inspector.find(lock.name);
-    // After the end of the lease that was shown, the same token may belong to a restarted holder.
+    // Retry only until the lease that was shown would have ended. Later, the same token may belong to a restarted
+    // holder.
     if (now && now.lastSeen.serverUs < named.lock.lastSeen.serverUs + (grant.leftMs ?? 0) * 1000)
       return release({ ...named, lock: now }, request, tools, attempt + 1);
   }
   report(freed, lock, grant, tools);
-  // So that the exporter does not page somebody when the holder finds its lock gone.
+  // Notify the exporter of the manual release, so that it does not page when the holder finds its lock gone.
   await exporter.ask((client) => client.ask('/api/v1/releases', { owner: holder.owner }));
 }
 
-/** @param outcome said after a failure of Redis */
+/**
+ * Converts an error to a message for the user.
+ * @param outcome sentence about the lock's state, appended if Redis failed
+ */
 function commandErrorOf(error: unknown, { explain }: Inspection, outcome: string): CommandError {
   if (error instanceof CommandError) return error;
   if (!(error instanceof UnlockRefused)) return new CommandError(`${explain(error)}. ${outcome}`);
@@ -132,7 +136,7 @@ function chooseHolder({ holders, isTooLarge, helper }: FoundLock, owner: string 
     (holder) => owner === undefined || holder.owner.startsWith(owner.toLowerCase()),
   );
   const [holder, ...others] = matching;
-  // Holders that are only counted have the same digest.
+  // Several matches with the same digest are accepted. They occur if the library stores only a count of its holders.
   if (holder !== undefined && others.every((other) => other.owner === holder.owner)) return holder;
   const list = holders.map((one) => `\n  ${describeHolder(one)}`).join('');
   if (holders.length === 0)
@@ -170,7 +174,8 @@ async function hasEnded(watched: WatchedHolder, tools: CommandTools): Promise<bo
       : `Watching for renewals for ${shortTime(observeMs)} …\n`,
   );
   const seen = await observeHolder(watched, tools.clock);
-  // Only the members of a sorted set always have leases of their own.
+  // Several holders may share one lease, so any of them may have renewed it. Only in a sorted set does each holder
+  // always have its own lease.
   if (seen === 'renewed' && lock.holders.length > 1 && lock.type !== 'zset')
     throw new CommandError(
       `its lease was just renewed, by this holder or by another that renews for all. ${FORCE_HINT}`,
@@ -205,7 +210,7 @@ async function confirm(lock: FoundLock, holder: FoundHolder, { question }: Comma
     throw new CommandError('nothing was freed, because the answer was not "yes"');
 }
 
-/** @throws CommandError unless the holder has lost the lock */
+/** Prints the result of the unlock. @throws CommandError if the hold was not freed completely */
 function report(freed: Freed, lock: FoundLock, grant: HoldToFree, tools: CommandTools): void {
   if (freed === 'ended')
     throw new CommandError('the holder has changed meanwhile, or the lock has ended. Nothing was freed');

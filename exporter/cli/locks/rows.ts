@@ -16,7 +16,7 @@ import { cycleLines } from '../trouble-lines.js';
 import { type FoundHolder, type FoundLock, helperProblemOf } from './found-lock.js';
 import { clientOf, type KnownClient, type KnownLock, type LockContext } from './known-locks.js';
 
-/** A warning sign of a lock. */
+/** A problem that `locks` flags on a lock. {@link TROUBLE_TEXTS} describes each. */
 type Trouble =
   | 'deadlock'
   | 'no_expiry'
@@ -27,7 +27,7 @@ type Trouble =
 
 /** A lock as `locks` shows it, and as `--json` prints it. Fields that are not known are `null`. */
 export interface LockRow {
-  /** Only where the settings list stores. */
+  /** Name of the Redis database that has the lock. Set only if the settings have a `stores:` list. */
   readonly store?: string;
   /** Replaced by `keyBase64` when the key is not valid UTF-8. */
   readonly key?: string;
@@ -39,10 +39,10 @@ export interface LockRow {
   /** Digest of the owner, by which `release --owner` names it. */
   readonly owner: string | null;
   readonly holder: ShownHolder | null;
-  /** Can be above 1 for a semaphore, or for the readers of a read/write lock. */
+  /** Number of holders. Can be above 1 for a semaphore, or for the readers of a read/write lock. */
   readonly holders: number;
   readonly heldMs: number | null;
-  /** `null`: without expiry. */
+  /** Time until the lock expires; `null` if it has no expiry. */
   readonly leftMs: number | null;
   readonly renewals: number | null;
   readonly waiters: number | null;
@@ -53,13 +53,13 @@ export interface LockRow {
 export interface ShownHolder extends Readonly<Partial<Record<HolderText, string>>> {
   readonly app?: string;
   readonly instance?: string;
-  /** Of its connection, from the trace. */
+  /** Client address of the holder's Redis connection, as the exporter saw it in MONITOR. */
   readonly address?: string;
 }
 
 const HOLDER_FIELDS: readonly HolderText[] = ['host', 'process', 'thread', 'job', 'name'];
 
-/** Combines a lock from Redis with its context. */
+/** Builds a row from a lock read from Redis, and from what a running exporter knows about it. */
 export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow {
   const { name, resource, library, type, holders, leftMs, isReporting } = lock;
   const stored = storedWaiters(lock);
@@ -74,7 +74,8 @@ export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow
     renewals: known?.renewals ?? null,
   };
   const key = isUtf8(bytes) ? { key: bytes.toString() } : { keyBase64: bytes.toString('base64') };
-  // An object that begins with a spread gets a hidden class of its own, which costs time and memory in long lists.
+  // `Object.assign` is used because V8 gives each object that begins with a spread its own hidden class, which costs
+  // time and memory in long lists.
   return Object.assign(key, lock.maskedKey ? { maskedKey: lock.maskedKey } : {}, {
     resource,
     library: library?.id ?? (isReporting ? 'redis-lock-exporter' : null),
@@ -133,7 +134,10 @@ function helperTrouble(lock: FoundLock): Trouble[] {
   return problem ? [problem] : [];
 }
 
-/** Without an exporter's troubles of this hold, only the readings of Redis are judged. */
+/**
+ * Lists a lock's problems. Uses a running exporter's assessment if there is one, and otherwise only the data from
+ * Redis.
+ */
 function troubleOf(
   { isTooLarge, library }: FoundLock,
   { heldMs, leftMs, renewals }: Pick<LockRow, 'heldMs' | 'leftMs' | 'renewals'>,
@@ -143,7 +147,8 @@ function troubleOf(
     leftMs !== null && Number(renewals) > 0 && Number(heldMs) > stuckMsOf(Math.max(leftMs, longestLeftMs));
   const signs: Readonly<Partial<Record<Trouble, boolean>>> = {
     deadlock: judged?.includes('deadlock') ?? false,
-    // Unread fields of a shared hash may have their own expiry.
+    // A hash that several locks share is not flagged if it was too large to read, because its fields may have their own
+    // TTLs.
     no_expiry: leftMs === null && !(isTooLarge && library?.sharesHash),
     renewed_without_end: judged?.includes('stuck') ?? isEndless,
     held_long: judged?.some((kind) => kind === 'overdue' || kind === 'left_over') ?? false,
@@ -164,7 +169,7 @@ export interface LocksPage {
   readonly width?: number | undefined;
   /** Address of Redis, with a note if the scan was incomplete. */
   readonly source: string;
-  /** Where further locks may be. */
+  /** Remarks printed below the heading, for example that other databases were not read. */
   readonly notes?: readonly string[];
 }
 
@@ -209,7 +214,7 @@ export function lockName({ name, maskedKey }: FoundLock): string {
   return shownKey({ ...showKey(Buffer.from(name, 'latin1')), maskedKey });
 }
 
-/** A table of locks, followed by their warning signs. */
+/** A table of locks, followed by their problems. */
 export function locksText({ rows, matching, tooLarge = 0, width, source, notes = [] }: LocksPage): string {
   const count = countText(matching, 'lock');
   const unread =
@@ -281,7 +286,7 @@ function connectionLines(known: KnownLock | undefined): string[] {
   return [line('at', plainText(name ? `${known.address}, named ${name}` : known.address))];
 }
 
-/** Where keys are not revealed, the texts of `ownerInfo` are digests, which are of no use to a reader. */
+/** Drops a waiter's `ownerInfo` unless the exporter reveals keys, because it then contains only digests. */
 function revealed(waiter: Waiter, known: KnownLock | undefined): Waiter {
   return revealedKeyText(known ?? {}) ? waiter : { ...waiter, ownerInfo: undefined };
 }

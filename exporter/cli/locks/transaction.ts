@@ -10,11 +10,14 @@ import { UnlockRefused } from '../../libraries/unlock.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { StepFailure } from '../../redis/errors.js';
 
-/** Errors of a read that come from the login or from the keys, and not from the state of the server. */
+/** Errors caused by missing ACL permissions (below: by keys in another cluster slot), and not by the server's state. */
 const FORBIDDEN = /NOPERM|ACL failure|can't (?:run|access)|no permissions/i;
 const OTHER_SLOT = /^(?:CROSSSLOT|MOVED)/;
 
-/** Reads from one server, then writes in one step if all replies are still the same. Rejects with StepFailure or UnlockRefused. */
+/**
+ * An optimistic transaction on one server. `read` records each reply, and `commit` runs a script that writes only if
+ * all these replies are still the same. Methods reject with StepFailure or UnlockRefused.
+ */
 export class Transaction {
   readonly #node: SampledNode;
   readonly #reads: Read[] = [];
@@ -30,7 +33,10 @@ export class Transaction {
     return answer.reply;
   }
 
-  /** A read that the writes do not depend on. Its reply is empty if Redis refuses it. */
+  /**
+   * Reads without recording the reply, so `commit` does not check it. Returns an empty reply if Redis refuses the
+   * command.
+   */
   async peek(command: Words): Promise<readonly string[]> {
     const reply = await this.#send(command);
     const answer = reply instanceof Error ? undefined : decodeFree(reply);

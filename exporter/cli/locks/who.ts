@@ -33,7 +33,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
         | undefined;
       tools.writeOut(
         [
-          // First, because a long history would push the answer off the screen.
+          // Print the timeline first, because a long one would push the lock's details off the screen.
           ...(timeline && timeline.entries.length > 0
             ? [timelineText(briefTimeline({ ...timeline, ...(timeline.keysRevealed && { maskedKey }) }))]
             : []),
@@ -53,7 +53,10 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
   },
 };
 
-/** Repeats the options, because without them the command would free a lock of the same name in another Redis. */
+/**
+ * Options for the suggested `release` command. They repeat the user's options, because it could otherwise free a lock
+ * of the same name in another Redis.
+ */
 function releaseOptions(line: CommandLine<typeof KEY_FLAGS>, store: string | undefined): string[] {
   const { flags, typedOptions } = line;
   const options = [...typedOptions, ...(flags.exporter === undefined ? [] : ['--exporter', flags.exporter])];

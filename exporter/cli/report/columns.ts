@@ -8,7 +8,7 @@ import { type ReportedHotLock, SCOPE } from './series.js';
 type Figure = Column<ResourceReport>;
 
 const PLACE = [...SCOPE, 'store'] as const;
-/** The installation and the store of a row. */
+/** The labels that say where a row's locks are: `cluster`, `namespace`, `job` and `store`. */
 export type Place = Pick<ReportedHotLock, (typeof PLACE)[number]>;
 
 export const RESOURCE: Column<{ readonly resource: string }> = {
@@ -80,9 +80,12 @@ export const LEASES: readonly Figure[] = [
 
 export const LOSSES: readonly Figure[] = [RESOURCE, UNLOCKS, EXPIRED, LOST, OVERLAPS];
 
-/** The columns that a narrow terminal loses, in this order. The four numbers always stay. */
+/**
+ * Columns to drop, in this order, until the table fits the terminal. Failure rate, lease use, "unlock returned 0" and
+ * renewals are among those that always stay.
+ */
 const OPTIONAL = [[HOLD], [WAIT], [GROWTH], [EXPIRED], [HOLDS], [REFUSED, FAILED], [CALLS], [LEASE]];
-/** For output that is no terminal. */
+/** Table width when the output is not a terminal. */
 const USUAL_WIDTH = 120;
 
 /** The columns of the table of all resources that fit the width. */
@@ -137,7 +140,10 @@ export function placeColumns(rows: readonly Place[]): Column<Place>[] {
   }));
 }
 
-/** Shows the bound of a wide bucket in place of the estimate. */
+/**
+ * Makes a quantile column show `≤` and the upper bound of its histogram bucket, if the bucket is too wide for an
+ * estimate.
+ */
 function orBound(
   column: Column<ResourceReport>,
   field: 'waitP99AtMostMs' | 'holdP99AtMostMs' | 'leaseUseP99AtMost',

@@ -54,7 +54,7 @@ const FLAGS = {
   csv: switchFlag('--csv', 'for spreadsheets'),
 };
 
-/** Answers the questions of a capacity review. */
+/** The `report` command: usage, contention and losses of each resource, with advice on its lease. */
 export const REPORT: Command = {
   name: 'report',
   usage: '[--prometheus URL [--days 7]] [--resource NAME] [--json | --csv] [options]',
@@ -105,7 +105,9 @@ ${helpEntry('--store NAME', 'only this store')}
   },
 };
 
-/** The report is of use without the list of keys, and then says how to get it. */
+/**
+ * Ignores a failed request for the list of keys. The report is useful without that list, and then says how to get it.
+ */
 function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof CommandError)) throw error;
 }

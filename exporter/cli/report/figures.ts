@@ -3,22 +3,28 @@ import { SOURCES } from '../../model/events.js';
 import { type Quantiles, quantilesOf } from './quantiles.js';
 import type { CountedSeries } from './series.js';
 
-/** `application`: counters that an application exports itself. */
+/**
+ * Where the counts of a resource can come from: `client` (events of the lock client), `trace_always` and `trace`
+ * (MONITOR, all the time or only after an expiry), `watch` (change notifications), `sweep` (key scans), and
+ * `application` (counters that an application exports itself).
+ */
 export const REPORT_SOURCES = [...SOURCES, 'application'] as const;
 export type ReportSource = (typeof REPORT_SOURCES)[number];
 
-/** Capacity figures of one resource. Times are in ms; `null` means that none of its sources knows. */
+/** Capacity figures of one resource. Times are in ms; `null` means that none of its sources provides the figure. */
 export interface ResourceNumbers extends Quantiles {
   /** Calls to acquire. */
   readonly calls: number | null;
   /** Share of the calls that ended without the lock, excluding contended tries and aborted calls. */
   readonly failedRatio: number | null;
-  /** Share of the calls that were refused at once, and of all others that got no lock. */
+  /** Share of the calls that were refused at once. `gaveUpRatio` is the share that got no lock for any other reason. */
   readonly refusedRatio: number | null;
   readonly gaveUpRatio: number | null;
   readonly holds: number | null;
   readonly holdsBeyondLease: number | null;
-  /** Locks held at a time, on average. For a resource with one lock, this is its busy share. */
+  /**
+   * Average number of locks held at a time. For a resource with one lock, this is the share of time that it was held.
+   */
   readonly heldAtOnce: number | null;
   /** Holds that were lost or expired. Each counts once. */
   readonly lost: number | null;
@@ -29,7 +35,7 @@ export interface ResourceNumbers extends Quantiles {
   readonly lostWhileAlive: number | null;
   /** Releases that found the lock gone: "unlock returned 0". */
   readonly lateReleases: number | null;
-  /** The other unlocks that returned 0: by a bug of the application, and not after a loss. */
+  /** Unlocks that returned 0 because of a bug in the application, and not because the lock was lost. */
   readonly unmatchedReleases: number | null;
   /** Mean over {@link periodMs}. */
   readonly renewalsPerMinute: number | null;
@@ -39,9 +45,9 @@ export interface ResourceNumbers extends Quantiles {
   readonly periodMs: number;
 }
 
-/** Sources that measure the length of holds. `trace` needs the watch. */
+/** Sources that measure how long locks are held. `trace` is included because it always runs together with `watch`. */
 export const MEASURING: readonly ReportSource[] = ['client', 'trace_always', 'trace', 'watch'];
-/** Beyond this a hold has outlived its lease; the histogram has no bound at 1. */
+/** The bucket bound of lease use above which a hold has outlived its lease. The histogram has no bound at exactly 1. */
 const WHOLE_LEASE = 1.001;
 const [LATE] = COUNTS.notOwned.metrics;
 
@@ -56,20 +62,22 @@ export function numbersOf(
   const heldMs = counted.sum('hold_seconds_sum') * 1000;
   const { waitP99Ms, ...quantiles } = quantilesOf(counted, dataMs);
   const expired = counted.unreportedExpiries();
-  // An expiry, the loss and the late release may be three signs of one hold.
+  // Take the largest count instead of the sum, because one hold may count as an expiry, a loss and a late release.
   const lost = counted.largest('lost', 'notOwned', 'expired');
   const whileAlive = counted.largest('lost', 'notOwned', 'overruns');
-  // A count of 0 notes says nothing, because a lock client may leave none.
+  // Decide whether losses can be seen at all. A zero with `detected_by="note"` does not prove it, because that series
+  // counts the loss records that lock clients write to Redis, and a client may write none.
   const showsLosses =
     whileAlive > 0 ||
     counted.hasOtherThan('lost_total', { detected_by: 'note' }) ||
     ['overruns_total', LATE].some((name) => counted.has(name));
   const [measured, released] = [counted.count('hold_seconds'), counted.sum('release_total')];
-  // The watch shows no length of short holds.
+  // Change notifications cannot time very short holds, so the release count is used if it exceeds the histogram's
+  // count.
   const lacksShort = !from('client', 'trace_always', 'application') && released > measured;
   const holds = isMeasured && !lacksShort ? measured : released;
   const [unmatched, renewals] = [counted.largest('unmatched'), counted.largest('renewals')];
-  // The counter begins with the first renewal, so its absence means 0 only where holds are measured.
+  // The renewal counter appears with the first renewal, so a missing series means 0 only if holds are measured.
   const showsRenewals = renewals > 0 || from('client') || (isMeasured && measured > 0);
   return {
     ...callNumbers(counted, sources),
@@ -78,7 +86,7 @@ export function numbersOf(
     ...quantiles,
     holdsBeyondLease: countIf(from('client', 'trace_always'), counted.above(WHOLE_LEASE, LEASE_USE.metric)),
     heldAtOnce: isMeasured && periodMs > 0 ? heldMs / periodMs : null,
-    // Sweeps miss most expiries, so their 0 says nothing.
+    // With key scans as the only source, 0 is reported as unknown, because scans miss most expiries.
     lost: countIf(isMeasured || ofApplication('lost_total') || ofApplication(LATE) || lost > 0, lost),
     overlaps: countIf(from('client'), counted.sum('overlaps_total')),
     expired: countIf(from('trace', 'watch') || expired > 0, expired),

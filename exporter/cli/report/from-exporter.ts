@@ -13,7 +13,10 @@ interface Status {
   readonly listeners: { readonly metrics: string };
 }
 
-/** Ranked locks of all stores together. More are asked for, because any of them may be saturated. */
+/**
+ * Most ranked hot locks in the report, over all databases. The request fetches more, because saturated locks are kept
+ * whatever their rank.
+ */
 const HOT_LOCKS = 20;
 const THIS_HOST = /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1?\])$/;
 const LINE = /^redis_lock_(\w+)\{(.*)\} (\S+)$/;
@@ -38,7 +41,11 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
   };
 }
 
-/** Asks for the keys with fixed names in one store or resource, or in all. Prometheus has no keys. @throws CommandError */
+/**
+ * Fetches the locks with fixed names (keys without an id, such as `lock:nightly-report`), optionally of one store or
+ * resource. They must come from an exporter, because Prometheus has no keys.
+ * @throws CommandError
+ */
 export async function readFixedNames(
   exporter: ExporterClient,
   { store, resource }: { readonly store: string | undefined; readonly resource: string | undefined },
@@ -50,7 +57,10 @@ export async function readFixedNames(
   return listFixedNames(chosen, resources);
 }
 
-/** The holds of lock clients that report to sidecars or shards. An older exporter has none. */
+/**
+ * Fetches the counts that the exporter leaves off `/metrics`: the holds of lock clients that report to other exporters
+ * (sidecars or shards). Empty for an older exporter without this endpoint.
+ */
 async function readUnpublished(exporter: ExporterClient): Promise<CountedSample[]> {
   const { samples = [] } = (await exporter.ask('/api/v1/unpublished').catch((error: unknown) => {
     if (error instanceof CommandError && error.cause === NOT_FOUND) return {};
@@ -61,11 +71,14 @@ async function readUnpublished(exporter: ExporterClient): Promise<CountedSample[
     .filter(({ name }) => Object.hasOwn(REPORT_FAMILIES, name));
 }
 
-/** A wildcard or loopback listener of a remote exporter is on that exporter's host, not on this one. */
+/**
+ * Builds the URL of `/metrics` from the listen address that the exporter reports. If the exporter is remote, a wildcard
+ * or loopback host is replaced with the host in `exporterAddress`.
+ */
 function metricsUrl(listener: string, exporterAddress: string): string {
   const url = new URL(`${listener}/metrics`);
   const { hostname } = new URL(originOf(exporterAddress));
-  // A certificate never names a wildcard address.
+  // With HTTPS the host is replaced for a local exporter too, because a certificate never names a wildcard address.
   const needsName = url.protocol === 'https:' || !THIS_HOST.test(hostname);
   if (THIS_HOST.test(url.hostname) && needsName) url.hostname = hostname;
   return url.href;

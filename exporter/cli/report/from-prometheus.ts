@@ -21,11 +21,14 @@ import {
 import { type Fleet, SidecarCounts } from './sidecar-counts.js';
 import { DAY_S, type Period, SCRAPE_S, stepOf, windowsOf } from './windows.js';
 
-/** Wanted values of each label; none: all. */
+/**
+ * The selected values of the labels `cluster`, `namespace` and `job`, which together identify an installation. An empty
+ * list selects all values.
+ */
 type Choice = { readonly [Label in (typeof SCOPE)[number]]: readonly string[] };
 
 const LONGEST_BOUND_S = Math.max(...HOLD_SECONDS);
-/** Scrapes of sidecars that one query may read, so that it ends before a time-out: six hours of 100 pods. */
+/** Most sidecar scrapes that one query may read, so that it does not time out. This is six hours of 100 pods. */
 const MAX_SCRAPES = 144_000;
 const MIN_RAW_S = 1800;
 const STORE = [...SCOPE, 'store'];
@@ -40,7 +43,8 @@ export async function readFromPrometheus(
   const queries = new ReportQueries(prometheus, choice, endS);
   const wanted = Math.ceil(days * DAY_S);
   const seconds = await queries.secondsWithData(wanted);
-  // Data before the period matters only where a bucket is longer than the period.
+  // A hold may have begun before the period, so also find how far the data goes back. That matters only if the period
+  // is shorter than the largest bucket bound of hold times.
   const withEarlier = wanted < LONGEST_BOUND_S ? await queries.secondsWithData(LONGEST_BOUND_S) : seconds;
   const fleets = await queries.fleets(seconds);
   const readers = await queries.readers({ endS, seconds }, fleets);
@@ -60,7 +64,7 @@ export async function readFromPrometheus(
   };
 }
 
-/** Adds the times that the samples of each row cover. */
+/** Adds for each report row (one resource) when each instance had data, and for how long holds were measured. */
 async function withTimes(
   samples: readonly CountedSample[],
   readers: readonly CountReader[],
@@ -91,7 +95,10 @@ async function readSamples(reader: CountReader, seconds: number): Promise<Counte
   ];
 }
 
-/** Drops the fine buckets of each resource that an older exporter had in the period, because they lack its holds. */
+/**
+ * Drops the fine lease-use buckets of each resource that an older exporter version counted during the period. That
+ * version lacks these buckets, so their counts would be incomplete.
+ */
 async function withCommonBounds(
   samples: readonly CountedSample[],
   readers: readonly CountReader[],
@@ -121,16 +128,17 @@ class ReportQueries {
   async secondsWithData(seconds: number): Promise<number> {
     const ofExporters = await this.#firstAge('exporter_build_info', seconds);
     if (ofExporters === seconds) return seconds;
-    // Applications may have counted earlier. Calls have many more series, so only that time is searched.
+    // Applications may have exported their own counters before the first exporter started. Search only that earlier
+    // time, because `acquire_total` has many more series.
     return (await this.#firstAge('acquire_total', seconds, ofExporters)) ?? ofExporters ?? seconds;
   }
 
-  /** Age of a family's first sample, at most `seconds`. The last `skippedS` are not searched. */
+  /** Age in seconds of a metric's first sample, at most `seconds`. The last `skippedS` are not searched. */
   async #firstAge(name: string, seconds: number, skippedS = 0): Promise<number | undefined> {
     const range = seconds - skippedS;
     const step = stepOf(range);
     const scraped = `max(count_over_time(${this.#select(name)}[${step}s]))`;
-    // All data may be newer than the last step.
+    // The `or 0 * …` gives an age of 0 if all samples are newer than the subquery's last step.
     const [age] = await this.#prometheus.query(
       `time() - min_over_time(timestamp(${scraped})[${range}s:${step}s]) or 0 * ${scraped}`,
       this.#endS - skippedS,
@@ -152,7 +160,10 @@ class ReportQueries {
       }));
   }
 
-  /** Readers that together count each process once. */
+  /**
+   * Chooses the readers, so that each scraped process is counted once. The sidecars of an installation (a fleet) are
+   * read as one sum where possible, and all other processes one by one.
+   */
   async readers(period: Period, fleets: readonly Fleet[]): Promise<CountReader[]> {
     const eachApart = [new ProcessCounts(this.#prometheus, period, this.#select)];
     if (fleets.length === 0) return eachApart;
@@ -163,13 +174,14 @@ class ReportQueries {
       (await this.#query(`group by (instance) (${series})`)).map(({ labels }) => labels.instance ?? '');
     const exporters = ever('store_info', 'mode!="held"');
     const counting = ever('resource_source_info', 'source!~"client|sweep"');
-    // A sum is wrong if one of its sidecars also had another role, or shares its labels with an application.
+    // Read every process separately if a sidecar also ran in another mode, or shares its labels with an application,
+    // because the sum over the sidecars would then be wrong.
     const mixed = await instances(`(${exporters} or ${counting}) and ${sidecars(this.#select, range)}`);
     if (mixed.length > 0) return eachApart;
     const unnamed = ['acquire_total', 'lost_total', 'release_not_owned_total'].map((name) =>
       this.#select(name),
     );
-    // The others are selected by name, because `unless` alone would still read the series of all sidecars.
+    // Select the other processes by `instance`, because `unless` alone would still read the series of all sidecars.
     const others = await inTurn(
       [exporters, counting, `(${unnamed.join(' or ')}) unless ${sidecars(this.#select, '5m')}`],
       instances,
@@ -183,7 +195,10 @@ class ReportQueries {
     ];
   }
 
-  /** Chooses in each store, so that a busy store leaves the report of another its locks. */
+  /**
+   * Reads the hottest locks of each store (Redis database) separately, so that a busy store does not crowd out the
+   * others.
+   */
   async hotLocks(
     period: Period,
     fleets: readonly Fleet[],
@@ -206,7 +221,7 @@ class ReportQueries {
     return chooseHot(locks, Infinity);
   }
 
-  /** Names the installations that there are, if the choice matches none. */
+  /** Explains an empty result. If the user filtered by labels, it lists the label values that do exist. */
   async whyEmpty(seconds: number): Promise<string> {
     const none = 'has no metrics of Redis locks in this time';
     if (this.#matchers.length === 0) return none;
@@ -219,7 +234,10 @@ class ReportQueries {
     return `${none} with ${this.#matchers.join(', ')}${all.length > 0 ? `; it has exporters for ${flags.join('; ')}` : ''}`;
   }
 
-  /** Rows that were no mutex for most of the period, or are a leader or a cron now. A kind takes a while to be learned. */
+  /**
+   * Finds the resources whose locks are meant to stay held: their kind was neither `mutex` nor `try` for most of the
+   * period, or is `leader` or `cron` now. The current kind counts too, because the exporter needs time to learn it.
+   */
   async #heldByDesign(samples: readonly CountedSample[]): Promise<Labels[]> {
     const scrapes = samples.filter(({ name }) => name === 'resource_info');
     const vote = ({ labels, value }: CountedSample) =>

@@ -2,15 +2,24 @@ import { MS_PER_DAY } from '../../model/basics.js';
 import { COMPARED_CALLS, type CountedSeries, LATER_CALLS } from './series.js';
 
 const MS_PER_WEEK = 7 * MS_PER_DAY;
-/** Time without data would count as idle. */
+/** Share of the compared time that must have data, because time without data would count as idle. */
 const NEARLY_WHOLE = 0.995;
 const MIN_CALLS = 100;
-/** Standard deviations by which two counts of random, steady calls may differ. */
+/**
+ * A difference of up to this many standard deviations (of Poisson counts) is treated as noise, and reported as no
+ * growth.
+ */
 const CHANCE = 3;
-/** Error of Prometheus's estimates, and of the gaps that {@link NEARLY_WHOLE} allows. */
+/**
+ * A relative difference up to this is reported as no growth. It covers the error of Prometheus's extrapolation, and of
+ * the gaps that {@link NEARLY_WHOLE} allows.
+ */
 const PRECISION = 0.015;
 
-/** Length of each of the two times that growth compares: whole days or weeks, as traffic repeats. 0 if none fits. */
+/**
+ * Length of each of the two consecutive intervals whose calls are compared. It is whole days or weeks, because traffic
+ * repeats daily and weekly. 0 if the period is shorter than two days.
+ */
 export function comparedMs(periodMs: number): number {
   const unit = periodMs >= 2 * MS_PER_WEEK ? MS_PER_WEEK : MS_PER_DAY;
   return unit * Math.floor(periodMs / 2 / unit);
@@ -19,9 +28,9 @@ export function comparedMs(periodMs: number): number {
 interface History {
   /** The period of the report. */
   readonly periodMs: number;
-  /** The part of it since the first data of the resource. */
+  /** The part of `periodMs` since the first data of the resource. */
   readonly ageMs: number;
-  /** The part of that without gaps. */
+  /** The part of `ageMs` for which there is data. */
   readonly seenMs: number;
 }
 

@@ -4,7 +4,9 @@ import type { ShownTimeline } from '../../text/timeline.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { ReportedHotLock } from './series.js';
 
-/** Locks whose key is asked for one by one. */
+/**
+ * Only this many locks at the top of the list get their own request if the exporter's current hot list lacks their key.
+ */
 const MAX_ASKED = 30;
 
 /** Adds the keys that a running exporter remembers and may show. Prometheus has only lock ids. @throws CommandError */

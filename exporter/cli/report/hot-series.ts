@@ -1,4 +1,9 @@
-// Prometheus may have millions of locks that were once hot. So it ranks them, and only the first few are read in full.
+// Reads the hottest locks of a period from Prometheus. Exporters publish gauges about their hottest locks of the last
+// full minute, so Prometheus may have millions of locks that were once hot. They are therefore ranked in PromQL, and
+// only the top few are read in full.
+//
+// The period is split into windows. A recorded window is read from recording rules, and a raw window from the scraped
+// series. A lock is saturated if it was held for nearly a whole minute while attempts were refused.
 
 import { hotMean, hotTotal, settled } from '../../model/across-exporters.js';
 import { groupBy } from '../../model/basics.js';
@@ -10,17 +15,17 @@ import { anyOf, BY_ROW, inBatches, selecting } from './promql.js';
 import { type Labels, type ReportedHotLock, rowKey, scopeOf } from './series.js';
 import type { Period, Window } from './windows.js';
 
-/** One store of one installation. */
+/** The query scope for one store (monitored Redis database) in one cluster, namespace and job. */
 interface HotStore {
   readonly matchers: readonly string[];
   readonly period: Period;
   readonly windows: readonly Window[];
-  /** The resources whose keys are meant to stay. */
+  /** Resources whose locks are meant to stay held, such as leader locks. */
   readonly heldByDesign: readonly string[];
 }
 
 const MINUTE_S = 60;
-/** At second 0, a gauge shows the minute whose middle was this long ago. */
+/** Lag of the gauges. Read at the start of a minute, they describe the minute whose middle was this long ago. */
 const LAG_S = 90;
 const FEW_LOCKS = 15;
 const BY_LOCK = `${BY_ROW}, lock`;
@@ -56,7 +61,8 @@ async function candidates(prometheus: Prometheus, store: HotStore): Promise<Seri
     rankings.push([named, (window) => new LockQueries(byDesign, window).held()]);
   const ask = (windows: readonly Window[], query: (window: Window) => string) =>
     inTurn(windows, (window) => prometheus.query(query(window), window.endS));
-  // Sums of scrapes and sums of a rule's evaluations cannot be compared.
+  // Rank raw and recorded windows separately, because a sum over scrapes is not comparable to a sum over rule
+  // evaluations.
   const hottest = await inTurn(groupBy(store.windows, ({ isRecorded }) => isRecorded).values(), (alike) =>
     twoAtOnce(rankings, async ([limit, score]) => {
       const tops = await ask(alike, (window) => `topk(${limit}, ${score(window)})`);
@@ -68,7 +74,10 @@ async function candidates(prometheus: Prometheus, store: HotStore): Promise<Seri
   return [...hottest, ...(await ask(store.windows, (window) => ofFull(window).maybeSaturated()))];
 }
 
-/** Matchers for the locks that filled a minute of a recorded window, if they are few. Later queries then skip the others. */
+/**
+ * For each recorded window, builds matchers for the locks that were held for nearly a whole minute, so that later
+ * queries can skip all other locks. A window with more than {@link FEW_LOCKS} of them gets no entry.
+ */
 async function fullLocks(
   prometheus: Prometheus,
   windows: readonly Window[],
@@ -102,7 +111,7 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
     const mean = meanOf.get(key) ?? 0;
     const busyRatio = Math.min(1, value);
     const isHeldByDesign = store.heldByDesign.includes(labels.resource ?? '');
-    // One run of a nightly job fills a minute too.
+    // An occasional long hold, such as one run of a nightly job, also fills a minute, but does not count as saturation.
     const isRareLongHold = Number(holdsOf.get(key)) <= 1 && mean < SATURATED_BUSY;
     return {
       store: labels.store ?? '',
@@ -122,9 +131,9 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
 }
 
 /**
- * Share of the period in which each lock was held. A minute without the lock counts as idle, or a job that runs for one
- * minute a day would be the busiest lock. The gauges are late, so their first values are about the time before the
- * period, and the latest stands in for the time that they do not show yet.
+ * Share of the period in which each lock was held. A minute without a sample counts as idle, or a job that runs for one
+ * minute a day would be the busiest lock. Because the gauges lag, the samples of the first {@link LAG_S} are skipped,
+ * and the latest value is used for the end of the period, which they do not show yet.
  */
 async function meanBusy(prometheus: Prometheus, { matchers, period, windows }: HotStore): Promise<Series[]> {
   const fromS = Math.min(period.endS, period.endS - period.seconds + LAG_S);
@@ -140,7 +149,7 @@ async function meanBusy(prometheus: Prometheus, { matchers, period, windows }: H
   return merged([...shown, ...late], 'sum').map(({ labels, value }) => ({ labels, value: value / minutes }));
 }
 
-/** Any exporter may have published a key, at any time in the period. */
+/** Adds each lock's key from `hot_key_info`, which any exporter may have published at any time in the period. */
 async function withPublishedKeys(
   prometheus: Prometheus,
   { matchers, windows }: HotStore,
@@ -157,7 +166,7 @@ async function withPublishedKeys(
   return locks.map((lock) => ({ ...lock, publishedKey: keys.get(lock.lock) }));
 }
 
-/** Queries with one value for each selected lock in one window. */
+/** Builds PromQL queries that return one value for each selected lock in one window. */
 class LockQueries {
   readonly #matchers: readonly string[];
   readonly #window: Window;
@@ -167,7 +176,7 @@ class LockQueries {
     this.#window = window;
   }
 
-  /** Proportional to the time held. */
+  /** A ranking score that is proportional to the time for which the lock was held. */
   held(): string {
     return `sum by (${BY_LOCK}) (sum_over_time(${this.#samples('busy')}))`;
   }
@@ -180,7 +189,10 @@ class LockQueries {
     return `(${this.#most('busy')} >= ${SATURATED_BUSY} and ${this.#most('holds')} <= 1)`;
   }
 
-  /** Has every saturated lock, but neither leaders with standbys nor keys that one hold filled for a while. */
+  /**
+   * Selects the candidates for saturation, which include every saturated lock. It leaves out locks that never changed
+   * hands, such as a leader with standbys, and locks that a single hold kept busy for only part of the window.
+   */
   maybeSaturated(): string {
     const total = `sum by (${BY_LOCK}) (${this.#raw('busy')})`;
     const peak = this.#window.isRecorded
@@ -191,7 +203,11 @@ class LockQueries {
     return `${peak} >= ${SATURATED_BUSY} and ${this.#most('contended')} > 0 unless ${holds} == 0 unless (${holds} <= 1 and ${isBrief})`;
   }
 
-  /** The highest minute. One exporter's part is a lower bound of a sum, but its refused share only stands in for a missing one. */
+  /**
+   * A figure's value in its highest minute, over all exporters. In a raw window, the highest value of a single exporter
+   * serves as a lower bound of the total. That does not hold for the ratio `contended`, where a single exporter's value
+   * is used only if the overall ratio is missing or 0.
+   */
   peak(figure: Figure): string {
     const own = this.#most(figure);
     if (this.#window.isRecorded) return own;
@@ -199,7 +215,10 @@ class LockQueries {
     return figure === 'contended' ? `${largest(...totals)} > 0 or ${own}` : largest(...totals, own);
   }
 
-  /** The rule is preferred in a raw window too, because it estimates the last minute of each pod. */
+  /**
+   * Minutes for which each lock was held. The recording rule is preferred even in a raw window, because it also
+   * estimates the last minute of a pod that has ended.
+   */
   heldMinutes(): string {
     const recorded = `max by (${BY_LOCK}) (${this.#recorded('busy')})`;
     const busy = this.#window.isRecorded ? recorded : `${recorded} or ${this.#total('busy')}`;
@@ -223,7 +242,10 @@ class LockQueries {
     return `${join} by (${BY_LOCK}) (max_over_time(${this.#samples(figure)}))`;
   }
 
-  /** Without the very start of the window, which Prometheus 2 would also count for the window before. */
+  /**
+   * A subquery with one step per minute. Its range is 1 ms short, because Prometheus 2 includes the start of a range,
+   * and would count that step in the previous window too.
+   */
   #eachMinute(figure: string): string {
     return `(${figure})[${this.#window.seconds * 1000 - 1}ms:${MINUTE_S}s]`;
   }
@@ -241,7 +263,9 @@ class LockQueries {
   }
 }
 
-/** The label only keeps the values of one lock apart. */
+/**
+ * The maximum of several expressions for each lock. The temporary label `part` keeps `or` from dropping any of them.
+ */
 function largest(...values: readonly string[]): string {
   const apart = values.map((value, at) => `label_replace(${value}, "part", "${at}", "", "")`);
   return `max by (${BY_LOCK}) (${apart.join(' or ')})`;

@@ -12,13 +12,16 @@ import type { ReportedHotLock } from './series.js';
 export interface TextForm {
   readonly places: readonly Column<Place>[];
   readonly width: number | undefined;
-  /** The figures are from Prometheus, not of one exporter's last minute. */
+  /** True if the figures cover a period from Prometheus, and false if they cover one exporter's last minute. */
   readonly isOfPeriod: boolean;
 }
 
-/** Rows of the overview. Saturated locks are shown beyond it. */
+/** Most locks in the overview table. Saturated locks are shown even beyond this limit. */
 const MAX_ROWS = 5;
-/** A lock is cold below this part of the first one's busy share, unless it had a busy minute. */
+/**
+ * The overview omits a lock that was held for less than this fraction of the hottest lock's time, unless its busiest
+ * minute reached `BUSY_MINUTE`.
+ */
 const COLD_PART = 0.05;
 const BUSY_MINUTE = 0.2;
 const MAX_NAMED = 3;
@@ -38,7 +41,10 @@ const CALLS: readonly Column<ReportedHotLock>[] = [
   { title: 'HOLDS', text: ({ holds }) => countOf(holds), align: 'right' },
 ];
 
-/** The few locks that limit the traffic. Locks that one holder keeps are only named, and cold ones are left out. */
+/**
+ * Formats a table of the few locks that limit throughput. Locks that one holder keeps for long are only named below the
+ * table, and rarely held locks are left out.
+ */
 export function hotOverview(all: readonly ReportedHotLock[], form: TextForm): string[] {
   const ranked = chooseHot(all, Infinity);
   const contested = ranked.filter(isRanked);

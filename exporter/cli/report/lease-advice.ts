@@ -10,30 +10,32 @@ import type { Bucket, CountedSeries } from './series.js';
 export interface LeaseAdvice {
   /** `null`: keep the lease, or no single lease can be advised. */
   readonly suggestedLeaseMs: number | null;
-  /** The advice in words, with the holds and the time that it rests on. */
+  /** The advice in words, including the number of holds and the length of time that it is based on. */
   readonly leaseAdvice: string;
 }
 
 /** The advice without the numbers of one resource, so that several can share it. */
 export interface AdviceSummary {
   readonly words: string;
-  /** It asks to change or to check something. */
+  /** The advice asks the user to change or to check something. */
   readonly needsAction: boolean;
 }
 
-/** How well the holds of a resource were seen. */
+/** How complete the measurements of a resource's holds are. A hold lasts from a lock's grant to its end. */
 export interface HoldStatistics {
-  /** Length of the data, with that before the period. */
+  /** Length of time for which there is data, including data from before the report's period. */
   readonly dataMs: number;
   readonly measuredMs: number;
-  /** False if Prometheus warned, or if the source of the holds is gone. */
+  /** False if Prometheus returned a warning, or if none of the resource's listed data sources measures hold times. */
   readonly isComplete: boolean;
 }
 
 interface Holds extends ResourceNumbers {
   /** Upper bound of the longest hold by its histogram; `Infinity` beyond the last bucket. */
   readonly boundMs: number;
-  /** That bound, or a closer one where it exceeds the data. */
+  /**
+   * Estimate of the longest hold: `boundMs`, tightened by {@link withinData} if it exceeds the time covered by data.
+   */
   readonly longestMs: number;
   /** Largest share of a lease that a hold is known to have used. */
   readonly usedAtLeast: number;
@@ -46,23 +48,32 @@ type LeaseUse = Pick<Holds, 'leaseMs' | 'longestMs' | 'usedAtLeast' | 'expired'>
 
 interface Advice {
   readonly words: string;
-  /** For {@link AdviceSummary}, if the words have numbers. SUGGESTED is the column with `leaseMs`. */
+  /** `words` without its numbers, for {@link AdviceSummary}. It refers to the lease by its table column, SUGGESTED. */
   readonly general?: string;
   readonly leaseMs?: number;
   readonly needsAction?: boolean;
 }
 
-/** Allows for a GC pause, a slow disk or a noisy neighbour. */
+/** A lease should be this many times the longest hold, to allow for a GC pause, a slow disk or a noisy neighbour. */
 const MARGIN = 2;
-/** A lease that is too short loses locks, while one that is too long only delays others after a crash. */
+/**
+ * Conditions for suggesting a shorter lease: the least holds and days of data, the factor over the longest hold, and
+ * the shortest lease. They are strict, because a lease that is too short loses locks, while one that is too long only
+ * delays others after a crash.
+ */
 const SHORTEN = { holds: 10_000, days: 7, margin: 4, floorMs: 5000 };
-/** A default report must suffice, although a few scrapes are missing. */
+/**
+ * Share of `SHORTEN.days` that must have data, so that a default 7-day report qualifies despite a few missed scrapes.
+ */
 const WHOLE_PERIOD = 0.98;
-/** Watchdogs renew after a third to two thirds of the lease. */
+/** A renewal is late once this share of the lease is used. Watchdogs renew after a third to two thirds of it. */
 const LATE_RENEWAL = 0.8;
-/** Expiries for each measured hold. An expiry whose holder was seen alive counts as both. */
+/**
+ * Ratio of expiries to measured holds from which no lease is suggested. An expiry whose holder was seen alive counts as
+ * both an expiry and a hold.
+ */
 const MANY_EXPIRIES = 0.9;
-/** A bound of the histogram of lease use. Holds below it are far from their lease. */
+/** Holds that used at most this share of their lease were far from expiring. It is a bucket bound of lease use. */
 const FAR_BELOW = 0.25;
 const LEASES_S = [1, 2, 5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
 const RENAMED =
@@ -101,7 +112,8 @@ export function leaseAdvice(
   };
   const advice =
     onHungHolds(counted, holds) ?? noSingleLease(counted, holds) ?? longer(holds) ?? shorter(holds, evidence);
-  // The bound in seconds may be most of the lease, although the finer buckets of lease use show a margin.
+  // Also state the share of the lease that was used if it is the tighter bound. The coarse buckets of hold time alone
+  // could suggest that most of the lease was used.
   const margin = byLeaseMs < bounds.upTo ? `, and none used over ${percentText(share)} of its lease` : '';
   const unfinished = (numbers.expired ?? 0) + abandoned;
   const length =
@@ -112,7 +124,7 @@ export function leaseAdvice(
   return { ...fieldsOf(advice), leaseAdvice: `${advice.words}. Based on ${basis}; ${length}` };
 }
 
-/** The same rule for a few holds that were seen one by one, which are never enough to shorten a lease. */
+/** Like {@link leaseAdvice}, for a few individually traced holds. They are never enough to suggest a shorter lease. */
 export function adviceOnHolds(holds: LeaseUse & { readonly isRenewed: boolean }): LeaseAdvice {
   const { words, leaseMs = null } = holds.isRenewed
     ? onRenewed(holds)
@@ -132,39 +144,46 @@ function suggestion(leaseMs: number, wordsFor: (lease: string) => string): Advic
   return { ...action(wordsFor(measuredTime(leaseMs)), wordsFor('SUGGESTED')), leaseMs };
 }
 
-/** No hold is longer than all holds together, which is the closer bound for a rare lock. */
+/**
+ * Upper bound of the longest hold: its bucket's bound, or the sum of all hold times if lower, as for a rarely used
+ * lock.
+ */
 function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
   return (Number.isFinite(upTo) && sumS > above ? Math.min(upTo, sumS) : upTo) * 1000;
 }
 
 /**
- * Replaces an upper bound that exceeds the data by the length of the data, or by the used share of the lease. A limit
- * below the bucket is wrong: a lock client also reports a hold that began before the data.
+ * Tightens the upper bound of the longest hold if it exceeds `dataMs`, the time covered by data. The new bound is
+ * `dataMs` or `byLeaseMs`, the bound derived from lease use. A value below the bucket's lower bound is ignored, because
+ * a lock client also reports holds that began before the data.
  */
 function withinData({ above, upTo }: Bucket, byLeaseMs: number, dataMs: number): number {
   if (upTo <= dataMs || !Number.isFinite(upTo)) return upTo;
   return Math.min(upTo, ...[byLeaseMs, dataMs].filter((limit) => limit > above));
 }
 
-/** The histograms have only holds that have ended. */
+/** Whether an unfinished hold has lasted longer than any in the histograms, which count only holds that have ended. */
 function isRunningLonger(counted: CountedSeries, { boundMs }: Holds): boolean {
   const isByDesign = ['cron', 'leader'].some((kind) => counted.has('resource_info', { kind }));
   const oldestMs = counted.most('oldest_hold_seconds') * MS_PER_SECOND;
   return !isByDesign && oldestMs > Math.max(boundMs, TROUBLE_LIMITS.longHoldMs);
 }
 
-/** A hold that hangs says nothing about how long the work takes, and the other holds leave it out. */
+/**
+ * Returns advice to investigate, instead of a lease, if some holders seem to have hung or died. Their holds do not show
+ * how long the work takes, and advice from the other holds alone would ignore them.
+ */
 function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   if (isRunningLonger(counted, holds)) {
     const time = shortTime(counted.most('oldest_hold_seconds') * MS_PER_SECOND);
-    // A leader that shares its resource with mutexes has no kind of its own.
+    // The long hold may be a leader lock. Kinds apply per resource, so a leader among mutexes is not recognised as one.
     const unless =
       holds.leases === 'renewed' ? ', unless it is a leader that needs a resource of its own' : '';
     const words = (length: string) =>
       `no suggestion: one hold lasted ${length} and was not seen released, so find out why it hung${unless}`;
     return action(words(time), words('longer than all others'));
   }
-  // A lost hold is in the histogram if its holder was seen alive.
+  // Count the holds that used much of their lease. They include lost holds whose holder was seen alive.
   const long = Math.round(counted.above(FAR_BELOW, USE));
   const cut = Math.max(long, holds.expired ?? 0);
   const cameBack = holds.lateReleases || counted.largest('lost');
@@ -180,7 +199,10 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   return action(words(countText(cut, 'holder')), words('one or more holders'));
 }
 
-/** The cases in which one number would mislead. */
+/**
+ * Advice for the cases in which suggesting one lease would mislead: renewed or mixed leases, many expiries, or a hold
+ * too long to measure.
+ */
 function noSingleLease(counted: CountedSeries, holds: Holds): Advice | undefined {
   const { usedAtLeast, longestMs, leases } = holds;
   if (leases === 'renewed') return onRenewed(holds);
@@ -213,7 +235,10 @@ function onRenewed({ usedAtLeast, expired, lostWhileAlive }: LeaseUse): Advice {
     : { words: 'keep it: it is renewed, so it need not cover the whole hold' };
 }
 
-/** Where many locks expire, the holds that were measured do not show how long the work takes. */
+/**
+ * Advice for a resource whose locks expire often, or by design. The measured holds then do not show how long the work
+ * takes.
+ */
 function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNumbers): Advice | undefined {
   if (!expired) return undefined;
   if (counted.has('resource_info', { kind: 'cron' }))
@@ -224,7 +249,7 @@ function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNu
   );
 }
 
-/** One hold without the margin is evidence enough. */
+/** Suggests a longer lease if a lock expired, or if even one hold used more than half of its lease. */
 function longer({ leaseMs, longestMs, usedAtLeast, expired, lostWhileAlive }: LeaseUse): Advice | undefined {
   if (leaseMs === null || (usedAtLeast < 1 / MARGIN && !expired)) return undefined;
   const lease = commonLease(MARGIN * Math.max(longestMs, expired ? leaseMs : 0));
@@ -244,7 +269,7 @@ function shorter(
   { leaseMs, longestMs, holds, cutShort }: Holds,
   { measuredMs, isComplete }: HoldStatistics,
 ): Advice {
-  // A first lease can lose locks as a shorter one can.
+  // If no lease is known, suggesting one needs the same evidence as shortening one, because both can cause lost locks.
   const keep = leaseMs === null ? 'no hold had a known lease' : 'keep it';
   const lease = commonLease(Math.max(SHORTEN.floorMs, SHORTEN.margin * longestMs));
   if (lease === undefined || (leaseMs !== null && lease > leaseMs / 2)) return { words: keep };

@@ -6,13 +6,15 @@ import { BY_ROW, coarseRows, readerOf } from './promql.js';
 import { type Labels, ROW, rowKey, type Span } from './series.js';
 import { type Period, SCRAPE_S, stepOf } from './windows.js';
 
-/** Reads the counts of some of the processes that Prometheus scrapes. */
+/** Reads the counts of some of the processes that Prometheus scrapes. A row is one resource in the report. */
 export interface CountReader {
-  /** One family in the last `seconds` of the period, with the label `instance`. */
+  /** Reads one metric over the last `seconds` of the period. The result keeps the label `instance`. */
   counts(name: string, seconds: number): Promise<Series[]>;
-  /** The rows that lacked the fine buckets at some time. */
+  /**
+   * The rows that at some time lacked the fine buckets of lease use, because an older exporter version counted them.
+   */
   coarseRows(): Promise<Series[]>;
-  /** The time in which each `instance` had each row. */
+  /** The first and last time at which each `instance` had series for each row. */
   spans(): Promise<{ readonly labels: Labels; readonly span: Span }[]>;
   /** The time in which the holds of each row were measured. */
   measuredMs(): Promise<Series[]>;
@@ -21,7 +23,9 @@ export interface CountReader {
 /** Series that show for how long an exporter had a resource in use. */
 const IN_USE = ['hold_seconds_sum', 'observed_unreported_expired_total', 'acquire_total'];
 
-/** Reads raw series and keeps their instances apart, because several of them may count the same locks. */
+/**
+ * Reads the scraped series per `instance`, without summing them, because several instances may count the same locks.
+ */
 export class ProcessCounts implements CountReader {
   readonly #prometheus: Prometheus;
   readonly #period: Period;
@@ -62,7 +66,10 @@ export class ProcessCounts implements CountReader {
     }));
   }
 
-  /** Leaves out gaps, and times in which the counters stood still because the resource was only swept. */
+  /**
+   * Time in which each row's holds were measured. Excludes gaps in the data, and times when the resource's keys were
+   * only scanned, which measures no holds.
+   */
   measuredMs(): Promise<Series[]> {
     const { seconds } = this.#period;
     const step = stepOf(seconds);

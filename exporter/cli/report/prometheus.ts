@@ -18,7 +18,7 @@ export interface Series {
   readonly value: number;
 }
 
-/** A proxy may answer with any JSON, so no field is certain. */
+/** Body of a query response. Every field is optional, because a proxy may respond with any JSON. */
 interface Body {
   readonly status?: unknown;
   readonly error?: unknown;
@@ -46,9 +46,12 @@ const HINTS: Readonly<Record<number, string>> = {
   404: 'Check the path prefix in the URL; that of Mimir is /prometheus',
 };
 
-/** The query API of Prometheus, Thanos or Mimir. Collects the remarks of all answers, and prints no secret. */
+/**
+ * Client of the query API of Prometheus, Thanos or Mimir. It collects the `warnings` and `infos` of all responses as
+ * `remarks`, and masks secrets in its messages.
+ */
 export class Prometheus {
-  /** Without user and password. */
+  /** The server's host and path prefix for messages, without user and password. */
   readonly address: string;
   readonly #url: URL;
   readonly #headers: Record<string, string>;
@@ -83,7 +86,7 @@ export class Prometheus {
     return { warnings: [...this.#remarks.warnings], infos: [...this.#remarks.infos] };
   }
 
-  /** An error that begins with the address, and ends with the remarks so far. */
+  /** Builds an error whose message begins with the address, and ends with the server's warnings and infos so far. */
   error(text: string): CommandError {
     return new CommandError(`${this.address} ${plainText(text)}\n${remarksText(this.remarks)}`.trimEnd());
   }
@@ -134,7 +137,10 @@ export class Prometheus {
     throw this.error(`redirects more than ${MAX_REDIRECTS} times. ${LOGIN}`);
   }
 
-  /** Allows a redirect to the query API. Login and tenant stay with their server, which may switch to HTTPS. */
+  /**
+   * Checks a redirect, which must lead to a query API. If credentials or a tenant are sent, it must also stay on the
+   * same host, although it may switch to HTTPS.
+   */
   #redirect(from: URL, to: URL, status: number): URL {
     const words = `redirects (${status}) to ${this.#quote(`${to.origin}${to.pathname}`)}`;
     if (!to.pathname.endsWith(QUERY_PATH)) throw this.error(`${words}, probably a login page. ${LOGIN}`);
@@ -159,7 +165,10 @@ export class Prometheus {
     return `is not Prometheus: its answer has no query result${quoted}`;
   }
 
-  /** The server's text without our secrets, which a proxy may repeat. A short secret is masked only as a word. */
+  /**
+   * Prepares a server's text for a message, and masks our secrets, which a proxy may echo. A short secret is masked
+   * only where it is a whole word.
+   */
   #quote(said: unknown): string {
     let text = typeof said === 'string' ? said : JSON.stringify(said);
     for (const secret of this.#secrets) {
@@ -187,7 +196,7 @@ export async function twoAtOnce<Item, Row>(
   read: (item: Item) => Promise<Row[]>,
 ): Promise<Row[]> {
   const parts: Row[][] = [];
-  // An error closes a generator, which ends the other loop too.
+  // Both workers share one generator. An error in one worker closes it, which stops the other too.
   const pending = (function* () {
     yield* items.entries();
   })();
@@ -214,7 +223,7 @@ export function valuesBy(series: readonly Series[], keyOf: (labels: Labels) => s
 function parseUrl(text: string): URL {
   const full = text.includes('://') ? text : `http://${text}`;
   const url = URL.canParse(full) && /^https?:/i.test(full) ? new URL(full) : undefined;
-  // An @ after the host is the end of a password that contains /, ? or #.
+  // Reject an @ after the host. It means that an unescaped /, ? or # in the password made the parser misread the host.
   if (url && !`${url.pathname}${url.search}${url.hash}`.includes('@')) return url;
   throw new CommandError(
     '--prometheus must be a URL, such as http://prometheus:9090; in a password, write / ? # as %2F %3F %23',
@@ -242,7 +251,10 @@ type Header = readonly [name: string, value: string];
 
 const VARIABLE = /^(export\s+)?[A-Z_]*(TOKEN|TENANT|ORG)[A-Z_]*=(?=[^=])/;
 
-/** Reads the headers that the flags name files for. Problems quote neither path nor content: both may be the secret. */
+/**
+ * Builds the token and tenant headers from the files that the flags name. Problems quote neither path nor content,
+ * because either may be the secret.
+ */
 export function loginHeaders(
   flags: CommandLine<typeof LOGIN_FLAGS>['flags'],
   readFile: ReadFile,

@@ -1,4 +1,4 @@
-// Pieces of PromQL that the readers of the report share.
+// PromQL fragments shared by the queries of the `report` command.
 
 import { FINE_LEASE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type Select, unfiltered } from '../../model/across-exporters.js';
@@ -9,14 +9,20 @@ import { type Labels, ROW, SCOPE } from './series.js';
 export const BY_SCOPE = SCOPE.join(', ');
 export const BY_ROW = ROW.join(', ');
 
-/** Characters of one list in a matcher. A query repeats the list, and proxies limit the length of a URL. */
+/**
+ * Longest list of values in one matcher, in characters. A query repeats the list, and proxies limit the length of a
+ * URL.
+ */
 const MAX_LIST = 360;
 
 export function selecting(matchers: readonly string[]): Select {
   return (name, ...more) => unfiltered(name, ...matchers, ...more);
 }
 
-/** Matchers for the values that these labels have, or for their absence. */
+/**
+ * Equality matchers for the labels in `names`. A label that is missing from `labels` must be absent from the series
+ * too.
+ */
 export function exactly(names: readonly string[], labels: Labels): string[] {
   return names.map((name) => `${name}=${JSON.stringify(labels[name] ?? '')}`);
 }
@@ -26,7 +32,7 @@ export function anyOf(values: readonly string[]): string {
   return JSON.stringify(values.map((one) => one.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|'));
 }
 
-/** Matchers that together select these values, each for a query of its own. */
+/** Splits the values into regex matchers of limited length. Each matcher is meant for a separate query. */
 export function inBatches(label: string, values: readonly string[]): string[] {
   const batches: string[][] = [];
   for (const value of new Set(values)) {
@@ -37,17 +43,21 @@ export function inBatches(label: string, values: readonly string[]): string[] {
   return batches.map((batch) => `${label}=~${anyOf(batch)}`);
 }
 
-/** The function that reads a family over a range. */
+/**
+ * The PromQL range function for a metric: scrapes of an info metric, the peak of a gauge, or the increase of a counter.
+ */
 export function readerOf(name: string): 'count_over_time' | 'max_over_time' | 'increase' {
   if (familyKind(name) === 'info') return 'count_over_time';
   return familyKind(name) === 'peaks' ? 'max_over_time' : 'increase';
 }
 
-/** The rows that an older exporter had at some time, without the fine buckets of lease use. */
+/**
+ * Query for the resources that at some time lacked the fine buckets of lease use, which older exporters do not have.
+ */
 export function coarseRows(select: Select, seconds: number): string {
   const scrapes = (le: unknown) =>
     `count_over_time(${select(`${LEASE_USE.metric}_bucket`, `le="${le}"`)}[${seconds}s])`;
-  // With remote write, the last scrape may have arrived only in part.
+  // The `+ 1` tolerates one missing sample, because with remote write the last scrape may have arrived only in part.
   const complete = `${scrapes(FINE_LEASE_RATIO[0])} + 1 >= ignoring (le) ${scrapes('+Inf')}`;
   return `count by (${BY_ROW}) (${scrapes('+Inf')} unless ignoring (le) (${complete}))`;
 }

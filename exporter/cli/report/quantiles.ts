@@ -4,8 +4,8 @@ import { measuredTime } from '../../model/durations.js';
 import type { Bucket, CountedSeries, Estimate } from './series.js';
 
 /**
- * The P99s of one resource; `null` if none of its sources knows. An `AtMost` field has the upper bound of the bucket
- * where the estimate may be more than a quarter too high, and is otherwise `null`.
+ * The P99s of one resource; `null` if not measured. If a histogram bucket is so wide that the estimate may be over 25 %
+ * too high, the matching `AtMost` field has the bucket's upper bound. Otherwise that field is `null`.
  */
 export interface Quantiles {
   readonly waitP99Ms: number | null;
@@ -17,15 +17,20 @@ export interface Quantiles {
   readonly leaseUseP99AtMost: number | null;
   /** The lease of the holds, if it is the same for all; else about their mean. */
   readonly leaseMs: number | null;
-  /** Only with `same` is the lease use the hold time divided by the lease. */
+  /**
+   * Whether all holds had the same lease, had different leases, or were renewed. Lease use equals hold time divided by
+   * `leaseMs` only with `same`.
+   */
   readonly leases: 'same' | 'mixed' | 'renewed' | null;
 }
 
 const USE = LEASE_USE.metric;
-/** A quarter more, with a margin for rounding. */
+/**
+ * A bucket is narrow if its upper bound is at most this times its lower bound: 25 % more, plus a margin for rounding.
+ */
 const NARROW = 1.251;
 
-/** @param dataMs the length of the data, which no hold or wait exceeds */
+/** @param dataMs the time covered by data, used as an upper limit of hold and wait times */
 export function quantilesOf(counted: CountedSeries, dataMs: number): Quantiles {
   const heldLeases = counted.sum('hold_lease_ratio_sum');
   const leaseMs =
@@ -33,7 +38,7 @@ export function quantilesOf(counted: CountedSeries, dataMs: number): Quantiles {
   const leases = leasesOf(counted, leaseMs);
   const wait = p99Ms(counted, 'acquire_wait_seconds', dataMs);
   let hold = p99Ms(counted, 'hold_seconds', dataMs);
-  // Without renewals both histograms count the same, and this one is finer.
+  // Prefer `hold_lease_ratio` for its finer buckets. Without renewals it measures the same as the lease-use histogram.
   let use = leases === 'renewed' ? null : counted.quantile(LEASE_USE.quantile, 'hold_lease_ratio');
   use ??= counted.quantile(LEASE_USE.quantile, USE);
   if (leases === 'same' && leaseMs && hold && use) {
@@ -53,8 +58,9 @@ export function quantilesOf(counted: CountedSeries, dataMs: number): Quantiles {
 }
 
 /**
- * The time of the longest hold or wait, in words. An upper bound beyond the period would say nothing, and the period
- * itself is no bound for what began before it, so the lower bound is given instead.
+ * Describes the longest hold or wait by its bucket, usually as "at most" the upper bound. If that bound exceeds the
+ * period, it is uninformative, and the lower bound is given instead. The period itself is no limit, because a hold may
+ * have begun before it.
  * @param longest in ms
  */
 export function longestText({ above, upTo }: Bucket, periodMs: number): string {
@@ -62,7 +68,10 @@ export function longestText({ above, upTo }: Bucket, periodMs: number): string {
   return above < periodMs ? `over ${measuredTime(above)}` : 'longer than this period';
 }
 
-/** The bound of a wide bucket can exceed the length of the data, or the time of all observations together. */
+/**
+ * Estimates a histogram's P99. It is capped at the time covered by data and at the sum of all observations, because the
+ * bound of a wide bucket can exceed both.
+ */
 function p99Ms(counted: CountedSeries, name: string, dataMs: number): Estimate | null {
   const seconds = counted.quantile(LEASE_USE.quantile, name);
   if (seconds === null) return null;
@@ -97,7 +106,10 @@ function leasesOf(counted: CountedSeries, leaseMs: number | null): Quantiles['le
   return hasMixedLeases(counted, leaseMs) ? 'mixed' : 'same';
 }
 
-/** With one lease, the histograms of hold time and of lease use have the same shape. Some mixes fit that shape too. */
+/**
+ * Detects different leases within a resource. With a single lease, the lease-use histogram is the hold-time histogram
+ * divided by that lease, so a mismatch shows a mix. Some mixes cause no mismatch, and are missed.
+ */
 function hasMixedLeases(counted: CountedSeries, leaseMs: number): boolean {
   const shares = counted.bounds(USE);
   const exceeds = (count: number, limit: number) => count > limit * 1.05 + 0.5;

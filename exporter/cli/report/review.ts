@@ -16,14 +16,14 @@ import {
   scopeOf,
 } from './series.js';
 
-/** Capacity figures and review answers of one resource in one installation. */
+/** The report on one resource in one cluster, namespace and job: its figures, lease advice and review checklist. */
 export interface ResourceReport extends ResourceNumbers, LeaseAdvice, Scope {
   readonly store: string;
   readonly resource: string;
   /** Calls in the last days, compared with as many days before: 0.1 is a tenth more. */
   readonly growth: number | null;
   readonly review: readonly ReviewAnswer[];
-  /** Only for the text. */
+  /** Short form of the lease advice. Used only in the text output, not in JSON or CSV. */
   readonly summary: AdviceSummary;
 }
 
@@ -65,7 +65,7 @@ function resourceReport(
     isComplete:
       !input.warnings?.length && (listed.length === 0 || listed.some((one) => MEASURING.includes(one))),
   });
-  // Programs read the CSV columns by position, so later fields follow `suggestedLeaseMs`.
+  // Reorder the fields so that newer ones come after `suggestedLeaseMs`, because programs read CSV columns by position.
   const {
     expired,
     lateReleases,
@@ -102,7 +102,10 @@ function resourceReport(
   };
 }
 
-/** Counts prove a source too: one may have ended before it was scraped. */
+/**
+ * The data sources of a resource: those `listed` in `resource_source_info`, plus those that its counters imply. A
+ * source may have ended before its info series was scraped.
+ */
 function sourcesOf(samples: readonly CountedSample[], listed: readonly ReportSource[]): ReportSource[] {
   const found = new Set(listed);
   const counted = samples.filter(({ labels, value }) => value > 0 && labels.source !== 'application');
@@ -117,7 +120,7 @@ function sourcesOf(samples: readonly CountedSample[], listed: readonly ReportSou
   return REPORT_SOURCES.filter((source) => found.has(source));
 }
 
-/** The questions that a review of a lock asks, as far as metrics can answer them. */
+/** Answers a checklist of design questions about a lock, as far as metrics can. */
 function reviewAnswers(counted: CountedSeries, numbers: ResourceNumbers & LeaseAdvice): ReviewAnswer[] {
   const answers: Readonly<Record<string, string>> = {
     'How long is the lease?': leaseAnswer(numbers),

@@ -1,3 +1,7 @@
+// The input of the `report` command, and the arithmetic on it. Several processes may count the same lock events: a
+// sidecar receives the events of its own lock clients, a central exporter observes all of Redis, and an application may
+// export its own counters. This file combines their counts so that each event counts once.
+
 import { groupBy, sumBy } from '../../model/basics.js';
 import { COUNTS, type Count, type CountName, isCounted } from '../../model/counts.js';
 import type { ShownKey } from '../../model/revealed.js';
@@ -5,7 +9,7 @@ import type { FixedNames } from '../../text/fixed-names.js';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Time in which an exporter had a resource, in seconds before now. */
+/** The first and last time at which an exporter had series for a resource, in seconds before now. */
 export interface Span {
   readonly firstAgeS: number;
   readonly lastAgeS: number;
@@ -13,7 +17,7 @@ export interface Span {
 
 /** Increase of one series over a period. */
 export interface CountedSample {
-  /** Without `redis_lock_`, with the suffix of a histogram: `hold_seconds_bucket`. */
+  /** Metric name without `redis_lock_`, and with any histogram suffix, such as `hold_seconds_bucket`. */
   readonly name: string;
   readonly labels: Labels;
   readonly value: number;
@@ -24,7 +28,7 @@ export const SCOPE = ['cluster', 'namespace', 'job'] as const;
 /** Labels of one row of the report. */
 export const ROW = [...SCOPE, 'store', 'resource'] as const;
 
-/** One installation. `null`: it has no such label. */
+/** The labels that identify one installation of the exporter. A label that its series lack is `null`. */
 export type Scope = Readonly<Record<(typeof SCOPE)[number], string | null>>;
 
 export function scopeOf({ cluster, namespace, job }: Labels): Scope {
@@ -42,11 +46,11 @@ export interface ReportedHotLock extends Partial<Scope>, ShownKey {
   /** Lock id. */
   readonly lock: string;
   readonly resource: string;
-  /** In the busiest minute that is known. `null` for a lock that is only watched. */
+  /** Acquire attempts in the busiest known minute. `null` if the lock is seen only through change notifications. */
   readonly attempts: number | null;
-  /** In that minute. */
+  /** Number of holds in the busiest known minute. */
   readonly holds?: number | null;
-  /** Share of that minute in which it was held. */
+  /** Share of the busiest known minute in which the lock was held. */
   readonly busyRatio: number;
   readonly contendedRatio?: number | null | undefined;
   readonly isSaturated?: boolean | undefined;
@@ -65,38 +69,43 @@ export interface ReportNumbers {
   /** Time with data before the period, in which a hold or a wait may have begun. Default 0. */
   readonly earlierMs?: number;
   readonly samples: readonly CountedSample[];
-  /** By {@link rowKey}, then by instance. Without an entry, an exporter ran for the whole period. */
+  /** When each exporter had data, by {@link rowKey} and then by instance. No entry means the whole period. */
   readonly spans?: ReadonlyMap<string, ReadonlyMap<string, Span>>;
   /** Time in which holds were measured, by {@link rowKey}. Default: the whole period. */
   readonly measuredMs?: ReadonlyMap<string, number>;
-  /** Remarks of Prometheus about its answers. A warning may mean that data is missing. */
+  /** Warnings in the responses of Prometheus. They may mean that data is missing. */
   readonly warnings?: readonly string[];
   readonly infos?: readonly string[];
   readonly hotLocks: readonly ReportedHotLock[];
-  /** From one sidecar or shard. */
+  /** The numbers come from one sidecar or shard, which sees only some of the locks. */
   readonly isPartial?: true | undefined;
-  /** Only from a running exporter. */
+  /** The locks whose keys contain no id. Available only from a running exporter. */
   readonly fixedNames?: FixedNames | undefined;
 }
 
-/** Names of the samples with the calls in the later of the two times that growth compares, and in both. */
+/**
+ * Names of two synthetic samples for computing growth, which compares two consecutive intervals: the acquire calls in
+ * the later interval, and the calls in both together.
+ */
 export const LATER_CALLS = 'later_calls';
 export const COMPARED_CALLS = 'compared_calls';
 
 /**
- * The counts of one resource from one process. A `client` event reaches one exporter, and each process of an
- * `application` counts its own calls. Every `observer` of a Redis sees the same commands.
+ * The counts of one resource from one process. The role decides how the counts of several processes combine:
+ * - `client`: events from lock clients. Each reaches only one exporter, so the counts add up.
+ * - `application`: an application's own counters. Each process counts its own calls, so these add up too.
+ * - `observer`: read from Redis. All exporters of one Redis see the same commands, so these must not be added.
  */
 export interface Reporter {
   readonly role: 'client' | 'observer' | 'application';
   /** Lock clients report the resource to this process. */
   readonly hasClients: boolean;
   readonly samples: readonly CountedSample[];
-  /** Undefined: the whole period. */
+  /** When the process had data; undefined for the whole period. */
   readonly span: Span | undefined;
 }
 
-/** Values of `detected_by` that both the client and the trace use. */
+/** Values of `detected_by` that can come either from a lock client or from the exporter's reading of MONITOR. */
 const TRACED_LOSSES = ['renew', 'check', 'release'];
 const APPLICATION_COUNTS = [
   'acquire_total',
@@ -159,14 +168,20 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
   });
 }
 
-/** Joins a count of all reporters. Observers and applications count the same locks: those of other libraries. */
+/**
+ * Combines a count over all reporters without double counting. Observers and applications both count the locks of other
+ * libraries, so only the larger of their totals is added to the clients' total.
+ */
 function countOnce(reporters: readonly Reporter[], countOf: (reporter: Reporter) => number): number {
   const counts = reporters.map((one) => ({ ...one, count: countOf(one) })).filter(({ count }) => count > 0);
   const of = (wanted: Reporter['role']) => counts.filter(({ role }) => role === wanted);
   return total(of('client')) + Math.max(observedOnce(of('observer')), total(of('application')));
 }
 
-/** Adds exporters that ran one after another, and averages the rates of those that ran side by side. */
+/**
+ * Combines observers: adds the counts of exporters that ran one after another, and averages those that ran
+ * concurrently.
+ */
 function observedOnce(observers: readonly { count: number; span: Span | undefined }[]): number {
   const largest = Math.max(0, ...observers.map(({ count }) => count));
   const timed = observers.flatMap(({ count, span }) => (span ? [{ count, ...span }] : []));
@@ -198,24 +213,27 @@ export interface Estimate extends Bucket {
   readonly value: number;
 }
 
-/** Prometheus extrapolates, so its counts are not whole numbers. */
+/**
+ * Smallest increase of a bucket that counts as an observation. Prometheus extrapolates, so counts are not whole
+ * numbers.
+ */
 const ONE_OBSERVATION = 0.5;
 
 /** Sums and quantiles of one resource over a period. An event that several reporters saw counts once. */
 export class CountedSeries {
   readonly #reporters: readonly Reporter[];
 
-  /** @param spans by the label `instance` */
+  /** @param spans when each process had data, by the label `instance` */
   constructor(samples: readonly CountedSample[], spans: ReadonlyMap<string, Span> = new Map()) {
     this.#reporters = reportersOf(samples, spans);
   }
 
-  /** Whether there is such a series. A sum of 0 does not say that. */
+  /** Whether a matching series exists. `sum` cannot show that, because it also returns 0 for a missing series. */
   has(name: string, labels: Labels = {}): boolean {
     return this.#reporters.some(({ samples }) => select(samples, name, labels).length > 0);
   }
 
-  /** Whether the family has a series without these labels. */
+  /** Whether the metric has a series that does not match these labels. */
   hasOtherThan(name: string, labels: Labels): boolean {
     return this.#reporters.some(
       ({ samples }) => select(samples, name, {}).length > select(samples, name, labels).length,
@@ -236,17 +254,24 @@ export class CountedSeries {
     );
   }
 
-  /** The largest of these counts for each reporter, joined. Several counts may be signs of the same holds. */
+  /**
+   * Takes the largest of the named counts for each reporter, and combines the reporters. The counts are not added,
+   * because one hold may appear in several of them.
+   */
   largest(...names: readonly CountName[]): number {
     const countOf = ({ samples }: Reporter) =>
       Math.max(...names.map((name) => totalOf(samples, COUNTS[name])));
     if (!names.includes('lost') && !names.includes('notOwned')) return countOnce(this.#reporters, countOf);
-    // An exporter without clients also sees the losses that they report to their sidecars.
+    // A central exporter also sees the losses that lock clients report to their sidecars, so take the larger of the two
+    // sides.
     const sides = groupBy(this.#reporters, ({ role, hasClients }) => role === 'observer' && !hasClients);
     return Math.max(0, ...[...sides.values()].map((side) => countOnce(side, countOf)));
   }
 
-  /** The expiries that no client has reported. The exporter beside sidecars also counts those that they report as losses. */
+  /**
+   * Counts the expiries that no lock client has reported. A central exporter also counts expiries that clients reported
+   * to their sidecars as losses, so these losses are subtracted.
+   */
   unreportedExpiries(): number {
     const of = (hasClients: boolean, name: CountName) =>
       countOnce(
@@ -295,7 +320,10 @@ export class CountedSeries {
       .filter(Number.isFinite);
   }
 
-  /** Whether a bound has two spellings. Its series then has a break, which looks like observations in other buckets. */
+  /**
+   * Whether a bucket bound appears in two spellings, such as `le="1"` and `le="1.0"`. The bucket's series then has a
+   * break, which looks like observations in other buckets.
+   */
   hasRenamedBounds(name: string): boolean {
     const all = this.#reporters.flatMap(({ samples }) => select(samples, `${name}_bucket`, {}));
     return new Set(all.map(({ labels }) => labels.le)).size > bucketsOf(all, name).length;
@@ -334,7 +362,7 @@ function bucketsOf(samples: readonly CountedSample[], name: string): { upTo: num
     byBound.set(bound, (byBound.get(bound) ?? 0) + value);
   }
   const buckets = [...byBound].map(([upTo, count]) => ({ upTo, count })).sort((a, b) => a.upTo - b.upTo);
-  // Each series is extrapolated by itself, so a count can be below the one before it.
+  // Make the counts monotonic. Prometheus extrapolates each bucket separately, so one can be below the previous bucket.
   for (const [at, bucket] of buckets.entries())
     bucket.count = Math.max(bucket.count, buckets[at - 1]?.count ?? 0);
   return buckets;

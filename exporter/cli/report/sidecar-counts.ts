@@ -7,20 +7,25 @@ import { BY_ROW, coarseRows, exactly, readerOf, selecting } from './promql.js';
 import { type Labels, SCOPE } from './series.js';
 import { type Period, SCRAPE_S, stepOf, type Window, windowsOf } from './windows.js';
 
-/** The sidecars and shards of one installation. */
+/** All exporters with `--sample-mode held` (sidecars and shards) in one cluster, namespace and job. */
 export interface Fleet {
   readonly labels: Labels;
-  /** The longest time for which one query may read their raw series. */
+  /** The longest range over which one query may read the fleet's scraped series. */
   readonly maxRawS: number;
 }
 
-/** The raw windows at the ends of a recorded period are shorter than this. */
+/**
+ * Longest window that `#raw` treats as short. The raw windows at both ends of a recorded period are shorter than this.
+ */
 const SHORT_S = 3 * RECORD_S;
 const INSTANCE = 'all sidecars';
 /** A sidecar has this series for each resource that its clients use. */
 const IN_USE = 'hold_seconds_sum';
 
-/** Reads a fleet as if it were one exporter: from recorded sums where they exist, and otherwise from raw series. */
+/**
+ * Reads a fleet as if it were one exporter. The period is split into windows: a recorded window is read from the sums
+ * of recording rules, and a raw window, for which the rules have no data, from the scraped series.
+ */
 export class SidecarCounts implements CountReader {
   readonly #prometheus: Prometheus;
   readonly #period: Period;
@@ -51,7 +56,10 @@ export class SidecarCounts implements CountReader {
     }));
   }
 
-  /** Such exporters are older than the rules, so the raw windows show them. */
+  /**
+   * Finds the resources counted by older exporters that lack the fine buckets of lease use. Only raw windows are
+   * searched, because those versions predate the recording rules.
+   */
   async coarseRows(): Promise<Series[]> {
     const windows = await this.#windows(`${LEASE_USE.metric}_bucket`);
     return inTurn(
@@ -90,14 +98,20 @@ export class SidecarCounts implements CountReader {
     return merged(parts, 'sum');
   }
 
-  /** Each rule has its own windows, because a large one can fail while the others work. */
+  /**
+   * Splits the period into windows for one metric. Each recording rule is checked separately, because a large rule can
+   * fail while the others work.
+   */
   async #windows(name: string, seconds = this.#period.seconds): Promise<Window[]> {
     const period = { ...this.#period, seconds };
     const evaluations = await this.#prometheus.sampleTimes(this.#recorded(name, ''), period);
     return windowsOf(period, evaluations, this.#maxRawS);
   }
 
-  /** A recorded window has a sample on each edge. Half an interval later, the range clearly has only the later one. */
+  /**
+   * Runs the query that fits the window's type. A recorded window has a rule sample at each edge, and only the later
+   * one belongs to it. Evaluating half a rule interval later includes that sample, and excludes the earlier one.
+   */
   #query(
     { endS, isRecorded }: Window,
     { recorded, raw }: Record<'recorded' | 'raw', string>,
@@ -111,7 +125,11 @@ export class SidecarCounts implements CountReader {
     return `${SIDECAR_RULES[familyKind(name)]}{${[...this.#matchers, `family="${family}"`].join(',')}}`;
   }
 
-  /** In a short window, `increase` would often miss an incident before the first scrape, and inflate the others. */
+  /**
+   * The expression that reads a metric in a raw window. For rare events in a short window it subtracts the counter's
+   * values directly, because `increase` would miss an event before the window's first scrape, and extrapolate the
+   * others.
+   */
   #raw(name: string, { seconds }: Window): string {
     const series = this.#select(name);
     const plain = `${readerOf(name)}(${series}[${seconds}s])`;

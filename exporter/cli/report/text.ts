@@ -13,11 +13,15 @@ import { hotDetails, hotOverview, LOCK, type TextForm } from './hot-text.js';
 import type { ResourceReport } from './review.js';
 import type { ReportNumbers } from './series.js';
 
-/** Rows of the overview. Resources that need attention are shown beyond it. */
+/** Most resources in the overview table. Resources that need attention are shown even beyond this limit. */
 const MAX_ROWS = 15;
-/** Resources that are named before advice that asks for nothing. */
+/**
+ * Most resource names listed with advice that needs no action. Also the most fixed-name locks listed in the overview.
+ */
 const MAX_NAMED = 8;
-/** New counters show 0 for a minute, and hot locks need a whole minute of the clock. */
+/**
+ * Warning for a very short period. New counters show 0 for a minute, and hot locks need one full clock minute of data.
+ */
 const EARLY = {
   belowMs: 180_000,
   hint: 'With less than three minutes of data, losses may be missing, and locks may be busier than shown.',
@@ -92,7 +96,10 @@ function overviewLines(reports: readonly ResourceReport[], form: TextForm): stri
   ];
 }
 
-/** Each advice once, after the names of its resources. Advice that asks for something comes first. */
+/**
+ * Prints each distinct advice once, after the names of the resources it applies to. Advice that needs action comes
+ * first.
+ */
 function adviceLines(reports: readonly ResourceReport[], form: TextForm): string[] {
   const ordered = reports.toSorted((a, b) => Number(b.summary.needsAction) - Number(a.summary.needsAction));
   return [...groupBy(ordered, ({ summary }) => summary.words)].flatMap(([words, group]) => {
@@ -118,7 +125,8 @@ function detailLines(reports: readonly ResourceReport[], form: TextForm): string
 }
 
 function reviewLines({ review }: ResourceReport, width: number | undefined): string[] {
-  // The first answer is the lease advice, which says why it is not known.
+  // Unanswered questions are collapsed into one line, except the first, the lease advice, which explains why it is
+  // unknown.
   const unknown = review.slice(1).filter(({ answer }) => answer.startsWith('not known'));
   const known = review.filter((one) => !unknown.includes(one));
   const questions = unknown.map(({ question }) => question).join(' ');
@@ -128,7 +136,10 @@ function reviewLines({ review }: ResourceReport, width: number | undefined): str
   ];
 }
 
-/** The fixed names in the overview, if any share a resource. Many are only counted. */
+/**
+ * The overview's section on locks with fixed names (keys without an id), shown if several share a resource. With more
+ * than {@link MAX_NAMED} such locks, it gives only a count.
+ */
 function sharedNameLines(numbers: ReportNumbers, width?: number): string[] {
   const locks = numbers.fixedNames?.locks ?? [];
   const groups = groupBy(locks, ({ store, resource }) => `${store} ${resource}`);
@@ -163,13 +174,13 @@ function fixedNameLines(
   ]);
 }
 
-/** The answer when `--resource` matches none of the resources that were used. */
+/** The output when `--resource` matches none of the resources that were used. */
 export function unknownResourceText(wanted: string, reports: readonly ResourceReport[]): string {
   const names = [...new Set(reports.map(({ resource }) => plainText(resource)))];
   return `No lock of resource "${plainText(wanted)}" was used${suggest(wanted, names)}. Resources in use: ${names.join(', ')}\n`;
 }
 
-/** The remarks of Prometheus, one on each line. */
+/** The warnings and infos that Prometheus returned, one on each line. */
 export function remarksText({
   warnings = [],
   infos = [],

@@ -1,7 +1,8 @@
-// Divides a period into the parts that a recording rule covers, and those for which raw series must be read.
+// Divides a period into windows. A recorded window is covered by a recording rule. For a raw window, the scraped series
+// must be read.
 
 import { RECORD_S, RECORD_STEP_S } from '../../model/report-series.js';
-/** A time up to `endS`, in whole Unix seconds. */
+/** The interval of length `seconds` that ends at the Unix time `endS`. Both are whole seconds. */
 export interface Period {
   readonly endS: number;
   readonly seconds: number;
@@ -14,17 +15,20 @@ export interface Window extends Period {
 export const DAY_S = 86_400;
 /** Longest usual scrape interval. */
 export const SCRAPE_S = 120;
-/** A period of this length may begin up to one interval early, which saves half of the raw series to read. */
+/**
+ * A period at least this long may start up to one rule interval early. It then needs no raw window at its start, which
+ * halves the raw series to read.
+ */
 const LONG_S = 3 * DAY_S;
 const JITTER_S = 5;
-/** Fewer evaluations in a row are not worth their own queries. */
+/** Fewest consecutive rule evaluations that form a recorded window. Shorter runs are not worth their own queries. */
 const MIN_RUN = 4;
-/** Resolution of the search for the first data in a period. */
+/** Number of subquery steps in a period when searching for its first data. */
 const PERIOD_STEPS = 2000;
 
 /**
- * Covers a period without gaps or overlaps, the oldest window first. Evaluations at another interval, as of two copies
- * of a rule, would give wrong sums and are not used.
+ * Splits a period into windows without gaps or overlaps, the oldest first. Only evaluations that are `RECORD_S` apart
+ * are used. Any other spacing, for example from two copies of a rule, would give wrong sums.
  * @param evaluations the times at which a rule ran within the period, ascending
  * @param maxRawS the longest raw window
  */
@@ -32,7 +36,8 @@ export function windowsOf(period: Period, evaluations: readonly number[], maxRaw
   const windows: Window[] = [];
   let doneS = period.endS - period.seconds;
   for (const run of regularRuns(evaluations)) {
-    // Both ends of a run stay raw, so that a raw window has enough scrapes, also on both sides of an outage.
+    // Leave the first and last interval of a run to the neighbouring raw windows, so that these contain enough scrapes,
+    // even next to an outage.
     const [firstS, secondS, endS] = [
       lastStep(Number(run[0])),
       lastStep(Number(run[1])),
