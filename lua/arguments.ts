@@ -1,3 +1,6 @@
+// Arguments of the lock scripts. A lock has up to two main keys: the lock key stores the holder's owner token, and the
+// fence key stores the fencing token of the latest grant.
+
 export interface LockArgs {
   /** Name of the lock key as sent: without the connection's `keyPrefix`. */
   key: string | Buffer;
@@ -6,27 +9,32 @@ export interface LockArgs {
   /** The owner token of this hold. Never empty, never shared, never reused. */
   token: string;
   /**
-   * `auto`: the fence key stays long only after a grant that was not released, see `fence-life.lua`. `last`: the same, for a
-   * renewal that counts as the release. Undefined: it stays for `fenceTtlMs`.
+   * How the TTL of the fence key is set; `bindings.ts` has a worked example.
+   * - `auto`: the key expires soon after a release, and stays long only if a lease expired without a release.
+   * - `last`: as `auto`, and this renewal counts as the release. A release with `holdAtLeastMs` is sent as a renewal.
+   * - undefined: the key stays for `fenceTtlMs`.
    */
   fenceLife?: 'auto' | 'last' | undefined;
-  /** Present for the forms of locks that have their own script. */
+  /** Set for reentrant, fair, read/write and Redlock locks, which use the script in `forms/`. */
   form?: FormArgs;
 }
 
 /** Further arguments of the script in `forms/`. */
 export interface FormArgs {
-  /** From `helperKeys()`. */
+  /** Names of the lock's fence, sharers, queue and timeouts keys, from `helperKeys()`. */
   readonly helperKeys: readonly (string | Buffer)[];
-  /** 0: without a fence. */
+  /** TTL of the fence key in ms; 0 for a lock without fencing. */
   readonly fenceTtlMs: number;
-  /** 0: the caller does not join a queue. */
+  /** Time after which a waiter that stops polling is removed from the lock's queue; 0 if the caller does not queue. */
   readonly waiterTimeoutMs: number;
   readonly maxWaiters: number;
 }
 
 export interface AcquireArgs extends LockArgs {
-  /** For a shared lock: the token of the caller's own hold. The lock is granted only while that hold lasts. */
+  /**
+   * Set when the caller enters a read or reentrant lock that it already holds: the owner token of that outer hold.
+   * Redis refuses the acquire if the outer hold has ended.
+   */
   joinedToken?: string;
   /** How long Redis is asked to keep the lock: an integer, 1 to 86,400,000 ms. */
   leaseMs: number;
@@ -35,6 +43,6 @@ export interface AcquireArgs extends LockArgs {
 }
 
 export interface RenewArgs extends LockArgs {
-  /** New remaining life, from now: an integer, 1 to 86,400,000 ms. */
+  /** New TTL of the lock key, from now: an integer, 1 to 86,400,000 ms. */
   leaseMs: number;
 }

@@ -23,17 +23,17 @@ export interface Script {
   sha: string;
 }
 
-/** Names a script's text. */
+/** Pairs a script's source with its SHA-1, for EVALSHA. */
 export function nameScript(source: string): Script {
   return { source, sha: createHash('sha1').update(source).digest('hex') };
 }
 
 /**
- * Runs a script by its name, and by its text where the server does not know it: after a restart, a failover or SCRIPT
- * FLUSH, and once on each node of a cluster. Other errors pass through unchanged. A script unknown to the server did
- * nothing, so the second send never repeats a write.
+ * Runs a script with EVALSHA, and falls back to EVAL on NOSCRIPT. That happens after a restart, a failover or SCRIPT
+ * FLUSH, and once on each node of a cluster. NOSCRIPT means that nothing ran, so the EVAL never repeats a write. Other
+ * errors pass through unchanged.
  *
- * Not `async`, because each further promise shows in the bench with one caller.
+ * Not `async`, because each extra promise measurably slows down a single caller.
  */
 export function runScript<Reply>(
   connection: ScriptConnection,

@@ -9,12 +9,15 @@ import type {
   WrongType,
 } from './replies.js';
 
-/** A status word and its fields: numbers, `-` for none, or the name of a key. */
+/** Format of a script's reply: a status word, then fields that are each a number, `-` for none, `lock` or `fence`. */
 const STATUS = /^[a-z_]+(?: (?:\d{1,16}|-|lock|fence))+$/;
 
 type Field = string | undefined;
 
-/** How to read the fields after each status word, one parameter for each: the words here, in the script and in its header are the same (a test compares). */
+/**
+ * One decoder for each status word of a script, with one parameter for each field of that reply. A test checks that
+ * these status words match the script's code and its header comment.
+ */
 type Decoders<Reply extends { word: string }> = Record<Reply['word'], (...fields: Field[]) => Reply>;
 
 const held = (us: Field, left: Field): Held => ({
@@ -111,12 +114,12 @@ function wholeOrNone(text: Field): number | null {
   return text === '-' ? null : whole(text);
 }
 
-/** The words themselves stay out of the message. */
+/** The error for a reply that cannot be decoded. Its message does not quote the reply. */
 export function badReply(): RedisLockError {
   return new RedisLockError('bad_reply', 'A script answered something unknown');
 }
 
-/** The error for a reply that is no status: the script refused an argument, or answered something unknown. */
+/** The error for a reply without a known status word: `invalid_option` for `bad_argument`, otherwise `bad_reply`. */
 export function refusalOf(reply: string): RedisLockError {
   const [, name] = /^bad_argument ([A-Za-z]{1,32})$/.exec(reply) ?? [];
   if (name === undefined) return badReply();

@@ -1,24 +1,30 @@
+// Names the fence key of a lock, which stores the fencing token of the lock's latest grant. One script uses both keys,
+// so the fence key must be in the same cluster slot as the lock key.
+
 import { RedisLockError } from '../contract/errors.js';
 import { hashTag, keySlot, makeSlotTags } from './key-slot.js';
 
-/** Start of every fence key's name (after the connection's `keyPrefix`). No lock prefix matches it; samples leave it out. */
+/**
+ * Prefix of every fence key, after the connection's `keyPrefix`. No lock prefix matches it, and the exporter does not
+ * sample these keys.
+ */
 export const FENCE_MARKER = 'redis-lock-fence:';
 
 const CLOSE = 0x7d;
 
-/** Built on first use. Safe at module scope, because its content is constant. */
+/** A hash tag for each cluster slot, built on first use. Safe at module scope, because its content is constant. */
 let slotTags: string[] | undefined;
 
 /**
- * Name of a lock's fence key, as it is to be sent: without the connection's `keyPrefix`, which ioredis puts before
- * every key. Stored, it hashes to the lock key's cluster slot, whatever the name; distinct locks have distinct fence
- * keys. A Buffer gives a Buffer.
+ * Returns the name of a lock's fence key, without the connection's `keyPrefix`, which ioredis adds. With the prefix
+ * added, the name always hashes to the lock key's cluster slot. Distinct locks have distinct fence keys. A Buffer gives
+ * a Buffer.
  *
- * The first name with a `}` but no hash tag builds a table of tags (about 400 kB, once in a process).
+ * The first key with a `}` but no hash tag builds a table of tags (about 400 kB, once in a process).
  *
  * @param fullKey the lock key as stored: `keyPrefix` included
- * @throws RedisLockError `invalid_option` when `keyPrefix` holds a `{` that no tag follows: no name under it could   be
- * steered to a slot
+ * @throws RedisLockError `invalid_option` when `keyPrefix` contains a `{` but no complete hash tag, because the slot of
+ *   the fence key then cannot be chosen
  */
 export function fenceKey(fullKey: string, keyPrefix?: string): string;
 export function fenceKey(fullKey: Buffer, keyPrefix?: string): Buffer;
@@ -31,7 +37,7 @@ export function fenceKey(fullKey: string | Buffer, keyPrefix = ''): string | Buf
   return Buffer.isBuffer(fullKey) ? name : name.toString();
 }
 
-/** True for nearly every name, which then needs no conversion to bytes. */
+/** Whether the key is not empty and has no braces. This usual case needs no conversion to bytes. */
 function isPlain(key: string): boolean {
   return key !== '' && !key.includes('{') && !key.includes('}');
 }
@@ -47,8 +53,8 @@ function checkPrefix(keyPrefix: string): boolean {
 }
 
 /**
- * A name that begins with a tag for the lock's slot. Only the short form has its single `}` at the end; the long
- * form repeats the key after the tag. So no two keys share a name.
+ * Builds a name whose hash tag selects the lock's slot. After `FENCE_MARKER` comes `{key}` if the key itself can be the
+ * tag, and otherwise `{tag}:key`. The two formats cannot collide, because only `{key}` has its first `}` at the end.
  */
 function steeredName(key: Buffer): Buffer {
   const tag = hashTag(key);

@@ -13,23 +13,26 @@ export type JointCall =
 /** Result of one call: its script's reply, or its own error. */
 export type JointReply = AcquireReply | ReleaseReply | Error;
 
-/** Stands before the text of an error in a joint answer: no status word begins with it. */
+/** First character of a line of the batch's reply that is an error. No status word begins with it. */
 const ERROR_MARK = '-';
 
 /**
- * One script that carries out several calls in their order, made of the texts of the two scripts themselves: each
- * becomes a function whose parameters replace the KEYS and ARGV that Redis gives to a script.
+ * The batch script, which runs several acquires and releases in order. It embeds the sources of the acquire and release
+ * scripts as functions, whose parameters shadow KEYS and ARGV.
  *
- * ARGV[1] is the plan, a letter for each step: `A` acquire or `R` release with a fence key, `a` or `r` without. `T`
- * says that from here on tokens have as many bytes as the next argument says, `L` that acquires have the next two as
- * leaseMs and fenceTtlMs. ARGV[2] has all tokens, one after another. The keys of the calls follow one another. Most
- * calls of a command differ in key and token only, and each argument costs both sides a good part of a lock. The last
- * argument is `auto` if the releases shorten the life of their fence keys.
+ * The arguments are packed, because each one costs CPU time in the client and in Redis, and most calls differ only in
+ * key and token. KEYS has the keys of all calls in order. ARGV[2] has all owner tokens, concatenated. ARGV[1] is the
+ * plan, with one letter for each step:
+ * - `A`, `R`: acquire or release with a fence key. `a`, `r`: without a fence key.
+ * - `T`: the next argument is the length in bytes of the following tokens.
+ * - `L`: the next two arguments are leaseMs and fenceTtlMs of the following acquires.
  *
- * The answer is one text with a line for each call: what the script answered, or `-` and the error that stopped it. An
- * error of one call, such as the refused SET of a full server, never touches the others; only READONLY fails the whole
- * command. (Redis checks whether it is full before the first write of a script: acquires that follow a release are
- * granted also by a full server, 15 small keys at most.)
+ * For example, `TLAAR` sets the token length and the lease, acquires two locks and releases one. The last argument is
+ * `auto` if the releases should shorten the TTL of their fence keys.
+ *
+ * The reply is a string with one line for each call: the call's reply, or `-` and its error. The error of one call,
+ * such as OOM, does not affect the others; only READONLY fails the whole command. Redis checks `maxmemory` only before
+ * a script's first write, so even a full server grants the acquires that follow a release: 15 small keys at most.
  */
 const SOURCE = `local function acquire(KEYS, ARGV)
 ${BINDINGS.acquire.source}
@@ -77,13 +80,13 @@ return table.concat(replies, '\\n')
 
 export const JOINT_SCRIPT = nameScript(SOURCE);
 
-/** Makes the call of the joint script. It rejects with `bad_reply` when the answer as a whole is none of the script's. */
+/** Returns the function that runs a batch. It rejects with `bad_reply` unless the reply has one line for each call. */
 export function makeJointScript() {
   return (connection: ScriptConnection, calls: readonly JointCall[]): Promise<JointReply[]> =>
     runScript(connection, JOINT_SCRIPT, keysOfAll(calls), argvOfAll(calls), (reply) => decode(calls, reply));
 }
 
-/** KEYS of the joint script. */
+/** KEYS of the batch script. */
 function keysOfAll(calls: readonly JointCall[]): (string | Buffer)[] {
   const keys: (string | Buffer)[] = [];
   for (const { args } of calls) {
@@ -93,7 +96,7 @@ function keysOfAll(calls: readonly JointCall[]): (string | Buffer)[] {
   return keys;
 }
 
-/** ARGV of the joint script. */
+/** ARGV of the batch script. */
 function argvOfAll(calls: readonly JointCall[]): ScriptArgument[] {
   let plan = '';
   let tokens = '';
@@ -144,7 +147,7 @@ function decodeOne(script: JointCall['script'], line: string): JointReply {
   }
 }
 
-/** As ioredis gives it to a lone caller. */
+/** Builds the error that ioredis would have raised if the call had been sent alone. */
 function replyError(message: string): Error {
   const error = new Error(message);
   error.name = 'ReplyError';

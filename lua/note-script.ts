@@ -1,14 +1,20 @@
+// A lock client records each lost lock as an entry, called a note, in a capped Redis stream that the exporter reads.
+
 import { MAX_NOTES, NOTE_FIELD, NOTES_TTL_MS } from '../contract/loss-notes.js';
 
-/** A resource with this many of the latest `RECENT_NOTES` adds only one note in `CROWDED_PAUSE_MS`, over all clients. */
+/**
+ * Keeps one resource from filling the stream. Once this many of the latest `RECENT_NOTES` notes belong to a resource,
+ * all clients together may add only one note for it every `CROWDED_PAUSE_MS`.
+ */
 export const MAX_RECENT_OF_RESOURCE = 50;
 const RECENT_NOTES = 100;
 const CROWDED_PAUSE_MS = 10_000;
 
 /**
- * Adds notes to the stream KEYS[1]. ARGV has a resource and a note for each. Returns how many of them the stream has now,
- * because a note is refused if its resource has too many. A note that is there already is not added again: a process that
- * exits repeats its notes on another connection. Without the permission to read the stream, every note is added.
+ * Adds notes to the stream KEYS[1]. ARGV is a list of pairs: resource, note. Returns how many of these notes are now in
+ * the stream; the others were refused by the limit above. A note that is already there is not added twice, because an
+ * exiting process resends its notes on another connection. Without the ACL permission to read the stream, every note is
+ * added.
  */
 export const NOTE_SCRIPT = `local counts, latest_ids, known, taken = {}, {}, {}, 0
 for at, entry in ipairs(redis.pcall('XREVRANGE', KEYS[1], '+', '-', 'COUNT', #ARGV > 2 and ${MAX_NOTES} or ${RECENT_NOTES})) do

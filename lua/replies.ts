@@ -10,9 +10,9 @@ export interface WrongType {
 }
 
 /**
- * "You do not own this lock": the key is gone (`expired`) or holds another's token (`stolen`). Nothing was changed.
- * `latestFence` above the own fence: somebody was granted the lock meanwhile. Both are `null` without a fence key,
- * and when the fence key is gone or unreadable.
+ * The caller does not own the lock: the key is gone (`expired`) or has another owner's token (`stolen`). Nothing was
+ * changed. If `latestFence` is above the caller's fencing token, somebody else was granted the lock meanwhile.
+ * `latestFence` and `latestGrantUs` are `null` without fencing, and when the fence key is gone or unreadable.
  */
 export interface NotOwned {
   word: 'expired' | 'stolen';
@@ -33,7 +33,7 @@ export interface Granted {
 /**
  * The lock already holds this very token: an earlier send of the same command was granted. That grant stands, its
  * lease was not extended. `fence` and `grantUs` are that grant's, `null` when the fence key is gone or not used;
- * `serverUs` is the time of this answer.
+ * `serverUs` is the time of this reply.
  */
 export interface Own {
   word: 'own';
@@ -44,7 +44,9 @@ export interface Own {
   holders?: number;
 }
 
-/** Acquire: another holds the lock. Check: the caller holds it. */
+/**
+ * The lock is held: by another owner if this is the reply to an acquire, by the caller if it is the reply to a check.
+ */
 export interface Held {
   word: 'held';
   serverUs: number;

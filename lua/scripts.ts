@@ -8,17 +8,17 @@ import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from './repli
 /**
  * The lock scripts. Each call is one round trip (two when the server does not know the script yet).
  *
- * All of them reject with what the connection rejects with, unchanged; with RedisLockError `bad_reply` when the
- * answer is none of the script's; and with RedisLockError `invalid_option` when the script refused an argument.
+ * Errors of the connection pass through unchanged. A call also rejects with RedisLockError `bad_reply` when the reply
+ * cannot be decoded, and with RedisLockError `invalid_option` when the script refused an argument.
  */
 export interface LockScripts {
   /** Acquires the lock if it is free. Never touches a lock that another holds. */
   acquire(connection: ScriptConnection, args: AcquireArgs): Promise<AcquireReply>;
-  /** Sets the remaining life of the own lock. Never re-creates a key. */
+  /** Sets the TTL of the lock if the caller owns it. Never re-creates a key. */
   renew(connection: ScriptConnection, args: RenewArgs): Promise<RenewReply>;
-  /** Deletes the own lock; never another's. */
+  /** Deletes the lock if the caller owns it. */
   release(connection: ScriptConnection, args: LockArgs): Promise<ReleaseReply>;
-  /** Checks whether the lock is the own one. Writes nothing. */
+  /** Checks whether the caller owns the lock. Writes nothing. */
   check(connection: ScriptConnection, args: LockArgs): Promise<CheckReply>;
   /**
    * Carries out several acquires and releases in their order, as one command: all keys must be on one server, and of
@@ -29,7 +29,7 @@ export interface LockScripts {
   sample?(...args: never[]): Promise<unknown>;
 }
 
-/** Makes the calls of all scripts. Hashes their texts: call it once, at start. */
+/** Creates the functions that run the lock scripts. It hashes their sources, so call it once, at start. */
 export function loadLockScripts(): LockScripts {
   const release = bind(BINDINGS.release, FORM_SCRIPTS.release);
   const releaseFixed = bind({ ...BINDINGS.release, source: releaseSource('false') }, FORM_SCRIPTS.release);

@@ -5,8 +5,12 @@ function read(name: string): string {
 }
 
 /**
- * Texts of the scripts, by name. Here they are read from the files; in `dist/` the build replaces this module by
- * the texts themselves, since a bundle has no files beside it.
+ * Sources of the scripts, by name. Here they are read from the files. In `dist/` the build inlines them, because a
+ * bundled application does not have the files.
+ *
+ * The sources are sent to Redis with their comments, so even editing a Lua comment changes the script's SHA-1. The
+ * exporter recognises the client's batch script in MONITOR output by its SHA-1: see
+ * `exporter/inference/trace/rules/joint-calls.ts`.
  */
 export const TEXTS = {
   acquire: read('acquire'),

@@ -1,10 +1,16 @@
+// Calls free.lua, which releases a lock on an operator's request. It is a compare-and-set: the script repeats a list of
+// reads, and runs the writes of the unlock only if every read still has the expected reply.
+
 import { refusalOf } from '../decode.js';
 import { TEXTS } from '../texts.js';
 
-/** A Redis command. Texts have one character for each byte. */
+/** A Redis command and its arguments, as `latin1` strings (one character for each byte). */
 export type Words = readonly [name: string, ...args: string[]];
 
-/** A read, with the reply that it must still have. Without a reply, the script returns the present one. */
+/**
+ * A read command and its expected reply. If `reply` is omitted, the script writes nothing and returns the current
+ * reply.
+ */
 export interface Read {
   readonly command: Words;
   readonly reply?: readonly string[];
@@ -12,13 +18,16 @@ export interface Read {
 
 export interface Write {
   readonly command: Words;
-  /** The unlock goes on if Redis refuses it. Default false. */
+  /** If true, the unlock continues when Redis refuses this write. Default false. */
   readonly isOptional?: boolean;
 }
 
 export const FREE_WORDS = ['read', 'refused', 'done'] as const;
 
-/** See the header of free.lua. */
+/**
+ * Reply of free.lua. `read`: a read did not have the expected reply, and this is its current reply. `refused`: the ACL
+ * user may not run the write at `index`. In both cases nothing was written. `done`: all writes ran.
+ */
 export type FreeReply =
   | { readonly word: 'read'; readonly reply: readonly string[] }
   | { readonly word: 'refused'; readonly index: number }
@@ -27,7 +36,9 @@ export type FreeReply =
 /** Commands whose first argument is not a key. */
 const KEYLESS: ReadonlySet<string> = new Set(['TIME', 'PUBLISH', 'SPUBLISH', 'PUBSUB']);
 
-/** The command that runs the writes in one step, if all reads have their replies. Each of them has at most one key. */
+/**
+ * Builds the EVAL that checks the reads and runs the writes atomically. Each read or write may have at most one key.
+ */
 export function freeCommand(
   reads: readonly Read[],
   writes: readonly Write[],

@@ -13,8 +13,8 @@ export function isContentReply(reply: unknown): reply is ContentReply {
 }
 
 /**
- * Makes the content from what Redis answers: the value of a string, else a list of fields and values, members and scores, or
- * members. Returns undefined for a type that no lock has, and for an answer of another form.
+ * Decodes the raw reply for a key: the value of a string, or a flat list of fields and values (hash), members and
+ * scores (sorted set), or members (set). Returns undefined for any other type, and if the reply does not fit the type.
  */
 export function readContent(type: string | null, reply: ContentReply | undefined): KeyContent | undefined {
   if (Buffer.isBuffer(reply)) return type === 'string' ? { type, value: textOf(reply) } : undefined;

@@ -1,3 +1,6 @@
+// Calls and decodes the two scripts with which the exporter samples lock keys. step.lua runs one SCAN step, and
+// query.lua takes a list of keys. Both return a reading of each key: its TTL, type and content.
+
 import { ownerDigest } from '../../contract/lock-id.js';
 import { nameScript, runKeylessScript, type SampleConnection, type ScriptArgument } from '../connection.js';
 import { badReply, refusalOf } from '../decode.js';
@@ -7,17 +10,19 @@ import type { ContentReply } from './key-content.js';
 /** Reading of a key that exists. */
 export interface LiveKey {
   readonly state: 'there';
-  /** `null`: without expiry. For locks that are fields of a hash, the time until the last of them expires. */
+  /**
+   * TTL of the key; `null` without expiry. For locks that are fields of a hash, the time until the last field expires.
+   */
   readonly leftMs: number | null;
   /** Redis's name of the type; `null` where it is not known. */
   readonly type: string | null;
   /** Digest of the value of a string; `null` for other types, and when it may not be read. */
   readonly owner: string | null;
-  /** The content as Redis answers it. Left out when it is too long, or may not be read. */
+  /** The raw content from Redis. Omitted if it is too long, or if the ACL user may not read it. */
   readonly reply?: ContentReply | undefined;
   /**
    * Why `reply` is not the whole content. `part`: it has only the first items. `too_large`: reading would block Redis.
-   * `deferred`: the request has read enough, so the key must be read again.
+   * `deferred`: the request had used up its byte budget, so the key must be read again.
    */
   readonly unread?: 'part' | 'too_large' | 'deferred' | undefined;
 }
@@ -46,26 +51,26 @@ export interface NamedReading {
 }
 
 export interface StepArgs {
-  /** Where to go on; `'0'` to start. */
+  /** SCAN cursor; `'0'` to start. */
   readonly cursor: string;
   /** Pattern of SCAN MATCH, special characters escaped. */
   readonly pattern: string | Buffer;
   /** SCAN COUNT: how many slots of the table to go through, at least 1. */
   readonly count: number;
-  /** These commands are not sent. */
+  /** Groups of commands that the script must not send. */
   readonly without: readonly CommandGroup[];
   /** Longer values are not read. 0 to 1,048,576 bytes. */
   readonly maxValueBytes: number;
-  /** Patterns of Lua: keys that match none of these are not read. Empty: the pattern of SCAN alone decides. */
+  /** Lua patterns that filter the keys from SCAN: a key is read only if it matches one. If empty, all keys are read. */
   readonly names: readonly Buffer[];
 }
 
 export interface QueryArgs {
-  /** These commands are not sent. */
+  /** Groups of commands that the script must not send. */
   readonly without: readonly CommandGroup[];
   /** Longer values are not read. 0 to 1,048,576 bytes. */
   readonly maxValueBytes: number;
-  /** Names as stored. */
+  /** The keys to read, as Redis stores them. */
   readonly keys: readonly Buffer[];
 }
 
@@ -73,40 +78,43 @@ export interface QueryArgs {
 export interface ScriptFacts {
   /** Redis's clock when the script ran. */
   readonly serverUs: number;
-  /** Commands that the server refused. The script sent no more of their group. */
+  /** Groups of commands that the server refused. After the first refusal, the script skipped the rest of that group. */
   readonly refused: readonly CommandGroup[];
 }
 
-/** One SCAN step. A key may come twice in one sweep: SCAN allows duplicates. */
+/** One SCAN step. A key may come twice in one scan: SCAN allows duplicates. */
 export interface StepReply extends ScriptFacts {
   /** Where the next step starts, `'0'` after the last. May exceed 2^53: keep it a string. */
   readonly cursor: string;
-  /** How many keys it found. */
+  /** Number of entries in `keys`. */
   readonly found: number;
   /** Whether the content of any key was deferred. */
   readonly hasDeferred: boolean;
-  /** Each is decoded when it is read, so that the next step can be sent before. Throws RedisLockError `bad_reply`. */
+  /**
+   * The keys found. They are decoded lazily, so that the caller can send the next step first. Iterating may throw
+   * RedisLockError `bad_reply`.
+   */
   readonly keys: Iterable<NamedReading>;
 }
 
 export interface QueryReply extends ScriptFacts {
-  /** In the order asked. */
+  /** One reading for each key, in the order of `QueryArgs.keys`. */
   readonly readings: readonly KeyReading[];
 }
 
 /**
  * The scripts of the sampler. They write nothing, and see the one node that they are sent to. They reject with what the
- * connection rejects with; with RedisLockError `bad_reply` when the answer is not the script's; with `invalid_option`
+ * connection rejects with; with RedisLockError `bad_reply` when the reply is not the script's; with `invalid_option`
  * when the script refuses an argument.
  */
 export interface SamplingScripts {
   /** One SCAN step with the readings of each key found. */
   step(connection: SampleConnection, args: StepArgs): Promise<StepReply>;
-  /** The readings of keys by name, all of one moment. */
+  /** Reads the given keys atomically. */
   query(connection: SampleConnection, args: QueryArgs): Promise<QueryReply>;
 }
 
-/** Makes the calls of the sampler's scripts. Hashes their texts: call it once, at start. */
+/** Creates the functions that run the sampling scripts. It hashes their sources, so call it once, at start. */
 export function loadSamplingScripts(): SamplingScripts {
   const step = nameScript(TEXTS['exporter/readings'] + TEXTS['exporter/step']);
   const query = nameScript(TEXTS['exporter/readings'] + TEXTS['exporter/query']);
@@ -181,13 +189,13 @@ const READINGS_PER_KEY = 3;
 const CONTENT_AT = 2;
 const NO_EXPIRY = -1;
 const DEFERRED = -2;
-/** States that readings.lua reports instead of a remaining life. */
+/** Negative codes that readings.lua sends instead of a TTL, and the state that each stands for. */
 const STATES = new Map<unknown, KeyReading>([
   [-2, { state: 'gone' }],
   [-3, { state: 'elsewhere' }],
   [-4, { state: 'unreadable' }],
 ]);
-/** Reasons that readings.lua reports instead of a content. */
+/** Negative codes that readings.lua sends instead of a key's content, and why the content was not read. */
 const UNREAD_CONTENTS = new Map<unknown, LiveKey['unread']>([
   [-1, 'too_large'],
   [DEFERRED, 'deferred'],
@@ -199,7 +207,10 @@ function valuesOf(readings: unknown, count: number): readonly unknown[] {
   return values;
 }
 
-/** cjson leaves bytes above 127 as they are, so each string has one character for each byte. It writes an empty list as `{}`. */
+/**
+ * Parses a JSON list from Lua's cjson, which writes an empty list as `{}`. cjson does not escape bytes above 127, so
+ * the strings in the result have one character for each byte.
+ */
 function listOf(json: unknown): readonly unknown[] {
   const text = textOf(json);
   if (text === '{}') return [];
@@ -258,7 +269,7 @@ function stringOf(value: unknown): string {
   return value;
 }
 
-/** One character for each byte. */
+/** Decodes a Buffer as `latin1`, which gives one character for each byte. */
 function textOf(value: unknown): string {
   if (!Buffer.isBuffer(value)) throw badReply();
   return value.toString('latin1');
