@@ -14,7 +14,10 @@ import type { Warnings } from './warnings.js';
 
 /** A pending acquire call. */
 export interface OpenCall extends RosterMember {
-  /** Ends the call because the client closes, unless running work enters its own lock again. */
+  /**
+   * Aborts the call because the client is closing. A call that re-enters a lock which its caller still holds may
+   * continue.
+   */
   close(): void;
 }
 
@@ -23,7 +26,7 @@ export interface ClientContext extends CommandContext {
   readonly tokens: TokenSource;
   readonly random: Random;
   readonly events: EventSink;
-  /** Undefined when the client leaves no notes. */
+  /** Records lost locks in a Redis stream. Undefined with `lossNotes: false`, or if the emitter has no `sender`. */
   readonly notes: LossNotes | undefined;
   readonly holds: HoldRegistry;
   readonly calls: Roster<OpenCall>;
@@ -34,7 +37,10 @@ export interface ClientContext extends CommandContext {
   /** Undefined when load shedding is off. */
   readonly shedding: LoadShedding | undefined;
   readonly fenceTtlMs: number;
-  /** True if the user set `fenceTtlMs`. A release then does not shorten the life of the fence key. */
+  /**
+   * True if the user set `fenceTtlMs`. A release then does not shorten the TTL of the key that stores the fencing
+   * token.
+   */
   readonly isFenceTtlFixed: boolean;
   readonly traceId: () => string | undefined;
   readonly queue: Required<QueueOptions>;

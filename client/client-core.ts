@@ -58,13 +58,19 @@ import { type LockWarning, Warnings, warnThroughNode } from './warnings.js';
 
 /** Counters of one lock client. */
 export interface LockClientStats {
-  /** Locks held now, including those whose release is in flight, and lost ones until they are released or forgotten. */
+  /**
+   * Locks held now, including those whose release is in flight. A lost lock counts until it is released, or until the
+   * client stops waiting for its release.
+   */
   readonly held: number;
   readonly acquiring: number;
-  /** Pending clean-ups, and clean-ups dropped because there were too many. */
+  /**
+   * Pending background releases of locks that may have been left in Redis. `cleanUpsDropped` counts those that were
+   * skipped because too many were pending.
+   */
   readonly cleanUps: number;
   readonly cleanUpsDropped: number;
-  /** Notes of losses that were beyond a limit, or that Redis did not take. Absent without any. */
+  /** Records of lost locks that were not written to Redis, because of a limit or a Redis failure. Absent if 0. */
   readonly notesDropped?: number;
 }
 
@@ -75,7 +81,7 @@ export interface Servers {
   readonly onEnd?: () => void;
 }
 
-/** Connects the parts of one client, for all of its forms of locks. */
+/** Wires up the parts of one lock client, which all lock types share. */
 export class ClientCore {
   readonly context: ClientContext;
   readonly tracer: LockTracer | undefined;
@@ -137,7 +143,10 @@ export class ClientCore {
     );
   }
 
-  /** The loss of another call is not awaited while a lease is valid, because the wait could use that lease up. */
+  /**
+   * Waits until pending loss events are posted to the exporter. A call that lost its `own` lock always waits. It waits
+   * for the losses of `others` only if this client holds no lock, because the wait could use up that lock's lease.
+   */
   flushLosses(whose: 'own' | 'others'): Promise<void> | undefined {
     const { events, holds } = this.context;
     return whose === 'own' || !holds.hasHeld ? events.flushLosses() : undefined;

@@ -21,7 +21,7 @@ const EMITTER_GRACE_MS = 100;
 export async function closeClient(context: ClientContext, limits: Required<CloseOptions>): Promise<void> {
   const { calls, holds, cleanUp, clock, events } = context;
   const { workMs, timeoutMs } = limits;
-  // A listener that is called from here may close the client as well.
+  // Yield first, so that the caller has stored this promise before a listener that runs below can call `close()` again.
   await Promise.resolve();
   // Keeps the process alive, because the timers of the waits below do not.
   const alive = setInterval(() => {}, ALIVE_MS);
@@ -34,11 +34,12 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     const left = holds.list();
     const idle = left.filter((hold) => !isAtWork(hold, context));
     for (const hold of idle) hold.notifyClosing();
-    // After the signals, because a caller that releases on its signal has stopped its work.
+    // Count after the signals have aborted. A caller that releases in its abort listener has stopped its work, and
+    // needs no warning.
     warnOfFreedLeases(context, idle.filter(({ isHeld }) => isHeld).length);
     const releases = forEachLimited(idle, RELEASES_AT_ONCE, (hold) => hold.release());
     await withinTime(releases, timeoutMs, clock);
-    // An entry that was in flight may have started its work meanwhile.
+    // Count again, because a reentrant acquire that was in flight may have started its work meanwhile.
     const running = Math.max(
       left.length - idle.length,
       holds.list().filter((hold) => isAtWork(hold, context)).length,
@@ -50,14 +51,17 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     warnOfRunningWork(context, running);
     await withinTime(events.flush(timeoutMs), timeoutMs + EMITTER_GRACE_MS, clock);
     void endAfterWork(context, timeoutMs);
-    // Node prints a warning in the next tick, and the caller may exit at once.
+    // Wait one tick, because Node prints the warning only then, and the caller may exit as soon as `close()` resolves.
     await new Promise<void>((resolve) => nextTick(resolve));
   } finally {
     clearInterval(alive);
   }
 }
 
-/** Whether a hold belongs to a running `withLock`, or is a further entry of its owner. */
+/**
+ * Whether a hold belongs to a running `withLock`, or is a reentrant hold whose owner has a running `withLock` on that
+ * lock.
+ */
 function isAtWork({ isSettled, identity, grant: { plan } }: HeldLock, { holds }: ClientContext): boolean {
   if (isSettled) return false;
   if (plan.isScoped || plan.ownerDigest === undefined) return plan.isScoped;
@@ -66,7 +70,7 @@ function isAtWork({ isSettled, identity, grant: { plan } }: HeldLock, { holds }:
 
 async function endAfterWork(context: ClientContext, timeoutMs: number): Promise<void> {
   await context.holds.whenEmpty();
-  // The last release may have failed with a transient error.
+  // Wait for background retries, because the last release may have failed with a transient error.
   await withinTime(context.cleanUp.whenDone(), timeoutMs, context.clock);
   await endClient(context, timeoutMs);
 }
@@ -83,7 +87,7 @@ async function endClient(context: ClientContext, timeoutMs: number): Promise<voi
   deadlines.retire();
   loopDelay.stop();
   detach();
-  // A release in flight has to know whether its connection broke.
+  // Keep the connection listeners until all holds have ended, because a release in flight must notice a reconnect.
   void holds.whenEmpty().then(() => leaveConnection(redis));
 }
 

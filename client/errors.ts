@@ -112,7 +112,7 @@ export interface LossFacts {
   readonly by: LostBy;
   readonly sinceGrantMs: number;
   readonly fence: number | undefined;
-  /** Fence of the latest grant, where an answer named it. */
+  /** Fencing token of the lock's latest grant, if a reply from Redis included it. */
   readonly latestFence: number | undefined;
 }
 
@@ -122,7 +122,10 @@ export interface LostWork<Result = unknown> {
   readonly release: Promise<ReleaseResult>;
 }
 
-/** Stored outside the errors, because errors get logged and results must not be. */
+/**
+ * The work's result for each `LeaseLostError`. It is kept outside the error, so that logging the error does not log the
+ * result.
+ */
 const LOST_WORK = new WeakMap<LeaseLostError, LostWork>();
 
 /**
@@ -217,7 +220,7 @@ function causeOf(failure: AcquireFailure): { cause?: unknown } {
   return 'cause' in failure && failure.cause !== undefined ? { cause: failure.cause } : {};
 }
 
-/** Undefined where the general remedy of the error fits. */
+/** Returns specific advice for this failure, or undefined if the general remedy in `ERRORS` fits. */
 function remedyOf(failure: AcquireFailure): string | undefined {
   if (failure.outcome === 'aborted' && failure.reason === 'closed') return 'Stop taking work before close().';
   return failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : undefined;

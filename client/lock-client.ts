@@ -53,7 +53,7 @@ export class LockClient extends Locks implements AsyncDisposable {
     return this.#forms.write;
   }
 
-  /** Number of locks held, of calls that wait, and of clean-ups. */
+  /** Number of locks held, of calls that wait, and of clean-ups (background releases after a failure). */
   get stats(): LockClientStats {
     return this.#core.stats;
   }

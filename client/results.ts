@@ -8,7 +8,10 @@ export interface FailureFacts {
   readonly cause?: unknown;
 }
 
-/** `caller`: the call was made inside a `withLock` of the same key. `client`: this client held the lock for the whole wait. */
+/**
+ * Who on this side blocked the acquire. `caller`: the call was made inside a `withLock` of the same key. `client`: this
+ * client held the lock for the whole wait.
+ */
 export type HeldBy = 'caller' | 'client';
 
 /** How `tryAcquire` can end without the lock. None of these means that the work may start. */
@@ -20,14 +23,20 @@ export type AcquireFailure =
       readonly isQueueFull?: true;
       readonly heldBy?: HeldBy;
     }
-  /** `leftMs` as for `contended`, if the lock was held at the last attempt. */
+  /**
+   * The lock was not granted in time. `leftMs` is the holder's remaining lease, if the lock was held at the last
+   * attempt.
+   */
   | {
       readonly outcome: 'timeout';
       readonly reason: TimeoutReason;
       readonly leftMs?: number | null;
       readonly heldBy?: HeldBy;
     }
-  /** `isInLostWork`: the caller has lost this lock and still works; `cause` is that loss. */
+  /**
+   * The client gave up the call. With `isInLostWork`, it came from running work that has lost this lock, and `cause` is
+   * that loss.
+   */
   | {
       readonly outcome: 'aborted';
       readonly reason: AbortReason;
@@ -36,13 +45,16 @@ export type AcquireFailure =
     }
   /** Redis certainly did not grant the lock. */
   | ({ readonly outcome: 'error' } & FailureFacts)
-  /** The lock may have been granted; a clean-up for this call's token was started. */
+  /** The lock may have been granted. The client tries to release it in the background. */
   | ({ readonly outcome: 'unknown' } & FailureFacts);
 
 /** "You do not own this lock": it is gone (`expired`), or has another owner (`stolen`). */
 export interface NotOwnedResult {
   readonly outcome: NotOwnedOutcome;
-  /** Fence of the latest grant, if Redis knew it. A value above this lease's fence means another grant in the meantime. */
+  /**
+   * Fencing token of the latest grant, if Redis knew it. If it is above this lease's token, the lock was granted again
+   * in the meantime.
+   */
   readonly latestFence?: number;
 }
 

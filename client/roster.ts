@@ -8,8 +8,8 @@ export interface RosterMember {
 export const NOT_LISTED = -1;
 
 /**
- * Unordered list with O(1) add and delete. A Set that changes with every lock keeps rehashing, and V8 links it to its
- * former tables, so that deleted members stay in memory until a full garbage collection.
+ * Unordered list with O(1) add and delete. It is used instead of a Set, because a Set that changes with every lock
+ * keeps rehashing, and V8's old hash tables keep deleted members in memory until a full garbage collection.
  */
 export class Roster<Member extends RosterMember> {
   readonly #members: Member[] = [];

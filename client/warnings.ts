@@ -2,7 +2,7 @@ import type { Clock } from '../contract/clock.js';
 
 /** A warning about a setting or usage that works now but can break a lock later. */
 export interface LockWarning {
-  /** One word, the same for the same kind of fault. */
+  /** Stable identifier of the kind of problem, such as `unknown_option`. */
   readonly code: string;
   /** The problem, its effect and the fix. Contains no key and no secret. */
   readonly message: string;

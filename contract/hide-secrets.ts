@@ -1,4 +1,4 @@
-/** Redis repeats the arguments of a command that it does not know, and one of them may be a password. */
+/** Matches the arguments that Redis quotes in an "unknown command" error, which may include a password. */
 const ARGUMENTS = /,? with args beginning with:.*$/gm;
 const URL_PASSWORD = /([a-z][a-z0-9+.-]*:\/\/[^\s:/@]*):[^\s/]*@/gi;
 const PASSWORD_PARAMETER = /([?&](?:\w*password|auth(?:\[\w*\])?)=)[^\s&]+/gi;

@@ -1,17 +1,27 @@
-// Decides which parts of a key are ids, for the lock client and the exporter. It reads only the text of one key, so
-// that every process gives that key the same resource.
+// Finds the ids in a key, so that keys which differ only in ids can share one `resource` label. The result depends only
+// on the text of the key, so the lock client and the exporter always agree. Random ids are told from words by a score:
+// a text earns points for looking random, and is an id if it reaches `RANDOM_POINTS`.
 
 /** Separators between the segments of a key. */
 export const SEGMENT_SEPARATOR = /([:/|#{}])/;
-/** The start of a serialized key: the wildcard that stands for Java's header, or JSON's quote. */
+/**
+ * Matches the first character of a serialized key: `*` in place of Java's serialization header, or JSON's opening
+ * quote.
+ */
 export const WRAPPING = /^[*"]/;
-/** An e-mail address, also as in a URL, or characters that a pattern, a rule or a comment cannot contain. */
+/**
+ * Matches a segment that is replaced as a whole: it has an e-mail address (`@`, or `%40` if URL-encoded), or an
+ * unprintable character, which cannot be written in a key pattern, a rule or a comment.
+ */
 const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 /** A short word before an id in mixed case, as in `cus_NffrFeUfNV2Hib`. */
 const ID_PREFIX = /^[a-z]+(?=_(?=.*[a-z])(?=.*[A-Z])[A-Za-z\d]{10,}$)/;
 
-/** For each letter from a to z, the letters that often follow it in words. About half of all random pairs are missing. */
+/**
+ * For each letter from a to z, the letters that often follow it in words. About half of the letter pairs in a random
+ * text are not in this table.
+ */
 const FOLLOWERS = [
   'bcdfgiklmnoprstuvwxy aeilorstuy acehiklorstuy adegilorsuy abcdefghilmnopqrstuvwxy aefilortuy aeghilmnorsu',
   'aeiorstuy abcdefglmnoprstvxz aeiou aeinosu abdefiklopstuvy abeimopsu acdefghiklmnoprstuvy abcdefgijklmnoprstuvwxy',
@@ -20,37 +30,44 @@ const FOLLOWERS = [
 
 /** Points for two neighbouring characters. Their sum is high for a random text, and negative for most names. */
 const POINTS = { commonPair: -1.5, rarePair: 3, rareCapitals: 2, newCapital: 1.5, letterAndDigit: 2.5 };
-/** Points for a whole text. */
+/** Points that are added to the score when the whole text matches a pattern. */
 const TRAITS: readonly (readonly [RegExp, number])[] = [
   [/.{16}/, 3],
   // The lengths of a nanoid and a cuid.
   [/^(?=.*[A-Z]).{21}$|^(?=.*\d)[a-z\d]{24,25}$/, 6],
-  // More pieces than a name of a nanoid's length usually has words.
+  // As long as a nanoid, with at least four changes from a small letter to a capital or digit. A camel-case name of
+  // this length usually has fewer.
   [/^(?=.{21}$)(?:.*?[a-z][A-Z\d]){4}/, 7],
   // Several numbers in a long text.
   [/^(?=.{14}).*\d[A-Za-z]+\d/, 6],
   // Camel case, perhaps with abbreviations.
   [/^[A-Za-z][a-z]+(?:\d*[A-Z][a-z]+)+$/, -12],
-  // Chance does not repeat one letter so often. Zero bytes do in base64, as `A`.
+  // A letter repeated eight times is not random. `a` is exempt, because base64 encodes zero bytes as a run of `A`.
   [/([b-z])\1{7}/, -Infinity],
 ];
 const RANDOM_POINTS = 8;
 const NANOID_LENGTH = 21;
-/** A word of this length may have a rare pair of letters. */
+/** From this length on, a text can count as a word even if it has a rare pair of letters. */
 const LONG_WORD = 7;
 const MIN_LENGTH = 10;
-/** A longer run is not searched, which bounds the work. */
+/** Longest run of id characters that is searched for ids. The limit bounds the CPU time. */
 const MAX_LENGTH = 256;
 const MIN_ONE_CASE_LENGTH = 16;
 
 const RUN = new RegExp(`[\\w+-]{${MIN_LENGTH},}(?:={1,2}(?![\\w*]))?`, 'g');
 const HEX_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/gi;
-/** Rules out plain names quickly, because the lock client asks about the resource of each new key. */
+/**
+ * Fast pre-check: a text that does not match has no random id. Speed matters, because the lock client checks each new
+ * key.
+ */
 const MAY_HAVE_ID = new RegExp(`[A-Z\\d]|[a-z]{${MIN_ONE_CASE_LENGTH}}`);
 const MIXED_CASE = /[a-z]\d*[A-Z]|[A-Z][A-Z\d]+[a-z]|[A-Z][a-z]+\d+[a-z]+\d/;
 const WORD_START = /^(?:s?[^aeiouy][hlr]?|qu)?[aeiouy]/i;
 const ABBREVIATION = /^(?:id|db|tx|wf|ws|v\d|s3|b2b|csv|msg|pdf|req|sms|txn|usr|http|LOCK)$/;
-/** Any word that may stand beside an id whose length shows where it begins. */
+/**
+ * Matches a word before or after a nanoid, such as `cart` in `cart_<nanoid>`. The pattern can be loose, because the
+ * fixed length of a nanoid shows where the id begins.
+ */
 const LABEL = '(?:[A-Za-z][a-z\\d]{2,}(?:[A-Z][a-z]+)*|[A-Z]{3,})';
 const labelled = (id: string) => new RegExp(`^((?:${LABEL}[_-])*)${id}((?:[_-]${LABEL})*)$`);
 const NANOID = labelled(`.{${NANOID_LENGTH}}`);
@@ -94,7 +111,7 @@ function replaceInSegment(segment: string): string {
     return rest.replace(/[A-Za-z\d]+/g, replaceInWord);
   const [prefix = ''] = ID_PREFIX.exec(segment) ?? [];
   if (isWord(prefix)) return `${prefix}_*`;
-  // Only this suffix tells the lock of a PHP session from its data.
+  // Keep `_LOCK`, because only this suffix distinguishes the lock key of a PHP session from its data key.
   return segment.endsWith('_LOCK') ? '*_LOCK' : '*';
 }
 
@@ -104,7 +121,10 @@ function replaceInWord(word: string): string {
   return `${/^([A-Za-z]+)\d+$/.exec(word)?.[1] ?? ''}*`;
 }
 
-/** Random base64 changes between capitals, small letters and digits far more often than camel case does. */
+/**
+ * Whether a text looks like random base64, which switches between capitals, small letters and digits far more often
+ * than camel case does.
+ */
 function isLikeBase64(text: string): boolean {
   if (text.length < 16 || !/^[\w+=-]+$/.test(text) || !/[A-Z]/.test(text)) return false;
   const runs = text.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
@@ -125,7 +145,10 @@ export function includesRandomId(text: string): boolean {
   return MAY_HAVE_ID.test(text) && replaceRandomIds(text) !== text;
 }
 
-/** `_` and `-` separate words, but are also characters of ids. So only a clear word ends an id. */
+/**
+ * Replaces the random ids in a run of letters, digits, `_` and `-`. The run cannot simply be split at `_` and `-`,
+ * because ids contain them too. So it is split only at parts that are clearly words.
+ */
 function replaceInRun(run: string): string {
   if (run.length > MAX_LENGTH) return run;
   if (!MIXED_CASE.test(run)) return replaceOneCaseIds(run);
@@ -141,7 +164,10 @@ function replaceInRun(run: string): string {
   return result + replaceBetweenWords(run.slice(from));
 }
 
-/** Whether a word is a piece of a nanoid by chance. A first word such as `cart` may be the prefix of a shorter id. */
+/**
+ * Whether the word at `index` is really part of a nanoid, and only looks like a word by chance. A leading word such as
+ * `cart` does not count, because it may be the prefix of a shorter id.
+ */
 function isInNanoid(text: string, index: number, word: string): boolean {
   const [before] = labelsOfNanoid(text);
   if (before === undefined || word === 'LOCK') return false;
@@ -150,7 +176,7 @@ function isInNanoid(text: string, index: number, word: string): boolean {
   return /[A-Z]/.test(text.slice(before.length, index)) || !/^[a-z]{4,}$/.test(word);
 }
 
-/** The labels before and after a part that is as long as a nanoid. Empty without such a part. */
+/** Returns the words before and after a part that is as long as a nanoid, or an empty list if there is no such part. */
 function labelsOfNanoid(text: string): string[] {
   return (NANOID_WITHOUT_WORD.exec(text) ?? NANOID.exec(text))?.slice(1) ?? [];
 }
@@ -162,7 +188,10 @@ function replaceBetweenWords(text: string): string {
   return isRandom(text.slice(before.length, text.length - after.length)) ? `${before}*${after}` : text;
 }
 
-/** Ids without capitals, or without small letters, have no separators. */
+/**
+ * Replaces random ids that are all lower case or all upper case. These contain no `_` or `-`, so each part is tested
+ * alone.
+ */
 function replaceOneCaseIds(text: string): string {
   return text.replace(/[^_-]+/g, (part) =>
     part.length >= MIN_ONE_CASE_LENGTH && /^(?:[a-z\d]+|[A-Z\d]+)$/.test(part) && isRandom(part.toLowerCase())
@@ -210,14 +239,17 @@ function kindOf(character: string): 'small' | 'capital' | 'digit' | 'other' {
   return character >= '0' && character <= '9' ? 'digit' : 'other';
 }
 
-/** Names of sessions in general, and those of oauth2-proxy, Symfony and ASP.NET. */
+/**
+ * Matches session keys: by general words such as `session` or `sid`, and by the names that oauth2-proxy, Symfony and
+ * ASP.NET use.
+ */
 export const SESSION =
   /(?<!pos|ob)session|sessid|(?<![a-z])(?:sess|sid)(?![a-z])|oauth2?[_-]proxy|(?<![a-z])sf_s|\}_write_lock/i;
 const MIN_SESSION_ID = 16;
 const SESSION_RUN = new RegExp(`[\\w+,=%-]{${MIN_SESSION_ID},}`, 'g');
 const PLAIN_WORD = /^(?:[_-]|[A-Z]{2,15}|(?:[a-z]{2,15})?(?:[A-Z][a-z]{1,14}){0,6}|oauth2)$/;
 const SHORT_NUMBER = /^[a-z]?\d{1,10}$/;
-/** An id that follows the prefix of sessions without a separator. */
+/** Matches a session id that follows `session` or `s` without a separator. */
 const JOINED_SESSION_ID = /^(?:session|s).{22}/;
 
 /** Replaces each long id in a key whose name says that it belongs to a session. */

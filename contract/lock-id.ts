@@ -4,10 +4,11 @@ import crypto, { createHash } from 'node:crypto';
 export const DIGEST_DIGITS = 16;
 
 /**
- * The name of a lock outside this process: the first 16 hex digits of SHA-256 over the store's name, a zero
- * byte and the bytes of the key as Redis stores it (an ioredis `keyPrefix` included).
+ * Returns the id that stands for a lock outside this process: the first 16 hex digits of SHA-256 over `store` (the
+ * configured name of the Redis), a zero byte and the key as Redis stores it (an ioredis `keyPrefix` included).
  *
- * A string key is encoded as UTF-8. The zero byte, which no store name contains, separates ("a", "bc") from ("ab", "c").
+ * A string key is encoded as UTF-8. The zero byte, which no store name contains, separates ("a", "bc") from ("ab",
+ * "c").
  */
 export function lockId(store: string, key: string | Uint8Array): string {
   const head = `${store}\0`;

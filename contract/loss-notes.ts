@@ -1,10 +1,14 @@
-// The stream in which lock clients leave a note of each loss. wire/note.ts has the content of a note.
+// Lock clients record each lost lock as an entry, called a note, in a Redis stream that the exporter reads.
+// wire/note.ts has the schema of a note.
 
-/** One key in each database, whatever the `keyPrefix`. The clients' rights for fences cover it, and samples leave it out. */
+/**
+ * Key of the stream: one in each database, without the connection's `keyPrefix`. It has the prefix of the keys that
+ * store fencing tokens, so the clients' ACL key pattern covers it, and the exporter does not sample it as a lock.
+ */
 export const NOTES_KEY = 'redis-lock-fence:losses';
 /** Field of a stream entry that has the note, as JSON. Readers ignore other fields. */
 export const NOTE_FIELD = 'note';
-/** With `MAX_NOTE_BYTES`, this keeps the stream below 1 MB. */
+/** Maximum length of the stream. Together with `MAX_NOTE_BYTES`, it keeps the stream below 1 MB. */
 export const MAX_NOTES = 256;
 export const MAX_NOTE_BYTES = 3000;
 /** The stream expires this long after its last note. */

@@ -1,3 +1,6 @@
+// Maps lock keys to resources. A resource is a group of locks, such as `stock` for `lock:stock:1` and `lock:stock:2`.
+// Metrics are labelled by resource and not by key, which keeps their cardinality bounded.
+
 import { createHash } from 'node:crypto';
 import { RedisLockError } from './errors.js';
 import { isHashOrUuid } from './key-ids.js';
@@ -95,12 +98,12 @@ export class ResourceCap {
   /** Distinct names beyond the cap are counted up to this number, to bound memory. */
   static readonly MAX_COUNTED_OVERFLOW = 50_000;
 
-  /** @param cap a function is asked for each name that has not been admitted */
+  /** @param cap the limit, or a function that returns it. The function is called whenever a name is not admitted yet */
   constructor(cap: number | (() => number) = DEFAULT_RESOURCE_CAP) {
     this.#cap = typeof cap === 'function' ? cap : () => cap;
   }
 
-  /** The name to use for `resource`. */
+  /** Returns the label value for a resource: its own name if it fits under the cap, otherwise `__other__`. */
   admit(resource: string): string {
     if (this.#admitted.has(resource) || resource === OTHER_RESOURCE) return resource;
     if (this.#admitted.size < this.#cap()) {
@@ -111,7 +114,7 @@ export class ResourceCap {
     return OTHER_RESOURCE;
   }
 
-  /** Frees the name of `resource` for another one. */
+  /** Forgets a resource, so that it no longer counts towards the cap. */
   release(resource: string): void {
     this.#admitted.delete(resource);
     this.#overflow.delete(resource);

@@ -1,4 +1,7 @@
-/** A `#` inside a word belongs to the token, and a base64 token may begin with `//`. */
+/**
+ * Matches the start of a comment: `#` at the start of a word, or `//` or `;` as the first word of a line. It is this
+ * strict because a token may contain `#`, and a base64 token may begin with `//`.
+ */
 const COMMENT = /(?:^|\s)#|^(?:\/\/+|;+)(?:\s|$)/;
 
 /** The tokens in the text of a token file: one on each line, without comments, blank lines and byte order marks. */

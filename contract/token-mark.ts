@@ -4,24 +4,27 @@
  */
 export const REPORTING_MARK = 'rle~';
 
-/** Tokens of client versions without the mark, whether they report events or not. */
+/** Matches an owner token without `REPORTING_MARK`. Older clients write these even if they report events. */
 const UNMARKED = /^[A-Za-z0-9_-]{24}$/;
 
-/** Whether events are reported about a lock with this value: `unknown` where an older client may have written it. */
+/** Whether the client that wrote this lock value reports events; `unknown` if it may be an older client. */
 export function reportsEvents(value: string): 'yes' | 'no' | 'unknown' {
   if (value.startsWith(REPORTING_MARK)) return 'yes';
   return UNMARKED.test(value) ? 'unknown' : 'no';
 }
 
 /**
- * First characters of the 24 in the token of a lock with `holdAtLeastMs`. They replace random ones, because older
- * exporters recognise a token by its length.
+ * Marks the owner token of a lock with `holdAtLeastMs`. It replaces the first of the token's 24 random characters
+ * instead of being prepended, because older exporters recognise a token by its length.
  */
 export const MINIMUM_HOLD_MARK = 'min-';
 
 const WITH_MINIMUM_HOLD = new RegExp(`^(?:${REPORTING_MARK})?${MINIMUM_HOLD_MARK}[\\w-]{20}(?:$|\\.)`);
 
-/** Whether the holder of this token may release its lock by setting an expiry. */
+/**
+ * Whether this token was made with `holdAtLeastMs`. Its holder may release the lock by setting an expiry instead of
+ * deleting it.
+ */
 export function hasMinimumHold(token: string): boolean {
   return WITH_MINIMUM_HOLD.test(token);
 }

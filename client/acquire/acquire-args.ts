@@ -6,7 +6,10 @@ import type { ClientContext } from '../client-context.js';
 import type { LockName } from '../events/lock-name.js';
 import type { AcquirePlan } from '../options/options.js';
 
-/** Forms whose fence key always stays long, because readers share it over time, and a master may miss a grant. */
+/**
+ * Lock types for which a release never shortens the TTL of the key that stores the fencing token. Successive readers of
+ * a read/write lock share one token, and a master of a Redlock may miss a grant.
+ */
 const LONG_FENCES: ReadonlySet<AcquirePlan['form']> = new Set(['read', 'write', 'redlock'] as const);
 
 /** Arguments for the scripts of one hold, with a new token. */
@@ -22,7 +25,7 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
   };
   if (plan.form === undefined) return args;
   args.token += tokenSuffix(plan.form, plan.ownerDigest);
-  // Each lock of a set is a plain one.
+  // Each key of a `multi` lock uses the scripts of the plain lock, so it needs no further arguments.
   if (plan.form === 'multi') return args;
   args.form = {
     helperKeys: helperKeys(name.fenceKey),

@@ -27,10 +27,13 @@ import { queuedPauseCapMs } from './queue.js';
 import { firstWaiterCapMs, fullJitterMs } from './retry.js';
 import type { Waiter } from './waiting-lines.js';
 
-/** `new` → `asking` ⇄ `pausing` → `over`. */
+/** `new` → `asking` (an attempt is in flight) ⇄ `pausing` (backoff between attempts) → `over`. */
 type CallState = 'new' | 'asking' | 'pausing' | 'over';
 
-/** A call that its caller did not await gets the lock when that caller's hold ends, so it is given this long. */
+/**
+ * How long a call waits for a lock that its own caller holds, before it fails as a self-deadlock. It is not 0, because
+ * the caller may not be awaiting the call, and may release the lock in a moment.
+ */
 const OWN_LOCK_WAIT_MS = 250;
 
 const CONTENDED = { outcome: 'contended' } as const;
@@ -39,8 +42,8 @@ const WAIT_LIMIT = { outcome: 'timeout', reason: 'wait_limit' } as const;
 type OnResult = (result: AcquireResult, name: LockName) => void;
 
 /**
- * One call to acquire a lock: all attempts under one token, from the first send to the outcome. A clean-up releases any
- * possible grant that did not become a lease.
+ * One call to acquire a lock: all attempts under one owner token, from the first send to the outcome. If the call fails
+ * although Redis may have granted the lock, it starts a clean-up, which is a release in the background.
  */
 export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandHandler<AcquireReply> {
   dueMs = 0;
@@ -52,9 +55,12 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   readonly #times: CallTimes;
   readonly #traceId: string | undefined;
   readonly #resolve: OnResult;
-  /** The hold of the same lock under which this call was made. */
+  /** Set if the calling code already holds this lock, for example in a nested `withLock`. */
   readonly #callersHold: HeldLock | undefined;
-  /** That hold, while this call asks to share it. Redis then grants nothing else, because it would come with a new fence. */
+  /**
+   * The caller's hold, while this call tries to enter the same read or reentrant lock again. Redis grants the call only
+   * while that hold lasts, because a fresh grant would come with a new fencing token.
+   */
   #joined: HeldLock | undefined;
   #isClosing = false;
   #args: AcquireArgs;
@@ -62,11 +68,14 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #state: CallState = 'new';
   #attempts = 0;
   #command: Command<AcquireReply> | undefined;
-  /** The first attempt that may have been granted though no answer said so. */
+  /** Send time of the first attempt that Redis may have granted, although no reply confirmed it. */
   #unconfirmed: SendTime | undefined;
   #unconfirmedFailure: RedisFailure | undefined;
   #mustCleanUp = false;
-  /** The lock was released while an attempt was in flight, so that attempt may have arrived too early. */
+  /**
+   * Whether to retry without a pause. Set when this client releases the lock while an attempt is in flight, because the
+   * attempt may have reached Redis before the release.
+   */
   #mustAskAgain = false;
 
   constructor(context: ClientContext, name: LockName, plan: AcquirePlan, resolve: OnResult) {
@@ -98,14 +107,17 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (this.#plan.signal) onAbort(this.#plan.signal, this);
   }
 
-  /** Ends the call because the client closes, unless running work enters its own lock again. */
+  /**
+   * Aborts the call because the client is closing. A call that re-enters a lock which its caller still holds may
+   * continue.
+   */
   close(): void {
     this.#isClosing = true;
     if (this.#joined !== undefined && this.#context.holds.has(this.#joined)) return;
     this.#finish({ outcome: 'aborted', reason: 'closed' });
   }
 
-  /** Ends a pause, because the connection has ended for good. An attempt in flight gets its own error. */
+  /** Fails a pausing call, because the connection has closed permanently. An attempt in flight gets its own error. */
   onConnectionEnd(): void {
     if (this.#state === 'pausing') this.#finish(this.#failure(connectionEnded()));
   }
@@ -180,13 +192,19 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (isGrant && this.#mustCleanUp) this.#context.cleanUp.start(this.#args);
   }
 
-  /** Work that has lost its lock must not get it anew, because the new fence would let its stale write through. */
+  /**
+   * Returns a failure if the calling code has lost this lock and is still running. It must not acquire the lock again,
+   * because a new fencing token would let its stale write through.
+   */
   #lostWork(): AcquireFailure | undefined {
     const cause = this.#callersHold?.isSettled === false ? this.#callersHold.loss : undefined;
     return cause && inLostWork(cause);
   }
 
-  /** The caller's hold may be lost. If it was only released, or is on another Redis, this becomes an ordinary call. */
+  /**
+   * Handles a refused re-entry by checking the caller's hold in Redis. If that hold is lost, the call fails. If it was
+   * only released, or is on another Redis, the call continues as an ordinary acquire.
+   */
   async #notJoined(joined: HeldLock, answer: Answer<AcquireReply>): Promise<void> {
     const checked = await joined.check();
     const { loss: cause } = joined;
@@ -225,7 +243,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const { receivedMs, redisRun } = answer;
     this.#mustCleanUp = true;
     const isOver = receivedMs >= sent.sentMs + this.#plan.leaseMs;
-    // Only a stall lets an answer come after its limit. The grant has expired meanwhile, but the wait has not.
+    // A reply can be read after the command timeout only if this process stalled. If the lease expired during the stall
+    // and `waitMs` has time left, try again.
     const wasStalled = receivedMs - answer.sentMs > this.#context.commandTimeoutMs;
     if (isOver && wasStalled && receivedMs < this.#times.waitEndMs) {
       this.#unconfirmed ??= sent;
@@ -275,7 +294,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
     if (this.#takesTurns()) this.#context.lines.refused(this.#name.lock, reply, sentMs);
-    // A position in the queue is released like a grant, and so are the grants of a minority of masters.
+    // A refused attempt can leave state in Redis: a position in the queue, or grants on a minority of Redlock masters.
+    // A release removes both.
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (position)
       this.#retryCapMs = Math.min(this.#plan.retryCapMs, queuedPauseCapMs(position, this.#context.queue));
@@ -288,7 +308,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     else if (this.#times.isTooLate(receivedMs))
       this.#finish({ outcome: 'timeout', reason: 'deadline', leftMs }, stamp);
     else if (receivedMs < waitEndMs) this.#retry(receivedMs, this.#mustAskAgain ? 'now' : 'later');
-    // A refusal that was read after a stall is stale, and does not count as the last attempt.
+    // If the process stalled past the end of the wait before it read this refusal, the lock may be free now. Try once
+    // more.
     else if (sentMs < waitEndMs && receivedMs > waitEndMs + REPLY_GRACE_MS) this.#retry(receivedMs, 'now');
     else if (this.#context.holds.hasHeldSince(this.#name.lock, startMs))
       this.#finish({ ...WAIT_LIMIT, leftMs, heldBy: 'client' }, stamp);
@@ -301,7 +322,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
 
   #failed(failure: RedisFailure, answer: Answer<AcquireReply>): void {
     const nowMs = answer.receivedMs;
-    // The script of the other lock types may have written before it met a missing right.
+    // The script for reentrant, fair, read/write and Redlock locks may have written before an ACL error stopped it.
     const mayHaveWritten = this.#args.form !== undefined && failure.reason === 'no_permission';
     if (!failure.notDone || mayHaveWritten || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     if (!failure.notDone) {
@@ -315,7 +336,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     else this.#retry(nowMs, 'later');
   }
 
-  /** `unknown` as long as any attempt may have been granted. */
+  /** Builds the result of a failed call: `unknown` if any attempt may have been granted, otherwise `error`. */
   #failure(last: RedisFailure): AcquireFailure {
     if (this.#unconfirmedFailure !== undefined)
       return { outcome: 'unknown', ...failureFacts(this.#unconfirmedFailure) };
@@ -323,7 +344,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   }
 
   #retry(nowMs: number, when: 'now' | 'later'): void {
-    // Callers who kept a minority of the masters would block each other. The new token keeps the clean-up from deleting a later grant.
+    // Release any partial grants first, because callers who each keep a minority of the masters block each other. The
+    // next attempt uses a new owner token, so that this clean-up cannot delete its grant.
     if (this.#plan.form === 'redlock') {
       this.#context.cleanUp.start(this.#args);
       this.#args = acquireArgs(this.#context, this.#name, this.#plan);
@@ -358,12 +380,18 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     this.#context.deadlines.set(this, Math.min(dueMs, this.#times.waitEndMs, this.#times.latestGrantMs));
   }
 
-  /** A queue in Redis is fair without turns. */
+  /**
+   * Whether this call takes part in the cooldowns of `Turns`, which leave a busy lock free for other processes. Lock
+   * types with a queue in Redis are fair without them.
+   */
   #takesTurns(): boolean {
     return this.#plan.waitMs > 0 && !isQueued(this.#plan.form);
   }
 
-  /** The last attempt ignores the cooldown, and so does a call that might miss its deadline because of it. */
+  /**
+   * Whether the next attempt must wait, because this client is leaving the lock free for other processes. The last
+   * attempt ignores this cooldown, and so does a call that it might cause to miss its deadline.
+   */
   #mustCoolDown(nowMs: number): boolean {
     if (!this.#takesTurns() || this.#joined || nowMs >= this.#times.waitEndMs) return false;
     const endMs = this.#context.lines.turns.cooldownEndMs(this.#name.lock);
@@ -379,7 +407,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const { token } = this.#args;
     const name = this.#name;
     const { form, observer } = this.#plan;
-    // After an unknown outcome the token may be stored.
+    // After an unknown outcome Redis may have stored the owner token, so the event includes the owner.
     const subject =
       failure.outcome === 'unknown'
         ? new HoldIdentity(name, undefined, token, form, observer)

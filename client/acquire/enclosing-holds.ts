@@ -1,3 +1,6 @@
+// Tracks which locks the running code holds through the `withLock` calls around it. A nested acquire uses this to
+// re-enter a lock or to detect a self-deadlock. Each acquire of a reentrant lock is a separate hold, called an entry.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { ClientContext } from '../client-context.js';
 import type { LockName } from '../events/lock-name.js';
@@ -11,7 +14,10 @@ export interface EnclosingHold {
   readonly hold: HeldLock;
 }
 
-/** The innermost first. Plain locks are not entered, because an async context slows all promises down before Node.js 24. */
+/**
+ * The holds around the running code, innermost first. Plain locks are not tracked, because using `AsyncLocalStorage`
+ * slows all promises down before Node.js 24.
+ */
 const HOLDS = new AsyncLocalStorage<readonly EnclosingHold[]>();
 const NONE: readonly EnclosingHold[] = [];
 
@@ -19,7 +25,10 @@ export function runInside<Result>(holds: readonly EnclosingHold[], work: () => R
   return HOLDS.run([...holds, ...enclosingHolds()], work);
 }
 
-/** The entry of a reentrant lock around the running code, of any client. @param ownerDigest undefined for any owner */
+/**
+ * Finds the entry of this reentrant lock that encloses the running code, whichever lock client acquired it.
+ * @param ownerDigest undefined for any owner
+ */
 export function enclosingEntry({ lock }: LockName, ownerDigest: string | undefined): HeldLock | undefined {
   const isEntry = ({ identity, grant }: HeldLock): boolean =>
     identity.form === 'reentrant' &&
@@ -32,14 +41,17 @@ export function enclosingEntry({ lock }: LockName, ownerDigest: string | undefin
   );
 }
 
-/** The hold that the caller of an acquire already has of the same lock. It may be lost, but its work has not settled. */
+/**
+ * Finds the hold that the caller of an acquire already has on this lock. It may be lost, but its work is still running.
+ */
 export function callersHold(
   context: ClientContext,
   name: LockName,
   { ownerDigest }: AcquirePlan,
 ): HeldLock | undefined {
   if (ownerDigest !== undefined) {
-    // Outside a lost `withLock`, the same owner is a new attempt of its task.
+    // Ignore the owner's lost `withLock` entries here. A call with the same owner from outside that `withLock` is a
+    // retry of the task, and may acquire the lock again.
     const entries = context.holds
       .entriesOf(name.lock, ownerDigest)
       .filter(({ loss, grant }) => !(loss && grant.plan.isScoped));
@@ -51,12 +63,15 @@ export function callersHold(
   )?.hold;
 }
 
-/** The holds around the running code. A timer or a promise that outlives its `withLock` keeps the context, but not the hold. */
+/**
+ * The holds around the running code. Finished holds are filtered out, because a timer or a promise that outlives its
+ * `withLock` still has the async context.
+ */
 function enclosingHolds(): readonly EnclosingHold[] {
   return HOLDS.getStore()?.filter(({ hold }) => !hold.isSettled) ?? NONE;
 }
 
-/** An owner has its lock as long as one of its entries is valid. */
+/** Picks an entry that is not lost, or else the first. An owner has its lock as long as any of its entries is valid. */
 function validFirst(entries: readonly HeldLock[]): HeldLock | undefined {
   return entries.find(({ loss }) => loss === undefined) ?? entries[0];
 }

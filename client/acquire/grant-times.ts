@@ -3,21 +3,24 @@ import type { Granted, Own } from '../../lua/replies.js';
 import type { AcquirePlan } from '../options/options.js';
 import { applicationWallMs } from '../scheduling/real-time.js';
 
-/** Redis's clock at the grant. The reply to a resend has either that time or the remaining lease. */
+/**
+ * Returns Redis's clock at the grant. A resent acquire that was already granted gets the reply `own`. If that reply
+ * lacks the time of the grant, it is computed from the remaining lease.
+ */
 export function grantUs(reply: Granted | Own, leaseMs: number): number {
   if (reply.word === 'granted') return reply.serverUs;
   if (reply.grantUs !== null) return reply.grantUs;
   return Math.max(0, reply.serverUs - Math.max(0, leaseMs - (reply.leftMs ?? leaseMs)) * 1000);
 }
 
-/** How much longer than `waitMs` the answer to the last attempt may take, in ms: a network's round trip with a margin. */
+/** How much longer than `waitMs` the reply to the last attempt may take, in ms: a network's round trip with a margin. */
 export const REPLY_GRACE_MS = 100;
 
 /** Time limits of one acquire call, on the monotonic clock. The business deadline is wall time, and is read once. */
 export class CallTimes {
   readonly startMs: number;
   readonly waitEndMs: number;
-  /** Latest grant that leaves the work its time before the business deadline. */
+  /** Latest time at which a grant still leaves `workTimeoutMs` before the caller's `deadline`. */
   readonly latestGrantMs: number;
 
   constructor({ waitMs, deadline, workTimeoutMs = 0 }: AcquirePlan, clock: Clock) {
@@ -33,7 +36,7 @@ export class CallTimes {
     return nowMs >= this.latestGrantMs;
   }
 
-  /** Time limit for the answer to an attempt. */
+  /** Time limit for the reply to an attempt. */
   answerLimitMs(nowMs: number, commandTimeoutMs: number): number {
     const limitMs = Math.min(commandTimeoutMs, Math.max(0, this.latestGrantMs - nowMs));
     if (this.waitEndMs === this.startMs) return limitMs;

@@ -2,15 +2,18 @@ import { checkMs, invalidOption } from '../options/option-checks.js';
 
 /** When acquires of a resource are refused at once. */
 export interface SheddingOptions {
-  /** Share of the lease that recent holds use on average, above which refusing begins. 0.1 to 10. Default 0.8. */
+  /** Shedding begins when recent holds use this fraction of their lease on average: 0.1 to 10. Default 0.8. */
   startAt?: number;
-  /** Share below which refusing ends: less than `startAt`, so that it does not start again at once. Default 0.6. */
+  /**
+   * Shedding ends when the average falls below this fraction. Keep it below `startAt`, so that shedding does not flap.
+   * Default 0.6.
+   */
   stopAt?: number;
   /** Holds seen before anything is refused, 1 to 1000. Default 10. */
   minHolds?: number;
   /** While refusing, one acquire in this time is let through to see how long a hold takes now: 1 to 600,000 ms. Default 1000. */
   probeEveryMs?: number;
-  /** Only these resources. Default: all. At most 500 are watched. */
+  /** The resources whose acquires may be shed. Default: all. At most 500 are tracked. */
   resources?: readonly string[];
 }
 
@@ -27,8 +30,9 @@ interface ResourceLoad {
 }
 
 /**
- * Refuses work whose locks are about to outlive their leases, before it starts. Watches, per
- * resource, the largest share of a lease that each hold used; for a fixed lease that is hold ÷ lease.
+ * Refuses acquires of a resource while its work takes nearly as long as the lease. It keeps a moving average, per
+ * resource, of the largest fraction of a lease that each hold used. Without renewals, that fraction is hold time ÷
+ * lease.
  */
 export class LoadShedding {
   readonly #startAt: number;
@@ -62,7 +66,7 @@ export class LoadShedding {
     return true;
   }
 
-  /** @param use largest share of a lease that a settled hold used */
+  /** Adds a finished hold to the average. @param use largest fraction of a lease that the hold used */
   observe(resource: string, use: number, nowMs: number): void {
     if (this.#resources !== undefined && !this.#resources.has(resource)) return;
     const load = this.#loads.get(resource) ?? this.#watch(resource);

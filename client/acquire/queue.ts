@@ -2,11 +2,14 @@ import { checkMs, invalidOption, show } from '../options/option-checks.js';
 
 /** Limits of the queue of each fair or read/write lock. */
 export interface QueueOptions {
-  /** Most callers that wait for one lock, of all processes: 1 to 10,000. Default 1000. A further one is refused at once (`contended`). */
+  /**
+   * Maximum callers that wait for one lock, across all processes: 1 to 10,000. Default 1000. Further callers are
+   * refused at once (`contended`).
+   */
   maxWaiters?: number;
   /**
-   * A waiter that has not asked for this time loses its position: 100 to 600,000 ms. Default 3000. Longer: a dead waiter
-   * blocks the queue for longer. Shorter: a paused one has to queue again.
+   * A waiter that has not polled Redis for this time loses its position: 100 to 600,000 ms. Default 3000. With a higher
+   * value, a dead waiter blocks the queue for longer. With a lower value, a stalled waiter has to queue again sooner.
    */
   waiterTimeoutMs?: number;
 }

@@ -2,7 +2,10 @@ import type { Random } from '../../contract/clock.js';
 
 /** How the pauses between attempts grow. */
 export interface RetryOptions {
-  /** Longest first pause, 1 to 60,000 ms. Default 20. Smaller: quicker after a release, and more load while others hold the lock. */
+  /**
+   * Longest first pause, 1 to 60,000 ms. Default 20. A lower value finds a released lock sooner, but puts more load on
+   * Redis.
+   */
   baseMs?: number;
   /** Longest pause, `baseMs` to 60,000 ms: for this time a waiter may not notice a free lock. Default 500. */
   capMs?: number;
@@ -31,13 +34,16 @@ export function fullJitterMs(attempt: number, baseMs: number, capMs: number, ran
 }
 
 const PAUSES_PER_HOLD = 5;
-/** With the default cap this gives one cooldown, so the waiter asks at least once while the lock is left free. */
+/**
+ * Fraction of `capMs` that limits the first waiter's pause when holds are short. By default that is 50 ms, the time for
+ * which a busy client leaves a lock free (`COOLDOWN_MS` in turns.ts), so the waiter polls at least once in that gap.
+ */
 const SHORT_HOLD_CAP_SHARE = 0.1;
 const SPEED_UP_AT_WAIT_END = 4;
 
 /**
- * Longest pause of a client's first waiter while the lock changes hands elsewhere. It shrinks during the wait, because
- * backoff alone would give the lock to the newest waiters.
+ * Longest pause of the call that has waited longest in this client, while other processes take the lock in turn. The
+ * pause shrinks during the wait, because with backoff alone the newest waiters poll most often and would win.
  * @param waitedShare the part of `waitMs` that has passed, from 0 to 1
  */
 export function firstWaiterCapMs(holdMs: number, waitedShare: number, baseMs: number, capMs: number): number {

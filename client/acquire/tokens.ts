@@ -8,7 +8,7 @@ const TOKENS_PER_DRAW = 128;
 /** Fills `bytes` with cryptographically secure random data. */
 export type FillRandom = (bytes: Buffer) => void;
 
-/** Makes owner tokens: a mark, and 24 characters of base64url with 144 random bits, none given out twice. */
+/** Makes unique owner tokens: the fixed prefix `mark`, then 24 characters of base64url with 144 random bits. */
 export class TokenSource {
   readonly #mark: string;
   readonly #fill: FillRandom;
@@ -20,7 +20,7 @@ export class TokenSource {
     this.#fill = fill;
   }
 
-  /** @param prefix replaces the first random characters, each of which has 6 bits */
+  /** Returns a new token. @param prefix replaces the first random characters, at a cost of 6 random bits each */
   next(prefix = ''): string {
     if (this.#offset >= this.#pool.length) this.#draw();
     const end = this.#offset + TOKEN_BYTES;

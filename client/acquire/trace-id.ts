@@ -1,4 +1,4 @@
-/** The contract's form of a trace id. */
+/** The trace ids that the exporter accepts: 1 to 64 visible ASCII characters. */
 const TRACE_ID = /^[\x21-\x7e]{1,64}$/;
 
 /** Wraps the application's hook, so that an exception or an invalid trace id becomes undefined. */
@@ -14,7 +14,7 @@ export function traceIdHook(hook: (() => string | undefined) | undefined): () =>
   };
 }
 
-/** Undefined unless the contract accepts it. */
+/** Returns the value if it is a valid trace id, otherwise undefined. */
 export function readTraceId(id: unknown): string | undefined {
   return typeof id === 'string' && TRACE_ID.test(id) ? id : undefined;
 }

@@ -1,12 +1,21 @@
+// Keeps a busy client from starving other processes. A client hands a released lock straight to its own next waiter, so
+// other processes would seldom find it free. A series of such holds is a turn. Each turn is limited, and ends with a
+// cooldown in which the client leaves the lock free.
+
 /** How long a client may keep a lock busy with one hold after another, in ms. */
 export const MAX_HANDOVER_MS = 500;
-/** The same limit after the client had to wait for another process. */
+/** Replaces `MAX_HANDOVER_MS` once the client has had to wait for another process, in ms. */
 export const SHARED_TURN_MS = 50;
-/** How long the client then leaves the lock free, so that other processes can get it, in ms. */
+/** How long the client leaves the lock free after a turn, so that other processes can get it, in ms. */
 export const COOLDOWN_MS = 50;
-/** The cooldown after a long hold, during which the waiters of other processes have slowed down. */
+/**
+ * Longest cooldown, in ms. A long hold gets a longer cooldown, because the waiters of other processes have backed off
+ * meanwhile.
+ */
 export const MAX_COOLDOWN_MS = 100;
-/** Locks whose turns are remembered. Forgetting a turn only postpones a cooldown. */
+/**
+ * Maximum number of locks whose turns are tracked. Beyond it all are forgotten, which only postpones their cooldowns.
+ */
 export const MAX_TURNS = 2000;
 
 const BUSY_PER_FREE_MS = MAX_HANDOVER_MS / COOLDOWN_MS;
@@ -16,9 +25,9 @@ interface Turn {
   busyMs: number;
   /** Start of the current hold. */
   grantedMs: number | undefined;
-  /** End of the latest hold: its release, or until then the end of its first lease. */
+  /** End of the latest hold: the time of its release or, while it is still held, the end of its first lease. */
   heldUntilMs: number;
-  /** Further entries of a reentrant owner, whose releases do not free the lock. */
+  /** Number of nested acquires of a reentrant lock. Their releases do not free the lock. */
   reentries: number;
   /** Another process has held the lock since the last cooldown. */
   isShared: boolean;
@@ -57,7 +66,8 @@ export class Turns {
       turn.reentries -= 1;
       return;
     }
-    // The holder was a call of this client that does not wait, so the refusals did not come from another process.
+    // No grant was recorded, so the holder was a call of this client without `waitMs`. That call caused the refusals,
+    // and not another process.
     if (turn.grantedMs === undefined) turn.isShared = false;
     else turn.busyMs += nowMs - turn.grantedMs;
     turn.grantedMs = undefined;

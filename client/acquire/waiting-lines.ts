@@ -12,27 +12,32 @@ export interface Waiter {
 }
 
 interface Line {
-  /** In the order in which they began to wait. */
+  /** The waiters, oldest first. */
   readonly waiters: Set<Waiter>;
   /** The lock's expiry on Redis's clock, and when it was first seen. Another expiry means a new holder or a renewal. */
   expiry?: { readonly serverMs: number; readonly seenMs: number };
-  /** How long the previous expiry was seen. */
+  /** How long the previous expiry stayed unchanged. It estimates the length of the previous hold. */
   previousHoldMs?: number;
 }
 
-/** One client's waiters for each lock. Without this, a waiter would notice a free lock only after its random backoff. */
+/**
+ * Keeps one client's waiting calls in a FIFO line for each lock, so that a release by this client wakes the first
+ * waiter at once. Otherwise the waiter would notice the free lock only after its random backoff.
+ */
 export class WaitingLines {
   readonly turns = new Turns();
   readonly #byLock = new Map<string, Line>();
 
-  /** Safe to repeat; the waiter keeps its position. @param lock the lock id */
+  /**
+   * Adds a waiter to the end of the line. A waiter that is already in line keeps its position. @param lock the lock id
+   */
   join(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
     if (line) line.waiters.add(waiter);
     else this.#byLock.set(lock, { waiters: new Set([waiter]) });
   }
 
-  /** Safe for a waiter that never joined. */
+  /** Removes a waiter from the line. Safe for a waiter that never joined. */
   leave(lock: string, waiter: Waiter): void {
     const line = this.#byLock.get(lock);
     if (line === undefined) return;
@@ -42,7 +47,7 @@ export class WaitingLines {
     else if (wasFirst) this.first(lock)?.onFirst();
   }
 
-  /** The longest waiter. */
+  /** The waiter that has waited longest. */
   first(lock: string): Waiter | undefined {
     return this.#byLock.get(lock)?.waiters.values().next().value;
   }

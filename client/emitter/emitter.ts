@@ -1,3 +1,6 @@
+// The interface between a lock client and its emitter, which delivers the client's events, usually to the exporter.
+// While locks are held, the HTTP emitter also sends heartbeats, which show the exporter that the holder is alive.
+
 import type { BatchKey, Hold } from '../../contract/wire/batch.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 
@@ -8,9 +11,15 @@ export const DEFAULT_CLOSE_MS = 1000;
 
 /** An event that was emitted and is not built yet. */
 export interface PendingEvent {
-  /** Urgent events (losses, not-owned answers) are sent at once. Others may wait up to 250 ms to be batched. */
+  /**
+   * Urgent events, such as a loss or an `expired` or `stolen` outcome, are sent at once. Others may wait up to 250 ms
+   * to be batched.
+   */
   readonly urgent: boolean;
-  /** The event's lock id, which selects its shard. Without it, an emitter with shards builds the event at once. */
+  /**
+   * The event's lock id, which selects the exporter shard. If absent, a sharded emitter calls `encode()` at once to get
+   * the id.
+   */
   readonly lock?: string;
   /** The entry for the batch's `keys`, if the exporter needs the key to name the lock. */
   readonly batchKey?: BatchKey | undefined;
@@ -46,15 +55,21 @@ export interface EventServer {
 
 /** The state of the lock client that an emitter reads to build batches. No member ever throws. */
 export interface EmitterSource {
-  /** Name of the store that the locks live in. */
+  /** Configured name of the Redis deployment and database that the locks are in. */
   readonly store: string;
   /** True if the user chose the store. */
   readonly isStoreSet?: true | undefined;
   /** Database of the locks, if it is known. */
   readonly db?: number | undefined;
-  /** How long an ended hold may stay among `holds()`, while its release is in flight. */
+  /**
+   * The client's time limit for one Redis command. A finished hold may stay in `holds()` this long, while its release
+   * is in flight.
+   */
   readonly commandTimeoutMs: number;
-  /** The server that is current now. An event that names no server means the one that was current when it was emitted. */
+  /**
+   * The Redis server that the client is connected to now. An event without `serverId` belongs to the server that was
+   * current when it was emitted.
+   */
   server(): EventServer;
   /**
    * All locks held now. Iteration may span several turns of the event loop: each hold is read when it is reached, and
@@ -87,7 +102,10 @@ export interface EventChannel {
 
 /** Destination of the events of lock clients. Each lock client opens one channel. */
 export interface Emitter {
-  /** The process. A lock client names a connection of `createLockConnection` after it, and leaves notes of losses only with it. */
+  /**
+   * Identifies this process. The lock client uses it as the name of a connection from `createLockConnection`. Without
+   * it, the client does not record lost locks in Redis.
+   */
   readonly sender?: { readonly app: string; readonly instance: string };
   open(source: EmitterSource): EventChannel;
 }

@@ -3,8 +3,8 @@ import type { EmitterSource, EventServer, PendingEvent } from './emitter.js';
 /** Default bound of a queue: a minute of outage at 80 locks a second. */
 export const DEFAULT_QUEUE_LIMIT = 10_000;
 /**
- * All holds may emit an event, such as a renewal or release, in one turn of the event loop, before anything can be sent.
- * Two per hold, because the next burst may arrive before the previous one is sent.
+ * Queue capacity for each held lock. All holds may emit an event, such as a renewal or release, in one turn of the
+ * event loop, before anything can be sent. It is 2, because the next burst may arrive before the previous one is sent.
  */
 const EVENTS_PER_HOLD = 2;
 /** The list is compacted when it has this many more empty slots than events. */
@@ -16,7 +16,10 @@ const SPARE_SLOTS = 1000;
  */
 class QueuedEvent {
   readonly event: PendingEvent;
-  /** The server at the time of `emit`. It applies unless the event names another. */
+  /**
+   * The Redis server that the client was connected to at `emit`. The event belongs to it, unless it has its own
+   * `serverId`.
+   */
   readonly server: EventServer | undefined;
 
   constructor(event: PendingEvent, server: EventServer | undefined) {
@@ -31,15 +34,15 @@ class QueuedEvent {
  */
 export class EventQueue {
   readonly #limit: number;
-  /** Undefined for a fixed limit. */
+  /** Gives the number of held locks, with which the capacity grows. Undefined if the limit is fixed. */
   readonly #source: Pick<EmitterSource, 'holdCount'> | undefined;
   /** Current maximum number of events. */
   #capacity: number;
   /** A slot is empty once its event was taken or evicted. */
   #slots: (QueuedEvent | undefined)[] = [];
-  /** No event is before this slot. */
+  /** Index at which the search for the oldest event starts. All earlier slots are empty. */
   #oldest = 0;
-  /** Only urgent events are before this slot. */
+  /** Index at which the search for an event to evict starts. All earlier slots are empty or have urgent events. */
   #oldestOrdinary = 0;
   #length = 0;
   #urgentCount = 0;
@@ -78,7 +81,11 @@ export class EventQueue {
     return events;
   }
 
-  /** Adds an event. @returns false if an event was dropped: the oldest ordinary one, this one, or the oldest of all */
+  /**
+   * Adds an event. A full queue drops its oldest event that is not urgent. If all are urgent, it drops the oldest for a
+   * new urgent event, and otherwise the new event.
+   * @returns false if an event was dropped
+   */
   push(event: PendingEvent, server?: EventServer): boolean {
     const isFull = this.#isFull();
     if (isFull && !this.#evictFor(event)) return false;
@@ -105,7 +112,10 @@ export class EventQueue {
     this.#capacity = this.#limit;
   }
 
-  /** The capacity shrinks only when the queue is empty, because the releases of ended holds are still queued. */
+  /**
+   * Grows the capacity with the number of holds, and checks whether it is reached. The capacity shrinks only when the
+   * queue is empty, because the release events of ended holds still need the space.
+   */
   #isFull(): boolean {
     if (this.#source) this.#capacity = Math.max(this.#capacity, EVENTS_PER_HOLD * this.#source.holdCount());
     return this.#length >= this.#capacity;

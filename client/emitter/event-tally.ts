@@ -9,11 +9,11 @@ export interface ChannelStats {
   readonly emitted: number;
   /** Accepted by the exporter. */
   readonly accepted: number;
-  /** Delivered, but found invalid by the exporter, one by one. */
+  /** Delivered, but rejected by the exporter as invalid. */
   readonly rejected: number;
   /** Never delivered, by reason. Reasons without drops are left out. */
   readonly dropped: Readonly<Partial<Record<DropReason, number>>>;
-  /** Not settled yet; the batch in flight is included. */
+  /** Not yet accepted, rejected or dropped. Includes the batch in flight. */
   readonly queued: number;
 }
 
@@ -53,7 +53,7 @@ export class EventTally {
     this.#dropTotal += count;
   }
 
-  /** Drops by reason, cumulative: the envelope's `dropped`. */
+  /** Cumulative drops by reason, for the `dropped` field of a batch. */
   dropped(): Partial<Record<DropReason, number>> {
     return { ...this.#dropped };
   }

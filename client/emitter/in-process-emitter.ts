@@ -23,7 +23,10 @@ export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 
 /** The queue limit for a slow sink, and the handler for its failures. */
 export interface InProcessEmitterOptions {
-  /** Maximum events kept while the sink is busy. Default 10,000. Without this option, two for each held lock if that is more. */
+  /**
+   * Maximum events kept while the sink is busy. Default 10,000. Without this option, two for each held lock are kept if
+   * that is more.
+   */
   readonly queueLimit?: number;
   /** For tests. */
   readonly clock?: Clock;

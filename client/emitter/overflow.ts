@@ -3,8 +3,8 @@ import type { Warnings } from '../warnings.js';
 import type { EventTally } from './event-tally.js';
 
 /**
- * The exporter counts as slow after this chain of short timers. Each timer needs a turn of the event loop in which the
- * answer could have been read, so a process that blocks its own event loop does not blame the exporter.
+ * The exporter counts as slow if it has not responded after this many short timers in a row. One long timer would blame
+ * the exporter when this process blocks its own event loop. Between short timers, Node gets to read the response.
  */
 const SLOW_AFTER = { timers: 10, eachMs: 10 };
 
@@ -40,7 +40,7 @@ export class Overflow {
   }
 
   /**
-   * The exporter answered, or the batch was given up.
+   * The exporter responded, or the batch was given up.
    * @param sent number of events in the batch
    * @param kept number of events in the queue
    */
@@ -50,7 +50,7 @@ export class Overflow {
     this.#isBehind = false;
   }
 
-  /** @param kept number of events in the queue */
+  /** Counts one dropped event under its cause, and warns. @param kept number of events in the queue */
   drop(kept: number): void {
     const exporter = `redis-lock-exporter at ${this.#address}`;
     const full = `the queue of ${kept} is full, and the oldest are dropped`;

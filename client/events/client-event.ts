@@ -6,11 +6,11 @@ import type { PendingEvent } from '../emitter/emitter.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import type { LockName } from './lock-name.js';
 
-/** Redis's clock when it answered, and which server that was. */
+/** Redis's clock when it replied, and which server that was. */
 export interface ServerStamp {
   readonly serverUs: number;
   readonly redisRun: RedisRun;
-  /** For a release: Redis's clock when the work settled, as a lower bound. */
+  /** For a release: Redis's clock when the work finished, as a lower bound. */
   readonly settledUs?: number | undefined;
 }
 
@@ -44,7 +44,10 @@ type AddedField =
 /** Fields that the code which reports the event fills in. */
 export type EventFields<Event = LockEvent> = Event extends LockEvent ? Omit<Event, AddedField> : never;
 
-/** Outcomes that say "you do not own this lock", or that a late write or a second run got through. */
+/**
+ * Outcomes that are sent at once: the lock is no longer owned (`expired`, `stolen`), the storage refused a stale
+ * fencing token (`rejected`), or a business action took effect twice (`unabsorbed`).
+ */
 const URGENT_OUTCOMES: ReadonlySet<string> = new Set(['expired', 'stolen', 'rejected', 'unabsorbed']);
 
 /**
@@ -57,7 +60,9 @@ export class ClientEvent implements PendingEvent {
   readonly #event: Record<string, unknown>;
   readonly #atMs: number;
   readonly #server: ServerStamp | undefined;
-  /** The Redis run at the time of the event. The event's batch names this server. */
+  /**
+   * The Redis server that the client was connected to at the time of the event. The event's batch names this server.
+   */
   readonly #current: RedisRun;
 
   constructor(
@@ -79,7 +84,10 @@ export class ClientEvent implements PendingEvent {
     return this.#subject.name.lock;
   }
 
-  /** A call that met a holder always has its key, because the lock may be hot, and this client may seldom get it. */
+  /**
+   * The lock's key, if it should be sent with the batch. A contended acquire always sends it, because the exporter
+   * needs the key of a hot lock, and this client may seldom get a grant, whose event would carry the key.
+   */
   get batchKey(): BatchKey | undefined {
     const { name } = this.#subject;
     const { kind, outcome, attempts } = this.#event;
@@ -88,7 +96,7 @@ export class ClientEvent implements PendingEvent {
     return wasRefused ? name.requiredBatchKey : name.batchKey;
   }
 
-  /** Returns the same object each time. */
+  /** Completes the event with its common fields. Returns the same object each time. */
   encode(): LockEvent {
     const { name, owner, fence, form } = this.#subject;
     const event = this.#event;
@@ -104,8 +112,9 @@ export class ClientEvent implements PendingEvent {
   }
 
   /**
-   * Adds Redis's clock, and the server's id if the batch names another server. Adds nothing for an unidentified server of
-   * another run, because its time would be compared with times of another clock.
+   * Adds the Redis timestamps, and `serverId` if they come from another server than the batch names. If they come from
+   * an earlier connection whose server id is unknown, adds nothing, because the exporter might compare times of two
+   * clocks.
    */
   #addServer(event: Record<string, unknown>, { serverUs, settledUs, redisRun }: ServerStamp): void {
     const isOther = redisRun !== this.#current;

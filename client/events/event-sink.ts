@@ -33,8 +33,8 @@ export class EventSink {
 
   /**
    * Emits an event with the current time. Never throws, even if a custom emitter does.
-   * @param server set if the event comes from an answer of Redis
-   * @param first gets the event before any subscriber, which may end the process
+   * @param server set if the event comes from a reply of Redis
+   * @param first called with the event before the diagnostics subscribers, because a subscriber may end the process
    */
   emit(
     subject: EventSubject,
@@ -59,11 +59,14 @@ export class EventSink {
     try {
       this.#channel.holdsChanged();
     } catch {
-      // As above.
+      // A faulty channel must not affect the lock.
     }
   }
 
-  /** Waits until the losses so far are posted. Each is awaited once, so a dead exporter does not delay later calls. */
+  /**
+   * Waits until the loss events so far are posted. Only a new loss starts a new wait, so a dead exporter does not delay
+   * later calls.
+   */
   flushLosses(): Promise<void> | undefined {
     if (this.#hasNewLoss) this.#flushingLosses = this.#flushUrgent();
     this.#hasNewLoss = false;
@@ -74,7 +77,7 @@ export class EventSink {
     try {
       await this.#channel.flushUrgent?.();
     } catch {
-      // As above.
+      // A faulty channel must not affect the lock.
     }
   }
 
@@ -83,7 +86,7 @@ export class EventSink {
     try {
       await this.#channel.flush?.(timeoutMs);
     } catch {
-      // As above.
+      // A faulty channel must not keep the client from closing.
     }
   }
 
@@ -91,7 +94,7 @@ export class EventSink {
     try {
       await this.#channel.close(timeoutMs);
     } catch {
-      // As above.
+      // A faulty channel must not keep the client from closing.
     }
   }
 

@@ -1,3 +1,7 @@
+// Derives the names of a lock from its key: the lock id (a hash of the key and of `store`, the name of the Redis), and
+// the resource (the label that groups locks in metrics). A resource or store that the user did not choose is only a
+// guess. The client then sends the key with its events, so that the exporter can replace the guess.
+
 import { includesRandomId, replacePossibleIds } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
 import {
@@ -20,17 +24,23 @@ const MAX_CACHED_NAMES = 2048;
 
 /** The names that the exporter may replace with its own. */
 interface Guesses {
-  /** Gives only the names that the user chose, and `default` for other keys. Absent: the user chose all. */
+  /**
+   * Returns a key's resource if the user chose it by a rule or prefix, and otherwise `default`. If absent, every
+   * resource counts as chosen.
+   */
   readonly classifyChosen?: ResourceClassifier | undefined;
-  /** The exporter may have another name for the store, and then needs each key for its lock id. Default false. */
+  /**
+   * True if the exporter may use another name for the store. It then needs each key to recompute the lock id. Default
+   * false.
+   */
   readonly mayChangeStore?: boolean;
 }
 
 /** All names of one lock. Digests are computed on first use, because an acquire can be sent without them. */
 export class LockName implements LockLabel {
-  /** As given by the caller, and as sent: ioredis puts its `keyPrefix` in front. */
+  /** The key as the caller gave it, without the `keyPrefix` that ioredis adds. */
   readonly key: LockKey;
-  /** As Redis stores it. */
+  /** The key as Redis stores it, with the `keyPrefix`. */
   readonly fullKey: LockKey;
   readonly #store: string;
   readonly #keyPrefix: string;
@@ -59,7 +69,7 @@ export class LockName implements LockLabel {
     this.#classify = classify;
   }
 
-  /** Name of the fence key, as sent. */
+  /** Name of the key that stores the lock's fencing token, without the `keyPrefix`. */
   get fenceKey(): LockKey {
     this.#fenceKey ??= fenceKey(this.fullKey, this.#keyPrefix);
     return this.#fenceKey;
@@ -75,19 +85,21 @@ export class LockName implements LockLabel {
     return this.#resource;
   }
 
-  /** Prefixes and rules may be written for the key as stored, or as the application knows it. */
+  /** Classifies the key with the `keyPrefix`, and then without it, because users may write their rules for either. */
   #findResource(classify: ResourceClassifier): string {
     const resource = classify(this.fullKey);
     return resource === DEFAULT_RESOURCE && this.#keyPrefix !== '' ? classify(this.key) : resource;
   }
 
-  /** The key for the batches with this lock's events. Undefined if the exporter would change no name. */
+  /**
+   * The key to send with this lock's events. Undefined if the exporter would change neither the resource nor the store.
+   */
   get batchKey(): BatchKey | undefined {
     if (this.#batchKey === undefined) this.#batchKey = this.#findBatchKey();
     return this.#batchKey ?? undefined;
   }
 
-  /** As {@link batchKey}, but also if no name would change. Undefined for a key that is too long. */
+  /** As {@link batchKey}, but set even if the exporter would change no name. Undefined for a key that is too long. */
   get requiredBatchKey(): BatchKey | undefined {
     const { keyBase64 } = this;
     if (keyBase64 !== undefined) this.#bareKey ??= { keyBase64 };
@@ -96,10 +108,12 @@ export class LockName implements LockLabel {
 
   #findBatchKey(): BatchKey | null {
     const { classifyChosen, mayChangeStore } = this.#guesses;
-    // The exporter reads a plain word after `lock:` as the client does. It removes ids from other names.
+    // For a plain word, such as `stock` in `lock:stock:1`, the exporter would find the same resource and needs no key.
+    // It may rename other resources, by removing ids from them.
     const { resource } = this;
     const isWord = resource !== DEFAULT_RESOURCE && !/\d/.test(resource);
-    // The key tells the exporter whether such a word was chosen.
+    // If the word looks like a random id, always send the key. `guessedResource` then shows whether the user chose the
+    // word.
     const isLikeId = isWord && includesRandomId(resource);
     const isPlain = this.#keyPrefix === '' && isWord && !isLikeId;
     const isGuessed = !isPlain && classifyChosen && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
@@ -152,7 +166,10 @@ export class LockNames {
   }
 }
 
-/** Equal for keys of one resource. Where the exporter names the resource, the keys may differ only in their ids. */
+/**
+ * Returns a string that is equal for the keys of one resource. If the resource is only a guess, this is the key with
+ * its ids replaced by `*`.
+ */
 export function resourceGroupOf({ resource, batchKey, key }: LockName): string {
   return batchKey?.guessedResource === undefined ? resource : replacePossibleIds(String(key));
 }

@@ -14,7 +14,7 @@ export type OnResult<Held> = (result: AcquireResult<Held>, label: LockLabel) => 
 
 type Answer<Held> = Parameters<OnResult<Held>>;
 
-/** The steps in which the forms of locks differ. */
+/** The steps that each lock type (plain, reentrant, fair and so on) implements in its own way. */
 export interface Form<Key, Held, Options> {
   /** Checks the options. */
   plan(key: Key, options: Options | undefined): AcquirePlan;
@@ -26,7 +26,7 @@ export interface Form<Key, Held, Options> {
   readonly tracer?: LockTracer | undefined;
 }
 
-/** The three ways to take a lock, the same for every form. */
+/** The three ways to take a lock, the same for every lock type. */
 export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = AcquireOptions> {
   readonly #form: Form<Key, Held, Options>;
 
@@ -36,7 +36,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   /**
-   * One attempt to take a lock. Every outcome is a value; never waits for a lock that is held.
+   * Makes one attempt to take a lock, and never waits for a lock that is held. A failure is returned, not thrown.
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
   tryAcquire(key: Key, options?: Options): Promise<AcquireResult<Held>> {
@@ -67,12 +67,12 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   /**
-   * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result,
-   * after Redis has answered the release. After a loss it rejects only when that loss is posted, or after the emitter's
-   * `exitFlushMs`, because the process may end on the error.
+   * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result, after
+   * Redis has replied to the release. If the lock was lost, it waits up to the emitter's `exitFlushMs` for the loss to
+   * reach the exporter before it rejects, because the error may end the process.
    * @throws any error of the work, even if the lease was also lost
-   * @throws LeaseLostError when the lease was lost, though the work resolved: with its `result`, and with the `release`, which
-   * is then not waited for
+   * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and the
+   *   promise of the `release`, which is not awaited
    * @throws AcquireError when the lock was not granted; the work was not started
    */
   async withLock<Result>(
@@ -86,7 +86,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     let whose: 'own' | 'others' = 'others';
     try {
       const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
-      // A `multi` ends like this when it has lost a key during its wait.
+      // A `multi` lock fails with `slow_reply` when it lost one key while it waited for another, so this call has a
+      // loss to flush.
       if (taken.outcome === 'timeout' && taken.reason === 'slow_reply') whose = 'own';
       if (taken.outcome !== 'acquired') throw errorOf(label, taken);
       const { lease } = taken;
@@ -96,7 +97,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
         result = await (spans ? spans.runInHold(run) : run());
       } finally {
         const released = lease.release();
-        // After a loss the answer is not awaited, because there is nothing left to protect.
+        // After a loss the reply is not awaited, because there is nothing left to protect.
         if (lease.loss === undefined) await released;
         if (lease.loss !== undefined) whose = 'own';
       }
@@ -119,7 +120,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     return this.#form.run ? this.#form.run(lease, plan, work) : work(lease);
   }
 
-  /** Takes a lock within its wait span. */
+  /** Acquires a lock, and ends the tracing span of the wait with the outcome. */
   async #takeIn(spans: CallSpans, key: Key, plan: AcquirePlan): Promise<Answer<Held>> {
     let answer: Answer<Held> | undefined;
     try {
@@ -139,13 +140,16 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 }
 
-/** Work that has lost its lock gets that loss, because an `AcquireError` would tell its caller that no work was started. */
+/**
+ * Chooses the error for a failed acquire. A nested acquire in work that has lost the lock throws that `LeaseLostError`,
+ * because an `AcquireError` would make the outer caller believe that no work was started.
+ */
 function errorOf(label: LockLabel, failure: AcquireFailure): Error {
   const isLostWork = failure.outcome === 'aborted' && failure.isInLostWork;
   return isLostWork && failure.cause instanceof LeaseLostError ? failure.cause : acquireError(label, failure);
 }
 
-/** A form whose rules are all in its scripts. @param form undefined for the plain lock */
+/** Builds a lock type whose logic is entirely in its Lua scripts. @param form undefined for the plain lock */
 export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, Lease, AcquireOptions> {
   return {
     plan: (_, options) => core.plan(options, form),

@@ -13,10 +13,16 @@ import type { LockScripts } from '../../lua/scripts.js';
 import type { Masters } from './masters.js';
 import { type Question, type Verdict, vote } from './vote.js';
 
-/** The masters keep a lock this much longer than its holder relies on, because their clocks may run faster. */
+/**
+ * The masters get a lease that is longer by this fraction plus `DRIFT_MS`, because their clocks may run faster than the
+ * holder's.
+ */
 const DRIFT_SHARE = 0.01;
 const DRIFT_MS = 2;
-/** Callers who split the masters between them wait this long for a silent master, before they release and try again. */
+/**
+ * How long an acquire waits for the remaining masters when a majority has replied but the vote is split. After that it
+ * counts as refused, and the caller releases its grants and may try again.
+ */
 const TIE_BREAK_MS = 100;
 
 type AnyReply = AcquireReply | RenewReply | ReleaseReply;
@@ -31,7 +37,7 @@ export class MajorityScripts implements LockScripts {
   readonly #clock: Clock;
   readonly #originMs: number;
 
-  /** @param scripts for one master */
+  /** @param scripts the scripts that run on a single master */
   constructor(masters: Masters, scripts: LockScripts, clock: Clock) {
     this.#masters = masters;
     this.#scripts = scripts;
@@ -40,8 +46,8 @@ export class MajorityScripts implements LockScripts {
   }
 
   /**
-   * Each master that grants the lock proposes a fence. The highest is stored on all of these masters before the grant
-   * counts. Every later majority includes one of them, so its fence is higher.
+   * Acquires the lock in two rounds. First, each master that grants it proposes a fencing token. Then the highest token
+   * is stored on all of these masters. Every later majority includes one of them, so later tokens are higher.
    */
   async acquire(_: unknown, args: AcquireArgs): Promise<AcquireReply> {
     const granted = await this.#vote('granted', {
@@ -119,7 +125,7 @@ function wrongTypeOf(replies: readonly AnyReply[]): WrongType | undefined {
   return replies.every((reply) => reply.word === 'wrong_type') ? replies[0] : undefined;
 }
 
-/** `null` when no key has an expiry. */
+/** The shortest remaining lease among the replies; `null` when no key has an expiry. */
 function leastLeftMs(replies: readonly AnyReply[]): number | null {
   const left = replies.flatMap((reply) => ('leftMs' in reply ? (reply.leftMs ?? []) : 0));
   return left.length === 0 ? null : Math.min(...left);

@@ -12,8 +12,9 @@ import {
 const MIN_MASTERS = 3;
 
 /**
- * The independent masters of a Redlock as one connection, which is ready while a majority is. It acts as a cluster, because
- * the client then asks for no server id and expects commands to be resent after `-node`.
+ * Presents the independent masters of a Redlock as one connection, which is ready while a majority is. It poses as an
+ * ioredis Cluster. The client then does not ask it for a server id, and knows from its `-node` event that a master has
+ * disconnected and commands may be resent.
  */
 export class Masters extends EventEmitter implements LockConnection {
   readonly isCluster = true;
@@ -39,7 +40,7 @@ export class Masters extends EventEmitter implements LockConnection {
       : 'connecting';
   }
 
-  /** Follows the states of the masters, and connects those that wait for a first command. */
+  /** Listens to the state changes of the masters' connections, and opens those with `lazyConnect`. */
   start(): void {
     for (const master of this.all) this.#follow(master);
     void this.connect();
@@ -55,7 +56,7 @@ export class Masters extends EventEmitter implements LockConnection {
     return Promise.allSettled(lazy.map((master) => master.connect()));
   }
 
-  /** Commands are sent to the individual masters: see `MajorityScripts`. */
+  /** These methods always reject, because `MajorityScripts` sends commands to the individual masters. */
   readonly evalsha = refuse;
   readonly eval = refuse;
   readonly info = refuse;
@@ -70,7 +71,8 @@ export class Masters extends EventEmitter implements LockConnection {
     const onError = (error: Error): void => {
       if (this.listenerCount('error') === 0) return;
       const ready = `${this.all.filter(isReady).length} of ${this.all.length} masters are connected`;
-      // A reply of Redis, such as a refused password, is recognised by its first word.
+      // Pass an error reply of Redis, such as WRONGPASS, on unchanged, because it is later classified by its first
+      // word.
       this.emit('error', error.name === 'ReplyError' ? error : new Error(`Only ${ready}: ${error.message}`));
     };
     const listeners = { ready: onChange, close: onChange, end: onChange, error: onError };

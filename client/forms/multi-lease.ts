@@ -20,7 +20,7 @@ export class MultiLease implements AsyncDisposable {
   }
 
   /**
-   * The lease of one key, for its `fence`: each lock has its own.
+   * Returns the lease of one key. Use it to read `fence`, because each lock has its own fencing token.
    * @throws RedisLockError `invalid_option` for a key that is not in the set
    */
   of(key: LockKey): Lease {

@@ -16,7 +16,10 @@ const FRESH_SHARE = 0.9;
 
 type Names = readonly [LockName, ...LockName[]];
 
-/** Several locks, all or none. Every caller takes them in the order of their bytes, so no two callers wait for each other. */
+/**
+ * The `multi` lock type, which acquires several locks, all or none. Every caller takes the keys in byte order, so two
+ * callers cannot deadlock.
+ */
 export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease, AcquireOptions> {
   return {
     plan(_, options) {
@@ -51,15 +54,18 @@ async function takeAll(
 ): Promise<Parameters<OnResult<MultiLease>>> {
   const { clock } = core.context;
   const startMs = clock.monoMs();
-  // A call counts once for each resource. One whose grants counted under another name would show nothing but failures.
+  // The metrics count the call once for each resource, at the last key of that resource. If it counted only once in
+  // all, the other resources would show their failures but never a success.
   const lastOfResource = new Set(new Map(names.map((name) => [resourceGroupOf(name), name])).values());
   const leases: Lease[] = [];
   const set = new MultiLease(leases);
   const stopRenewing = plan.watchdog ? undefined : keepRenewed(set, plan.leaseMs, clock);
   for (const name of names) {
-    // Never 0 for a waiting call, whose failure would otherwise count as a harmless try.
+    // Each key gets the rest of `waitMs`, but a waiting call keeps at least 1 ms. With 0, its timeout would be reported
+    // as a harmless contended try.
     const waitMs = Math.max(Math.min(1, plan.waitMs), plan.waitMs - (clock.monoMs() - startMs));
-    // `maxHoldMs` of the set counts from its last grant.
+    // Earlier keys get the remaining wait on top of `maxHoldMs`, because the limit of the set counts from its last
+    // grant.
     const maxHoldMs = plan.maxHoldMs + (name === names.at(-1) ? 0 : waitMs);
     const result = await new Promise<AcquireResult>((resolve) =>
       core.take(name, { ...plan, waitMs, maxHoldMs, isPartial: !lastOfResource.has(name) }, resolve),

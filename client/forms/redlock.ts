@@ -17,7 +17,7 @@ export interface RedlockOptions extends Omit<LockClientOptions, 'redis' | 'queue
  * Acquires each lock on a majority of independent masters, so that locks survive the failure of a minority.
  *
  * This makes nothing absolutely safe. It assumes that no master's clock jumps or runs more than 1 % fast, that a master which
- * lost its data stays down for the longest lease, and that no holder pauses beyond its lease. Let the storage check the fence.
+ * lost its data stays down for the longest lease, and that no holder pauses beyond its lease. Let the storage check the fencing token.
  */
 export class Redlock extends Locks implements AsyncDisposable {
   readonly #core: ClientCore;

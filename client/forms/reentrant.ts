@@ -9,13 +9,17 @@ import { type Form, scriptedForm } from './locks.js';
 /** Options of a reentrant lock, besides `AcquireOptions`. */
 export interface ReentrantOptions extends AcquireOptions {
   /**
-   * Calls with the same owner enter together, from any process: use a text that is unique to the task, such as a UUID.
-   * Default: the owner of the `withLock` of this key around the call. Without one, the call is a new owner.
+   * Calls with the same owner may hold the lock together, from any process. Use a string that is unique to the task,
+   * such as a UUID. Default: the owner of the enclosing `withLock` of this key. Outside such a `withLock`, the call is
+   * a new owner.
    */
   owner?: string;
 }
 
-/** Locks that their owner may enter again. Each entry is a hold of its own, and the lock is free when the last has ended. */
+/**
+ * The reentrant lock type, which an owner may acquire again while holding it. Each acquire is a separate hold, and the
+ * lock is free when the last hold has ended.
+ */
 export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantOptions> {
   return {
     ...scriptedForm(core, 'reentrant'),
@@ -27,9 +31,11 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
         return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
       const outerPlan = outer.grant.plan;
       const outerLeftMs = Math.floor(outer.remainingMs());
-      // A renewal may have moved the limit of the outer watchdog.
+      // Read the outer hold's current limit instead of its option, because `renew()` may have extended the default
+      // `maxHoldMs`.
       const outerLimitMs = outerPlan.watchdog ? outer.term.maxHoldEndMs - outer.now() : 0;
-      // Otherwise an inner entry would report a loss while its owner still has the lock.
+      // The inner hold inherits the outer hold's watchdog and lasts at least as long. Otherwise it would report a loss
+      // while its owner still has the lock.
       return {
         ...plan,
         ownerDigest: outerPlan.ownerDigest,

@@ -2,14 +2,17 @@ import type { Clock, Timer } from '../../contract/clock.js';
 import { isReady, type LockConnection } from '../redis/lock-connection.js';
 import { setImmediate } from '../scheduling/real-time.js';
 
-/** One question to several masters. */
+/** One command that is sent to all masters of a Redlock. Each reply counts as a yes or a no. */
 export interface Question<Reply, Yes extends Reply> {
   readonly masters: readonly LockConnection[];
   /** Number of masters that must say yes. */
   readonly needed: number;
   readonly ask: (master: LockConnection) => Promise<Reply>;
   readonly isYes: (reply: Reply) => reply is Yes;
-  /** Once `needed` masters have replied but disagree, the others get this time, and then the answer is no. Default: no limit. */
+  /**
+   * How long to wait for the other masters once `needed` have replied but disagree. Then the verdict is no. Default: no
+   * limit.
+   */
   readonly tieBreakMs?: number;
 }
 
@@ -18,8 +21,8 @@ export type Verdict<Reply, Yes> =
   | { readonly isYes: false; readonly replies: readonly Reply[] };
 
 /**
- * Asks all masters at once, and resolves as soon as the answer is certain, so that a slow minority delays nobody.
- * Rejects with the error of a master when failures leave the answer open.
+ * Asks all masters at once, and resolves as soon as the verdict is certain, so that a slow minority delays nobody.
+ * Rejects with the error of a master if too many have failed to reach a verdict.
  */
 export function vote<Reply, Yes extends Reply>(
   { masters, needed, ask, isYes, tieBreakMs }: Question<Reply, Yes>,
@@ -38,11 +41,13 @@ export function vote<Reply, Yes extends Reply>(
       if (yes.size >= needed) resolve({ isYes: true, replies: new Map(yes) });
       else if (no.length > masters.length - needed || (isTie && isComplete)) refuse();
       else if (isComplete) reject(errors.at(-1));
-      // The sockets are read once more, because this process may have been the slow one.
+      // `setImmediate` lets Node read the sockets before giving up, because replies may be waiting after a stall of
+      // this process.
       else if (isTie) tieBreak ??= clock.setTimer(() => setImmediate(refuse), tieBreakMs);
     };
     const askOne = async (master: LockConnection): Promise<void> => {
-      // ioredis might queue the command, and send it long after the call has ended.
+      // Do not send to a disconnected master, because ioredis might queue the command and send it long after the call
+      // has ended.
       if (!isReady(master)) throw new Error('The connection to a master is not ready');
       const reply = await ask(master);
       if (isYes(reply)) yes.set(master, reply);

@@ -18,22 +18,28 @@ export interface Grant extends SendTime {
   /** Redis's clock at the grant. */
   readonly grantUs: number;
   readonly time: ServerTime;
-  /** Holds of the lock at the grant, this one included. */
+  /** Number of holders of the lock at the grant, this one included. Above 1 only for read and reentrant locks. */
   readonly holders: number;
 }
 
 export interface FoundLoss {
   readonly by: LostBy;
-  /** Monotonic. */
+  /** Monotonic time at which the loss was detected. */
   readonly nowMs: number;
   readonly loopDelayMs: number;
-  /** The answer of Redis, if an answer revealed the loss. */
+  /** The reply of Redis, if a reply revealed the loss. */
   readonly answer: NotOwned | undefined;
-  /** The hold was given up at `maxHoldMs`, and its work has now outlived the key. */
+  /**
+   * Marks the second report of a hold: renewals stopped at `maxHoldMs`, and now the key is gone while the work still
+   * runs.
+   */
   readonly isAfterMaxHold?: true;
 }
 
-/** The members of `Hold` that its renewals, checks, release and registry use. They import this, and `Hold` imports them. */
+/**
+ * The members of `Hold` that its renewals, checks, release and registry use. The interface avoids an import cycle with
+ * `Hold`.
+ */
 export interface HeldLock extends RosterMember {
   readonly identity: HoldIdentity;
   readonly grant: Grant;

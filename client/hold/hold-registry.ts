@@ -5,15 +5,21 @@ import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { HeldLock } from './held-lock.js';
 import type { HoldingClient } from './overdue-holds.js';
 
-/** Shortest time between two searches for overdue holds, so that many losses in a row do not each scan all holds. */
+/**
+ * Shortest time between two searches for holds whose lease has ended, so that many losses in a row do not each scan all
+ * holds.
+ */
 const SEARCH_GAP_MS = 10;
 
-/** One client's holds, for heartbeats. A hold stays until its release is reported or it is forgotten, even if it is lost. */
+/**
+ * The locks that one client holds, which its heartbeats report to the exporter. Even a lost hold stays listed until its
+ * release is reported, or until the client stops waiting for that release.
+ */
 export class HoldRegistry implements HoldingClient {
   rosterIndex = NOT_LISTED;
   #nextSearchMs = Number.NEGATIVE_INFINITY;
   readonly #holds = new Roster<HeldLock>();
-  /** Entries of reentrant locks, by lock id and owner. */
+  /** The holds of reentrant locks, one for each acquire, by lock id and owner. */
   readonly #entries = new Map<string, Set<HeldLock>>();
   readonly #clients: Roster<HoldingClient>;
   readonly #onSooner: () => void;
@@ -22,7 +28,7 @@ export class HoldRegistry implements HoldingClient {
   #shortestMs = Number.POSITIVE_INFINITY;
 
   /**
-   * @param clients lists this registry while it has holds
+   * @param clients the process's list of clients that hold locks. This registry is in it while it has holds
    * @param onSooner called for a first hold, and for one with a shorter lease, because heartbeats may be due sooner
    */
   constructor(clients: Roster<HoldingClient>, onSooner: () => void) {
@@ -40,7 +46,9 @@ export class HoldRegistry implements HoldingClient {
     return false;
   }
 
-  /** Scans all holds, so call it once per heartbeat and not for each lock. */
+  /**
+   * Returns the shortest lease among the holds. Scans all holds, so call it once per heartbeat and not for each lock.
+   */
   findShortestLeaseMs(): number | undefined {
     if (this.#holds.size === 0) return undefined;
     let shortestMs = Number.POSITIVE_INFINITY;
@@ -78,7 +86,7 @@ export class HoldRegistry implements HoldingClient {
     return this.#holds.has(hold);
   }
 
-  /** One owner's entries of a reentrant lock whose work has not settled. */
+  /** One owner's holds of a reentrant lock whose work is still running. */
   entriesOf(lock: string, ownerDigest: string): HeldLock[] {
     return [...(this.#entries.get(lock + ownerDigest) ?? [])].filter(({ isSettled }) => !isSettled);
   }
@@ -150,7 +158,8 @@ function reportOf(
     grantUs: grant.grantUs,
     ...(id === undefined || id === current.id ? {} : { serverId: id }),
     leaseMs: term.leaseMs,
-    // Redis can reveal a loss before the deadline. If the loss event was dropped, only this 0 reports it.
+    // Report 0 for a lost hold even if its local deadline has not passed. If the loss event was dropped, this is the
+    // only way for the exporter to learn of the loss.
     leftMs: knownLoss === undefined ? Math.max(0, Math.round(term.endMs - nowMs)) : 0,
     renewals: term.renewals,
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),

@@ -1,7 +1,7 @@
 import type { Warnings } from '../warnings.js';
 import type { HeldLock } from './held-lock.js';
 
-/** Warns, once per resource, that a limit which nobody set has ended a hold. */
+/** Warns, once per resource, that the default `maxHoldMs` has ended a hold. */
 export function warnOfDefaultMaxHold({ identity, term, grant }: HeldLock, warnings: Warnings): void {
   const { resource } = identity.name;
   const message = `The watchdog gave up a lock of resource "${resource}" after ${Math.round(term.maxHoldEndMs - grant.sentMs)} ms, because maxHoldMs is not set and defaults to ten leases. Work that goes on is not protected. Set maxHoldMs above the slowest work.`;

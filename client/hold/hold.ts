@@ -19,7 +19,7 @@ import { runCheck } from './pre-commit-check.js';
 import { releaseHold } from './release.js';
 import { Renewals } from './renewals.js';
 
-/** Pause between two checks of a hold in doubt when Redis does not answer, in ms. */
+/** Pause before retrying a failed check of whether the lease survived a suspend of the machine, in ms. */
 const RETRY_CHECK_MS = 500;
 
 /** How long after the end of its lease the client waits for the release of a lost hold outside `withLock`, in ms. */
@@ -28,20 +28,22 @@ export const FORGET_AFTER_MS = 10_000;
 type HoldState = 'held' | 'lost' | 'settling' | 'ended';
 
 /**
- * One hold of one lock, from the grant to the answer of its release.
+ * One hold of one lock, from the grant to the reply to its release. "The work" is the application's code under the
+ * lock.
  *
  * - `held`: no loss is known. Renewals, checks and the local deadline are active.
- * - `lost`: the lease ended, or an answer said that the lock is not owned any more, while the work ran. Reported once, by an
- *   event and the signal. Nothing is renewed any more. After `maxHoldMs` the key still protects the work until it expires,
- *   and work that outlives it is reported once more.
- * - `settling`: the work has settled, and the release is in flight. A lost hold is released too, as Redis may know more.
- * - `ended`: the release was answered and reported, so heartbeats no longer include the hold.
+ * - `lost`: while the work ran, the lease ended or Redis replied that the lock is no longer owned. This is reported
+ *   once, by an event and the abort signal, and renewals stop. Reaching `maxHoldMs` also counts as a loss, although the
+ *   key protects the work until it expires. If the work is still running then, a second loss is reported.
+ * - `settling`: the work has finished, and the release is in flight. A lost hold is released too, because the reply may
+ *   show whether another owner got the lock.
+ * - `ended`: the result of the release was reported, so heartbeats no longer include the hold.
  *
- * The states follow in this order, and only `lost` can be skipped. If the machine may have slept through the end of the
- * lease, a hold is *in doubt*: still `held`, but not valid until Redis has confirmed it.
+ * The states follow in this order, and only `lost` can be skipped. If the machine may have been suspended past the end
+ * of the lease, a hold is *in doubt*: still `held`, but not valid until Redis has confirmed it.
  *
- * Outside `withLock`, a lost hold may never be released. It is *forgotten* soon after its lease: only its `Lease` still refers
- * to it, and can release it.
+ * Outside `withLock`, the application might never release a lost hold. So the hold is *forgotten* soon after its lease
+ * ends: the client stops tracking it, but its `Lease` can still release it.
  */
 export class Hold implements DeadlineItem, HeldLock {
   dueMs = 0;
@@ -77,7 +79,8 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.loopDelay.start(this.grant.time.receivedMs);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#renewals?.planNext();
-    // Work that only waits for its signal must still get it after the connection has ended.
+    // Keep the process alive during `withLock`. Otherwise, once the connection has closed, Node would exit before work
+    // that only waits for the abort signal gets it.
     if (this.grant.plan.isScoped) this.#keepAlive();
     // The machine may have slept while the grant was in flight.
     if (this.isInDoubt) void this.resolveDoubt();
@@ -92,22 +95,25 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#state === 'held';
   }
 
-  /** The work has settled; its release may still be in flight. */
+  /** The work has finished; its release may still be in flight. */
   get isSettled(): boolean {
     return this.#release !== undefined;
   }
 
-  /** End of `holdAtLeastMs`, even if the work ends earlier. Counts from the latest possible time of the grant. */
+  /**
+   * Monotonic time until which `holdAtLeastMs` keeps the lock, even if the work ends earlier. It counts from the
+   * arrival of the reply, which is the latest possible time of the grant.
+   */
   get keepUntilMs(): number {
     return this.grant.time.receivedMs + this.grant.plan.holdAtLeastMs;
   }
 
-  /** As `loss`, without reading the clock. */
+  /** The loss that was already detected. Unlike `loss`, it does not check the deadline. */
   get knownLoss(): LeaseLostError | undefined {
     return this.#loss;
   }
 
-  /** Reason of the loss, or undefined while the hold is not lost. Reads the clock. */
+  /** Reason of the loss, or undefined while the hold is not lost. Checks the deadline first. */
   get loss(): LeaseLostError | undefined {
     this.checkDeadline(this.now());
     return this.#loss;
@@ -141,7 +147,7 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.isHeld && this.sleptThroughMs() > 0;
   }
 
-  /** Asks Redis until its answer settles whether the lease outlasted a sleep. Never rejects. */
+  /** Repeats a check until Redis replies whether the lease survived a suspend of the machine. Never rejects. */
   resolveDoubt(): Promise<void> {
     this.#resolvingDoubt ??= this.#checkWhileInDoubt().finally(() => {
       this.#resolvingDoubt = undefined;
@@ -165,7 +171,7 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#renewals?.hurry();
   }
 
-  /** As {@link LeaseTerm.sleptThroughMs}, now. */
+  /** How long the machine may have been suspended, in ms, if that was enough to end the lease; otherwise 0. */
   sleptThroughMs(): number {
     const nowMs = this.now();
     return this.term.sleptThroughMs(nowMs, this.#context.clock.wallMs() - nowMs);
@@ -173,7 +179,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   onDue(nowMs: number): void {
     if (this.#state === 'lost') this.#onLostDue(nowMs);
-    // After a stall, the answer to a renewal may wait in the socket, which Node reads after its timers.
+    // Let Node read the socket first. After a stall, timers run before a waiting reply to the renewal is read.
     else if (this.#renewals?.isInFlight) setImmediate(() => this.checkDeadline(this.now()));
     else this.checkDeadline(nowMs);
   }
@@ -191,7 +197,7 @@ export class Hold implements DeadlineItem, HeldLock {
     else this.checkDeadline(nowMs);
   }
 
-  /** Reports the loss, once. Does nothing after the work has settled. */
+  /** Reports the loss, once. Does nothing after the work has finished. */
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void {
     if (!this.isHeld) return;
     this.#state = 'lost';
@@ -208,7 +214,10 @@ export class Hold implements DeadlineItem, HeldLock {
     else if (by === 'max_hold') this.#context.deadlines.set(this, expiryMs);
   }
 
-  /** The work is known to run. Reports its loss, also if it has outlived its key after it was given up at `maxHoldMs`. */
+  /**
+   * Reports any loss that is due. Call it only when the work is known to be running, because it also reports the second
+   * loss of a hold that reached `maxHoldMs` and whose key has since expired.
+   */
   stillWorks(nowMs: number): void {
     this.checkDeadline(nowMs);
     if (!this.isOnlyGivenUp || this.#state !== 'lost' || nowMs < this.#keyEndMs()) return;
@@ -216,32 +225,41 @@ export class Hold implements DeadlineItem, HeldLock {
     this.reportLoss({ by: 'deadline', nowMs, loopDelayMs, answer: undefined });
   }
 
-  /** It has reached `maxHoldMs`, and its work is not known to have run without the key. */
+  /**
+   * True if the hold counts as lost only because it reached `maxHoldMs`. Its work is not known to have outlasted the
+   * key.
+   */
   get isOnlyGivenUp(): boolean {
     return this.#loss?.by === 'max_hold' && !this.#hasOutlivedKey;
   }
 
-  /** This hold, or all unreleased entries of its owner if it is reentrant. */
+  /** For a reentrant lock, all unreleased holds of the same owner. Otherwise only this hold. */
   entries(): readonly HeldLock[] {
     const { ownerDigest } = this.grant.plan;
     return ownerDigest ? this.#context.holds.entriesOf(this.identity.name.lock, ownerDigest) : [this];
   }
 
-  /** Lets the hold last until `endMs`, unless the caller has set `maxHoldMs`. */
+  /** Extends the default `maxHoldMs` limit to `endMs`. A limit that the caller has set is not changed. */
   allowUntil(endMs: number): void {
     if (!this.isHeld || this.grant.plan.isMaxHoldSet) return;
     this.term.allowUntil(endMs);
     this.#context.deadlines.set(this, this.term.endMs);
   }
 
-  /** For a closing client, which does not wait for the release of an expired lease, or keep the process alive for work. */
+  /**
+   * Called when the client closes. From then on the hold is forgotten as soon as its lease expires, and running work no
+   * longer keeps the process alive.
+   */
   forgetAtExpiry(): void {
     this.#forgetAfterMs = 0;
     if (this.isHeld) this.#letExit();
     if (this.#state === 'lost' && !this.grant.plan.isScoped) this.#onLostDue(this.now());
   }
 
-  /** The key of a reentrant lock lasts as long as any entry of its owner. */
+  /**
+   * Monotonic time at which the key expires. For a reentrant lock, that is the latest lease end among its owner's
+   * holds.
+   */
   #keyEndMs(): number {
     return this.entries().reduce((endMs, { term }) => Math.max(endMs, term.leaseEndMs), this.term.leaseEndMs);
   }
@@ -283,16 +301,17 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#awaited(runCheck(this.#context, this));
   }
 
-  /** Releases the lock after the work has settled. Repeated calls share one answer. Never rejects. */
+  /** Releases the lock after the work has finished. Repeated calls share one result. Never rejects. */
   release(): Promise<ReleaseResult> {
     const nowMs = this.now();
-    // Before sending, because a listener of the signal may release too, and must share the answer.
+    // Report a loss before `#release` is read, because an abort listener may call `release()` too, and both calls must
+    // share one command.
     this.stillWorks(nowMs);
     this.#release ??= this.#sendRelease(nowMs);
     return this.#release;
   }
 
-  /** The release has its answer, and was reported. */
+  /** Called when the result of the release has been reported. Removes the hold from the client. */
   ended(): void {
     this.#state = 'ended';
     this.#letExit();
@@ -311,7 +330,7 @@ export class Hold implements DeadlineItem, HeldLock {
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
     this.#state = 'settling';
     this.#keepAlive();
-    // A closing client must wait for the answer, also if it had forgotten the hold.
+    // Register a forgotten hold again, so that `close()` waits for the reply to its release.
     if (this.rosterIndex === NOT_LISTED) this.#context.holds.add(this);
     this.term.recordUse(nowMs);
     const result = releaseHold(this.#context, this, nowMs);

@@ -14,7 +14,7 @@ export const CLOCK_TOLERANCE_MS = 50;
 export class LeaseTerm {
   /** The lease last asked for and confirmed. */
   leaseMs: number;
-  /** Longest lease requested, answered or not. The key may outlive a lost release by this time. */
+  /** Longest lease requested, confirmed or not. If the release never reaches Redis, the key may stay for this long. */
   longestLeaseMs: number;
   /** Send time of the last confirmed grant or extension. */
   confirmedMs: number;
@@ -22,9 +22,9 @@ export class LeaseTerm {
   leaseEndMs: number;
   /** Confirmed extensions. */
   renewals = 0;
-  /** Largest share of a lease that was used before its extension was confirmed, or before the work settled. */
+  /** Largest share of a lease that was used before its extension was confirmed, or before the work finished. */
   peakUse = 0;
-  /** End of the longest hold allowed. */
+  /** Time at which the hold reaches `maxHoldMs`. */
   maxHoldEndMs: number;
   /** How far the wall clock was ahead of the monotonic one when the lease was last confirmed. */
   #offsetMs: number;
@@ -39,26 +39,27 @@ export class LeaseTerm {
     this.#offsetMs = offsetMs;
   }
 
-  /** End of the lease, or of the longest hold allowed, whichever is earlier. */
+  /** The hold's deadline: the end of the lease or of `maxHoldMs`, whichever is earlier. */
   get endMs(): number {
     return Math.min(this.leaseEndMs, this.maxHoldEndMs);
   }
 
-  /** Whether the longest hold allowed ends no later than the lease. */
+  /** Whether the hold reaches `maxHoldMs` no later than the end of its lease. */
   get endsByMaxHold(): boolean {
     return this.maxHoldEndMs <= this.leaseEndMs;
   }
 
   /**
-   * Time in ms that the machine may have slept since the lease was last confirmed, when that is enough to have ended it; else 0.
-   * A wall clock that was set forward has the same effect.
+   * Returns how long the machine may have been suspended since the lease was last confirmed, in ms, or 0 if that was
+   * too short to end the lease. A suspend stops the monotonic clock but not the wall clock, so their offset grows.
+   * Setting the wall clock forward has the same effect.
    */
   sleptThroughMs(nowMs: number, offsetMs: number): number {
     const sleptMs = offsetMs - this.#offsetMs;
     return sleptMs > CLOCK_TOLERANCE_MS && nowMs + sleptMs >= this.leaseEndMs ? sleptMs : 0;
   }
 
-  /** Redis is about to be asked for an extension. */
+  /** Records the lease of a renewal that is about to be sent. */
   ask(leaseMs: number): void {
     this.longestLeaseMs = Math.max(this.longestLeaseMs, leaseMs);
   }
@@ -72,7 +73,7 @@ export class LeaseTerm {
   /** Redis confirmed an extension at `receivedMs`. */
   extend(leaseMs: number, { sentMs, offsetMs }: SendTime, receivedMs: number): void {
     this.#offsetMs = offsetMs;
-    // The answer may be read late, but it proves that the lease had not ended.
+    // Count at most one whole lease as used. The reply may be read late, but it proves that the lease had not ended.
     this.recordUse(Math.min(receivedMs, this.confirmedMs + this.leaseMs));
     this.renewals += 1;
     this.leaseMs = leaseMs;
@@ -80,12 +81,12 @@ export class LeaseTerm {
     this.leaseEndMs = sentMs + leaseMs;
   }
 
-  /** Records a renewal that was answered after `maxHoldMs`. It prolongs the key, but not the hold. */
+  /** Records a renewal whose reply came after `maxHoldMs`. It prolongs the key, but not the hold. */
   keyLastsUntil(endMs: number): void {
     this.leaseEndMs = endMs;
   }
 
-  /** Moves the end of the longest hold to `endMs`, if that is later. */
+  /** Moves the `maxHoldMs` limit to `endMs`, if that is later. */
   allowUntil(endMs: number): void {
     this.maxHoldEndMs = Math.max(this.maxHoldEndMs, endMs);
   }

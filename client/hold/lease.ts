@@ -34,29 +34,35 @@ export class Lease implements AsyncDisposable {
     this.#hold = hold;
   }
 
-  /** As given to `acquire`. */
+  /** The lock's key, as given to `acquire`. */
   get key(): LockKey {
     return this.#hold.identity.name.key;
   }
 
-  /** Class of the lock in the metrics. */
+  /** The lock's `resource` label in the metrics. */
   get resource(): string {
     return this.#hold.identity.name.resource;
   }
 
-  /** Fencing number of this grant, above that of every earlier grant of the lock that excludes it; null with `fence: false`. */
+  /**
+   * Fencing token of this grant; null with `fence: false`. It is higher than that of every earlier grant, except that
+   * holders who may share the lock, such as readers, get the same token.
+   */
   get fence(): number | null {
     return this.#hold.identity.fence ?? null;
   }
 
-  /** Holds of the lock at this grant, this one included: the readers, or the entries of a reentrant owner. 1 for other lock types. */
+  /**
+   * Number of holders at this grant, this one included: the readers, or the nested acquires of a reentrant owner. 1 for
+   * other lock types.
+   */
   get holders(): number {
     return this.#hold.grant.holders;
   }
 
   /**
    * Aborted, with a `LeaseLostError` as its reason, at the local deadline or as soon as a loss is known, whether or
-   * not Redis answers; with a `RedisLockError` `client_closed` when the closing client releases the lock. Not aborted by a
+   * not Redis replies; with a `RedisLockError` `client_closed` when the closing client releases the lock. Not aborted by a
    * release. Made on first use.
    */
   get signal(): AbortSignal {
@@ -86,7 +92,7 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Asks Redis whether this lease still owns the lock. Call it before a commit, and roll back on anything but `held`.
-   * `held` is true only at the moment of the answer; a fenced write is the stronger guard. Never rejects.
+   * `held` is true only at the moment of the reply; a fenced write is the stronger guard. Never rejects.
    */
   async check(): Promise<CheckResult> {
     const result = await this.#hold.check();
@@ -108,8 +114,8 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Releases the lock, once; repeated and concurrent calls share one answer. The hold ends at the call, not at the answer.
-   * Even after a loss it asks Redis and reports the result. Never rejects.
+   * Releases the lock, once; repeated and concurrent calls share one result. The hold ends at the call, not when Redis
+   * replies. Even after a loss it asks Redis and reports the result. Never rejects.
    */
   release(): Promise<ReleaseResult> {
     this.#knowsLoss = true;
@@ -124,9 +130,9 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Reports that a fenced store accepted or refused a write under this lease.
-   * @param seen highest fence that the store had seen, a whole number from 0
-   * @throws RedisLockError `invalid_option`, also for a lease without a fence
+   * Reports that your storage checked this lease's fencing token, and accepted or refused the write.
+   * @param seen highest fencing token that the storage had seen, a whole number from 0
+   * @throws RedisLockError `invalid_option`, also for a lease without a fencing token
    */
   reportFence(outcome: FenceOutcome, seen: number): void {
     if (this.fence === null) throw invalidOption('reportFence needs a lock acquired with fence: true');

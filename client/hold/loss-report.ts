@@ -5,7 +5,10 @@ import { duration } from '../events/client-event.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { FoundLoss, HeldLock } from './held-lock.js';
 
-/** Emits the event of a loss, and leaves its note in Redis unless the hold was only given up at `maxHoldMs`. */
+/**
+ * Emits the event of a lost lock. Also records the loss in a Redis stream, unless the hold has only reached
+ * `maxHoldMs`.
+ */
 export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLoss): LossFacts {
   const { identity, grant, term } = hold;
   const { nowMs, answer, isAfterMaxHold } = found;

@@ -1,5 +1,6 @@
-// One pause of the process can end many leases, and the first abort listener may exit. So all of those losses are reported,
-// and their notes are written, before any signal aborts. That includes the holds of the process's other lock clients.
+// One stall of the process can end many leases at once, and the first abort listener may exit the process. So before
+// any signal aborts, every overdue hold (one whose lease has ended) is reported, and a note of its loss is written to a
+// Redis stream. This covers all lock clients of the process.
 import type { Clock } from '../../contract/clock.js';
 import { sendNewNotes } from '../notes/note-writer.js';
 import { Roster, type RosterMember } from '../roster.js';
@@ -11,7 +12,10 @@ export interface HoldingClient extends RosterMember {
 
 const BY_CLOCK = new WeakMap<Clock, Roster<HoldingClient>>();
 
-/** The lock clients that have holds now. A client with a test's clock did not share the pause, and is kept apart. */
+/**
+ * The lock clients that use this clock and hold locks now. They are grouped by clock, because a stall does not affect a
+ * client with a test's clock.
+ */
 export function holdingClients(clock: Clock): Roster<HoldingClient> {
   const clients = BY_CLOCK.get(clock) ?? new Roster<HoldingClient>();
   BY_CLOCK.set(clock, clients);

@@ -15,7 +15,8 @@ export async function runCheck(context: ClientContext, hold: HeldLock): Promise<
     const send = (command: Command<CheckReply>) => context.sender.check(hold.grant.args, command);
     new Command(context, { send, onAnswer }, context.commandTimeoutMs);
   });
-  // An answer after the work has settled says nothing about the work, and the release must be the last event.
+  // Ignore a reply that arrives after the work has finished. It says nothing about the work, and the release must be
+  // the hold's last event.
   if (hold.isSettled) return { outcome: 'ended' };
   const result = resultOf(answer);
   const gone = notOwnedReply(answer);

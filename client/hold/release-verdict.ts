@@ -5,12 +5,12 @@ import { isTransient, LOST_ANSWER, WRONG_TYPE } from '../redis/redis-errors.js';
 import { failedResult, notOwned } from '../reply-to-result.js';
 import type { ReleaseResult } from '../results.js';
 
-/** State of a hold when its release is answered. */
+/** State of a hold when its release gets its reply. */
 export interface SettledHold {
   readonly fence: number | undefined;
   /** Local end of the lease, monotonic. */
   readonly leaseEndMs: number;
-  /** Lower bound of Redis's clock when the work settled; undefined unless it is the granting server's clock. */
+  /** Lower bound of Redis's clock when the work finished; undefined unless it is the granting server's clock. */
   readonly settledUs: number | undefined;
   /** The loss was reported already. */
   readonly wasLost: boolean;
@@ -18,9 +18,9 @@ export interface SettledHold {
 
 export interface ReleaseVerdict {
   readonly result: ReleaseResult;
-  /** The lock was certainly gone before the work settled, and the loss was not reported yet. */
+  /** The lock was certainly gone before the work finished, and the loss was not reported yet. */
   readonly foundLost: boolean;
-  /** The not-owned answer, where there was one. */
+  /** The reply of Redis, if it was `expired` or `stolen`. */
   readonly gone: NotOwned | undefined;
   /** The lock may still exist, and a retry may delete it. */
   readonly needsCleanUp: boolean;
@@ -45,7 +45,10 @@ export function judgeReleaseReply(answer: Answer<ReleaseReply>, hold: SettledHol
   }
 }
 
-/** The key was replaced. After a resend this proves no loss, because the first send may have deleted the lock before. */
+/**
+ * Judges a release that found a key of another type. That means a loss, unless the release may have been resent: the
+ * first send may then have deleted the lock before the other key was written.
+ */
 function judgeWrongType({ mayBeResent }: OkAnswer<ReleaseReply>, { wasLost }: SettledHold): ReleaseVerdict {
   const isDoubtful = mayBeResent && !wasLost;
   const result = failedResult(isDoubtful ? LOST_ANSWER : WRONG_TYPE);
@@ -53,9 +56,9 @@ function judgeWrongType({ mayBeResent }: OkAnswer<ReleaseReply>, { wasLost }: Se
 }
 
 /**
- * "Not owned" proves a loss if another owner was granted the lock before the work settled, or if the answer arrived before
+ * "Not owned" proves a loss if another owner was granted the lock before the work finished, or if the reply arrived before
  * the end of the lease. The second proof does not apply after a reconnect, because the first send may have deleted the
- * lock, and this may be the answer to the resend.
+ * lock, and this may be the reply to the resend.
  */
 function judgeNotOwned(answer: OkAnswer<ReleaseReply>, reply: NotOwned, hold: SettledHold): ReleaseVerdict {
   const byOther = wasGrantedBefore(reply, hold);
@@ -66,7 +69,7 @@ function judgeNotOwned(answer: OkAnswer<ReleaseReply>, reply: NotOwned, hold: Se
   return { result, foundLost, gone: isDoubtful ? undefined : reply, needsCleanUp: false };
 }
 
-/** Whether another owner was granted the lock before the work settled, by Redis's own clock. */
+/** Whether another owner was granted the lock before the work finished, by Redis's own clock. */
 function wasGrantedBefore(
   { latestFence, latestGrantUs }: NotOwned,
   { fence, settledUs }: SettledHold,

@@ -7,15 +7,15 @@ import type { ReleaseResult } from '../results.js';
 import type { HeldLock } from './held-lock.js';
 import { judgeReleaseReply } from './release-verdict.js';
 
-/** Values captured at the moment when the work settled. */
+/** Values captured at the moment when the work finished. */
 interface Settled {
-  /** Monotonic. */
+  /** Monotonic time at which the work finished. */
   readonly atMs: number;
   /** Worst delay of the event loop during the hold. */
   readonly loopDelayMs: number;
 }
 
-/** Releases a hold whose work settled at `settledMs`, and reports how it ended. Sends at once, and never rejects. */
+/** Releases a hold whose work finished at `settledMs`, and reports how it ended. Sends at once, and never rejects. */
 export function releaseHold(
   context: ClientContext,
   hold: HeldLock,
@@ -62,8 +62,9 @@ function endHold(
     loopDelayMs: duration(loopDelayMs),
   } as EventFields;
   if (result.outcome !== 'released') Object.assign(fields, reasonOf(result), latestGrant(gone));
-  // Omit `settledUs` of another, unidentified server, because the exporter would compare it with the previous server's
-  // times. `latestGrantUs` is still sent, because without both times the exporter would judge by the fences alone.
+  // Omit `settledUs` if the reply may come from another server than the grant, and that server's id is unknown. The
+  // exporter would compare it with the first server's times. `latestGrantUs` is still sent, because if both times were
+  // missing, the exporter would take any higher fencing token as proof that two holders overlapped.
   const stamp = server && {
     serverUs: server.serverUs,
     redisRun: server.redisRun,
@@ -75,8 +76,9 @@ function endHold(
 }
 
 /**
- * Whether the latest answer came from the server that granted the lock, as far as is known. In a cluster, a lock stays on
- * one node as long as no node leaves. A new master may report later grants by the old master's clock.
+ * Whether the latest reply came from the server that granted the lock, as far as is known. In a cluster, this is
+ * assumed as long as no node has left. Only then can times be compared, because a new master may report a grant time
+ * that the old master's clock wrote.
  */
 function isOnOneServer({ serverClock: { redisRun }, grant }: HeldLock): boolean {
   const granted = grant.time.redisRun;

@@ -22,9 +22,9 @@ const MIN_RETRY_MS = 5;
 /**
  * Renews one hold: whenever its caller asks for it, and with `watchdog` also by itself, at a third of each lease.
  *
- * Only one renewal is in flight at a time. The watchdog retries after transient errors, and checks whether the connection
- * of the renewal in flight is still open. It stops permanently at the first not-owned answer, and when the hold ends. An
- * ended hold is never renewed, so a late timer does no harm.
+ * Only one renewal is in flight at a time. The watchdog retries after transient errors, and checks whether the
+ * connection of the renewal in flight is still open. It stops permanently at the first `expired` or `stolen` reply, and
+ * when the hold ends. An ended hold is never renewed, so a late timer does no harm.
  */
 export class Renewals implements DeadlineItem {
   dueMs = 0;
@@ -66,7 +66,10 @@ export class Renewals implements DeadlineItem {
     this.#planAt(confirmedMs + leaseMs * RENEW_SHARE);
   }
 
-  /** Lets the watchdog renew as soon as possible, because the lease is shorter than it seemed. */
+  /**
+   * Lets the watchdog renew as soon as possible. Called after a suspend of the machine, which may have used up part of
+   * the lease.
+   */
   hurry(): void {
     this.#planAt(this.#hold.now());
   }
@@ -85,8 +88,9 @@ export class Renewals implements DeadlineItem {
 
   async #renewAsPlanned(nowMs: number): Promise<void> {
     const { term } = this.#hold;
-    // Wait until the lease ends, because a second renewal could not overtake this one. Wait at least one command timeout,
-    // because a late answer to an earlier renewal may still extend the lease.
+    // Wait for the reply until the lease ends. Timing out and retrying would not help, because a second renewal cannot
+    // overtake this one on the connection. Wait at least one command timeout, because a late reply to an earlier
+    // renewal may still extend the lease.
     const limitMs = Math.max(this.#context.commandTimeoutMs, term.leaseEndMs - nowMs);
     const result = await this.#send({ leaseMs: term.leaseMs, plannedMs: this.#plannedMs, limitMs });
     if (result.outcome === 'renewed') this.planNext();
@@ -107,7 +111,7 @@ export class Renewals implements DeadlineItem {
     this.#plannedMs = dueMs;
     this.#context.deadlines.set(this, dueMs);
     if (!isMock(this.#context.redis)) return;
-    // The mock's keys expire by a test's fake clock, so the watchdog must keep up with that clock too.
+    // With ioredis-mock, keys expire by the test's fake clock, so also schedule the renewal on a fake timer.
     this.#fakeTimer?.cancel();
     this.#fakeTimer = setFakeTimer(() => this.onDue(this.#hold.now()), dueMs - this.#hold.now());
   }
@@ -159,13 +163,13 @@ class Renewal implements CommandHandler<RenewReply> {
     const leftMs = this.#hold.term.leaseEndMs - nowMs;
     this.#sent = { nowMs, leftMs, redisRun: this.#context.redisRuns.current };
     this.askedEndMs = nowMs + leaseMs;
-    // A renewal that shortens the lease may take effect as soon as it is sent, even without an answer.
+    // A renewal that shortens the lease may take effect as soon as it is sent, even without a reply.
     this.#hold.mayEndAt(this.askedEndMs);
     const { key, fenceKey, token, fenceLife, form } = this.#hold.grant.args;
     this.#context.sender.renew({ key, fenceKey, token, leaseMs, fenceLife, ...(form && { form }) }, command);
   }
 
-  /** Fails the renewal as a lost answer if its connection has closed, because ioredis may never settle the command. */
+  /** Fails the renewal as a lost reply if its connection has closed, because ioredis may never settle the command. */
   dropIfDead(): void {
     if (this.#sent === undefined || this.#sent.redisRun === this.#context.redisRuns.current) return;
     this.#command.abandon();
@@ -175,7 +179,7 @@ class Renewal implements CommandHandler<RenewReply> {
 
   /**
    * Stops waiting because the hold has ended. The renewal is reported only if it explains the loss: it was never sent, or
-   * had no answer by the end of the lease.
+   * had no reply by the end of the lease.
    */
   stop(nowMs: number): void {
     const failure = this.#command.whyUnanswered(nowMs);
@@ -197,19 +201,21 @@ class Renewal implements CommandHandler<RenewReply> {
     else this.#end(failedResult(answer.failure));
   }
 
-  /** A lease that the caller asked for, and Redis confirmed, outranks a `maxHoldMs` that nobody set. */
+  /**
+   * After a successful manual `renew()`, extends the default `maxHoldMs` so that it does not cut the new lease short.
+   */
   #liftDefaultLimit(answer: Answer<RenewReply>): void {
     if (this.#plan.plannedMs !== undefined || !answer.ok || answer.reply.word !== 'renewed') return;
     for (const entry of this.#hold.entries()) entry.allowUntil(answer.sentMs + this.#plan.leaseMs);
   }
 
-  /** Whether the answer proves that the lock was held throughout and still is, even if the old lease has passed. */
+  /** Whether the reply proves that the lock was held throughout and still is, even if the old lease has passed. */
   #isStillValid(answer: Answer<RenewReply>): boolean {
     if (!answer.ok || answer.reply.word !== 'renewed') return false;
     return answer.receivedMs < Math.min(answer.sentMs + this.#plan.leaseMs, this.#hold.term.maxHoldEndMs);
   }
 
-  /** An answer that arrives after the renewal was given up is still valid. */
+  /** Applies a reply that arrives after the client stopped waiting for it, because Redis has still run the renewal. */
   onLate(answer: Answer<RenewReply>): void {
     this.#hold.checkDeadline(answer.receivedMs);
     if (answer.ok && this.#hold.isHeld) this.#applyToHold(answer);

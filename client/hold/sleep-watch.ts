@@ -22,7 +22,10 @@ export class SleepWatch {
     this.#offsetMs = clock.wallMs() - clock.monoMs();
   }
 
-  /** To be called often while something is held. */
+  /**
+   * Checks the holds in Redis if the wall clock has jumped ahead since the last call. Call it often while locks are
+   * held.
+   */
   check(): void {
     const offsetMs = this.#clock.wallMs() - this.#clock.monoMs();
     const hasJumped = offsetMs - this.#offsetMs > CLOCK_TOLERANCE_MS;

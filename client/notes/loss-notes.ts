@@ -1,3 +1,6 @@
+// Records each lost lock as an entry, called a note, in a Redis stream. The central exporter reads the stream, so it
+// learns of the loss even if this process and its sidecar exporter die before they report it.
+
 import type { Clock } from '../../contract/clock.js';
 import { ownerDigest } from '../../contract/lock-id.js';
 import { CONTRACT_VERSION } from '../../contract/wire/constants.js';
@@ -9,17 +12,23 @@ import type { Warnings } from '../warnings.js';
 import { NoteWriter } from './note-writer.js';
 
 const WINDOW_MS = 10_000;
-/** Notes of one resource in a window. */
+/** Maximum notes for one resource in each `WINDOW_MS`. */
 export const NOTES_PER_RESOURCE = 20;
-/** The same for a name of this client, which the exporter may split into several resources. */
+/**
+ * Maximum notes in each `WINDOW_MS` for one resource name as this client knows it. It is higher than
+ * `NOTES_PER_RESOURCE`, because the exporter may split a name such as `default` into several resources.
+ */
 const NOTES_PER_NAME = 100;
-/** Bounds the counts of a window. */
+/**
+ * Maximum number of rate-limit counters, to bound memory. Once it is reached, notes are dropped until the counters are
+ * reset.
+ */
 const MAX_COUNTS = 1000;
 
 /** Fields that all notes of one client share. */
 export type NoteSender = Pick<Note, 'store' | 'isStoreSet' | 'db' | 'app' | 'instance'>;
 
-/** Leaves a note of each loss in Redis, where it outlives this process and its sidecar. */
+/** Builds and rate-limits the notes of one lock client, and passes them to a writer for each Redis server. */
 export class LossNotes {
   readonly #sender: NoteSender;
   readonly #clock: Clock;
@@ -28,19 +37,25 @@ export class LossNotes {
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #limited = 0;
 
-  /** @param connections all masters of a Redlock, because the exporter may read any one */
+  /**
+   * @param connections the servers to write to. For a Redlock these are all masters, because the exporter may read any
+   *   of them
+   */
   constructor(sender: NoteSender, connections: readonly LockConnection[], clock: Clock, warnings: Warnings) {
     this.#sender = sender;
     this.#clock = clock;
     this.#writers = connections.map((connection) => new NoteWriter(connection, clock, warnings));
   }
 
-  /** Notes beyond a limit, and those that a server never took. */
+  /** Number of notes that exceeded a limit or could not be written. */
   get dropped(): number {
     return this.#writers.reduce((sum, { dropped }) => sum + dropped, this.#limited);
   }
 
-  /** Queues the note. `sendNewNotes` writes it, together with the others of the same pause. */
+  /**
+   * Queues a note. `sendNewNotes` writes it later, together with the other losses that the same stall of the process
+   * caused.
+   */
   leave(event: LostEvent, name: LockName, hold: Pick<Note, 'serverId' | 'grantUs' | 'watchdog'>): void {
     const group = ownerDigest(resourceGroupOf(name));
     if (!this.#admits(group, name.resource)) {

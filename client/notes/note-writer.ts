@@ -1,3 +1,7 @@
+// Writes notes, which are records of lost locks, to a Redis stream that the exporter reads. A process often exits right
+// after a loss, so notes must reach the socket synchronously. With TLS or a Cluster, that needs a second, spare
+// connection.
+
 import type { Clock, Timer } from '../../contract/clock.js';
 import { MAX_NOTE_BYTES, NOTES_KEY } from '../../contract/loss-notes.js';
 import type { Note } from '../../contract/wire/note.js';
@@ -9,16 +13,19 @@ import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { Warnings } from '../warnings.js';
 import { SpareConnection } from './spare-connection.js';
 
-/** Notes that wait for Redis. The second half is kept for resources that have none waiting. */
+/**
+ * Maximum notes that wait to be written. Once half of it is used, a note is accepted only if its resource has none
+ * waiting.
+ */
 export const MAX_WAITING_NOTES = 200;
-/** An older loss would not page any more. */
+/** Age at which an unwritten note is dropped, because so old a loss would no longer page anybody. */
 const GIVE_UP_MS = 900_000;
 /** First and longest pause between two attempts. */
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 2000;
 /**
- * Notes in the first command of a write. They fit into the send buffer of a new socket, so they arrive even if the process
- * exits before the others have left.
+ * Maximum notes in the first of the two commands of `#sendAll`. This many fit into the send buffer of a new socket, so
+ * they arrive even if the process exits before the rest is sent.
  */
 const FIRST_COMMAND_NOTES = 50;
 
@@ -40,14 +47,17 @@ export function sendNewNotes(): void {
 
 function sendAtExit(): void {
   sendNewNotes();
-  // Several writers may share a spare connection, and only its first write leaves the process.
+  // Cork the sockets to combine all notes into one write. Several writers may share a spare connection, and with TLS
+  // only its first write is sent before the exit.
   const sockets = [...BUSY_WRITERS].map(({ spare }) => spare?.atExit?.stream);
   for (const socket of sockets) socket?.cork();
   for (const writer of BUSY_WRITERS) writer.repeatOnSpare();
   for (const socket of sockets) socket?.uncork();
 }
 
-/** Writes notes to one Redis, and repeats them while it is away. Never throws, and does not keep the process alive. */
+/**
+ * Writes notes to one Redis, and retries while it is unavailable. Never throws, and does not keep the process alive.
+ */
 export class NoteWriter {
   dropped = 0;
   readonly spare: SpareConnection | undefined;
@@ -69,7 +79,7 @@ export class NoteWriter {
     this.spare = SpareConnection.share(redis);
   }
 
-  /** @param group stands for the note's resource */
+  /** Queues a note, or drops it if the queue is full. @param group identifies the note's resource, for the limits */
   add(group: string, note: PendingNote['note']): void {
     const isWaiting = [...this.#pending].some((other) => other.group === group);
     if (this.#pending.size >= MAX_WAITING_NOTES / (isWaiting ? 2 : 1)) {
@@ -87,7 +97,10 @@ export class NoteWriter {
     this.#sendAll(this.#new.splice(0), this.spare?.inPlaceOfCluster ?? this.#redis);
   }
 
-  /** Sends every unconfirmed note again, because TLS may still hold it back. */
+  /**
+   * At exit, resends every unconfirmed note on the spare connection, because the first copy may still be in Node's TLS
+   * buffer.
+   */
   repeatOnSpare(): void {
     const connection = this.spare?.atExit;
     if (connection) this.#sendAll([...this.#pending], connection);
@@ -107,7 +120,10 @@ export class NoteWriter {
     for (const pending of this.#pending) this.#settle(pending, 'dropped');
   }
 
-  /** Uses at most two commands, because Redis stops reading from a process that has exited once a reply to it fails. */
+  /**
+   * Sends the notes in at most two commands. Further commands could be lost at exit, because Redis stops reading from a
+   * connection once it fails to write a reply to it.
+   */
   #sendAll(notes: readonly PendingNote[], connection: LockConnection): void {
     for (const some of [notes.slice(0, FIRST_COMMAND_NOTES), notes.slice(FIRST_COMMAND_NOTES)])
       if (some.length > 0) void this.#send(some, connection);
@@ -123,7 +139,8 @@ export class NoteWriter {
       this.#pauseMs = FIRST_PAUSE_MS;
     } catch (error) {
       const failure = explainFailure(error);
-      // The Cluster finds the new master of a slot that has moved.
+      // Always retry a failure on the spare connection. The retry uses the main connection, which follows a Cluster's
+      // redirects.
       const mayRetry = isTransient(failure.reason) || connection !== this.#redis;
       if (!mayRetry || failure.reason === 'out_of_memory' || failure.reason === 'other') this.#warn(failure);
       if (mayRetry) return this.#retryLater(notes);
@@ -132,7 +149,10 @@ export class NoteWriter {
     this.#sendWaiting();
   }
 
-  /** The script's arguments for one note; none if it is too large. A note in flight keeps its text, so Redis sees the repeat. */
+  /**
+   * The script's arguments for one note; none if it is too large. A note in flight is resent with the same text, so
+   * that the script recognises the duplicate.
+   */
   #argumentsOf(pending: PendingNote): string[] {
     const delayMs = duration(this.#clock.monoMs() - pending.lostMs);
     pending.inFlight ??= JSON.stringify({ ...pending.note, delayMs });
@@ -141,7 +161,10 @@ export class NoteWriter {
     return [];
   }
 
-  /** One note at a time finds out whether Redis is back, so that a server in trouble gets little more load. */
+  /**
+   * Schedules a retry with backoff. Retries send one note at a time, so that they add little load to a struggling
+   * server.
+   */
   #retryLater(notes: readonly PendingNote[]): void {
     for (const pending of notes) pending.inFlight = undefined;
     if (this.#isStopped || isEnded(this.#redis)) {
@@ -176,8 +199,9 @@ export class NoteWriter {
 }
 
 /**
- * Sends the script's text, because a process that exits cannot answer NOSCRIPT. ioredis gets a view of the connection
- * without two options: `keyPrefix` would hide the stream from the exporter, and auto-pipelining would delay the write.
+ * Runs the script with EVAL and not EVALSHA, because an exiting process cannot retry after NOSCRIPT. Two ioredis
+ * options are turned off for this call: `keyPrefix` would hide the stream from the exporter, and auto-pipelining would
+ * delay the write.
  */
 function evalAtOnce(connection: LockConnection, args: readonly string[]): Promise<unknown> {
   const { sendCommand } = connection as { sendCommand?: () => unknown };

@@ -7,31 +7,36 @@ import { clearTimeout, REAL_CLOCK, setTimeout } from '../scheduling/real-time.js
 const NOTES_SLOT = keySlot(Buffer.from(NOTES_KEY));
 /** Time between two checks whether the connection must be opened again, or the stream has moved to another master. */
 const CHECK_MS = 10_000;
-/** A connection that ends sooner than this was refused, and is not opened again before the next check. */
+/** A connection that closes sooner than this counts as refused, and is not reopened before the next check. */
 const SHORTEST_LIFE_MS = 1000;
 
-/** Options that differ from those of the first connection. It never retries by itself, because that keeps a process alive. */
+/**
+ * Options in which the spare connection differs from the application's. Automatic reconnects are off, because their
+ * timers would keep the process alive.
+ */
 const OWN_OPTIONS = {
   lazyConnect: false,
   retryStrategy: null,
   sentinelRetryStrategy: () => null,
   failoverDetector: false,
-  // Without these probes, a load balancer may drop the idle connection unnoticed.
+  // Without TCP keep-alive, a load balancer may drop the idle connection unnoticed.
   keepAlive: 30_000,
 } as const;
 
-/** Shared, so that many lock clients on one connection open one spare. */
+/** The spare of each application connection. All lock clients on a connection share one spare. */
 const BY_CONNECTION = new WeakMap<object, SpareConnection>();
 
 /**
- * A second connection to the server with the stream of notes, for a process that exits on its loss. Two cases need it:
+ * A second connection to the server with the stream in which lost locks are recorded. It lets a process record a loss
+ * even if it exits right afterwards. Two cases need it:
  *
- * - With TLS, Node.js sends only the first write of an event-loop turn at once, and the others die with the process. The
+ * - With TLS, Node.js sends only the first write of an event-loop turn at once, and the others are lost at exit. The
  *   spare connection stays unused until the exit, so that its write is always the first.
  * - In a Cluster, ioredis connects to a node only at its first command, which is too late. Opening the Cluster's own
- *   connection early would not do, because ioredis refuses the commands for a node that is connecting.
+ *   connection early would not work, because ioredis refuses the commands for a node that is connecting.
  *
- * It closes with the first connection or the last lock client, ignores its errors, and does not keep the process alive.
+ * It closes with the application's connection or the last lock client, ignores its errors, and does not keep the
+ * process alive.
  */
 export class SpareConnection {
   readonly #first: Redis | Cluster;
@@ -39,7 +44,7 @@ export class SpareConnection {
   #nextCheck: NodeJS.Timeout | undefined;
   #clients = 0;
 
-  /** Undefined if the connection needs no spare. Otherwise call `leave` once. */
+  /** Returns the shared spare of a connection, or undefined if it needs none. Call `leave` once when done with it. */
   static share(connection: LockConnection): SpareConnection | undefined {
     const hasTls = 'tls' in connection.options && Boolean(connection.options.tls);
     if (!('duplicate' in connection) || !(hasTls || 'slots' in connection)) return undefined;
@@ -63,12 +68,15 @@ export class SpareConnection {
     this.#close();
   }
 
-  /** The spare connection, if it is open and has TLS. */
+  /** The connection on which to resend at exit: the spare, if it is open and uses TLS. */
   get atExit(): Redis | undefined {
     return this.#ready?.options.tls ? this.#ready : undefined;
   }
 
-  /** The spare connection, if it is open, has no TLS, and the Cluster's own is not open. */
+  /**
+   * The connection to use while the Cluster is not connected to the stream's node: the spare, if it is open and has no
+   * TLS.
+   */
   get inPlaceOfCluster(): Redis | undefined {
     return this.atExit || this.#spare?.original.status === 'ready' ? undefined : this.#ready;
   }
@@ -99,7 +107,7 @@ export class SpareConnection {
     redis.on('end', () => {
       if (this.#spare?.redis !== redis) return;
       this.#spare = undefined;
-      // Redis closes an idle connection after its `timeout`.
+      // Reopen at once, because Redis closes idle connections after its `timeout` setting.
       if (REAL_CLOCK.monoMs() - openedMs >= SHORTEST_LIFE_MS) this.#check();
     });
   }
@@ -107,7 +115,7 @@ export class SpareConnection {
   readonly #close = (): void => {
     clearTimeout(this.#nextCheck);
     this.#spare?.redis.disconnect();
-    // ioredis would keep the process alive until the server has closed its side.
+    // Destroy the socket too, because it would keep the process alive until the server has closed its side.
     this.#spare?.redis.stream?.destroy();
     this.#spare = undefined;
   };

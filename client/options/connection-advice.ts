@@ -18,7 +18,7 @@ interface Settings {
 
 type Fault = (settings: Settings, connection: LockConnection) => string | undefined;
 
-/** Each returns why a setting is unsafe and what to set, or undefined. */
+/** The checks, by warning code. Each returns why a setting is unsafe and what to set, or undefined if it is safe. */
 const FAULTS: Readonly<Record<string, Fault>> = {
   no_command_timeout: ({ commandTimeout }) =>
     commandTimeout === undefined
@@ -54,7 +54,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
       : undefined,
 };
 
-/** ioredis does not name its version, so the corrected ones are recognised by an option that came with 5.11.1. */
+/**
+ * Whether auto-pipelining may send scripts to the wrong cluster node, as it does before ioredis 5.11.1. A connection
+ * does not expose its version, so fixed versions are recognised by `clusterNodeRetryStrategy`, an option that came with
+ * 5.11.1.
+ */
 function misroutesScripts(settings: Settings): boolean {
   if (!settings.enableAutoPipelining || 'clusterNodeRetryStrategy' in settings) return false;
   const ignored = settings.autoPipeliningIgnoredCommands;

@@ -19,9 +19,9 @@ import type { LockTracer } from '../tracing/tracer.js';
 import type { OnWarning } from '../warnings.js';
 import { checkMs, invalidOption, show } from './option-checks.js';
 
-/** `maxHoldMs` by default, in leases. */
+/** The default `maxHoldMs`, as a multiple of `leaseMs`. */
 export const DEFAULT_MAX_HOLD_LEASES = 10;
-/** How long a fence key outlives a grant that was not released, by default, in ms. */
+/** Default time for which Redis keeps a lock's latest fencing token after a grant that was not released, in ms. */
 export const DEFAULT_FENCE_TTL_MS = 3_600_000;
 
 /** How long `close()` waits for each of its steps by default. */
@@ -40,22 +40,26 @@ export interface AcquireOptions {
   leaseMs?: number;
   /**
    * How long to wait for the lock, from the call: 0 to 1e10 ms. Default 0. With 0 there is one attempt. The last
-   * attempt is made at the limit; its answer may take `REPLY_GRACE_MS` more. Not used by `tryAcquire`. With the default
+   * attempt is made at the limit; its reply may take `REPLY_GRACE_MS` more. Not used by `tryAcquire`. With the default
    * `retry`, each waiting caller asks Redis about four times a second.
    */
   waitMs?: number;
   /**
-   * When a lock comes too late for the business: a Date, or ms since 1970. Read once, at the call, and then kept on the
-   * monotonic clock. A lock granted later, or with less than `workTimeoutMs` left, is released: `timeout`, `deadline`.
+   * Time after which the lock is no longer useful: a Date, or ms since 1970. Read once, at the call, and then kept on
+   * the monotonic clock. A lock granted later, or with less than `workTimeoutMs` left, is released, and the call fails
+   * with outcome `timeout` and reason `deadline`.
    */
   deadline?: Date | number;
-  /** Ends the wait (`aborted`, `signal`). A lock granted meanwhile is released. Never stops a release. */
+  /**
+   * Ends the wait, with outcome `aborted` and reason `signal`. A lock granted meanwhile is released. Never stops a
+   * release.
+   */
   signal?: AbortSignal;
   /** Pauses between attempts, of random length (full jitter): see `RetryOptions`. */
   retry?: RetryOptions;
   /**
-   * Renew at each third of the lease until the work settles or `maxHoldMs` is reached. Default false. Each renewal is a
-   * round trip and an event. Hides work that hangs, until `maxHoldMs`.
+   * Renew at each third of the lease until the work finishes or `maxHoldMs` is reached. Default false. Each renewal is
+   * a round trip and an event. Work that hangs keeps its lock until `maxHoldMs`.
    */
   watchdog?: boolean;
   /**
@@ -64,11 +68,11 @@ export interface AcquireOptions {
    */
   holdAtLeastMs?: number;
   /**
-   * Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as lost.
-   * The default limits only the watchdog: a lease that `renew()` has confirmed lasts.
+   * Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as
+   * lost. The default limits only the watchdog, and never cuts short a lease that you extended with `renew()`.
    */
   maxHoldMs?: number;
-  /** Ask for a fencing number. Default true. Costs a second key for each lock, and about 3 µs of Redis's time for each grant. */
+  /** Ask for a fencing token. Default true. Costs a second key for each lock, and about 3 µs of Redis's time for each grant. */
   fence?: boolean;
   /** Longest time that the work may take by its own time-outs, 1 to 1e10 ms. Warns when it may outlive the lease; `deadline` leaves time for it. */
   workTimeoutMs?: number;
@@ -92,31 +96,37 @@ export interface LockClientOptions {
   /** Destination of the events: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */
   emitter?: Emitter;
   /**
-   * With an HTTP emitter, also write each loss to Redis, so that the exporter beside Redis pages even if this process or its
-   * sidecar ends. Default true. A note has the key; healthy locks write none.
+   * With an HTTP emitter, also record each lost lock in a Redis stream, so that the central exporter pages even if this
+   * process or its sidecar ends. Default true. The record includes the lock's key. Nothing is written for locks that
+   * are not lost.
    */
   lossNotes?: boolean;
   /** Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`; keys may have ioredis's `keyPrefix`. The first match applies. */
   resourceRules?: readonly ResourceRule[];
-  /** Prefixes of lock keys, to name the resources of keys without a rule. Default `lock:`. Nothing is put before a key. */
+  /**
+   * Prefixes of lock keys. For a key that matches no rule, the segment after the prefix is the resource. Default
+   * `lock:`. The client does not add these prefixes to keys.
+   */
   keyPrefixes?: readonly string[];
   /** Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. Checked once, when the client is made. */
   defaults?: AcquireDefaults;
   /**
-   * Time limit of one command: 1 to 600,000 ms. Default 1000. Longer: waits longer for a dead server, and a lock that
-   * Redis lost is found later. Shorter: more unknown outcomes. An answer slower than the lease is never a grant.
+   * Time limit of one command: 1 to 600,000 ms. Default 1000. With a higher value, a dead server and a lock that Redis
+   * lost are noticed later. With a lower value, more calls end as `unknown`. A reply that takes longer than the lease
+   * never counts as a grant.
    */
   commandTimeoutMs?: number;
   /**
-   * How long a fence key stays in Redis's memory after its last grant: 1 ms to 366 days. Default 1 h. Unless you set it, the
-   * key of a plain, reentrant, fair or multi lock stays only 20 s once all its grants were released.
+   * How long Redis keeps a lock's fence key, which stores its latest fencing token, after the last grant: 1 ms to 366
+   * days. Default 1 h. Unless you set it, the key of a plain, reentrant, fair or multi lock stays only 20 s once all
+   * its grants were released.
    */
   fenceTtlMs?: number;
   /** Refuse locks at once (`aborted`, `shed`) while recent holds of their resource come close to the lease. Default: off. */
   shedding?: SheddingOptions;
   /** Limits of the queues of fair and read/write locks: see `QueueOptions`. */
   queue?: QueueOptions;
-  /** Called once for each kind of fault. Default: `process.emitWarning`. */
+  /** Called once for each kind of problem. Default: `process.emitWarning`. */
   onWarning?: OnWarning;
   /** An OpenTelemetry `Tracer`. Each call gets a span for its wait and one for its hold, and a loss carries its trace id to the exporter. */
   tracer?: LockTracer;
@@ -129,9 +139,9 @@ export interface LockClientOptions {
   /** For tests: random bytes for the owner tokens. Default: the system's generator. */
   fillRandom?: FillRandom;
   /**
-   * Sends locks that are taken or released in the same turn of the event loop as one command. Default true. Turn it off
-   * behind a proxy that answers INFO and spreads keys over several servers; with many callers that costs twice the CPU
-   * time per lock.
+   * Batches the acquires and releases of one turn of the event loop into one command. Default true. Turn it off behind
+   * a proxy that replies to INFO and spreads keys over several servers. With many callers, turning it off doubles the
+   * CPU time per lock.
    */
   jointCommands?: boolean;
   /** For tests: the lock scripts. Default: the package's own. */
@@ -140,7 +150,10 @@ export interface LockClientOptions {
 
 /** How long `close()` waits. */
 export interface CloseOptions {
-  /** Time for all locks to be released by their holders, in ms. Default 1000. Longer: more work under a lock can finish. */
+  /**
+   * Time for all locks to be released by their holders, in ms. Default 1000. A higher value lets more running work
+   * finish.
+   */
   workMs?: number;
   /** Time for the remaining releases, and once more for the last events, in ms. Default 1000. Anything not sent by then is lost. */
   timeoutMs?: number;
@@ -155,7 +168,7 @@ export interface AcquirePlan {
   readonly watchdog: boolean;
   readonly holdAtLeastMs: number;
   readonly maxHoldMs: number;
-  /** False for the default, which limits only the watchdog. */
+  /** Whether the user set `maxHoldMs`. The default limit applies only to the watchdog. */
   readonly isMaxHoldSet: boolean;
   readonly fence: boolean;
   readonly workTimeoutMs: number | undefined;
@@ -164,11 +177,14 @@ export interface AcquirePlan {
   readonly resource: string | undefined;
   /** Acquired by `withLock`, so the work runs until the lock is released. */
   readonly isScoped: boolean;
-  /** Undefined for a plain lock. */
+  /** The lock type; undefined for a plain lock. */
   readonly form: LockForm | undefined;
   /** Names the owner of a reentrant lock. */
   readonly ownerDigest?: string | undefined;
-  /** One key of a `multi` that has a further key of the same resource. */
+  /**
+   * True for a key of a `multi` lock if a later key has the same resource. Its grant then does not count as a call in
+   * the metrics.
+   */
   readonly isPartial?: boolean;
   readonly observer?: SubjectObserver | undefined;
 }

@@ -7,7 +7,7 @@ export interface OptionTable {
   readonly [name: string]: true | OptionTable;
 }
 
-/** Options of redlock and redis-semaphore, and ours for the same purpose. */
+/** Maps options of the redlock and redis-semaphore packages to our equivalents, for the "Did you mean" hint. */
 const COUNTERPARTS: ReadonlyMap<string, string> = new Map([
   ['retryCount', 'waitMs'],
   ['retryDelay', 'retry'],
@@ -21,7 +21,10 @@ const COUNTERPARTS: ReadonlyMap<string, string> = new Map([
 
 const MAX_SHOWN_LENGTH = 64;
 
-/** Warns of each option that is set and unknown, without its value. Allocates nothing otherwise, because it runs for every lock. */
+/**
+ * Warns of each unknown option that is set, and never shows its value. Allocates nothing if all options are known,
+ * because it runs for every lock.
+ */
 export function warnOfUnknownOptions(
   options: unknown,
   known: OptionTable,

@@ -14,11 +14,11 @@ const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 1000;
 
 /**
- * Releases locks that may have been granted but have no holder: after a lost or late answer, an abort, or a failed release.
+ * Releases locks that may have been granted but have no holder: after a lost or late reply, an abort, or a failed release.
  * It deletes a key only if the token matches, so it never touches another owner's lock.
  *
  * The first attempt is sent at once, because on one connection it cannot overtake the original command, in ioredis's queues
- * or on the wire. Retries wait for the connection, and end when Redis answers or the lease is certainly over.
+ * or on the wire. Retries wait for the connection, and end when Redis replies or the lease is certainly over.
  */
 export class CleanUp {
   readonly #context: CommandContext;
@@ -55,7 +55,7 @@ export class CleanUp {
     task.start();
   }
 
-  /** For a closing client, whose clean-ups are already bounded by the number of its acquires and holds. */
+  /** Lifts `MAX_CLEAN_UPS` when the client closes. The number of its acquires and holds then bounds the clean-ups. */
   removeLimit(): void {
     this.#limit = Number.POSITIVE_INFINITY;
   }
@@ -82,7 +82,7 @@ class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
   #command: Command<ReleaseReply> | undefined;
   #pauseMs = FIRST_PAUSE_MS;
   #endMs = 0;
-  /** The Redis run in which `#endMs` was last set. */
+  /** The connection on which `#endMs`, the time to give up, was last set. A different value means a reconnect. */
   #redisRun: RedisRun | undefined;
 
   constructor(context: CommandContext, args: AcquireArgs, keepUntilMs: number, onOver: () => void) {
@@ -112,7 +112,7 @@ class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
     else this.#pause(answer.receivedMs);
   }
 
-  /** A late answer ends the task, even if a retry is already scheduled. */
+  /** A late reply ends the task, even if a retry is already scheduled. */
   onLate(answer: Answer<ReleaseReply>): void {
     if (answer.ok) this.stop();
   }
@@ -123,13 +123,15 @@ class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
       return;
     }
     if (isReady(this.#context.redis)) {
-      // A command in flight may have been applied at any time until the previous connection closed.
+      // After a reconnect, retry for another whole lease, because the original command may have run at any time until
+      // the previous connection closed.
       if (this.#redisRun !== this.#context.redisRuns.current) this.#extend();
       if (nowMs < this.#endMs) this.#attempt();
       else this.stop();
       return;
     }
-    // A queued acquire may be applied after the reconnect, and its key would then live for a whole lease.
+    // Do not give up while disconnected. A queued acquire may run after the reconnect, and its key would then live for
+    // a whole lease.
     this.#extend();
     this.#pause(nowMs);
   }

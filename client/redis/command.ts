@@ -15,7 +15,7 @@ import type { Caller, ScriptSender } from './script-sender.js';
 
 /** When a command was sent. */
 export interface SendTime {
-  /** Monotonic. For a command that was never sent, the time of its creation. */
+  /** Monotonic send time. For a command that was never sent, the time of its creation. */
   readonly sentMs: number;
   /** How far the wall clock was ahead of the monotonic one; 0 for a command that was never sent. */
   readonly offsetMs: number;
@@ -24,10 +24,10 @@ export interface SendTime {
 export interface OkAnswer<Reply> extends SendTime {
   readonly ok: true;
   readonly reply: Reply;
-  /** Monotonic. */
+  /** Monotonic time at which the reply was read. */
   readonly receivedMs: number;
   readonly redisRun: RedisRun;
-  /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second answer. */
+  /** The connection broke meanwhile, so ioredis may have resent the command, and this may be the second reply. */
   readonly mayBeResent: boolean;
 }
 
@@ -42,9 +42,9 @@ export type Answer<Reply> = OkAnswer<Reply> | FailedAnswer;
 export interface CommandHandler<Reply> {
   /** Passes the script call to the sender. Called at once, or when the connection is ready. */
   send(command: Command<Reply>, sentMs: number): void;
-  /** Called once: with the answer, or at the time limit. Not called after `abandon()`. */
+  /** Called once: with the reply, or at the time limit. Not called after `abandon()`. */
   onAnswer(answer: Answer<Reply>): void;
-  /** Called when an answer comes after the time limit or after `abandon()`: the command may have been carried out. */
+  /** Called when a reply comes after the time limit or after `abandon()`: the command may have been carried out. */
   onLate?(answer: Answer<Reply>): void;
 }
 
@@ -59,17 +59,18 @@ export interface CommandContext {
 }
 
 /**
- * The limit passes in steps, each timed from the end of the previous one. So a stall of this process uses up only one, and
- * Redis gets time for what could not be sent meanwhile: a handshake, the text of a script, the second round of a Redlock.
+ * A command's timeout is split into this many consecutive timers, so that a stall of this process uses up only one of
+ * them. That leaves time for what could not be sent during the stall: a handshake, the EVAL after NOSCRIPT, or the
+ * second round of a Redlock.
  */
 export const LIMIT_STEPS = 4;
 
-/** `waiting` (for the connection) → `sent` → `over`; `over` at the answer, at the limit, or when abandoned. */
+/** `waiting` (for the connection) → `sent` → `over`; `over` at the reply, at the limit, or when abandoned. */
 type CommandState = 'waiting' | 'sent' | 'over';
 
 /**
  * One pending command with its own time limit, because ioredis may have none and may queue a command indefinitely. The
- * limit does not cancel a command that was sent; a late answer is passed to `onLate`.
+ * limit does not cancel a command that was sent; a late reply is passed to `onLate`.
  */
 export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   dueMs = 0;
@@ -98,12 +99,12 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     if (!isOpen) context.gate.wait(this);
   }
 
-  /** True while an answer may still come that says what Redis did. */
+  /** True while a reply may still come that says what Redis did. */
   get isUnanswered(): boolean {
     return this.#state === 'sent';
   }
 
-  /** Why there is no answer at this moment; undefined once the command is over. */
+  /** Why there is no reply at this moment; undefined once the command is over. */
   whyUnanswered(nowMs: number): RedisFailure | undefined {
     return this.#state === 'over' ? undefined : this.#unanswered(nowMs - this.#sentMs);
   }
@@ -113,7 +114,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     return this.#state === 'waiting';
   }
 
-  /** Stops waiting. An unsent command is never sent, and the answer to a sent one is passed to `onLate`. */
+  /** Stops waiting. An unsent command is never sent, and the reply to a sent one is passed to `onLate`. */
   abandon(): void {
     if (this.#state === 'waiting') this.#context.gate.leave(this);
     this.#state = 'over';
@@ -148,11 +149,12 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   }
 
   onDue(nowMs: number): void {
-    // ioredis announces a ready connection in the next tick, which the fake timers of a test may have dropped.
+    // Poll the connection's state, because ioredis emits `ready` in the next tick, which a test's fake timers may have
+    // dropped.
     if (this.#state === 'waiting') this.#context.gate.recheck();
     this.#stepsLeft -= 1;
     if (this.#stepsLeft > 0) this.#context.deadlines.set(this, nowMs + this.#limitMs / LIMIT_STEPS);
-    // Node runs timers before it reads sockets, where the answer may wait already.
+    // Let Node read the socket before timing out, because timers run first and the reply may already be there.
     else setImmediate(() => this.#timeOut());
   }
 
@@ -177,8 +179,8 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   }
 
   /**
-   * ioredis resends unanswered commands after a reconnect. The error may then belong to the resend, and the first send may
-   * still have been executed.
+   * Classifies an error, and decides whether the command may have run. After a reconnect it always may have: ioredis
+   * resends pending commands, so the error may belong to the resend while the first send succeeded.
    */
   #explain(error: unknown): RedisFailure {
     const failure = explainFailure(error);

@@ -2,12 +2,12 @@ import type { Cluster, Command, Redis } from 'ioredis';
 import { clearTimeout, setImmediate, setTimeout } from '../scheduling/real-time.js';
 import { LIMIT_STEPS } from './command.js';
 
-/** Command time-outs without any byte from Redis after which a socket with waiting commands is given up. */
+/** A socket with pending commands is closed when Redis has sent nothing for this many command timeouts. */
 export const DEAD_SOCKET_TIMEOUTS = 3;
 
 /**
  * Makes `commandTimeout` and `socketTimeout` read the socket before they give up. Node runs timers before it reads, so
- * after a stall of the event loop ioredis's own timers would discard answers that have long arrived. ioredis has no option
+ * after a stall of the event loop ioredis's own timers would discard replies that have long arrived. ioredis has no option
  * for this. If a later version stops calling the two methods that are replaced here, its own timers apply again.
  */
 export function readBeforeTimeouts(connection: Redis | Cluster): void {
@@ -42,7 +42,10 @@ function timerOf(command: Command, redis: Redis): Command['setTimeout'] {
   };
 }
 
-/** A command time-out does not close a dead socket, which would otherwise stay in use for minutes. */
+/**
+ * Destroys the socket if Redis sends nothing for `silenceMs`. A command timeout alone would leave a dead socket in use
+ * for minutes.
+ */
 function closeIfSilent({ stream, commandQueue }: Redis, silenceMs: number): void {
   if (commandQueue.length === 0) return;
   const { bytesRead } = stream;

@@ -8,7 +8,10 @@ export function allowNaming(connection: Redis | Cluster): void {
   UNNAMED.set(connection, connection);
 }
 
-/** Names such a connection after its process, so that an exporter without its reports can name the holder. Never throws. */
+/**
+ * Names a connection in `UNNAMED` after its application and instance. An exporter that gets no events from this process
+ * can then still identify a lock's holder. Never throws.
+ */
 export function nameAfter(given: object, sender: Sender | undefined): void {
   const connection = UNNAMED.get(given);
   if (connection === undefined || sender === undefined) return;
@@ -19,14 +22,17 @@ export function nameAfter(given: object, sender: Sender | undefined): void {
 }
 
 function nameServer(redis: Redis, name: string): void {
-  // A URL can carry a name too.
+  // Keep a name that the user gave in the connection's URL.
   if (redis.options.connectionName !== DEFAULT_CONNECTION_NAME) return;
   if (redis.status === 'connect') redis.once('ready', () => nameServer(redis, name));
   else if (redis.status === 'ready') renameOpen(redis, name).catch(() => {});
   else redis.options.connectionName = name;
 }
 
-/** The user may have sent CLIENT SETNAME by now. If Redis refuses the question, the name stays. */
+/**
+ * Renames an open connection, unless the user has sent CLIENT SETNAME meanwhile. If Redis refuses CLIENT GETNAME, the
+ * name stays.
+ */
 async function renameOpen(redis: Redis, name: string): Promise<void> {
   if ((await redis.client('GETNAME')) !== DEFAULT_CONNECTION_NAME) return;
   redis.options.connectionName = name;

@@ -23,15 +23,18 @@ export interface Address {
 export interface CommonConnectionOptions {
   /** ACL user. Default: Redis's default user. */
   username?: string;
-  /** Its password. */
+  /** Password of the ACL user. */
   password?: string;
   /** TLS settings of Node.js (`ca`, `cert`, `servername` ...); `{}` for the system's authorities. */
   tls?: TlsOptions;
-  /** Text before every key, fence keys included. Part of the lock's identity. */
+  /**
+   * Prefix that ioredis adds to every key, including those that store fencing tokens. The same key with another prefix
+   * is another lock.
+   */
   keyPrefix?: string;
   /** Name in CLIENT LIST. Default `redis-lock`, to which a lock client adds the `app` and `instance` of its emitter. */
   connectionName?: string;
-  /** Time limit of a command, in ms. Default 1000. Give the lock client the same. */
+  /** Time limit of a command, in ms. Default 1000. Set the lock client's `commandTimeoutMs` to the same value. */
   commandTimeoutMs?: number;
   /** Longest wait for a connection, in ms. Default 2000. */
   connectTimeoutMs?: number;
@@ -50,7 +53,7 @@ export interface ServerConnectionOptions extends CommonConnectionOptions {
   url?: string;
   /** Name or address of the server. Default: localhost. */
   host?: string;
-  /** Its port. Default 6379. */
+  /** Port of the server. Default 6379. */
   port?: number;
   /** Unix socket: the cheapest connection to a Redis on this machine. */
   path?: string;
@@ -60,13 +63,13 @@ export interface ServerConnectionOptions extends CommonConnectionOptions {
 
 /** The master that Sentinel names. */
 export interface SentinelConnectionOptions extends CommonConnectionOptions {
-  /** Some of the Sentinels; the others are found. */
+  /** Addresses of one or more Sentinels. The others are discovered. */
   sentinels: readonly Address[];
-  /** Name of the group. Default `mymaster`. */
+  /** Name under which the Sentinels monitor the master. Default `mymaster`. */
   masterName?: string;
   /** ACL user on the Sentinels. */
   sentinelUsername?: string;
-  /** Its password, or that of their default user. */
+  /** Password of `sentinelUsername`, or of the Sentinels' default user. */
   sentinelPassword?: string;
   /** TLS to the Sentinels. Default: none. */
   sentinelTls?: TlsOptions;
@@ -76,11 +79,11 @@ export interface SentinelConnectionOptions extends CommonConnectionOptions {
 
 /** A Redis Cluster. */
 export interface ClusterConnectionOptions extends CommonConnectionOptions {
-  /** Some of its nodes; the others are found. */
+  /** Addresses of one or more cluster nodes. The others are discovered. */
   cluster: readonly Address[];
 }
 
-/** Replies keep their plain shapes, whatever the protocol. */
+/** ioredis options without `replyMapping`, so that replies have the same types with RESP2 and RESP3. */
 type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 
 const KNOWN_OPTIONS: KnownOptions<
@@ -142,7 +145,8 @@ function quitAtAnyTime(connection: Redis | Cluster): void {
   const quit = connection.quit.bind(connection);
   connection.quit = (...args) => {
     if (isEnded(connection)) return quit(...args);
-    // A waiting call may write after QUIT. That breaks the socket before the reply is read, but ends it all the same.
+    // A waiting acquire may write after QUIT, which breaks the socket before the reply to QUIT is read. The connection
+    // has still ended, so that counts as success.
     if (isReady(connection))
       return quit(...args).catch((error) => (isEnded(connection) ? 'OK' : Promise.reject(error)));
     connection.disconnect();
@@ -173,7 +177,8 @@ function connectCluster(options: ClusterConnectionOptions, { pauseMs }: Reconnec
     lazyConnect,
     enableOfflineQueue: false,
     clusterRetryStrategy: pauseMs,
-    // The check sends CLUSTER INFO, which a narrow ACL refuses. A cluster that is down says so by its replies.
+    // The ready check sends CLUSTER INFO, which a restricted ACL user may not run. A cluster that is down replies with
+    // errors anyway.
     enableReadyCheck: false,
     // Certificates name hosts, so a name must not be replaced by its address before TLS sees it.
     ...(tls === undefined ? {} : { dnsLookup: keepName }),
@@ -195,7 +200,8 @@ function connectRedis(
     lazyConnect,
     enableOfflineQueue: false,
     retryStrategy: pauseMs,
-    // Once per socket, because ioredis would end it again for every command in flight and warn of a listener leak.
+    // Reconnect only once per socket, because ioredis would end it again for every command in flight and warn of a
+    // listener leak.
     reconnectOnError: (error) => isReadonly(error) && redis.stream?.writableEnded !== true,
   };
   const url = 'url' in options ? bareUrl(options.url) : undefined;
@@ -204,14 +210,14 @@ function connectRedis(
   return redis;
 }
 
-/** Environment files add line ends and quotes to REDIS_URL. */
+/** Strips the whitespace and quotes that environment files often leave around a URL. */
 function bareUrl(url: string | undefined): string | undefined {
   return url?.trim().replace(/^(["'])(.*)\1$/, '$2');
 }
 
 /**
- * Refuses a URL whose password has a character that ends the host for ioredis. Part of the password would be looked up as a
- * host name, and Node's error for an invalid URL contains the whole URL.
+ * Refuses a URL whose password has an unescaped character such as `/` or `#`. Otherwise the password could leak:
+ * ioredis would look part of it up as a host name, or Node would quote the whole URL in its error.
  */
 function checkUrl(url: string): void {
   const isSocketPath = /^\/(?!\/)/.test(url);
@@ -235,10 +241,12 @@ function nodeOptions(options: CommonConnectionOptions) {
     connectionName,
     commandTimeout: commandTimeoutMs,
     connectTimeout: connectTimeoutMs,
-    // The check sends INFO, which some services lack and a narrow ACL refuses. A loading server says so in its replies.
+    // The ready check sends INFO, which some services lack and a restricted ACL user may not run. A server that is not
+    // ready replies with LOADING anyway.
     enableReadyCheck: false,
     socketTimeout: commandTimeoutMs * DEAD_SOCKET_TIMEOUTS,
-    // Resent once after a reconnect, which the owner token makes harmless; then it fails, so that nothing is resent late.
+    // A pending command is resent once after a reconnect, which the owner token makes harmless. After that it fails, so
+    // that it cannot run much later.
     autoResendUnfulfilledCommands: true,
     maxRetriesPerRequest: 1,
     reconnectOnError: isReadonly,

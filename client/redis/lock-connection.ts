@@ -17,7 +17,8 @@ export interface LockConnection extends ScriptConnection {
 }
 
 /**
- * Refuses the clients of other libraries, with which every call would fail as if its answer were lost.
+ * Checks that the value is an ioredis connection. With the client of another library, every call would fail as if its
+ * reply were lost.
  * @throws RedisLockError `invalid_option`
  */
 export function checkConnection(option: string, connection: LockConnection): void {
@@ -51,7 +52,10 @@ export function isEnded(connection: LockConnection): boolean {
   return connection.status === 'end';
 }
 
-/** As {@link isEnded}, and also after a `disconnect()` between two attempts to reconnect, where ioredis 5 keeps its status. */
+/**
+ * As {@link isEnded}, but also true after `disconnect()` was called between two reconnect attempts. ioredis 5 does not
+ * set the status to `end` in that case.
+ */
 export function isClosedForGood(connection: LockConnection): boolean {
   const { status, manuallyClosing } = connection as { status: string; manuallyClosing?: boolean };
   return status === 'end' || (manuallyClosing === true && ['reconnecting', 'disconnecting'].includes(status));

@@ -7,7 +7,7 @@ const LONGEST_MS = 1000;
 /** Approximate reconnect attempts per shortest lease, so that most of the lease is left for a renewal. */
 const TRIES_PER_LEASE = 10;
 
-/** Paces of the connections that were made for locks. */
+/** The reconnect backoff of each connection that `createLockConnection` made. */
 const PACES = new WeakMap<object, ReconnectPace>();
 
 /**
@@ -29,7 +29,10 @@ export class ReconnectPace {
     return () => void pace.#leases.delete(findShortestMs);
   }
 
-  /** Never gives up, because a client without a connection fails every lock anyway, and must recover by itself. */
+  /**
+   * The `retryStrategy` for ioredis. It never gives up, because a client without a connection fails every lock, and
+   * must recover by itself.
+   */
   readonly pauseMs = (attempt: number): number => {
     const shortestMs = Math.min(...[...this.#leases].map((find) => find() ?? Number.POSITIVE_INFINITY));
     const longestMs = Math.min(LONGEST_MS, Math.max(FIRST_MS, shortestMs / TRIES_PER_LEASE));

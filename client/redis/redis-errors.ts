@@ -28,7 +28,9 @@ const NEVER_WRITTEN = /enableOfflineQueue options is false/;
 const CONNECTION_TEXT =
   /connection is closed|connection close|enableOfflineQueue|max retries per request|cluster redirections|slots cache|startup nodes|sentinels|socket|connect|cluster is|disconnect|subscriber mode/i;
 
-/** The lock scripts add this to the error of TIME, which is their first command. */
+/**
+ * Matches the suffix that the lock scripts add when TIME fails. TIME is their first command, so nothing was written.
+ */
 const TIME_REFUSED = /\(TIME in a script\)/;
 
 /** Causes of a script's error, in the order in which they are tried. */
@@ -49,7 +51,7 @@ export function scriptCauseOf(cause: unknown): string | undefined {
 /** The failure when a lock key or fence key has another type. */
 export const WRONG_TYPE: RedisFailure = { reason: 'wrong_type', notDone: true, cause: undefined };
 
-/** The connection broke between a send and its answer. */
+/** The connection broke between a send and its reply. */
 export const LOST_ANSWER: RedisFailure = { reason: 'connection', notDone: false, cause: undefined };
 
 /** True when a later attempt may succeed by itself. */
@@ -94,7 +96,10 @@ function explainOwn(error: RedisLockError, cause: unknown): RedisFailure {
     : { reason: 'script', notDone: true, cause };
 }
 
-/** Redis answered. Only a script that died half way may have written something. */
+/**
+ * Classifies an error reply of Redis. The command counts as not executed, unless a script failed partway and may have
+ * written.
+ */
 function explainReply(message: string, cause: unknown): RedisFailure {
   const reason = reasonOfReply(message);
   const redisCode = codeOfReply(message);
@@ -102,7 +107,10 @@ function explainReply(message: string, cause: unknown): RedisFailure {
   return { reason, notDone, cause, ...(redisCode === undefined ? {} : { redisCode }) };
 }
 
-/** ioredis gave up: the command may be written already, or still be in one of its queues. */
+/**
+ * Classifies an error of ioredis or the socket. The command may have been sent already, or may still be queued in
+ * ioredis.
+ */
 function explainTransport(error: Error, cause: unknown): RedisFailure {
   const hidden = replyInside(error.message);
   if (hidden !== undefined) return { reason: hidden, notDone: false, cause };
@@ -114,7 +122,10 @@ function explainTransport(error: Error, cause: unknown): RedisFailure {
   return { reason: isConnection ? 'connection' : 'other', notDone: NEVER_WRITTEN.test(error.message), cause };
 }
 
-/** "Too many Cluster redirections. Last error: ReplyError: CLUSTERDOWN ..." */
+/**
+ * Finds a Redis error inside an ioredis message, such as "Too many Cluster redirections. Last error: ReplyError:
+ * CLUSTERDOWN ...".
+ */
 function replyInside(message: string): RedisReason | undefined {
   const code = /Last error: ReplyError: ([A-Z]+)/.exec(message)?.[1];
   return code === undefined ? undefined : reasonOfReply(code);

@@ -1,16 +1,19 @@
 import { isClusterNode } from '../../contract/cluster-mode.js';
 import type { LockConnection } from './lock-connection.js';
 
-/** One connection to one Redis process, as far as the client knows. Its run id becomes known a little later. */
+/**
+ * The period from one connect to the next disconnect, in which the client talks to one Redis process. The server's
+ * `run_id` is filled in when INFO replies.
+ */
 export class RedisRun {
   /** Run id of the server; undefined as long as it is not known. */
   id: string | undefined;
   /**
-   * True if INFO came from a real server, which has every key, and not from a proxy without a run id. False until that is
-   * known, and on a cluster node.
+   * True if all keys are on this one server, because INFO showed a `run_id` and no cluster mode. False until INFO has
+   * replied, for a proxy without a `run_id`, and on a cluster node.
    */
   hasAllKeys = false;
-  /** In a Cluster, answers may come from several servers, so their times are never compared. */
+  /** In a Cluster, replies may come from several servers, so their times are never compared. */
   readonly #isCluster: boolean;
 
   constructor({ isCluster }: Pick<LockConnection, 'isCluster'>) {

@@ -7,43 +7,43 @@ import type { LockConnection } from './lock-connection.js';
 import type { RedisRun, RedisRuns } from './redis-run.js';
 
 /**
- * Maximum calls in a joint command. Small enough that Redis runs one command while the client builds the next, and that
+ * Maximum calls in a batched command. Small enough that Redis runs one command while the client builds the next, and that
  * other Redis clients do not wait long. Large enough to spread the overhead of a command.
  */
 export const MAX_JOINT_CALLS = 16;
 
 /**
- * The sender of a call. It gets exactly one answer, never synchronously, and must not throw. Uses callbacks to save two
+ * The sender of a call. It gets exactly one reply or error, never synchronously, and must not throw. Uses callbacks to save two
  * promises per lock.
  */
 export interface Caller<Reply> {
-  /** False once nobody waits for the answer. The call must then not be resent. */
+  /** False once nobody waits for the reply. The call must then not be resent. */
   readonly isUnanswered: boolean;
   onReply(reply: Reply): void;
   onError(error: unknown): void;
 }
 
-/** A call that waits for the end of the turn. */
+/** A call that waits to be batched with the other calls of this turn of the event loop. */
 interface Gathered {
   readonly call: JointCall;
   readonly caller: Caller<AcquireReply | ReleaseReply>;
 }
 
 /**
- * Sends the lock scripts, in the order of the calls. While a command is in flight, acquires and releases wait for the end
- * of the turn and are sent as one joint command, because the overhead per command (ioredis, socket, EVALSHA) is most of the
- * cost of a lock. With nothing in flight, a call is sent at once.
+ * Sends the lock scripts, in the order of the calls. While a command is in flight, acquires and releases wait for the
+ * next tick and are sent as one batched command, because the overhead per command (ioredis, socket, EVALSHA) is most of
+ * the cost of a lock. With nothing in flight, a call is sent at once.
  *
- * Joint commands are sent only to a server known to have all keys, because a proxy may route by the first key. If Redis
- * refuses a joint command because one key is forbidden or in another slot, nothing was executed. Each call that is still
- * awaited is then resent separately, and joining stays off until the next reconnect. Any other error is passed to every
- * call of the joint command.
+ * Batches are sent only to a server known to have all keys, because a proxy may route by the first key. If Redis
+ * refuses a batch because one key is forbidden or in another slot, nothing was executed. Each call that is still
+ * awaited is then resent separately, and batching stays off until the next reconnect. Any other error is passed to
+ * every call of the batch.
  */
 export class ScriptSender {
   readonly #redis: LockConnection;
   readonly #scripts: LockScripts;
   readonly #redisRuns: Pick<RedisRuns, 'current'>;
-  /** Undefined: each call is a command of its own. */
+  /** Runs a batch of calls as one command. Undefined if batching is off. */
   readonly #together: LockScripts['together'];
   /** Unanswered calls, including those that are not sent yet. */
   #pendingCalls = 0;
@@ -105,7 +105,7 @@ export class ScriptSender {
       : this.#scripts.release(this.#redis, call.args);
   }
 
-  /** Sends the gathered calls first, to keep the order. */
+  /** Sends one call without batching. Calls that wait for a batch are sent first, to keep the order. */
   #sendNow<Reply>(caller: Caller<Reply>, send: () => Promise<Reply>): void {
     this.#sendGathered();
     this.#pendingCalls += 1;
@@ -153,19 +153,22 @@ export class ScriptSender {
         if (reply instanceof Error) caller.onError(reply);
         else caller.onReply(reply);
       } catch {
-        // Only a custom clock can throw here. The other callers must still get their answers.
+        // Only a custom clock can throw here. The other callers must still get their replies.
       }
     }
   }
 
-  /** Nothing was executed. Abandoned calls are not resent, because their clean-up was already sent. */
+  /**
+   * Resends the calls of a refused batch one by one; none of them was executed. An abandoned call is not resent,
+   * because the release that should undo it has already been sent.
+   */
   #refused(gathered: readonly Gathered[], error: Error): void {
     this.#refusedOn = this.#redisRuns.current;
     const abandoned = gathered.filter(({ caller }) => !caller.isUnanswered);
     this.#answer(abandoned, () => error);
     for (const { call, caller } of gathered)
       if (caller.isUnanswered) this.#send(caller, () => this.#run(call));
-    // Calls gathered for the next joint command must not be overtaken by calls that are sent at once from now on.
+    // Batching is now off, so send the calls that wait for the next batch before newer calls can overtake them.
     this.#sendGathered();
   }
 }
@@ -175,7 +178,10 @@ function asRelease(reply: RenewReply): ReleaseReply {
   return reply.word === 'renewed' ? { word: 'released', serverUs: reply.serverUs } : reply;
 }
 
-/** A wrapped connection may throw synchronously, which would end the process here. */
+/**
+ * Turns a synchronous exception into a rejection. A wrapped connection may throw, which in a `nextTick` callback would
+ * end the process.
+ */
 function attempt<Reply>(send: () => Promise<Reply>): Promise<Reply> {
   try {
     return send();
@@ -184,7 +190,10 @@ function attempt<Reply>(send: () => Promise<Reply>): Promise<Reply> {
   }
 }
 
-/** Redis checks the keys of a script before it runs it, so nothing was done, and the other calls may still succeed. */
+/**
+ * Whether a single key may have caused the refusal of a batch. Redis checks the keys before it runs a script, so
+ * nothing was executed, and the other calls may succeed on their own.
+ */
 function isAboutOneKey(error: unknown): error is Error {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return false;
   return /^(CROSSSLOT|NOPERM|TRYAGAIN)\b/.test(error.message);

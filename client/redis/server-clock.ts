@@ -4,17 +4,18 @@ import type { RedisRun } from './redis-run.js';
 const US_PER_MS = 1000;
 
 export interface ServerTime {
-  /** Redis's clock when it answered. */
+  /** Redis's clock when it replied. */
   readonly serverUs: number;
-  /** Local monotonic time when the answer arrived. */
+  /** Local monotonic time when the reply arrived. */
   readonly receivedMs: number;
   readonly redisRun: RedisRun;
 }
 
 /**
- * Lower bound of Redis's clock from the answers about one hold. An answer with clock `u` that came at `r` was
- * written at or before `r`, so at any time `w` here Redis's clock shows at least `u + (w - r)`, for `w` before and
- * after `r` alike. The best bound is the largest, so one number is kept. Answers of different servers are never mixed.
+ * Computes a lower bound of Redis's clock from the replies for one hold. A reply with the Redis time `u` that arrived
+ * at the local time `r` was written no later than `r`. So at any local time `w`, before or after `r`, Redis's clock
+ * shows at least `u + (w - r)`. Only the largest `u - r` is kept, because it gives the tightest bound. Replies of
+ * different servers are never mixed.
  */
 export class ServerClock {
   #redisRun: RedisRun | undefined;
@@ -27,7 +28,7 @@ export class ServerClock {
     this.#redisRun = time.redisRun;
   }
 
-  /** Updates the bound from an answer, and returns the answer's server time if it has one. */
+  /** Updates the bound from a reply, and returns the reply's server time if it has one. */
   learn(answer: Answer<{ word: string; serverUs?: number }>): ServerTime | undefined {
     if (!answer.ok || answer.reply.serverUs === undefined) return undefined;
     const { receivedMs, redisRun } = answer;
@@ -36,7 +37,7 @@ export class ServerClock {
     return time;
   }
 
-  /** The server that answered last, to which the bound applies. */
+  /** The server that replied last, to which the bound applies. */
   get redisRun(): RedisRun | undefined {
     return this.#redisRun;
   }

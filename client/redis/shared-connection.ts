@@ -8,7 +8,7 @@ interface Shared {
   clients: number;
 }
 
-/** With listeners for each client, Node would warn of a leak from the eleventh client of a connection on. */
+/** All lock clients on a connection share one set of listeners, because Node warns of a leak above ten listeners. */
 const SHARED = new WeakMap<LockConnection, Shared>();
 
 /** State shared by all lock clients of one connection. Each of them calls {@link leaveConnection} once. */

@@ -1,7 +1,9 @@
-// The client's clocks and timers, which the fake timers of a test do not replace. A lease runs in real time in Redis, so a
-// fake clock would report false losses. And a fake timer is discarded after its test, while the client still waits for it.
+// Real clocks and timers for the client, even when an application's tests use fake timers. A lease runs in real time in
+// Redis, so a fake clock would report false losses. Also, a fake timer is discarded after its test, while the client
+// still waits for it.
 //
-// They come from Node's modules, because Jest and Vitest may have replaced the globals before this file is loaded.
+// The timers are imported from Node's modules, because Jest and Vitest may have replaced the globals before this file
+// is loaded.
 import { performance } from 'node:perf_hooks';
 import * as timers from 'node:timers';
 import type { Clock, Timer } from '../../contract/clock.js';
@@ -9,12 +11,18 @@ import { monotonicTimer } from '../../contract/monotonic-timer.js';
 
 export const { setTimeout, clearTimeout, setImmediate, clearImmediate, setInterval, clearInterval } = timers;
 
-/** Fake timers give each function that they replace one of these properties. */
+/**
+ * Whether a test framework has replaced this function. Fake timers add a `clock` or `mock` property to their
+ * replacements.
+ */
 function isFake(replaceable: object): boolean {
   return 'clock' in replaceable || 'mock' in replaceable;
 }
 
-/** `process.nextTick`. No module has the original, so a promise stands in if it was replaced already. */
+/**
+ * The real `process.nextTick`. If a test has already replaced it, a promise is used instead, because no module exports
+ * the original.
+ */
 export const nextTick: (callback: () => void) => void = isFake(process.nextTick)
   ? (callback) => void Promise.resolve().then(callback)
   : process.nextTick;
@@ -41,7 +49,10 @@ export function withRealTicks<Result>(connect: () => Result): Result {
   }
 }
 
-/** The wall time by which the application has computed a `deadline`. That is the fake one while a test replaces `Date`. */
+/**
+ * The wall time as the application sees it, for comparison with its `deadline` option. It is the fake time while a test
+ * replaces `Date`.
+ */
 export function applicationWallMs(clock: Clock): number {
   return clock === REAL_CLOCK ? Date.now() : clock.wallMs();
 }

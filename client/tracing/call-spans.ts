@@ -9,12 +9,13 @@ const HOLD = 'redis_lock.hold';
 /** OpenTelemetry's `SpanStatusCode.ERROR`. */
 const ERROR = 2;
 const LOST = ['lock_lost', 'the lock was lost'] as const;
-/** A tracer without an SDK behind it gives this id. */
+/** Matches the all-zero trace id, which OpenTelemetry returns when no SDK is installed. */
 const NO_TRACE = /^0+$/;
 
 /**
- * The two spans of one call: the wait, then the hold. A call for several locks has one of each too. Create it and begin
- * the hold in the caller's async context, because events arrive in that of the connection. Never throws for the tracer.
+ * The two OpenTelemetry spans of one call: the wait for the lock, then the hold. A call for several locks also has only
+ * these two. Construct it and begin the hold in the caller's async context, so that the spans get the right parent;
+ * `onEvent` runs in the connection's context. Exceptions of the tracer are ignored.
  */
 export class CallSpans implements SubjectObserver {
   readonly #tracer: LockTracer;
@@ -37,7 +38,10 @@ export class CallSpans implements SubjectObserver {
     });
   }
 
-  /** Takes each event of the call before it is sent. A loss gets the trace id, for its finding. */
+  /**
+   * Records each event of the call before it is sent. Adds the trace id to a loss event, so that the exporter can show
+   * it with the loss.
+   */
   onEvent({ name, fence }: EventSubject, event: EventFields): void {
     if (event.kind === 'acquire') {
       this.#attempts += event.attempts;
@@ -60,7 +64,7 @@ export class CallSpans implements SubjectObserver {
     const { outcome } = result;
     const reason = 'reason' in result ? result.reason : undefined;
     if (reason !== undefined) guarded(() => this.#span?.setAttributes({ 'redis_lock.reason': reason }));
-    // A contended try is a normal answer, and an abort is the caller's wish.
+    // Contention and aborts do not mark the span as failed, because contention is normal and an abort is intended.
     if (outcome !== 'acquired' && outcome !== 'contended' && outcome !== 'aborted')
       this.#fail(reason ?? outcome, `the lock was not granted: ${reason ?? outcome}`);
     this.#end(outcome);
@@ -83,7 +87,10 @@ export class CallSpans implements SubjectObserver {
     return start();
   }
 
-  /** Records an error of the work as OpenTelemetry advises. A loss is the better explanation, so it stays. */
+  /**
+   * Runs the work, and records its error on the span as OpenTelemetry advises. If the lock was lost, the span keeps the
+   * loss as its error, because that explains more.
+   */
   async #record<Result>(work: () => Result): Promise<Awaited<Result>> {
     try {
       return await work();
@@ -116,7 +123,10 @@ export class CallSpans implements SubjectObserver {
     this.#endIfOver();
   }
 
-  /** Outside `withLock` a lost lease may never be released, and a span that does not end is never exported. */
+  /**
+   * Ends the hold span when all locks are released. Outside `withLock` a loss ends it too, because a lost lease might
+   * never be released, and an open span is never exported.
+   */
   #endIfOver(): void {
     const isOver = this.#held === 0 || (this.#outcome === 'lost' && !this.#isScoped);
     if (this.#isHolding && isOver) this.#end(this.#outcome);

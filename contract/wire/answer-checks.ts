@@ -1,4 +1,5 @@
-// Written by hand, so that the client does not load zod. A test compares these checks with the schemas.
+// Validates the exporter's HTTP responses without zod, so that the client does not have to load it. A test compares
+// these checks with the zod schemas.
 import type { Answer, Refusal } from './batch.js';
 import { MAX_COUNT, MAX_EPOCH_LENGTH } from './constants.js';
 import { isWhole } from './pair-bounds.js';

@@ -1,3 +1,6 @@
+// Schemas of the batches of events that a lock client posts to the exporter, and of the exporter's responses. A
+// producer is one run of one lock client. The envelope is all fields of a batch except its events.
+
 import { z } from 'zod';
 import { plainTextPattern } from '../text.js';
 import {
@@ -13,7 +16,10 @@ import {
 import { eventSchema, field } from './event.js';
 import { pairSchema } from './pair.js';
 
-/** Maximum drops that a producer may report. No run reaches it, and sums over many producers stay exact. */
+/**
+ * Largest count of dropped events that a producer may report. No real client reaches it, and sums over many producers
+ * stay exact.
+ */
 const MAX_DROPPED = 1_000_000_000_000;
 
 /** One lock that the producer believes it holds at `sentAtMs`. */
@@ -50,7 +56,9 @@ export type BatchKey = z.infer<typeof batchKeySchema>;
 
 const name = z.string().min(1).max(64).regex(plainTextPattern(), 'must hold no control characters');
 
-/** Name of a store. Plain ASCII, because it is part of every lock id. */
+/**
+ * Name of a store, which is one Redis deployment and database. Plain ASCII, because it is hashed into every lock id.
+ */
 export const storeSchema = z.string().regex(STORE_PATTERN, 'must be 1 to 64 of A-Z a-z 0-9 _ . -');
 
 const envelope = {
@@ -144,7 +152,7 @@ const rejectedSchema = z.object({
 });
 export type RejectedEvent = z.infer<typeof rejectedSchema>;
 
-/** The answer to a batch that could be read. For a batch already seen it repeats the first answer's counts. */
+/** The response to a batch that could be read. A resent batch gets the same counts as the first time. */
 export const answerSchema = z.object({
   epoch: z
     .string()
@@ -178,10 +186,10 @@ export const answerSchema = z.object({
     ),
 });
 export type Answer = z.infer<typeof answerSchema>;
-/** Requests to the producer in an exporter's answer. */
+/** The fields of a response with which the exporter asks the producer to change what it sends. */
 export type Wishes = Pick<Answer, 'wantsHolds' | 'wantsBeat' | 'pairs'>;
 
-/** The answer to a batch that was refused as a whole; `REFUSALS` has the status of each id. */
+/** The response to a batch that was refused as a whole; `REFUSALS` has the status of each id. */
 export const refusalSchema = z.object({
   error: z
     .object({

@@ -15,7 +15,7 @@ import {
   TIMEOUT_REASONS,
 } from './outcomes.js';
 
-/** Wall times before 2001 or after 2286 are in another unit than milliseconds. */
+/** Range of a timestamp: the years 2001 to 2286. A value outside it was not given in milliseconds. */
 const MIN_WALL_MS = 1_000_000_000_000;
 const MAX_WALL_MS = 9_999_999_999_999;
 
@@ -82,7 +82,7 @@ const holdCommon = {
   fence: field.fence.optional().describe('Fencing number of the hold’s grant'),
 } as const;
 
-/** The latest grant of the lock, from a not-owned answer. */
+/** The latest grant of the lock, as Redis reports it in an `expired` or `stolen` reply. */
 const latestGrant = {
   latestFence: field.fence
     .optional()
@@ -102,7 +102,7 @@ const failure = {
     ),
 } as const;
 
-/** Discriminator between the shapes of one kind of event. */
+/** Schema of the `outcome` field, which discriminates the variants of one kind of event. */
 function outcome<const Word extends string>(word: Word) {
   return z.literal(word).describe('How it ended');
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { envelopeSchema, holdSchema } from './batch.js';
 import { EVENT_SCHEMAS, field } from './event.js';
 
-/** A loss, as a lock client writes it to Redis. The same note may be written twice. */
+/** The record of a lost lock that a lock client adds to a Redis stream. The same record may be written twice. */
 export const noteSchema = envelopeSchema
   .pick({ v: true, store: true, isStoreSet: true, db: true, serverId: true, app: true, instance: true })
   .extend({

@@ -6,8 +6,9 @@
 /** The largest lease: 24 hours. A lock meant to live longer is a record, not a lock. */
 export const MAX_LEASE_MS = 86_400_000;
 /**
- * A key that disappears this long before the end of its lease did not expire, in µs of Redis's clock. Not 0, because Redis
- * counts expiries in whole milliseconds, from a time that it may have read shortly before the grant.
+ * Tolerance for deciding whether a key expired, in µs of Redis's clock. A key that disappears this long before the end
+ * of its lease was removed in another way. It is not 0, because Redis counts expiries in whole milliseconds, from a
+ * time that it may have read shortly before the grant.
  */
 export const EARLY_END_US = 5000;
 
@@ -70,7 +71,7 @@ export type LostBy = (typeof LOST_BY)[number];
 export const RELEASE_OUTCOMES = ['released', 'expired', 'stolen', 'error', 'unknown'] as const;
 export type ReleaseOutcome = (typeof RELEASE_OUTCOMES)[number];
 
-/** The two answers that say "you do not own this lock": the key is gone, or it holds another owner's token. */
+/** The two replies that say "you do not own this lock": the key is gone, or it holds another owner's token. */
 export const NOT_OWNED_OUTCOMES = ['expired', 'stolen'] as const;
 export type NotOwnedOutcome = (typeof NOT_OWNED_OUTCOMES)[number];
 
@@ -81,9 +82,13 @@ export const DUPLICATE_OUTCOMES = ['absorbed', 'unabsorbed'] as const;
 export type DuplicateOutcome = (typeof DUPLICATE_OUTCOMES)[number];
 
 /**
- * Why a producer dropped events. In order: the queue was full because the exporter was slow or unreachable; the process
- * emitted faster than it could post; the exporter refused the batch permanently; the process ended before a flush finished;
- * an event exceeded the size limit; an event could not be built.
+ * Why a client dropped events.
+ * - `queue_full`: the exporter was slow or unreachable.
+ * - `client_busy`: the process emitted events faster than it could post them.
+ * - `refused`: the exporter refused the batch permanently.
+ * - `shutdown`: the process ended before a flush finished.
+ * - `too_large`: an event exceeded the size limit.
+ * - `encode_failed`: an event could not be built.
  */
 export const DROP_REASONS = [
   'queue_full',

@@ -42,13 +42,14 @@ const columns = {
 export const PAIR_COLUMNS = Object.keys(columns) as readonly (keyof typeof columns)[];
 
 /**
- * A pair: one entry of a batch that stands for two events of one hold, its `acquire` with the outcome `acquired` and its
- * `release` with the outcome `released`. It is a list of unnamed values, a fifth of the size of the two events. All times
- * but one are offsets, and all are integers, because numbers of up to nine digits parse much faster than longer ones.
+ * A pair: one entry of a batch that stands for two events of one hold, its `acquire` with the outcome `acquired` and
+ * its `release` with the outcome `released`. It is a list of unnamed values, a fifth of the size of the two events. All
+ * times but one are offsets, and all are integers, because numbers of up to nine digits parse much faster than longer
+ * ones.
  *
- * It covers only the usual hold, which is granted and soon released with no other event in between. So it has no renewals,
- * loss, trace, form or key to sample, and both answers come from the envelope's server. A producer sends pairs only after
- * the exporter has answered with `pairs`.
+ * It covers only the usual hold, which is granted and soon released with no other event in between. So it has no
+ * renewals, loss, trace id, lock type or key, and both replies come from the Redis server that the batch names. A
+ * client sends pairs only after a response of the exporter has had `pairs: true`.
  */
 export const pairSchema = z.tuple([
   columns.resource,

@@ -6,7 +6,7 @@ import type { EventTally } from '../event-tally.js';
 import { type EncodedEvents, encodeEvents } from './encode-events.js';
 import type { HoldsPart } from './holds-report.js';
 
-/** Reserved for the envelope, whose bounded fields need much less. */
+/** Bytes reserved for the envelope, which is the metadata of a batch. Its fields are bounded, and need much less. */
 const ENVELOPE_BYTES = 16_384;
 const NO_EVENTS = encodeEvents([]);
 
@@ -15,12 +15,12 @@ export interface EncodedBatch {
   readonly body: Buffer;
   /** Number of events in it. */
   readonly events: number;
-  /** Number of events in each entry: a pair is two. */
+  /** Number of events in each entry of the batch: 2 for an acquire and release packed as a pair, otherwise 1. */
   readonly sizes: readonly number[];
   readonly holds: HoldsPart | undefined;
-  /** It is the producer's last batch. */
+  /** True for the last batch of a closing client. */
   readonly closing: boolean;
-  /** Drops that it reports, in total. */
+  /** Total of dropped events that this batch reports. */
   readonly dropTotal: number;
 }
 
@@ -37,9 +37,9 @@ type ProducerSettings = Pick<EmitterSource, 'store' | 'isStoreSet' | 'db' | 'com
 
 /** Content of the next batch. */
 export interface BatchContent {
-  /** The default server of the batch's events and holds. */
+  /** The Redis server that the batch's events and holds belong to, unless they name another. */
   readonly server: EventServer | undefined;
-  /** `later`: the holds must be sent without events. */
+  /** Whether queued events go into this batch. With `later`, it carries only the list of held locks. */
   readonly events: 'now' | 'later';
   readonly holds?: HoldsPart | undefined;
 }
@@ -51,7 +51,7 @@ export class BatchEncoder {
   readonly #queue: EventQueue;
   readonly #tally: EventTally;
   readonly #clock: Clock;
-  /** The exporter's latest answer said that it reads pairs. */
+  /** Whether the exporter's latest response allowed pairs, which pack an acquire and its release into one entry. */
   readsPairs = false;
   #seq = 0;
   #closing = false;
@@ -70,7 +70,7 @@ export class BatchEncoder {
     this.#clock = clock;
   }
 
-  /** A batch was built, so the exporter may know this producer. */
+  /** Whether any batch has been built, so that the exporter may know of this client. */
   get started(): boolean {
     return this.#seq > 0;
   }

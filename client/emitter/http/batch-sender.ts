@@ -4,7 +4,7 @@ import type { Verdict } from './verdict.js';
 
 /** The transport to the exporter. */
 export interface PostPort {
-  /** One attempt, limited in time and in the size of the answer. Never rejects. */
+  /** One attempt, limited in time and in the size of the response. Never rejects. */
   post(body: Buffer): Promise<Verdict>;
   /** Aborts the attempt in flight, and closes the connection. */
   close(): void;

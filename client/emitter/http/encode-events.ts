@@ -14,9 +14,9 @@ export interface EncodedEvents {
   readonly json: string;
   /** The JSON member `keys` with a comma before it, or nothing. */
   readonly keysMember: string;
-  /** Of both texts. */
+  /** Size of `json` and `keysMember` together. */
   readonly bytes: number;
-  /** Number of events in each entry: a pair is two. */
+  /** Number of events in each entry of `json`: 2 for an acquire and release packed as a pair, otherwise 1. */
   readonly sizes: readonly number[];
   /** One reason for each event that cannot be sent. */
   readonly dropped: readonly DropReason[];

@@ -3,8 +3,9 @@ import { BEATS_PER_LEASE, MIN_HEARTBEAT_MS } from '../../../contract/wire/consta
 import type { EmitterSource } from '../emitter.js';
 
 /**
- * Longest time between two heartbeats. The contract allows more for long leases, but only a heartbeat reveals a ghost
- * holder, so one should arrive no later than the next sample of held keys.
+ * Longest time between two heartbeats. The protocol allows more for long leases. But the exporter needs a heartbeat to
+ * detect a client that believes it holds a lock which Redis no longer has, so one should arrive by its next sample of
+ * the held keys.
  */
 const MAX_HEARTBEAT_MS = 5000;
 
@@ -33,7 +34,10 @@ export class Heartbeat {
     this.#beat = beat;
   }
 
-  /** Must be cheap, because every grant of a single caller calls it. A timer at the shortest interval is kept. */
+  /**
+   * Starts the timer, or shortens its interval for a shorter lease. It returns early if the interval is already the
+   * shortest, because a client that takes one lock at a time calls this on every grant.
+   */
   holdsChanged(): void {
     if (this.#timer !== undefined && this.#intervalMs <= MIN_HEARTBEAT_MS) return;
     if (this.#source.holdCount() === 0) return;

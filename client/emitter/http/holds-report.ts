@@ -1,3 +1,6 @@
+// The exporter tracks a client's held locks (holds) from its events. When the exporter may have missed events, the
+// client resynchronises it by sending the full set of holds. A large set is split into parts, one for each batch.
+
 import type { Clock } from '../../../contract/clock.js';
 import type { Answer, Hold } from '../../../contract/wire/batch.js';
 import { MAX_BATCH_HOLDS, MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
@@ -7,8 +10,8 @@ import type { EmitterSource } from '../emitter.js';
 const MAX_HOLDS_BYTES = MAX_BODY_BYTES / 2;
 
 /**
- * Pause between two sets that span several batches. Holds leave less space for events, so sending a big set right after
- * every drop would cause the next drop.
+ * Minimum pause after a set that needed several batches. Holds leave less space for events, so sending a big set right
+ * after every dropped event would cause the next drop.
  */
 const BIG_SET_PAUSE_MS = 1000;
 
@@ -20,15 +23,15 @@ export interface HoldsPart {
   /** A JSON array. */
   readonly json: string;
   readonly bytes: number;
-  /** It opens a set. */
+  /** True for the first part of a set. */
   readonly first: boolean;
-  /** Nothing of its set is left. */
+  /** True for the last part of a set. */
   readonly last: boolean;
 }
 
 /**
- * Decides when to send the full set of holds: in the first batch, after a drop, when the exporter's epoch changes, and when
- * an answer asks for the set.
+ * Decides when to send the full set of holds: in the first batch, after events were dropped, when the exporter has
+ * restarted (its `epoch` changes), and when a response asks for the set.
  *
  * A started set is always completed, so that each set ends with a part without `holdsMore`.
  */
@@ -52,7 +55,10 @@ export class HoldsReport {
     return this.#set !== undefined;
   }
 
-  /** A batch with holds was refused. Until one is accepted, holds are sent without events, so that no events are lost. */
+  /**
+   * Whether holds must be sent in batches without events. True from the refusal of a batch with holds until such a
+   * batch is accepted, so that another refusal loses no events.
+   */
   get alone(): boolean {
     return this.#alone;
   }
@@ -71,7 +77,7 @@ export class HoldsReport {
     if (first && !this.#isDue(dropTotal)) return undefined;
     const set = this.#set ?? this.#source.holds()[Symbol.iterator]();
     const isStale = !first && this.#stale;
-    // If the source throws, this set has ended, and the next batch begins another.
+    // Reset the state before reading, so that the next batch starts a new set if the source throws.
     this.#set = undefined;
     this.#stale = true;
     const part = { ...readPart(set), first };
@@ -87,7 +93,7 @@ export class HoldsReport {
     return this.#clock.monoMs() >= this.#notBeforeMs;
   }
 
-  /** A batch was answered. @returns true when the answer came from a new run of the exporter that lacks the set */
+  /** Handles the response to an accepted batch. @returns true if the exporter has restarted and still needs the set */
   answered(
     part: HoldsPart | undefined,
     { epoch, wantsHolds }: Pick<Answer, 'epoch' | 'wantsHolds'>,
@@ -96,7 +102,7 @@ export class HoldsReport {
     if (wantsHolds) this.invalidate();
     if (epoch === this.#epoch) return false;
     this.#epoch = epoch;
-    // The new run gets a complete set only if it received the first part.
+    // If the restarted exporter has just received the first part, it will get the whole set. Otherwise send a new set.
     if (part?.first) return false;
     this.invalidate();
     return true;

@@ -16,7 +16,7 @@ import { quote } from './verdict.js';
 
 /** Longest time that an ordinary event waits to be batched with others. */
 const GATHER_MS = 250;
-/** No flush keeps a process alive for longer, whatever time it was given. */
+/** Longest time for which a flush keeps the process alive, even if its timeout is longer. */
 const MAX_ALIVE_MS = 600_000;
 
 /** A channel that also reports its event counts. */
@@ -53,7 +53,7 @@ export interface HttpChannelParts {
  * - *idle*: nothing is due. Ordinary events wait to be batched, for `GATHER_MS` at most.
  * - *due*: an urgent event came, ordinary ones waited long enough or fill a batch or half of the queue, the holds need a heartbeat,
  *   or the exporter must be notified. The batch is built in the next turn of the event loop.
- * - *sending*: one batch is in flight. The next batch is built only after this one has settled, so each batch has the
+ * - *sending*: one batch is in flight. The next batch is built only after this one is done, so each batch has the
  *   newest state, and only the bounded queue grows.
  * - *closed*: final. Unsent events are counted as dropped.
  */
@@ -163,8 +163,8 @@ export class HttpChannel implements HttpEventChannel {
 
   #encodeBatch(): EncodedBatch {
     const server = this.#readSource(() => this.#parts.source.server());
-    // Events from before a reconnect are sent first, in their own batch, because a batch has only one default server. Only
-    // a partly sent set of holds is completed before them.
+    // A batch names only one Redis server, so events from before a reconnect are sent first, in their own batch. The
+    // exception is a list of held locks that is partly sent: it is completed before them.
     const { first } = this.#queue;
     const isOlder = first !== undefined && first.server !== server;
     if (isOlder && !this.#holds.unfinished) {
@@ -177,7 +177,10 @@ export class HttpChannel implements HttpEventChannel {
     return this.#encoder.encode({ server, events: includesEvents ? 'now' : 'later', holds });
   }
 
-  /** The source must not throw. If it does, events are still sent and locks are not affected. */
+  /**
+   * Reads state from the lock client. That should never throw; if it does, this warns and returns undefined, so that
+   * events are still sent and locks are not affected.
+   */
   #readSource<T>(read: () => T | undefined): T | undefined {
     try {
       return read();
@@ -191,7 +194,7 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   #onAccepted(batch: EncodedBatch, answer: Answer): void {
-    // Counted from the batch, so that wrong counts in an answer cannot corrupt the totals.
+    // Counted from the batch, so that wrong counts in a response cannot corrupt the totals.
     const indexes = new Set(answer.rejected.map(({ index }) => index));
     const rejected = [...indexes].reduce((sum, index) => sum + (batch.sizes[index] ?? 0), 0);
     this.#tally.rejected += rejected;
@@ -199,7 +202,7 @@ export class HttpChannel implements HttpEventChannel {
     this.#dropsReported = batch.dropTotal;
     this.#encoder.readsPairs = answer.pairs === true;
     if (answer.wantsBeat) this.#heartbeat.hurry();
-    // A restarted exporter needs this producer's set of holds, even if the set is empty.
+    // A restarted exporter needs this client's list of held locks, even if the list is empty.
     if (this.#holds.answered(batch.holds, answer)) this.#isDue = true;
     for (const { path, message } of answer.rejected) {
       const fault = `rejected an event (${quote(`${path}: ${message}`)})`;
@@ -210,7 +213,8 @@ export class HttpChannel implements HttpEventChannel {
   #onRefused(batch: EncodedBatch, text: string): void {
     this.#holds.refused(batch.holds);
     this.#tally.drop('refused', batch.events);
-    // Report the drop at once, but do not repeat a report that was itself refused in a batch without events.
+    // Send another batch at once to report the dropped events. If the refused batch had no events, treat its drop
+    // counts as reported, so that it is not repeated forever.
     if (batch.events > 0) this.#isDue = true;
     else this.#dropsReported = batch.dropTotal;
     this.#warn(
@@ -250,7 +254,7 @@ export class HttpChannel implements HttpEventChannel {
       flush.end = resolve;
     });
     this.#flushes.add(flush);
-    // Nothing else that a channel does keeps the process alive.
+    // This timer keeps the process alive during the flush, because the channel's socket and other timers do not.
     const alive = setTimeout(() => {}, Math.min(timeoutMs, MAX_ALIVE_MS));
     this.#sender.hurry();
     if (this.#batch === undefined) this.#wantBatch();
@@ -276,8 +280,8 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   /**
-   * The last batch reports a clean shutdown, so that the producer does not look dead. If there is nothing else to report,
-   * one failure ends the flush, because an exporter that is down must not delay the exit.
+   * Sends a last batch that reports a clean shutdown, so that the exporter does not consider this client dead. If there
+   * is nothing else to report, one failure ends the flush, because an exporter that is down must not delay the exit.
    */
   #sendClosingBatch(timeoutMs: number): Promise<void> {
     const wasSettled = this.#isSettled;

@@ -15,7 +15,7 @@ import { type IngestAddress, parseIngestAddresses } from './ingest-address.js';
 import { type OpenChannel, ShardedChannel } from './sharded-channel.js';
 
 /**
- * Time limit of one attempt. An exporter usually answers within milliseconds, so this distinguishes a busy exporter from a
+ * Time limit of one attempt. An exporter usually responds within milliseconds, so this distinguishes a busy exporter from a
  * dead one, and limits the wait on a half-open connection.
  */
 const DEFAULT_REQUEST_TIMEOUT_MS = 5000;
@@ -24,7 +24,7 @@ const DEFAULT_EXIT_FLUSH_MS = 500;
 const MAX_QUEUE_LIMIT = 1_000_000;
 const MAX_TIME_MS = 600_000;
 const MAX_NAME_LENGTH = 64;
-/** Leaves space for a process id within `MAX_NAME_LENGTH`. */
+/** Longest host name in the default `instance`. It leaves space for the process id within `MAX_NAME_LENGTH`. */
 const MAX_HOST_LENGTH = 50;
 
 /** The exporter's address, the sender's name, and the limits of the emitter. */
@@ -64,7 +64,7 @@ export interface HttpEmitterOptions {
   readonly exitFlushMs?: number;
   /** For tests. */
   readonly clock?: Clock;
-  /** For tests: spreads attempts in time. Default `Math.random`. */
+  /** For tests: random numbers for the jitter of retries. Default `Math.random`. */
   readonly random?: Random;
   /** Called at most once in ten minutes for each kind of problem. Default: a process warning of type `RedisLockWarning`. */
   readonly onWarning?: (message: string) => void;
@@ -102,10 +102,10 @@ export interface HttpEmitter extends Emitter {
 
 /**
  * Sends the events of lock clients to an exporter. The emitter cannot affect a lock: it never throws after creation, is
- * awaited only after a loss, uses bounded memory, and does not keep the process alive. Dropped events are counted and reported to the
- * exporter. It does not connect before the first event.
+ * awaited only after a loss, uses bounded memory, and does not keep the process alive. Dropped events are counted and
+ * reported to the exporter. It does not connect before the first event.
  *
- * Each channel is a producer of its own, with a connection of its own; with shards, one of both for each shard.
+ * Each lock client gets its own connection and its own sender id (`producer`), for each shard.
  *
  * @throws RedisLockError `invalid_option`
  */
@@ -130,7 +130,8 @@ export function createHttpEmitter(options: HttpEmitterOptions | ShardedEmitterOp
     once.give(message, message),
   );
   const shards = addresses.map((address): OpenChannel => {
-    // For each shard, so that a warning about one shard does not suppress the same warning about another.
+    // Each shard has its own rate limit for warnings, so that a warning about one shard does not suppress that about
+    // another.
     const warnings = new Warnings(onWarning, clock, REPEAT_WARNING_MS);
     return (source) => {
       const channel: HttpChannel = new HttpChannel({

@@ -9,13 +9,13 @@ import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
 import { judgeAnswer, retry, type Verdict } from './verdict.js';
 
-/** Maximum size of an answer. Enough even if every event of the batch was rejected. */
+/** Maximum size of a response. Enough even if every event of the batch was rejected. */
 const MAX_ANSWER_BYTES = MAX_BODY_BYTES;
 
 /** The secret of the exporter's `--token-file`; a function is called before each attempt, so that it may be rotated. */
 export type Token = string | (() => string);
 
-/** PEM texts, not paths. */
+/** TLS settings for the connection to the exporter. Each value is the content of a PEM file, not its path. */
 export interface EmitterTls {
   /** The authority that signed the exporter's certificate. Default: the authorities that Node trusts. */
   readonly ca?: string | Uint8Array;
@@ -37,14 +37,14 @@ export interface HttpTransportOptions {
   readonly token: Token | undefined;
   readonly login: EmitterLogin | undefined;
   readonly secureContext: SecureContext | undefined;
-  /** Time for one attempt, from connecting to the last byte of the answer. */
+  /** Time for one attempt, from connecting to the last byte of the response. */
   readonly requestTimeoutMs: number;
   readonly clock: Clock;
 }
 
 /**
- * Posts batches over one keep-alive connection, which does not keep the process alive, whether idle or waiting for an
- * answer. Operations that Node cannot unref (DNS lookup, connecting, a full send buffer) end at the time limit.
+ * Posts batches over one keep-alive connection, which does not keep the process alive, whether idle or waiting for a
+ * response. Operations that Node cannot unref (DNS lookup, connecting, a full send buffer) end at the time limit.
  */
 export class HttpTransport implements PostPort {
   readonly #options: HttpTransportOptions;
@@ -139,7 +139,7 @@ export class HttpTransport implements PostPort {
   }
 }
 
-/** Reads the whole answer, or gives up above `MAX_ANSWER_BYTES`. */
+/** Reads the whole response, or gives up above `MAX_ANSWER_BYTES`. */
 function collect(
   response: http.IncomingMessage,
   giveUp: (text: string) => void,
@@ -173,7 +173,7 @@ function isStale(error: Error, request: http.ClientRequest): boolean {
   return request.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE');
 }
 
-/** Some servers echo the request in their answer. */
+/** Redacts the token in a response body, because some servers echo the request. */
 function withoutToken(text: string, token: string): string {
   return token === '' ? text : text.replaceAll(token, '[token]');
 }

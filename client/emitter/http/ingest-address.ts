@@ -2,14 +2,17 @@ import { RedisLockError } from '../../../contract/errors.js';
 import { DEFAULT_INGEST_ADDRESS, EVENTS_PATH } from '../../../contract/wire/constants.js';
 
 const UNIX_PREFIX = 'unix:';
-/** An address that has reached its path, where a comma may be an ordinary character. */
+/** Matches an address that has a path. A comma after it may be part of the path instead of a separator. */
 const IN_PATH = /^\s*(unix:|(\w+:\/\/)?[^/]+\/[^/])/;
-/** Text after a comma that cannot be meant as the rest of a path: a scheme, a host with a port, or nothing. */
+/**
+ * Matches text after a comma that starts a new address instead of continuing a path: a scheme, a host with a port, or
+ * nothing.
+ */
 const NEXT_ADDRESS = /^\s*(unix:|\w+:\/\/|[^/]+:\d+(\/|\s*$)|$)/;
 
 /** Where batches are posted, in the terms of `node:http`. */
 export interface IngestAddress {
-  /** For people. Never contains a secret. */
+  /** The address as shown in messages. Never contains a secret. */
   readonly text: string;
   readonly secure: boolean;
   readonly path: string;
@@ -61,7 +64,7 @@ export function parseIngestAddress(url: string | undefined, socketPath: string |
   return parseUrl(url ?? DEFAULT_INGEST_ADDRESS, 'url');
 }
 
-/** @param name of the option or its entry, for errors */
+/** Parses one address. @param name how error messages refer to it, such as `entry 2 of url` */
 function parseUrl(text: string, name: string): IngestAddress {
   if (text === '') throw badUrl(`${name} is empty`);
   if (text.startsWith(UNIX_PREFIX))

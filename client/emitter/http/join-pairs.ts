@@ -5,8 +5,8 @@ import { fitsPair, isPairGrantUs } from '../../../contract/wire/pair-bounds.js';
 type Grant = Extract<AcquireEvent, { outcome: 'acquired' }>;
 
 /**
- * Replaces the grant and the release of a hold with one pair, at the grant's position. They stay separate if the hold has
- * another event in between, or if they need a field that a pair lacks.
+ * Replaces the grant and the release of a hold with a pair, which is one compact array, at the grant's position. They
+ * stay separate if the hold has another event in between, or if they need a field that a pair lacks.
  */
 export function joinPairs(events: readonly LockEvent[]): (LockEvent | Pair)[] {
   const entries: (LockEvent | Pair)[] = [];
@@ -29,7 +29,10 @@ export function joinPairs(events: readonly LockEvent[]): (LockEvent | Pair)[] {
   return entries;
 }
 
-/** The key is omitted, because the exporter needs keys only to sample locks that are still held. */
+/**
+ * Packs both events into a pair, or returns undefined if a pair cannot express them. The lock's key is omitted, because
+ * the exporter needs keys only to sample locks that are still held.
+ */
 function pairOf(grant: Grant, release: LockEvent): Pair | undefined {
   if (release.kind !== 'release' || release.outcome !== 'released') return undefined;
   if (release.lost || release.renewals > 0) return undefined;

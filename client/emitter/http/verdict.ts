@@ -2,17 +2,17 @@ import { CONTROL_CHARACTERS } from '../../../contract/text.js';
 import { isAnswer, isRefusal } from '../../../contract/wire/answer-checks.js';
 import type { Answer } from '../../../contract/wire/batch.js';
 
-/** `stale_socket`: a keep-alive connection was already closed, so the batch or its answer was lost. */
+/** `stale_socket`: a keep-alive connection was already closed, so the batch or its response was lost. */
 type RetryCause = 'transient' | 'configuration' | 'stale_socket';
 
 /** Result of one attempt to post a batch. */
 export type Verdict =
   | { readonly kind: 'done'; readonly answer: Answer }
-  /** Final, because a resend would be refused again. */
+  /** The batch was refused and is not retried, because a resend would be refused again. */
   | { readonly kind: 'refused'; readonly text: string }
   | {
       readonly kind: 'retry';
-      /** For people; never contains a token. */
+      /** Describes the failure, for warnings. Never contains a token. */
       readonly text: string;
       readonly cause: RetryCause;
       readonly retryAfterMs: number;
@@ -52,7 +52,9 @@ function quoteRefusal(text: string): string {
   return isRefusal(refusal) ? ` (${quote(`${refusal.error.id}: ${refusal.error.message}`)})` : '';
 }
 
-/** Seconds only, because a date would need the two machines' clocks to agree. */
+/**
+ * Converts Retry-After from seconds to ms. A date is ignored, because it would need the two machines' clocks to agree.
+ */
 function parseRetryAfter(header: string | undefined): number {
   return header !== undefined && /^\d{1,6}$/.test(header) ? Number(header) * 1000 : 0;
 }
