@@ -13,7 +13,7 @@ export const WRAPPING = /^[*"]/;
  * Matches a segment that is replaced as a whole: it has an e-mail address (`@`, or `%40` if URL-encoded), or an
  * unprintable character, which cannot be written in a key pattern, a rule or a comment.
  */
-const UNWRITABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
+const EMAIL_OR_UNPRINTABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 /** A short word before an id in mixed case, as in `cus_NffrFeUfNV2Hib`. */
 const ID_PREFIX = /^[a-z]+(?=_(?=.*[a-z])(?=.*[A-Z])[A-Za-z\d]{10,}$)/;
@@ -107,7 +107,7 @@ export function mayHaveSecret(key: string): boolean {
 
 function replaceInSegment(segment: string): string {
   const rest = replaceRandomIds(segment);
-  if (!UNWRITABLE.test(segment) && !isLikeBase64(rest.replace(WRAPPING, '')))
+  if (!EMAIL_OR_UNPRINTABLE.test(segment) && !isLikeBase64(rest.replace(WRAPPING, '')))
     return rest.replace(/[A-Za-z\d]+/g, replaceInWord);
   const [prefix = ''] = ID_PREFIX.exec(segment) ?? [];
   if (isWord(prefix)) return `${prefix}_*`;

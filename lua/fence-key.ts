@@ -33,7 +33,7 @@ export function fenceKey(fullKey: string | Buffer, keyPrefix = ''): string | Buf
   const prefixHasTag = checkPrefix(keyPrefix);
   if (typeof fullKey === 'string' && isPlain(fullKey) && !prefixHasTag) return `${FENCE_MARKER}{${fullKey}}`;
   const bytes = Buffer.isBuffer(fullKey) ? fullKey : Buffer.from(fullKey);
-  const name = prefixHasTag ? Buffer.concat([Buffer.from(FENCE_MARKER), bytes]) : steeredName(bytes);
+  const name = prefixHasTag ? Buffer.concat([Buffer.from(FENCE_MARKER), bytes]) : nameInSameSlot(bytes);
   return Buffer.isBuffer(fullKey) ? name : name.toString();
 }
 
@@ -56,7 +56,7 @@ function checkPrefix(keyPrefix: string): boolean {
  * Builds a name whose hash tag selects the lock's slot. After `FENCE_MARKER` comes `{key}` if the key itself can be the
  * tag, and otherwise `{tag}:key`. The two formats cannot collide, because only `{key}` has its first `}` at the end.
  */
-function steeredName(key: Buffer): Buffer {
+function nameInSameSlot(key: Buffer): Buffer {
   const tag = hashTag(key);
   if (tag) return joinName(tag, ':', key);
   if (key.length > 0 && !key.includes(CLOSE)) return joinName(key, '');

@@ -10,7 +10,11 @@ import type { AcquirePlan } from '../options/options.js';
  * Lock types for which a release never shortens the TTL of the key that stores the fencing token. Successive readers of
  * a read/write lock share one token, and a master of a Redlock may miss a grant.
  */
-const LONG_FENCES: ReadonlySet<AcquirePlan['form']> = new Set(['read', 'write', 'redlock'] as const);
+const TYPES_WITH_FIXED_FENCE_TTL: ReadonlySet<AcquirePlan['form']> = new Set([
+  'read',
+  'write',
+  'redlock',
+] as const);
 
 /** Arguments for the scripts of one hold, with a new token. */
 export function acquireArgs(context: ClientContext, name: LockName, plan: AcquirePlan): AcquireArgs {
@@ -21,7 +25,10 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
     token: context.tokens.next(plan.holdAtLeastMs > 0 ? MINIMUM_HOLD_MARK : ''),
     leaseMs: plan.leaseMs,
     fenceTtlMs,
-    fenceLife: plan.fence && !context.isFenceTtlFixed && !LONG_FENCES.has(plan.form) ? 'auto' : undefined,
+    fenceLife:
+      plan.fence && !context.isFenceTtlFixed && !TYPES_WITH_FIXED_FENCE_TTL.has(plan.form)
+        ? 'auto'
+        : undefined,
   };
   if (plan.form === undefined) return args;
   args.token += tokenSuffix(plan.form, plan.ownerDigest);

@@ -128,7 +128,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
 
   onDue(nowMs: number): void {
     if (this.#state !== 'pausing') return;
-    const lost = this.#lostWork();
+    const lost = this.#failureIfCallerLostLock();
     if (lost !== undefined) this.#finish(lost);
     else if (this.#times.isTooLate(nowMs)) this.#finish({ outcome: 'timeout', reason: 'deadline' });
     else if (this.#mustCoolDown(nowMs)) this.#pause(nowMs);
@@ -173,7 +173,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
         this.#granted(answer, reply, this.#unconfirmed ?? answer);
         return;
       case 'held':
-        if (this.#joined && reply.position === undefined) void this.#notJoined(this.#joined, answer);
+        if (this.#joined && reply.position === undefined) void this.#onReentryRefused(this.#joined, answer);
         else this.#contended(reply, answer);
         return;
       case 'wrong_type':
@@ -196,7 +196,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
    * Returns a failure if the calling code has lost this lock and is still running. It must not acquire the lock again,
    * because a new fencing token would let its stale write through.
    */
-  #lostWork(): AcquireFailure | undefined {
+  #failureIfCallerLostLock(): AcquireFailure | undefined {
     const cause = this.#callersHold?.isSettled === false ? this.#callersHold.loss : undefined;
     return cause && inLostWork(cause);
   }
@@ -205,7 +205,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
    * Handles a refused re-entry by checking the caller's hold in Redis. If that hold is lost, the call fails. If it was
    * only released, or is on another Redis, the call continues as an ordinary acquire.
    */
-  async #notJoined(joined: HeldLock, answer: Answer<AcquireReply>): Promise<void> {
+  async #onReentryRefused(joined: HeldLock, answer: Answer<AcquireReply>): Promise<void> {
     const checked = await joined.check();
     const { loss: cause } = joined;
     if (this.#state !== 'asking') return;
@@ -220,7 +220,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   }
 
   #refusal(): AcquireFailure | undefined {
-    const lost = this.#lostWork();
+    const lost = this.#failureIfCallerLostLock();
     if (lost !== undefined) return lost;
     const { signal } = this.#plan;
     if (signal?.aborted) return { outcome: 'aborted', reason: 'signal', cause: signal.reason };

@@ -49,7 +49,7 @@ export interface HeldLock extends RosterMember {
   readonly isSettled: boolean;
   readonly knownLoss: LeaseLostError | undefined;
   readonly loss: LeaseLostError | undefined;
-  readonly isOnlyGivenUp: boolean;
+  readonly isLostOnlyByMaxHold: boolean;
   readonly keepUntilMs: number;
   now(): number;
   isValid(): boolean;

@@ -193,7 +193,7 @@ export class Hold implements DeadlineItem, HeldLock {
   /** Reports the loss if the lease is over, unless the reply to a renewal may still show that it was extended. */
   reportIfOverdue(nowMs: number): void {
     if (nowMs < this.term.endMs || this.#renewals?.mayCover(nowMs)) return;
-    if (this.grant.plan.isScoped) this.stillWorks(nowMs);
+    if (this.grant.plan.isScoped) this.reportLossOfRunningWork(nowMs);
     else this.checkDeadline(nowMs);
   }
 
@@ -218,9 +218,9 @@ export class Hold implements DeadlineItem, HeldLock {
    * Reports any loss that is due. Call it only when the work is known to be running, because it also reports the second
    * loss of a hold that reached `maxHoldMs` and whose key has since expired.
    */
-  stillWorks(nowMs: number): void {
+  reportLossOfRunningWork(nowMs: number): void {
     this.checkDeadline(nowMs);
-    if (!this.isOnlyGivenUp || this.#state !== 'lost' || nowMs < this.#keyEndMs()) return;
+    if (!this.isLostOnlyByMaxHold || this.#state !== 'lost' || nowMs < this.#keyEndMs()) return;
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by: 'deadline', nowMs, loopDelayMs, answer: undefined });
   }
@@ -229,7 +229,7 @@ export class Hold implements DeadlineItem, HeldLock {
    * True if the hold counts as lost only because it reached `maxHoldMs`. Its work is not known to have outlasted the
    * key.
    */
-  get isOnlyGivenUp(): boolean {
+  get isLostOnlyByMaxHold(): boolean {
     return this.#loss?.by === 'max_hold' && !this.#hasOutlivedKey;
   }
 
@@ -267,7 +267,7 @@ export class Hold implements DeadlineItem, HeldLock {
   #onLostDue(nowMs: number): void {
     const endMs = this.grant.plan.isScoped ? this.#keyEndMs() : this.term.leaseEndMs;
     if (nowMs < endMs) this.#context.deadlines.set(this, endMs);
-    else if (this.grant.plan.isScoped) this.stillWorks(nowMs);
+    else if (this.grant.plan.isScoped) this.reportLossOfRunningWork(nowMs);
     else this.#forget();
   }
 
@@ -281,7 +281,7 @@ export class Hold implements DeadlineItem, HeldLock {
   /** Renews once, after any renewal in flight. Never rejects. */
   renew(leaseMs: number): Promise<RenewResult> {
     this.#renewals ??= new Renewals(this.#context, this);
-    return this.#awaited(this.#renewals.renew(leaseMs));
+    return this.#keepAliveUntil(this.#renewals.renew(leaseMs));
   }
 
   /** Moves the deadline to `endMs` if that is earlier, because Redis may end the lease then. */
@@ -298,7 +298,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** Asks Redis whether this hold still owns the lock. Never rejects. */
   check(): Promise<CheckResult> {
-    return this.#awaited(runCheck(this.#context, this));
+    return this.#keepAliveUntil(runCheck(this.#context, this));
   }
 
   /** Releases the lock after the work has finished. Repeated calls share one result. Never rejects. */
@@ -306,7 +306,7 @@ export class Hold implements DeadlineItem, HeldLock {
     const nowMs = this.now();
     // Report a loss before `#release` is read, because an abort listener may call `release()` too, and both calls must
     // share one command.
-    this.stillWorks(nowMs);
+    this.reportLossOfRunningWork(nowMs);
     this.#release ??= this.#sendRelease(nowMs);
     return this.#release;
   }
@@ -343,7 +343,7 @@ export class Hold implements DeadlineItem, HeldLock {
 
   /** Emits the loss event and aborts the signal. Called by the hold, and by its release if that finds the lock gone. */
   reportLoss(found: FoundLoss): void {
-    if (this.isOnlyGivenUp) {
+    if (this.isLostOnlyByMaxHold) {
       this.#hasOutlivedKey = true;
       emitLoss(this.#context, this, { ...found, isAfterMaxHold: true });
       abortAfterNotes(this.#context.clock, () => {});
@@ -354,7 +354,7 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   /** Keeps the process alive until the result is there. */
-  #awaited<Result>(result: Promise<Result>): Promise<Result> {
+  #keepAliveUntil<Result>(result: Promise<Result>): Promise<Result> {
     this.#context.deadlines.ref();
     void result.then(() => this.#context.deadlines.unref());
     return result;

@@ -124,7 +124,7 @@ export class Lease implements AsyncDisposable {
 
   /** Reports the business commit. Call it right after the write, so that the exporter can show whether a late holder wrote. */
   committed(): void {
-    this.#hold.stillWorks(this.#hold.now());
+    this.#hold.reportLossOfRunningWork(this.#hold.now());
     const sinceGrantMs = duration(this.#hold.now() - this.#hold.grant.sentMs);
     this.#context.events.emit(this.#hold.identity, { kind: 'commit', sinceGrantMs });
   }

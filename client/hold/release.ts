@@ -47,7 +47,7 @@ function endHold(
     fence: hold.identity.fence,
     leaseEndMs: hold.term.leaseEndMs,
     settledUs: comparableUs,
-    wasLost: hold.knownLoss !== undefined && !hold.isOnlyGivenUp,
+    wasLost: hold.knownLoss !== undefined && !hold.isLostOnlyByMaxHold,
   });
   if (foundLost) hold.reportLoss({ by: 'release', nowMs: answer.receivedMs, loopDelayMs, answer: gone });
   if (needsCleanUp) context.cleanUp.start({ ...grant.args, leaseMs: hold.term.longestLeaseMs }, keepUntilMs);

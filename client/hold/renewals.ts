@@ -192,7 +192,7 @@ class Renewal implements CommandHandler<RenewReply> {
   onAnswer(answer: Answer<RenewReply>): void {
     // Report the failure before the loss that it may explain.
     if (!answer.ok && this.#hold.isHeld) this.#report(failedResult(answer.failure));
-    this.#liftDefaultLimit(answer);
+    this.#extendDefaultMaxHold(answer);
     if (!this.#isStillValid(answer)) this.#hold.checkDeadline(answer.receivedMs);
     if (!this.#hold.isHeld) {
       this.onLate(answer);
@@ -204,7 +204,7 @@ class Renewal implements CommandHandler<RenewReply> {
   /**
    * After a successful manual `renew()`, extends the default `maxHoldMs` so that it does not cut the new lease short.
    */
-  #liftDefaultLimit(answer: Answer<RenewReply>): void {
+  #extendDefaultMaxHold(answer: Answer<RenewReply>): void {
     if (this.#plan.plannedMs !== undefined || !answer.ok || answer.reply.word !== 'renewed') return;
     for (const entry of this.#hold.entries()) entry.allowUntil(answer.sentMs + this.#plan.leaseMs);
   }

@@ -13,7 +13,7 @@ export interface RedisFailure {
 }
 
 /** Reasons for which a retry cannot succeed without intervention. */
-const FINAL: ReadonlySet<RedisReason> = new Set<RedisReason>([
+const PERMANENT_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>([
   'wrong_type',
   'no_permission',
   'no_auth',
@@ -56,7 +56,7 @@ export const LOST_ANSWER: RedisFailure = { reason: 'connection', notDone: false,
 
 /** True when a later attempt may succeed by itself. */
 export function isTransient(reason: RedisReason): boolean {
-  return !FINAL.has(reason);
+  return !PERMANENT_REASONS.has(reason);
 }
 
 /** The client's own time limit for a command passed. */

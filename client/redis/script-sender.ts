@@ -84,13 +84,13 @@ export class ScriptSender {
     this.#sendNow(caller, () => this.#scripts.check(this.#redis, args));
   }
 
-  get #mayJoin(): boolean {
+  get #mayBatch(): boolean {
     const { current } = this.#redisRuns;
     return this.#together !== undefined && current.hasAllKeys && this.#refusedOn !== current;
   }
 
   #gather(call: JointCall, caller: Gathered['caller']): void {
-    if (this.#pendingCalls === 0 || !this.#mayJoin || call.args.form !== undefined) {
+    if (this.#pendingCalls === 0 || !this.#mayBatch || call.args.form !== undefined) {
       this.#sendNow(caller, () => this.#run(call));
       return;
     }
@@ -129,7 +129,7 @@ export class ScriptSender {
     const gathered = this.#gathered;
     if (gathered.length === 0) return;
     this.#gathered = [];
-    if (gathered.length > 1 && this.#together && this.#mayJoin) this.#sendJoint(gathered, this.#together);
+    if (gathered.length > 1 && this.#together && this.#mayBatch) this.#sendJoint(gathered, this.#together);
     else for (const { call, caller } of gathered) this.#send(caller, () => this.#run(call));
   };
 
