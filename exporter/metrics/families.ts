@@ -1,3 +1,6 @@
+// Keeps the series of each metric in memory. A family is one metric with all its series, for one store (a monitored
+// Redis database) or for the process. "The page" is the response of `/metrics`.
+
 import type { Clock } from '../../contract/clock.js';
 import { ResourceCap } from '../../contract/resource.js';
 import { type FamilySpec, type FamilyTable, type Seeds, specsOf } from './catalogue/spec.js';
@@ -27,7 +30,7 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
   readonly spec: Spec;
   /** Resources whose series keep their values, but are not on the page. */
   withheld: ReadonlySet<string> = new Set();
-  /** By their label values, as JSON. */
+  /** The series, keyed by the JSON array of their label values. */
   readonly #byLabels = new Map<string, S>();
   readonly #valuesOf = new WeakMap<S, readonly string[]>();
   readonly #create: (options: SeriesOptions) => S;
@@ -46,8 +49,9 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
   }
 
   /**
-   * The series with these label values, in the order of the spec's labels behind `store`; created when it is new.
-   * @throws RangeError when their number is wrong, which is a mistake in this program
+   * Returns the series with these label values, and creates it if needed. Pass the values in the order of
+   * `spec.labels`, without `store`.
+   * @throws RangeError if the number of values is wrong, which is a bug in the caller
    */
   series(...values: readonly string[]): S {
     const key = JSON.stringify(values);
@@ -59,7 +63,7 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
     return series;
   }
 
-  /** Each series with its label values behind `store`. */
+  /** Yields each series with its label values, without the value of `store`. */
   *entries(): Iterable<[values: readonly string[], series: S]> {
     for (const series of this.#byLabels.values()) yield [this.#valuesOf.get(series) ?? [], series];
   }
@@ -68,7 +72,10 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
     this.#byLabels.clear();
   }
 
-  /** Creates the series that the catalogue lists in `seeds`. @param resource of a metric that has this label */
+  /**
+   * Creates in advance the series whose label values are listed in `spec.seeds`.
+   * @param resource the resource's name; omit it if the metric has no label `resource`
+   */
   seed(...resource: readonly string[]): void {
     this.seedWith(this.spec.seeds, resource);
   }
@@ -90,7 +97,7 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
       if (this.#valuesOf.get(series)?.[at] === resource) this.#byLabels.delete(key);
   }
 
-  /** An empty label is left out, as Prometheus does. */
+  /** Pairs the values with their label names. A label with an empty value is left out, as Prometheus does. */
   #labelsOf(values: readonly string[]): Labels {
     const names = this.spec.labels;
     const all = names[0] === 'store' ? [this.#settings.store, ...values] : values;
@@ -105,8 +112,9 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
   }
 
   /**
-   * `increase()` cannot see a counter that appears with a 1, so a new one shows 0 until it was surely scraped once. The
-   * exporter's own counters appear with the process, before the first scrape.
+   * Creates a series. A new counter or histogram shows 0 for `firstIncrementHoldMs`, long enough to be scraped once,
+   * because `increase()` misses a counter that first appears as 1. The exporter's own counters need no such delay,
+   * because they appear with the process, before the first scrape.
    */
   protected create(values: readonly string[]): S {
     const { name, sources } = this.spec;
@@ -118,7 +126,7 @@ export class Family<S extends Series = Series, Spec extends FamilySpec = FamilyS
 }
 
 export interface GaugeRow {
-  /** Label values behind the store. */
+  /** The label values, without the value of `store`. */
   readonly values: readonly string[];
   readonly value: number;
 }
@@ -131,7 +139,7 @@ export class GaugeFamily extends Family<Gauge, SpecOf<'gauge'>> {
     return [...super.all(), ...this.#published];
   }
 
-  /** Replaces all that was published. A page that is being written keeps the series that it began with. */
+  /** Replaces all series of the previous `publish` call. A scrape in progress keeps the series that it began with. */
   publish(rows: readonly GaugeRow[]): void {
     this.#published = rows.map(({ values, value }) => {
       const gauge = this.create(values);
@@ -154,7 +162,7 @@ export type FamiliesOf<T extends FamilyTable> = { readonly [K in keyof T]: Famil
 export function createFamilies<T extends FamilyTable>(table: T, settings: FamilySettings): FamiliesOf<T> {
   const families = specsOf(table).map((spec) => createFamily(spec, settings));
   const keys = Object.keys(table);
-  // The class of each follows from its row's type, which Object.keys forgets.
+  // The cast is safe: each family's class matches the `type` of its row, but TypeScript loses that in `Object.keys`.
   return Object.fromEntries(families.map((family, index) => [keys[index], family])) as FamiliesOf<T>;
 }
 
@@ -178,15 +186,20 @@ function createFamily(spec: FamilySpec, settings: FamilySettings): FamilyByType[
 export interface NameEvents {
   /** A name was folded into `__other__`. */
   onOverflow(): void;
-  /** This name may now be on the page. Called again and again. */
+  /** Called at every `admit`, not only the first, with the name under which the resource may now be exported. */
   onAdmitted(resource: string): void;
 }
 
-/** Keeps the number of resources on the page bounded, for events and samples alike: at most `cap`, and `__other__`. */
+/**
+ * Limits the cardinality of the label `resource`: at most `cap` names get their own series, and all others share
+ * `__other__`. Names from events and from samples count against the same limit.
+ */
 export class ResourceNames {
   readonly #cap: ResourceCap;
   readonly #events: NameEvents;
-  /** Holds that were open when their resource was retired still have its name. */
+  /**
+   * Maps each retired resource to its replacement, because holds that were open at that time still use the old name.
+   */
   readonly successors = new Map<string, string>();
 
   constructor(cap: () => number, events: NameEvents) {
@@ -194,7 +207,10 @@ export class ResourceNames {
     this.#events = events;
   }
 
-  /** The name to use. Broken surrogates are replaced: two of them would be one and the same series on the page. */
+  /**
+   * Returns the label value for a resource: its name, or `__other__` beyond the cap. Lone UTF-16 surrogates are
+   * replaced, because two names that differ only in them would be written as duplicate series.
+   */
   admit(resource: string): string {
     const wellFormed = this.successorOf(resource).toWellFormed();
     const name = this.#cap.admit(wellFormed);
@@ -203,7 +219,7 @@ export class ResourceNames {
     return name;
   }
 
-  /** As {@link admit}, for a name that was counted there already. */
+  /** Like {@link admit}, but without the callbacks. Use it for a name that `admit` has already counted. */
   shownAs(resource: string): string {
     return this.#cap.admit(this.successorOf(resource).toWellFormed());
   }
@@ -217,7 +233,7 @@ export class ResourceNames {
     return this.successors.get(resource) ?? resource;
   }
 
-  /** Names that have series of their own. */
+  /** Number of names that have series of their own. */
   get admitted(): number {
     return this.#cap.admitted;
   }

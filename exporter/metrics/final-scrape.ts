@@ -3,17 +3,20 @@ import type { Clock } from '../../contract/clock.js';
 import { type Log, MESSAGES } from '../model/log.js';
 import type { Metrics } from './metrics.js';
 
-/** Longest scrape interval, because Prometheus forgets a series after five minutes. */
+/** The longest scrape interval that we expect: half of the five minutes after which Prometheus forgets a series. */
 const LONGEST_INTERVAL_MS = 150_000;
-/** An exporter that nobody has scraped yet may have no scraper. `docker stop` kills after 10 s. */
+/**
+ * The longest wait at shutdown if the exporter was never scraped. It is short, because there may be no scraper at all,
+ * and `docker stop` kills the process after 10 s.
+ */
 const FIRST_SCRAPE_MS = 8000;
 
 interface ShownPage {
   readonly startMs: number;
-  /** When its scraper is due again; undefined after the first page of a connection. */
+  /** When this scraper's next scrape is expected. Undefined after its first scrape, when its interval is unknown. */
   readonly nextMs: number | undefined;
   readonly counts: Map<string, number>;
-  /** Number of events that page before it began. */
+  /** Number of events that wake the on-call, such as lost locks, that had happened when this scrape began. */
   readonly pagingEvents: number;
 }
 
@@ -25,34 +28,40 @@ export interface FinalScrapeOptions {
 }
 
 export interface FinalWait {
-  /** The longest wait for a last scrape, from the beginning of the end. */
+  /** The longest wait for a last scrape, counted from the start of the shutdown. */
   readonly waitMs: number;
-  /** A loss is worth the wait even if nobody scrapes now, as in a pod that Prometheus has yet to find. */
+  /**
+   * If true, wait the full `waitMs` for a lost lock to be scraped, even if nobody seems to scrape. Prometheus may not
+   * have discovered this pod yet.
+   */
   readonly expectsScraper: boolean;
 }
 
 /**
- * Tracks the counts that each scraper has received, so that a stopping exporter can wait until they have all.
+ * Tracks the counts that each scraper has received, so that the exporter can delay its shutdown until all have the
+ * final values. A "page" is one response of `/metrics`.
  *
- * A scraper is an open connection that has fetched a page: Prometheus keeps its connection between two scrapes, so two
- * servers are two scrapers. One that opens a new connection each time is served too, but nobody waits for its second
- * page. Nor for a scraper that is due only after the end, because no lock is watched while the last scrapes are awaited.
+ * A scraper is identified by its open connection. Prometheus keeps its connection between scrapes, so two servers are
+ * two scrapers. A client that reconnects for each scrape is served too, but the shutdown does not wait for it to
+ * return. Nor does it wait for a scraper that is due only after the deadline, because no lock is monitored during the
+ * wait.
  *
- * `increase()` sees a counter rise only after a scrape has shown it as 0. So when the end begins, a counter that this
- * scraper saw as 0 shows its value at once. One that is younger than the last scrape shows 0 once more when another
- * scrape can be expected before the end. Otherwise it shows its value: `increase()` misses it, but it is stored, and a
- * 0 would lose it for good.
+ * A new counter normally shows 0 for a while, because `increase()` sees a rise only after a scrape of the 0. During the
+ * shutdown, that delay is cut short:
+ * - A counter that this scraper has seen as 0 shows its value at once.
+ * - A counter created since the last scrape shows 0, if another scrape is expected before the deadline.
+ * - Otherwise it shows its value. `increase()` misses that, but the value is stored, whereas a 0 would lose it.
  */
 export class FinalScrape {
   readonly #options: FinalScrapeOptions;
   readonly #scrapers = new Map<Socket, ShownPage>();
-  /** Pages in flight. */
+  /** The response that is being written to each scraper. */
   readonly #begun = new WeakMap<Socket, ShownPage>();
   /** The last whole page that anybody got. */
   #latest: ShownPage | undefined;
   /** When a scrape was last seen; at first, when this exporter started. */
   #seenMs: number;
-  /** Undefined until the end begins. `usualMs` is less than `waitMs` if nobody seems to scrape. */
+  /** Undefined until the shutdown begins. `usualMs` is the normal wait: `waitMs`, or less if nobody seems to scrape. */
   #end: (FinalWait & { readonly beganMs: number; readonly usualMs: number }) | undefined;
   #onBegin: () => void = () => {};
   #onChange: () => void = () => {};
@@ -76,7 +85,7 @@ export class FinalScrape {
     return this.#options.metrics.render({ asOfMs: this.#asOfMs(scraper, startMs), shown: page.counts });
   }
 
-  /** To be called when the scraper's page was sent to its end. */
+  /** Records a finished scrape. Call it when the whole response has been sent. */
   scraped(scraper: Socket): void {
     const page = this.#begun.get(scraper);
     if (!page) return;
@@ -87,36 +96,37 @@ export class FinalScrape {
     this.#onChange();
   }
 
-  /** From now on pages hold back as little as they can. */
+  /** Starts the shutdown. From now on, new counters show their true values as early as possible. */
   beginEnd(wait: FinalWait): void {
     const nowMs = this.#options.clock.monoMs();
     const isScraped = nowMs - this.#seenMs < LONGEST_INTERVAL_MS;
     const usualMs = isScraped ? Math.min(wait.waitMs, this.#latest ? Infinity : FIRST_SCRAPE_MS) : 0;
     this.#end = { ...wait, beganMs: nowMs, usualMs };
-    // Whoever fetched only one page, such as a browser, may never return, and Redis would stay unwatched meanwhile.
+    // If there are regular scrapers, do not wait for clients that fetched only one page, such as a browser. They may
+    // never return, and Redis is not monitored during the wait.
     const visitors = [...this.#scrapers].filter(([, { nextMs }]) => nextMs === undefined);
     if (!wait.expectsScraper && visitors.length < this.#scrapers.size)
       for (const [visitor] of visitors) this.#scrapers.delete(visitor);
   }
 
   /**
-   * Resolves when every scraper was shown everything, when there is none to wait for, or at the latest at the end.
+   * Resolves when every scraper has received all counts, when there is no scraper to wait for, or at the deadline.
    *
-   * @param onBegin called when a scrape begins meanwhile: what is counted after that would need one more
+   * @param onBegin called when a scrape begins during the wait. Anything counted after that would need another scrape
    */
   async untilShown(onBegin: () => void): Promise<void> {
     const { clock, log } = this.#options;
     const leftMs = () => (this.#isAllShown() ? 0 : Math.round(this.#deadlineMs() - clock.monoMs()));
     if (leftMs() <= 0) return;
     log.info(MESSAGES.awaitingScrape, { atMostMs: leftMs() });
-    // A warning, because too short a grace period kills the process before it can log the outcome.
+    // Warn before the wait, because a short grace period may kill the process before it can log the outcome.
     if (!this.#hasLosses(this.#latest)) log.warn('a lost lock is not scraped yet', { atMostMs: leftMs() });
     this.#onBegin = onBegin;
     for (let ms = leftMs(); ms > 0; ms = leftMs()) await this.#untilChange(ms);
     this.#onBegin = () => {};
   }
 
-  /** Logs what no whole page has shown: it is lost with the process. */
+  /** Logs the counts that no finished scrape has included. They are lost when the process exits. */
   logUnseen(level: 'info' | 'warn'): void {
     const { log } = this.#options;
     const unseen = this.#missingOn(this.#latest);
@@ -134,7 +144,9 @@ export class FinalScrape {
     return beganMs + (expectsScraper && !this.#hasLosses(this.#latest) ? waitMs : usualMs);
   }
 
-  /** Whether the last page of each scraper that is due before the deadline is complete. */
+  /**
+   * Whether all counts were on the latest page, and on the last page of each scraper that is due before the deadline.
+   */
   #isAllShown(): boolean {
     const due = [...this.#scrapers.values()].filter(({ nextMs = 0 }) => nextMs <= this.#deadlineMs());
     return [this.#latest, ...due].every(
@@ -165,7 +177,10 @@ export class FinalScrape {
     return Object.fromEntries(missing.filter(([, count]) => count > 0));
   }
 
-  /** As of when new counters show their value on a page that begins now. */
+  /**
+   * Returns the time against which this page checks whether a new counter must still show 0. That is normally now.
+   * During the shutdown it may be later, so that counters show their values early.
+   */
   #asOfMs(scraper: Socket, nowMs: number): number {
     if (this.#end === undefined) return nowMs;
     const last = this.#scrapers.get(scraper) ?? this.#latest;

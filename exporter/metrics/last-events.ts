@@ -5,7 +5,7 @@ import { type EventKind, INCIDENT, type PagingEvent } from '../model/paging-even
 import type { Occurrence } from './catalogue/spec.js';
 import type { GaugeFamily } from './families.js';
 
-/** The kind under which an occurrence pages; undefined for all others. */
+/** Returns the label `kind` for an event that should page the on-call, and undefined for any other event. */
 export function pagingEventOf(occurrence: Occurrence): PagingEvent | undefined {
   switch (occurrence.kind) {
     case 'lost':
@@ -24,7 +24,10 @@ export function pagingEventOf(occurrence: Occurrence): PagingEvent | undefined {
   }
 }
 
-/** The time of each resource's last event that pages, by kind. Resources have the names under which they are shown. */
+/**
+ * Maintains the gauge with the time of each resource's last paging event, such as a lost lock, by kind. An event pages
+ * the on-call for `RECENT_MS`. Pass resource names as they appear in the label, so possibly `__other__`.
+ */
 export class LastEvents {
   readonly #family: GaugeFamily;
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
@@ -32,14 +35,16 @@ export class LastEvents {
   readonly #byResource = new Map<string, Map<EventKind, number>>();
   readonly #onNews: () => void;
 
-  /** @param onNews called when the gauge has risen to a time that still pages */
+  /** @param onNews called when an event is recorded that is recent enough to page */
   constructor(family: GaugeFamily, clock: Pick<Clock, 'monoMs' | 'wallMs'>, onNews: () => void) {
     this.#family = family;
     this.#clock = clock;
     this.#onNews = onNews;
   }
 
-  /** A time in the future counts as now, and one before the last event changes nothing. */
+  /**
+   * Records the time of an event. A future time counts as now. A time before the last event of this kind is ignored.
+   */
   mark(resource: string, kind: EventKind, atWallMs = Infinity): void {
     const wallMs = this.#clock.wallMs();
     const ageMs = atWallMs < wallMs ? wallMs - Math.max(0, atWallMs) : 0;

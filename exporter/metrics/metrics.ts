@@ -9,9 +9,11 @@ import { createProcessRegistry } from './process.js';
 import { createStoreMetrics, type Policies, type StoreMetrics } from './recorder.js';
 import type { Series } from './series.js';
 
-/** Resources with series of their own, in all stores together. */
+/** The most resources that get series of their own, over all stores (monitored Redis databases). */
 const MAX_RESOURCES = 1000;
-/** Each store gets this many even beyond that, so that one store cannot take the series of all others. */
+/**
+ * Each store may have this many resources even after `MAX_RESOURCES` is reached, so that one cannot starve the others.
+ */
 const MIN_RESOURCES = 10;
 
 export interface MetricsOptions {
@@ -19,15 +21,18 @@ export interface MetricsOptions {
   readonly version: string;
   /** How long a new counter or histogram shows 0. At least the longest scrape interval; 0 turns it off. */
   readonly firstIncrementHoldMs: number;
-  /** Resources of one store that have series of their own. */
+  /** The most resources of one store that get series of their own. */
   readonly resourceCap?: number;
-  /** Add Node's process defaults to the page. Each true starts watches that last with the process. */
+  /** Whether to export Node's default process metrics. Each call with true starts observers that run until exit. */
   readonly processMetrics: boolean;
 }
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
-/** Creates the metrics of the process, and the page that shows them with those of all stores. Uses no global registry. */
+/**
+ * Creates the exporter's own metrics, and renders `/metrics` from them and those of all stores. Uses no global
+ * registry.
+ */
 export function createMetrics(options: MetricsOptions) {
   const { clock, firstIncrementHoldMs, resourceCap = DEFAULT_RESOURCE_CAP } = options;
   const count: CountOwn = (counter, amount, ...labels) => own[counter].series(...labels).inc(amount);
@@ -70,7 +75,7 @@ export function createMetrics(options: MetricsOptions) {
       const series = labels.length > 0 ? [own[counter].series(...labels)] : own[counter].all();
       return sumBy(series, ({ value }) => value);
     },
-    /** Settings have come into force. @param modes of all stores */
+    /** Records that the settings were loaded successfully. @param modes the sample mode of each store */
     settingsApplied: (modes: readonly string[]) => {
       own.exporter_sampling_info.publish([...new Set(modes)].map((mode) => ({ values: [mode], value: 1 })));
       own.exporter_config_last_reload_successful.series().set(1);
@@ -78,23 +83,26 @@ export function createMetrics(options: MetricsOptions) {
     },
     settingsRefused: () => void own.exporter_config_last_reload_successful.series().set(0),
     contentType: prometheusContentType,
-    /** @param producers known now */
+    /** Sets the number of lock clients that report here. @param producers the number that are known now */
     setProducers: (producers: number) => own.exporter_producers.series().set(producers),
-    /** The page in pieces. A metric that fails is left out and counted. */
+    /** Renders `/metrics` in chunks. A metric that fails to render is left out, and the failure is counted. */
     render: (view?: PageView): AsyncIterable<string> => {
       for (const store of stores.values()) store.removeOutdated();
       own.exporter_resources.series().set(sum(({ names }) => names.distinct));
       const onRenderError = (family: string) => count('exporter_render_errors_total', 1, family);
       return renderPage({ families: families(), processRegistry, onRenderError }, clock, view);
     },
-    /** How much was counted from events and samples since the start, by family, whether a page has shown it or not. */
+    /** Returns each lock metric's total count since the start, including increments that no scrape has shown yet. */
     counted: () => countFamilies(families()),
-    /** Number of events that page since the start. Every page that begins later shows their time. */
+    /**
+     * Number of events since the start that page the on-call. Any scrape that begins after an event shows its
+     * timestamp.
+     */
     pagingEvents: () => pagingEvents,
   };
 }
 
-/** A registry has each name once, so a family lists the series of all stores. */
+/** Merges the series of all stores into one list for each metric, because a registry accepts each name only once. */
 function mergeFamilies(stores: readonly StoreMetrics[]): PageFamily[] {
   return (stores[0]?.families ?? []).map(({ spec }, at) => ({
     spec,

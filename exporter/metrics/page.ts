@@ -1,3 +1,6 @@
+// Renders "the page", the response of `/metrics`, in pieces. A family is one metric with all its series. A new counter
+// shows 0 for a while, so that `increase()` sees its first increment.
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Metric, Registry } from 'prom-client';
 import type { Clock } from '../../contract/clock.js';
@@ -5,15 +8,15 @@ import { sumBy } from '../model/basics.js';
 import type { FamilySpec } from './catalogue/spec.js';
 import type { MetricValue, Series } from './series.js';
 
-/** A piece of the page ends with the metric that exceeds this time, so that other work can run. */
+/** Once a piece has taken this long to render, it ends after the current metric, so that other work can run. */
 export const PIECE_MS = 2;
 /** A piece also ends with the metric that exceeds this many characters, to bound its memory. */
 export const PIECE_LENGTH = 50_000;
 
 export interface PageView {
-  /** Monotonic time as of which new counters show their value or still 0. Default: when the page begins. */
+  /** Monotonic time used to decide whether a new counter still shows 0. Default: the time at which rendering begins. */
   readonly asOfMs?: number;
-  /** Receives how much of each family's counts the page has shown. */
+  /** Filled during rendering: for each metric name, the total count that this page shows. */
   readonly shown?: Map<string, number>;
 }
 
@@ -32,8 +35,8 @@ type View = PageView & { readonly asOfMs: number };
 
 /**
  * Asks prom-client for one metric at a time, and yields the text in pieces with a turn of the event loop after each.
- * `Registry.metrics()` would block for the whole page, so that the watch could not tell a release from an expiry. It
- * would also fail as a whole when one metric fails.
+ * `Registry.metrics()` would block for the whole page. Change notifications from Redis would then be handled too late
+ * to tell a release from an expiry. It would also fail as a whole when one metric fails.
  */
 export async function* renderPage(
   parts: PageParts,
@@ -76,7 +79,9 @@ interface CollectedMetric extends Pick<FamilySpec, 'name' | 'help' | 'type'> {
   readonly values: readonly MetricValue[];
 }
 
-/** A family as a metric of prom-client. It has the series of the moment the page begins, and reads their values later. */
+/**
+ * Adapts a family to prom-client. The list of series is fixed when the scrape begins; their values are read in `get`.
+ */
 class PageMetric {
   readonly name: string;
   readonly #spec: FamilySpec;

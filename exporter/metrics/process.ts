@@ -4,15 +4,20 @@ import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { msToMultiple, SLOW_TICK_MS } from '../sources/schedule.js';
 import { LEFT_OUT_PROCESS_FAMILIES, LOOP_DELAY_FAMILIES } from './catalogue/catalogue.js';
 
-/** No usual scrape interval is longer, so every scraper sees each stall. */
+/**
+ * The least time for which an event-loop delay stays in the metrics. It covers any usual scrape interval, so every
+ * scraper sees each stall.
+ */
 const LOOP_DELAY_WINDOW_MS = 60_000;
 
-/** A turn of the event loop that takes longer than this counts as a delay, even if no probe was due in it. */
+/** A turn of the event loop that takes longer than this is recorded as a delay, even if the probe timer was not due. */
 const STALL_MS = 50;
 
 const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
-/** prom-client records event-loop delays as well, and nobody reads them: its timer should fire as rarely as possible. */
+/**
+ * Interval for prom-client's own event-loop monitor. We replace its metrics, so it should fire as rarely as possible.
+ */
 const HARDLY_EVER_MS = 2 ** 31 - 1;
 
 type LoopDelayName = keyof typeof LOOP_DELAY_FAMILIES;
@@ -43,7 +48,7 @@ export class LoopDelays {
     this.#watchTurn(busyMs());
   }
 
-  /** The values that are read. Times in ns. */
+  /** The histogram to report, which is the older of the two. Times in ns. */
   get recorded(): Pick<Histogram, 'max' | 'mean' | 'stddev' | 'percentile'> {
     return this.#older;
   }
@@ -55,7 +60,10 @@ export class LoopDelays {
     this.#newer = emptied;
   }
 
-  /** Records how late a timer fires. It is due when the sources wake the process anyway. */
+  /**
+   * Probes the event loop by recording how late a timer fires. The timer is aligned to `SLOW_TICK_MS`, when the
+   * exporter's other timers wake the process anyway.
+   */
   #probeLater(): void {
     const waitMs = msToMultiple(performance.now(), SLOW_TICK_MS);
     const dueMs = performance.now() + waitMs;
@@ -65,7 +73,10 @@ export class LoopDelays {
     }, waitMs).unref();
   }
 
-  /** Records the stalls between two probes. An immediate that is not referenced runs once a turn, and wakes nothing. */
+  /**
+   * Records stalls that fall between two probes. An unref'd `setImmediate` runs once in each turn of the event loop,
+   * but does not wake an idle process.
+   */
   #watchTurn(beforeMs: number): void {
     setImmediate(() => {
       const nowMs = busyMs();
@@ -85,7 +96,10 @@ export function busyMs(): number {
   return performance.now() - performance.nodeTiming.idleTime;
 }
 
-/** prom-client empties its record with each scrape, so that the second of two scrapers misses what the first one saw. */
+/**
+ * Replaces prom-client's event-loop gauges with ours. prom-client resets its histogram at each scrape, so with two
+ * scrapers, the second would miss the delays that the first one saw.
+ */
 function registerLoopDelays(registry: Registry, delays: LoopDelays): void {
   const readNs: Readonly<Record<LoopDelayName, () => number | Promise<number>>> = {
     nodejs_eventloop_lag_seconds: measureTurn,
@@ -103,7 +117,7 @@ function registerLoopDelays(registry: Registry, delays: LoopDelays): void {
       help: LOOP_DELAY_FAMILIES[name],
       registers: [registry],
       async collect() {
-        // Without any record there is no mean.
+        // The mean of an empty histogram is NaN, so report 0.
         this.set(((await readNs[name]()) || 0) / NS_PER_SECOND);
       },
     });

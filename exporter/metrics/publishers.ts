@@ -8,12 +8,13 @@ import type { BlockedLocks, GaugeValue, HotLockValues, KeyStandings, ValueInputs
 import type { FamiliesOf, GaugeFamily, GaugeRow, ResourceNames } from './families.js';
 
 type Input = keyof ValueInputs;
-/** An input with the resource that it is shown under. */
+/** A report about one resource, paired with the value of its label `resource`. */
 type Named<K extends Input> = readonly [resource: string, input: ValueInputs[K]];
 
 /**
- * Publishes metrics by the value functions of the catalogue. Each call replaces the gauges of the call before, as a whole.
- * @param gauges all that have value functions
+ * Creates the functions that turn periodic reports, such as a sample of Redis, into gauges. The `value` function in
+ * each gauge's definition picks its number from the report. Each report replaces all series of the previous one.
+ * @param gauges all gauges that have `value` functions
  * @param onSampled called for each resource of a sample
  */
 export function createPublishers(
@@ -32,14 +33,14 @@ export function createPublishers(
       if (pick) family.publish(mergeRows(inputs, pick, family.spec.merge));
     }
   };
-  /** Creates the counters that are there from the first sign of sampling on. */
+  /** Creates the counters of failed and skipped samples at 0. Called after any sample, whatever its outcome. */
   const seed = () => {
     samples.sample_errors_total.seed();
     samples.sample_skipped_total.seed();
   };
   const ports: SamplePort & Pick<WatchPort, 'watchChanged'> = {
     publishSample: (sample) => {
-      // Read to the end before anything is published: reading may fail.
+      // Iterating over the resources may throw, so collect them all before any gauge is changed.
       const resources = name<'resource'>(sample.resources);
       seed();
       replace('resource', resources);
@@ -49,7 +50,7 @@ export function createPublishers(
         if (value !== undefined) family.publish(rowsOf(value));
       }
     },
-    // All that the last sample showed disappears, except its time.
+    // Removes all gauges of the last sample except its timestamp, and sets `up` to 0.
     withdrawSample: (reason) => {
       seed();
       replace('resource', []);
@@ -83,7 +84,7 @@ export function createPublishers(
   };
 }
 
-/** Resources beyond the cap share one series. */
+/** Builds the rows of one gauge. Resources beyond the cardinality limit share a series, so `merge` combines them. */
 function mergeRows<K extends Input>(
   inputs: readonly Named<K>[],
   pick: (input: ValueInputs[K]) => GaugeValue | undefined,

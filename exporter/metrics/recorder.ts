@@ -1,3 +1,9 @@
+// The metrics of one store (a monitored Redis database), and all functions that update them.
+//
+// Events come from four sources: reports of our lock client, MONITOR (`trace`), change notifications (`watch`) and
+// scans (`sweep`). Each source creates only the series that it can measure. A policy is the settings of one resource.
+// An event "pages" while it is recent enough to fire an alert that wakes the on-call.
+
 import type { Clock } from '../../contract/clock.js';
 import type { ResourcePolicy } from '../config/policy.js';
 import { type Teams, teamOf } from '../config/teams.js';
@@ -33,11 +39,13 @@ import type { EarlyEnd } from './series.js';
 import { readTotals } from './totals.js';
 import { UnpublishedMetrics } from './unpublished.js';
 
-/** Policies by resource, and the one for all others. */
+/** The policies of the configured resources, and the default policy for all others. */
 export interface Policies extends Teams {
   readonly byResource: ReadonlyMap<string, ResourcePolicy>;
   readonly byDefault: ResourcePolicy;
-  /** Those of `--discover`, which count as listed too. They come on top of the limit on resources. */
+  /**
+   * Policies of the resources that `--discover` found. They are treated as configured, and do not use up `resourceCap`.
+   */
   readonly found?: ReadonlyMap<string, ResourcePolicy>;
 }
 
@@ -46,7 +54,7 @@ export interface StoreMetricsOptions extends FamilySettings {
   readonly count: CountOwn;
   readonly ofProcess: FamiliesOf<typeof EXPORTER_FAMILIES>;
   readonly policies: Policies;
-  /** Resources with series of their own. It may change; resources that have series keep them. */
+  /** Returns how many resources may have their own series. If the limit falls, resources that have series keep them. */
   readonly resourceCap: () => number;
   /** Called for each new event that pages. */
   readonly onPagingEvent: () => void;
@@ -131,7 +139,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
 
   return {
     ...createPublishers(samples, gauges, names, (resource) => {
-      // So that the first change of a resource is an increase.
+      // Create the counters of a sampled resource at 0, so that `increase()` sees their first increment.
       observed.admit(resource);
       bySource.sweep.admit(resource);
     }),
@@ -147,7 +155,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       admitListed(next);
       showStore();
     },
-    /** Also removes what an earlier mode has sampled. */
+    /** Publishes the new sample mode, and removes the gauges that were sampled in the previous mode. */
     beginSampling: (next: string) => {
       mode = next;
       showStore();
@@ -155,23 +163,35 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     /** Counts an event in the series of its source. The caller makes sure that only one source counts each hold. */
     recordEvent: (event: HoldOccurrence) => bySource[event.source ?? 'client'].record(event),
-    /** Counts a change in Redis, whichever source counts for its hold. */
+    /** Counts a change seen in Redis in the `observed_*` metrics, even if another source also counts the hold. */
     recordObserved: (event: ObservedEvent) => observed.record(event),
-    /** Counts the length of a traced hold that was not released in time. It needs no series that the watch lacks. */
+    /**
+     * Records the duration of a hold that was not released in time. It uses the series of the `watch` source, so that
+     * no series appear that only MONITOR can fill.
+     */
     recordLength: (end: ObservedEnd) => bySource.watch.record({ ...end, kind: 'length' }),
-    /** Counts a traced event in the series that the watch has too, because the others would cover only some masters. */
+    /**
+     * Counts an event from MONITOR only in the series that change notifications also fill. The other series would be
+     * incomplete when only some masters are traced.
+     */
     recordAsWatched: (event: ObservedEvent) => bySource.watch.record(event),
-    /** Removes the series of holds that only a trace which runs all the time can count. */
+    /** Removes those hold metrics of a resource that can be counted only while MONITOR runs all the time. */
     withdrawTracedHolds: (resource: string) =>
       bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
-    /** Keeps the traffic of exactly these resources off the page. A counter that stands still would read as a rate of 0. */
+    /**
+     * Hides the call, hold and renewal metrics of these resources, and shows those of all others again. It is used
+     * while their traffic is not counted, because a frozen counter would look like a rate of 0.
+     */
     withholdTraffic: (resources: readonly string[]) => {
       const withheld = new Set(resources.map((resource) => names.shownAs(resource)));
       for (const family of Object.values(events)) if (isTraffic(family.spec)) family.withheld = withheld;
     },
     tracedLosses,
     tracedCalls,
-    /** Removes the series of a resource, and frees its name. While an event of it pages, its time and policy stay. */
+    /**
+     * Removes the series of a resource, and frees its slot under `resourceCap`. If one of its events still pages, the
+     * event's timestamp, the policy gauges and the slot stay until `removeOutdated` removes them.
+     */
     remove,
     /** Finishes the removal of resources whose events no longer page. */
     removeOutdated: () => {
@@ -185,7 +205,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       names.successors.set(resource, successor);
       remove(resource);
     },
-    /** @param state undefined with `--trace off` */
+    /** Publishes the state of MONITOR tracing. @param state undefined with `--trace off` */
     publishTracing: (state: { readonly mode: string; readonly reason: string } | undefined) => {
       if (state) for (const family of Object.values(trace)) if (family !== trace.tracing) family.seed();
       const value = Number(state?.reason === 'ok');
@@ -199,8 +219,9 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
     /**
-     * Counts a loss in `lost_total` that no posted event or late command has shown.
-     * @param by its label `detected_by`
+     * Counts a lost lock in `lost_total`. It is for losses that are known neither from a lock client's event nor from a
+     * late command in MONITOR, which are counted with those events.
+     * @param by the value of the label `detected_by`
      * @param count 0 only creates the series
      * @param atWallMs time of the loss. Default: now
      */
@@ -215,18 +236,23 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     countUnknownEnd: (resource: string) =>
       samples.observed_unknown_ends_total.series(names.shownAs(resource)).inc(),
-    /** @param name as `nameOf` gave it */
+    /** Adds time in which a resource was not monitored. @param name the result of `nameOf` for the resource */
     countUnwatched: (name: string, ms: number) =>
       samples.unwatched_seconds_total.series(name).inc(ms / MS_PER_SECOND),
     countUnmatched: (resource: string, cause: UnmatchedCause) =>
       ledger.release_unmatched_total.series(names.shownAs(resource), cause).inc(),
     countLikelyLost: (resource: string) => ledger.likely_lost_total.series(names.shownAs(resource)).inc(),
-    /** @param count 0 creates the series, for a resource whose overruns can be seen */
+    /**
+     * Counts locks that expired while their holder was alive.
+     * @param count 0 only creates the series, which shows that overruns can be detected for this resource
+     */
     countOverruns: (resource: string, count: number) => {
       ledger.overruns_total.series(names.shownAs(resource)).inc(count);
       if (count > 0) markEvent(resource, 'overrun');
     },
-    /** Replaces the sources of all resources. Names are those that `nameOf` gave. */
+    /**
+     * Replaces the gauges that show the sources and the library of each resource. Pass names as `nameOf` returns them.
+     */
     publishSources: (
       all: readonly (readonly [resource: string, source: Source])[],
       libraryOf: (resource: string) => string | undefined = () => undefined,
@@ -247,13 +273,18 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       ledger.hot_key_info.publish(
         all.map(({ resource, lock, key }) => ({ values: [names.shownAs(resource), lock, key], value: 1 })),
       ),
-    /** Replaces the reasons of the verdict, for all resources. */
+    /**
+     * Replaces all series of `redis_lock_verdict`: one for each resource and reason, with the reason's rank as its
+     * value.
+     */
     publishVerdict: (all: readonly (readonly [resource: string, reason: ReasonCode])[]) =>
       own.verdict.publish(all.map((values) => ({ values, value: REASONS[values[1]].rank }))),
-    /** Replaces, for all resources, whether a loss would page. */
+    /** Replaces all series of the gauge that shows whether a lost lock of a resource would page. */
     publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
       policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),
-    /** Replaces, for all resources, whether their traced refusals do no harm. */
+    /**
+     * Replaces all series of the gauge that shows whether failed calls seen in MONITOR are harmless, as for standbys.
+     */
     publishExpectedRefusals: (all: readonly (readonly [resource: string, isExpected: boolean])[]) =>
       policy.refusals_expected.publish(
         [...groupBy(all, ([resource]) => names.shownAs(resource))].map(([name, some]) => ({
@@ -261,9 +292,9 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
           value: Number(some.every(([, isExpected]) => isExpected)),
         })),
       ),
-    /** The name under which a resource is shown. */
+    /** Returns the value of the label `resource` for a resource, which is `__other__` beyond `resourceCap`. */
     nameOf: (resource: string) => names.shownAs(resource),
-    /** @param reason `ok`, or why findings are not saved */
+    /** Publishes whether the state file is being written. @param reason `ok`, or why it is not */
     publishSaving: (reason: string) => {
       own.findings_unsaved_total.seed();
       own.state_file_up.publish([{ values: [reason], value: Number(reason === 'ok') }]);
@@ -272,17 +303,23 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   };
 }
 
-/** Calls, holds and renewals, which are read as rates. No counter of losses needs a trace that runs all the time. */
+/**
+ * Whether a metric measures ordinary traffic: calls, holds or renewals, which are read as rates. Such metrics list the
+ * source `trace_always`, and the counters of losses do not.
+ */
 function isTraffic({ sources }: FamilySpec): boolean {
   return sources.includes('trace_always');
 }
 
-/** The series that need an open stream are withdrawn while it is closed. */
+/**
+ * Lets a new series show its count after one scrape, instead of 0 for all of `--first-increment-hold`, if it needs
+ * MONITOR to run all the time. Such a series may be short-lived, because it is removed while MONITOR is closed.
+ */
 function earlyEndOfTraced({ sources }: FamilySpec): EarlyEnd | undefined {
   return sources.includes('watch') || sources.includes('trace') ? undefined : 'after_first_page';
 }
 
-/** Shows the policy of every resource on the page, whether configured or not, so that rules can join it without losing a resource. */
+/** Publishes the policy gauges of every exported resource, configured or not, so that a PromQL join drops none. */
 class ResourceInfo {
   readonly #families: FamiliesOf<typeof POLICY_FAMILIES>;
   #policies: Policies;

@@ -16,21 +16,23 @@ export interface SourceTraits {
 }
 
 /**
- * Applies the events of one source to the metrics of their resource, using the functions of the catalogue. It creates
- * only the series that this source can know.
+ * Applies the events of one source, such as lock clients or MONITOR, to the metrics of their resource. It calls the
+ * handlers in each metric's definition, and creates only the series that this source can measure.
  */
 export class ResourceMetrics {
   readonly #families: readonly Family[];
-  /** For each metric, those whose series appear with its first one. */
+  /** For each metric, the metrics with the same `feature`. Their series are created when its first series is. */
   readonly #together: readonly (readonly Family[])[];
   readonly #names: ResourceNames;
   readonly #nowS: () => number;
   readonly #traits: SourceTraits;
   readonly #reactions = new Map<string, Reaction[]>();
-  /** By resource: one for each metric, in the order of the metrics. */
+  /** For each resource, its series of each metric, in the order of `#families`. */
   readonly #series = new Map<string, readonly ResourceSeries[]>();
 
-  /** @param reactionsOf the functions of a metric for this source; undefined if the source does not change it */
+  /**
+   * @param reactionsOf returns a metric's event handlers for this source; undefined if the source does not change it
+   */
   constructor(
     all: readonly Family[],
     reactionsOf: (spec: FamilySpec) => object | undefined,
@@ -52,7 +54,8 @@ export class ResourceMetrics {
     this.#traits = { seedsOf, earlyEndOf, onRecorded };
     for (const [index, { spec }] of families.entries()) {
       for (const [kind, react] of Object.entries(reactionsOf(spec) ?? {})) {
-        // The catalogue's types hold kind, occurrence and series together; Object.entries forgets them.
+        // The cast is safe: the catalogue types each handler for its event kind and series, but `Object.entries` loses
+        // that.
         const reaction = { index, react: react as Reaction['react'] };
         this.#reactions.set(kind, [...(this.#reactions.get(kind) ?? []), reaction]);
       }
@@ -68,7 +71,10 @@ export class ResourceMetrics {
     this.#traits.onRecorded(occurrence);
   }
 
-  /** Creates the eager series of a resource. One beyond the cap comes here with each event, and is counted as folded. */
+  /**
+   * Returns the series of a resource, and creates the eager ones the first time. A resource beyond the cardinality
+   * limit is stored under `__other__`, so each of its events gets here and is counted as an overflow.
+   */
   admit(resource: string): readonly ResourceSeries[] {
     const name = this.#names.admit(resource);
     const series = this.#series.get(name) ?? this.#create(name);
@@ -76,14 +82,17 @@ export class ResourceMetrics {
     return series;
   }
 
-  /** Removes the series of a resource, because this source turned out not to know them. Series with other label values stay. */
+  /**
+   * Removes the series that this source created in advance for a resource, when it turns out that the source cannot
+   * measure them. Series with other label values stay.
+   */
   withdraw(resource: string, applies: (spec: FamilySpec) => boolean = () => true): void {
     if (!this.#series.delete(resource)) return;
     for (const family of this.#families)
       if (applies(family.spec)) family.remove(resource, this.#traits.seedsOf(family.spec));
   }
 
-  /** The series of this resource were removed. */
+  /** Drops the cached series of a resource. Call it when they are removed from their metrics. */
   forget(resource: string): void {
     this.#series.delete(resource);
   }

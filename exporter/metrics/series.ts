@@ -1,3 +1,7 @@
+// Our own counter, gauge and histogram. A new counter or histogram shows 0 for `--first-increment-hold`, because
+// `increase()` misses a first increment unless Prometheus has scraped the 0 before. A "page" is one response of
+// `/metrics`.
+
 import type { Clock } from '../../contract/clock.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 
@@ -10,23 +14,23 @@ export interface MetricValue {
   /** Labels of this line alone, which come first: the `le` of a bucket. */
   readonly labels?: Labels | undefined;
   /**
-   * Labels of the series. prom-client formats them once for each object, and `labels` again for each line. Its own
-   * histograms use this field, but its types do not declare it.
+   * Labels common to all lines of the series. prom-client formats this object only once, whereas it formats `labels`
+   * for every line. Its own histograms use this field, but its types do not declare it.
    */
   readonly sharedLabels: Labels;
   readonly value: number;
 }
 
 /**
- * The state of one series. prom-client's own counters and histograms cannot hold back a first increment, and they
- * validate and hash the labels of every event.
+ * The state of one series. We do not use prom-client's counters and histograms, because they cannot delay a first
+ * increment, and they validate and hash the labels of every event.
  */
 export interface Series {
   /** Returns its values for a page, as they show at the monotonic time `nowMs`. */
   collect(nowMs: number): MetricValue[];
-  /** How much it has counted, as far as that shows at the monotonic time `nowMs`. A gauge counts nothing. */
+  /** Returns the count that a scrape at the monotonic time `nowMs` would show. Always 0 for a gauge. */
   countAt(nowMs: number): number;
-  /** Absent in a gauge. */
+  /** The initial period in which the series shows 0. A gauge has none. */
   readonly hold?: FirstHold;
 }
 
@@ -38,11 +42,12 @@ export interface SeriesOptions {
 }
 
 /**
- * When a new series shows its count before the end of `--first-increment-hold`, although a second scraper may then miss
- * its first increments.
+ * Conditions under which a new series shows its true count before `--first-increment-hold` is over. The cost is that a
+ * second Prometheus may miss its first increments.
  *
- * - `after_first_page`: a series that comes and goes could otherwise show a rate of 0 for its whole life.
- * - `when_busy`: once it has risen between two pages, and before them. Each new pod would otherwise be a dip and a spike.
+ * - `after_first_page`: after one scrape. A short-lived series could otherwise show a rate of 0 for its whole life.
+ * - `when_busy`: when its count was above 0 at one scrape, and is higher at the next. Each new pod would otherwise
+ *   cause a dip in the rate, followed by a spike.
  */
 export type EarlyEnd = 'after_first_page' | 'when_busy';
 
@@ -50,7 +55,7 @@ export type EarlyEnd = 'after_first_page' | 'when_busy';
 class FirstHold {
   earlyEnd: EarlyEnd | undefined = undefined;
   #untilMs: number;
-  /** The true count at the last page. */
+  /** The true count at the previous scrape, which showed 0 instead. */
   #hidden = 0;
 
   constructor({ shownFromMs }: SeriesOptions) {
@@ -61,7 +66,7 @@ class FirstHold {
     return nowMs < this.#untilMs;
   }
 
-  /** To be called before the series is collected for a page. */
+  /** Ends the period early if the condition in `earlyEnd` is met. Call it before each scrape reads the series. */
   collecting(nowMs: number, count: number): void {
     if (!this.lastsAt(nowMs)) return;
     if (this.earlyEnd === 'after_first_page') this.#untilMs = Math.min(this.#untilMs, nowMs + 1);
@@ -70,7 +75,7 @@ class FirstHold {
   }
 }
 
-/** False also for text: `1 + '1'` would become '11'. */
+/** Whether a value is a finite number of at least 0. It rejects strings too, because `1 + '1'` would become '11'. */
 function isAmount(value: number): boolean {
   return Number.isFinite(value) && value >= 0;
 }
@@ -116,7 +121,7 @@ export class Gauge implements Series {
     this.#options = options;
   }
 
-  /** Sets the value. One that is negative or not finite is refused and counted: false, and the last one stays. */
+  /** Sets the value. If it is negative or not finite, keeps the previous value, calls `onRefused` and returns false. */
   set(value: number): boolean {
     if (isAmount(value)) this.#value = value;
     else this.#options.onRefused();
@@ -139,8 +144,8 @@ export class Gauge implements Series {
 }
 
 /**
- * A wall time, in seconds since the epoch. Rules subtract it from Prometheus's time, so a correction of this machine's
- * wall clock also moves the times that were set before it.
+ * A gauge for a wall time, in seconds since the epoch. If this machine's clock is corrected after `set`, the value
+ * moves by the same amount, because rules subtract it from Prometheus's time to get an age.
  */
 export class TimestampGauge extends Gauge {
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
@@ -157,7 +162,9 @@ export class TimestampGauge extends Gauge {
     return isSet;
   }
 
-  /** Moves in whole seconds, so that a clock that is adjusted slowly does not change the value with each scrape. */
+  /**
+   * Applies the clock correction in whole seconds, so that a slow adjustment does not change the value at each scrape.
+   */
   protected override shown(seconds: number): number {
     return seconds + Math.trunc((this.#wallOffsetMs() - this.#offsetMs) / MS_PER_SECOND);
   }
@@ -260,7 +267,7 @@ export class ResourceSeries<S extends Series = Series> {
   #lastKey = '';
 
   /**
-   * @param base the resource; nothing for a metric of the whole store
+   * @param base the leading label values: `[resource]`, or `[]` for a metric without that label
    * @param onFirst called before the first series is created
    */
   constructor(family: SeriesSource<S>, base: readonly string[], onFirst: () => void) {

@@ -13,12 +13,12 @@ import type { CounterFamily, FamiliesOf } from './families.js';
 type CountedMetric = (typeof COUNTS)[keyof typeof COUNTS]['metrics'][number];
 type Families = FamiliesOf<typeof EVENT_FAMILIES> & Readonly<Record<CountedMetric, CounterFamily>>;
 
-/** Stands for the resource in counts of a whole store or process. */
+/** The map key for counters that have no label `resource`, because they cover a whole Redis or the whole process. */
 export const WHOLE_STORE = '';
 
 /** The counters of one resource's holds. */
 export interface HoldTotals extends Pick<Counts, 'renewals'> {
-  /** Those whose length is known. */
+  /** Number of holds whose duration is known. */
   holds?: number;
   /** Holds in each bucket of `lease_peak_use_ratio`, not cumulated. */
   leaseUse?: readonly number[];
@@ -27,13 +27,13 @@ export interface HoldTotals extends Pick<Counts, 'renewals'> {
 /** The counters of one resource. */
 export interface ResourceTotals extends Counts, HoldTotals {
   releasedInTime?: number;
-  /** Of lock clients that report to another exporter. */
+  /** Holds seen in Redis whose lock clients report to another exporter. They are not on this exporter's `/metrics`. */
   unpublished?: HoldTotals | undefined;
   /** `calls` and `failedCalls` of each mode. */
   byMode?: Record<string, Counts>;
 }
 
-/** Reads the true values of each resource's counters, also of those that `/metrics` still holds back. */
+/** Reads the true values of each resource's counters, even of new ones that `/metrics` still shows as 0. */
 export function readTotals(
   families: Families,
   unpublished: ReadonlyMap<string, HoldTotals>,
@@ -54,7 +54,7 @@ export function readTotals(
   return all;
 }
 
-/** Adds the series of one metric to a count of their resources. */
+/** Adds the value of each series of one metric to the total `name` of that series' resource. */
 function addCount(
   name: CountName,
   family: CounterFamily,
@@ -67,7 +67,7 @@ function addCount(
     names.forEach((label, at) => {
       labels[label] = values[at];
     });
-    // A series that does not belong to the count still shows that the count is measured, so it adds 0.
+    // A series that the label filter excludes adds 0. The total is then 0 (measured) instead of absent (not measured).
     const value = isCounted(count, labels) ? series.value : 0;
     const totals = totalsOf(labels.resource);
     totals[name] = (totals[name] ?? 0) + value;

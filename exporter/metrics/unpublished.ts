@@ -7,7 +7,7 @@ import { ResourceMetrics } from './resource-metrics.js';
 import type { Labels } from './series.js';
 import type { HoldTotals } from './totals.js';
 
-/** One line of the text format. */
+/** One line of the Prometheus text format. */
 export interface UnpublishedSample {
   readonly name: string;
   readonly labels: Labels;
@@ -15,8 +15,8 @@ export interface UnpublishedSample {
 }
 
 /**
- * The holds of lock clients that report to another exporter, as Redis shows them. They are for the web UI and the
- * commands. On `/metrics` they would count twice.
+ * Counts the holds seen in Redis whose lock clients report to another exporter. The counts are only for the web UI and
+ * the CLI. They stay off `/metrics`, because the other exporter already publishes the same holds.
  */
 export class UnpublishedMetrics {
   readonly #families: FamiliesOf<typeof EVENT_FAMILIES>;
@@ -41,7 +41,7 @@ export class UnpublishedMetrics {
     for (const family of Object.values(this.#families)) family.removeAll(resource);
   }
 
-  /** By resource. */
+  /** Returns the totals of each resource, by its name. */
   totals(): Map<string, HoldTotals> {
     const { hold_seconds: holds, renewals_total: renewals, [LEASE_USE.metric]: leaseUse } = this.#families;
     const renewed = new Map([...renewals.entries()].map(([[resource], { value }]) => [resource, value]));

@@ -1,4 +1,7 @@
-// PromQL that joins the gauges of several exporters. Rules, dashboards and the report share it, so that they agree.
+// PromQL that combines the gauges of several exporters. Rules, dashboards and the report share it, so that they agree.
+//
+// A sidecar or a shard is an exporter that knows only the locks of its own clients. The central exporter reads all
+// locks of a store (a Redis database). Hot locks are the busiest ones, and their gauges describe the last full minute.
 
 import { VERDICT_RULE } from './reasons.js';
 
@@ -12,19 +15,22 @@ const STORE = 'cluster, namespace, job, store';
 /** Labels of one store at one exporter. */
 export const AT_EXPORTER = `${STORE}, instance`;
 
-/** Sidecars and shards, each of which knows only the locks of its own clients. */
+/** Selector that matches the sidecars and shards. */
 export const PARTIAL = unfiltered('store_info', 'mode="held"');
 
 /** The recording rule with the busy share of each hot lock, over all exporters. */
 export const HOT_BUSY_RULE = 'resource_lock:redis_lock_hot_busy_ratio:sum';
 
-/** The recording rule with the losses that Redis has shown beyond those that lock clients reported. Absent without a client. */
+/**
+ * The recording rule that counts losses seen in Redis beyond those that lock clients reported. It has no series for a
+ * resource without a lock client.
+ */
 export const UNREPORTED_RULE = 'resource:redis_lock_lost_unreported:increase15m';
 
-/** The recording rule that exists while the rules for today's dashboards run. Older rule files lack it. */
+/** A marker rule that tells the dashboards that the recording rules they need are loaded. Older rule files lack it. */
 export const CURRENT_RULES = 'job:redis_lock_dashboard_rules:group';
 
-/** Further recording rules that other queries read. Each has one series for all exporters. */
+/** Names of further recording rules that other queries read. Each aggregates over all exporters. */
 export const RECORDED = {
   calls: 'resource:redis_lock_acquire:rate5m',
   callsByMode: 'resource_mode:redis_lock_acquire:rate5m',
@@ -46,8 +52,9 @@ export const RECORDED = {
 } as const;
 
 /**
- * A gauge that counts keys. Those of sidecars add up, and the exporter beside Redis samples all of them again.
- * @param partial the sidecars at the time of `keys`
+ * Aggregates a gauge of key counts without counting a key twice. The central exporter sees the same keys as the
+ * sidecars, so the result is the larger of its count and the sum over the sidecars.
+ * @param partial selector of the sidecars, for the same time as `keys`
  */
 export function keysOnce(keys: string, by: string, partial = PARTIAL): string {
   const parts = `sum by (${by}) (${keys} and on (${AT_EXPORTER}) ${partial})\nor\n${keys}`;
@@ -64,8 +71,9 @@ export interface HotScope {
 }
 
 /**
- * A figure of each hot lock over all exporters. Clients report their parts, which add up. A lock without attempts was
- * read from Redis, where each exporter sees the whole.
+ * Totals a gauge for each hot lock over all exporters. Values that clients reported are added up, because each exporter
+ * has only a part. A series without a matching `hot_attempts` was read from Redis, where each exporter sees all holds,
+ * so the maximum is taken instead.
  */
 export function hotTotal(
   gauge: 'hot_busy_ratio' | 'hot_holds' | 'hot_attempts',
@@ -81,12 +89,16 @@ export function hotTotal(
   return `sum by (${by}) (\n  ${indent(parts.join('\nor '))}\n)`;
 }
 
-/** The beginning of the minute that sidecars show. At second 0 they still show the one before. */
+/**
+ * PromQL for the start of the last full minute, which the hot-lock gauges describe. It advances at second 1, because at
+ * second 0 the sidecars still show the previous values.
+ */
 export const SHOWN_MINUTE = '(time() - (time() - 1) % 60 - 61)';
 
 /**
- * A sidecar ends before it can show its last minute, so each deploy would look like a lull. Its last figure stands in,
- * for the part of the shown minute in which its pod still took locks.
+ * Estimates the contribution of sidecars that have just stopped. A sidecar exits before it can publish its last minute,
+ * so each deploy would look like a drop in load. The estimate is its last value, scaled by the share of that minute in
+ * which its pod still took locks.
  */
 function ofEndedPods(gauge: string): string {
   const last = (selector: string) => `last_over_time(${selector}[2m])`;
@@ -109,23 +121,23 @@ export function hotMean(gauge: keyof typeof WEIGHTS, { by, select }: HotScope): 
 }
 
 /**
- * A figure of hot locks at the last half minute. Sidecars begin a minute together, but are scraped one after another, so
- * at other times a sum may mix two minutes.
+ * Evaluates a hot-lock expression at the last multiple of 30 seconds. All sidecars switch to a new minute together, but
+ * are scraped one after another, so at other times a sum may mix values of two minutes.
  */
 export function settled(figure: string): string {
   return `last_over_time((${figure})[30s:30s])`;
 }
 
 /**
- * The mean of {@link HOT_BUSY_RULE}, in which the times without a lock's series count as idle.
- * @param selector of that rule
+ * The mean of {@link HOT_BUSY_RULE} over `range`. A lock counts as idle while it has no series.
+ * @param selector the name of that rule, with any label matchers
  */
 export function meanRecordedBusy(selector: string, range: string): string {
   const evaluations = `max by (${STORE}) (count_over_time(${VERDICT_RULE}[${range}]))`;
   return `sum_over_time(${selector}[${range}])\n/ on (${STORE}) group_left () (${evaluations} > 0)`;
 }
 
-/** All lines but the first, two spaces further right. */
+/** Indents all lines but the first by two spaces. */
 export function indent(text: string): string {
   return text.replaceAll('\n', '\n  ');
 }

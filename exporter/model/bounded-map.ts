@@ -1,6 +1,7 @@
 /**
- * A map that evicts its oldest entry when it has more than `limit`. A cache that gets an entry for each lock is better
- * cleared when it is full, because V8 finds the oldest entry only by skipping the deleted ones.
+ * A map that evicts its oldest entry when it has more than `limit`. Frequent eviction is slow, because V8 finds the
+ * oldest entry only by skipping the deleted ones. For a cache that gets an entry for each lock, use a plain map and
+ * clear it when it is full.
  */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #limit: number;
@@ -12,14 +13,14 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
     this.#onEvicted = onEvicted;
   }
 
-  /** An entry that exists keeps its age. */
+  /** Sets a value. An existing key keeps its position in the eviction order. */
   override set(key: Key, value: Value): this {
     super.set(key, value);
     if (this.size > this.#limit) this.#evictOldest();
     return this;
   }
 
-  /** An entry that exists becomes the newest. */
+  /** Sets a value and makes it the newest entry, even if the key exists. */
   setNewest(key: Key, value: Value): this {
     this.delete(key);
     return this.set(key, value);

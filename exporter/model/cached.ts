@@ -2,8 +2,8 @@
 const MAX_TEXT_LENGTH = 256;
 
 /**
- * Remembers the results of a pure function for recent texts. The sources need the facts of a key at each of its commands,
- * which come within a moment. The cache is emptied when it is full, which is cheaper than evicting the oldest entry.
+ * Memoizes a pure function for recent strings. This pays off for Redis keys, because several commands on the same key
+ * usually arrive close together. The cache is emptied when it is full, which is cheaper than evicting the oldest entry.
  */
 export function cached<Result extends {}>(
   limit: number,
@@ -22,7 +22,10 @@ export function cached<Result extends {}>(
   };
 }
 
-/** A text may be a slice of a far longer one, which V8 would retain with it. Joining makes a new string. */
+/**
+ * Copies a string that will be kept. In V8, a slice of a long string keeps the whole long string in memory. The
+ * concatenation forces a new string.
+ */
 export function copyOf(text: string): string {
   return ` ${text}`.slice(1);
 }

@@ -1,28 +1,32 @@
 import { ABORT_REASONS } from '../../contract/wire/outcomes.js';
 
-/** One thing that is counted, as every reader of the metrics must understand it. */
+/** Defines one count, such as "failed calls", in terms of metrics, so that every consumer computes it the same way. */
 export interface Count {
   /** Counters without their prefix, which are added up. */
   readonly metrics: readonly [string, ...string[]];
-  /** Only the series with one of these label values count, or only those with none of these values. */
+  /** Label filter: count only the series that have one of the values in `is`, or none of those in `isNot`. */
   readonly where?: { readonly label: string } & (
     | { readonly is: string | readonly string[] }
     | { readonly isNot: readonly string[] }
   );
   /**
-   * Who counts it. Each `client` reports to one exporter, so exporters add up. Every exporter that reads a `redis` sees
-   * the same, so the largest count is taken. `both`: the two may see the same event.
+   * Where the count comes from, which decides how to combine several exporters:
+   * - `client`: each lock client reports to one exporter, so add the counts up.
+   * - `redis`: all exporters that read a Redis see the same events, so take the largest count.
+   * - `both`: an event may be reported by a client and also seen in Redis.
    */
   readonly from: 'client' | 'redis' | 'both';
 }
 
-/** A try that met a holder, and a call that load shedding turned away. */
+/**
+ * Reasons of calls that failed without waiting: a try that found the lock held, or a call rejected by load shedding.
+ */
 const REFUSED_AT_ONCE = ['contended', 'shed'] as const;
 
-/** The counts behind the figures and the verdict. The web UI, dashboards, alerts and the report all read them from here. */
+/** The definitions of all counts. The web UI, the dashboards, the alerts and the report share them. */
 export const COUNTS = {
   calls: { metrics: ['acquire_total'], from: 'both' },
-  /** The first of the four numbers has two parts, which together are all calls that got no lock. */
+  /** Calls that were refused at once. Together with `gaveUpCalls`, these are all calls that got no lock. */
   refusedCalls: {
     metrics: ['acquire_failures_total'],
     where: { label: 'reason', is: REFUSED_AT_ONCE },
@@ -33,7 +37,10 @@ export const COUNTS = {
     where: { label: 'reason', isNot: REFUSED_AT_ONCE },
     from: 'both',
   },
-  /** For alerts and the verdict. A contended try is a normal answer, and an aborted call is no failure of the lock. */
+  /**
+   * The failures that alerts and the health verdict count. A try that finds the lock held is left out because that is
+   * normal, and an aborted call because the lock is not at fault.
+   */
   failedCalls: {
     metrics: ['acquire_failures_total'],
     where: { label: 'reason', isNot: ['contended', ...ABORT_REASONS] },
@@ -43,7 +50,7 @@ export const COUNTS = {
   notOwned: { metrics: ['release_not_owned_total'], from: 'both' },
   /** Unlocks that returned 0 by a bug of the application, and not after a loss. */
   unmatched: { metrics: ['release_unmatched_total'], from: 'redis' },
-  /** A hold that ends at `maxHoldMs` is given up on purpose. */
+  /** Lost locks. Holds that end at `maxHoldMs` are left out, because the client gives them up on purpose. */
   lost: { metrics: ['lost_total'], where: { label: 'detected_by', isNot: ['max_hold'] }, from: 'both' },
   givenUp: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'max_hold' }, from: 'client' },
   overlaps: { metrics: ['overlaps_total'], from: 'client' },
@@ -80,7 +87,7 @@ export const LEASE_USE = { metric: 'lease_peak_use_ratio', quantile: 0.99 } as c
 export type CountName = keyof typeof COUNTS;
 export const COUNT_NAMES = Object.keys(COUNTS) as readonly CountName[];
 
-/** The values of counts. One without a series is absent. */
+/** The value of each count. A count is absent if its metrics have no series. */
 export type Counts = Partial<Record<CountName, number>>;
 
 /** Whether a series with these labels belongs to the count. */

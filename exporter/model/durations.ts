@@ -22,7 +22,9 @@ export function measuredTime(ms: number): string {
   return ms < 10_000 ? `${Number((ms / 1000).toFixed(1))}s` : shortTime(ms);
 }
 
-/** As {@link measuredTime}, but rounded, because a lease is read a few milliseconds after it began. */
+/**
+ * Like {@link measuredTime}, but rounded. A TTL is read a few ms after it was set, so 29,997 ms should show as `30s`.
+ */
 export function leaseTime(ms: number): string {
   return measuredTime(ms < 10_000 ? Number(ms.toPrecision(2)) : Math.round(ms / 1000) * 1000);
 }

@@ -1,3 +1,7 @@
+// The events that describe what happens to a lock. A hold is one holder's use of a lock, from the grant to its end. The
+// exporter learns about holds from reports of our lock client, from MONITOR ("the trace"), from change notifications
+// ("the watch") and from periodic scans (`sweep`).
+
 import type { LockEvent } from '../../contract/wire/event.js';
 
 /**
@@ -7,7 +11,7 @@ import type { LockEvent } from '../../contract/wire/event.js';
  */
 export const SOURCES = ['client', 'trace_always', 'trace', 'watch', 'sweep'] as const;
 export type Source = (typeof SOURCES)[number];
-/** The source of one event or finding. Both modes of the trace read the same stream. */
+/** The source of one event. `trace_always` is reported as `trace`, because both read the same MONITOR stream. */
 export type EventSource = Exclude<Source, 'trace_always'>;
 
 /** An event as a client sent it. It has no `source`, because adding one to each would slow ingest down. */
@@ -30,7 +34,7 @@ export interface OwnerInfo {
 export interface Observation {
   readonly source: Exclude<EventSource, 'client'>;
   readonly resource: string;
-  /** One character for each byte. There is no lock id, because a sweep cannot afford a hash for each key. */
+  /** The Redis key, one character for each byte. Its hash, the lock id, is left out: it is too costly for a scan. */
   readonly key: string;
   /** Digest of the owner's token. */
   readonly owner: string | undefined;
@@ -40,45 +44,56 @@ export interface Observation {
   readonly library: string | undefined;
   /** Whether the token is that of a client that reports events, to this exporter or another. */
   readonly reports: 'yes' | 'no' | 'unknown';
-  /** Redis's clock when it happened; for a sweep, when it was read. */
+  /** Time of the change, by Redis's clock. For a scan, the time at which the key was read. */
   readonly serverUs: number;
-  /** Redis's clock before which it cannot have happened, however late it was read. Only the watch knows that. */
+  /** The earliest time, by Redis's clock, at which the change can have happened. Only the watch sets it. */
   readonly notBeforeUs?: number | undefined;
   readonly serverId: string | undefined;
   /** The TTL right after the grant or a renewal. */
   readonly leaseMs: number | undefined;
 }
 
-/** A hold that has ended. An expired hold counts up to its expiry, unless the trace sees its late release. */
+/**
+ * A hold that has ended. An expired hold is measured up to its expiry, or up to its late release if MONITOR shows one.
+ */
 export interface ObservedEnd extends Observation {
   /** Redis's clock at the grant; without `holdMs`, when the hold was first seen. */
   readonly sinceUs: number;
-  /** Known only if the grant was watched. */
+  /** Duration of the hold. Undefined unless its grant was observed. */
   readonly holdMs: number | undefined;
-  /** Renewals that were watched. */
+  /** Number of renewals that were observed. */
   readonly renewals: number | undefined;
   /** Largest share of a lease that passed before the next renewal or the end. */
   readonly peakUse: number | undefined;
 }
 
-/** The holder died, or worked on without the lock. Redis cannot say which. */
+/** A lock expired without a release. Its holder either died or kept working without it; Redis cannot tell which. */
 export interface ExpiredEvent extends ObservedEnd {
   readonly kind: 'expired';
-  /** Its library also ends healthy holds this way. */
+  /** The expiry may be a normal end, because this library also lets the key expire after successful work. */
   readonly mayBeRelease: boolean;
-  /** When its holder was granted it or last renewed it. Only the watch knows that, and not for a shared lock. */
+  /** When the lock was granted or last renewed. Only the watch sets it, and not for a lock with several holders. */
   readonly lastWrite?: TimeSpan | undefined;
-  /** A renewal had brought its expiry forward, and left this much time. Only the watch knows that. */
+  /** Set if a renewal moved the expiry to an earlier time: the TTL after that renewal. Only the watch sets it. */
   readonly shortenedToMs?: number;
-  /** Of our lock client: the watch is sure that `holdAtLeastMs` did not set this expiry. Default false. */
+  /**
+   * For our lock client: it is certain that the lease ran out, and not the TTL that a release leaves on the key to
+   * honour `holdAtLeastMs`. Default false.
+   */
   readonly isLeaseCertain?: boolean;
-  /** Its token shows `holdAtLeastMs`, and a release may have set this expiry. Default false. */
+  /** The token shows that `holdAtLeastMs` was used, so a release may have left the key to expire. Default false. */
   readonly mayBeMinimumHold?: boolean;
-  /** This exporter did not see it expire, so nobody expects the trace to have waited for its holder. Default false. */
+  /**
+   * The exporter did not see the expiry happen, so MONITOR is not expected to have looked for the holder. Default
+   * false.
+   */
   readonly isUnseen?: boolean;
-  /** It stands for an eviction that Redis has named. Default false. */
+  /** The key did not really expire: Redis reported that it evicted it. Default false. */
   readonly isEvicted?: boolean;
-  /** Its grant may not have reached the caller, or its release Redis. Only the watch knows that. */
+  /**
+   * Set if a failover or a stall may explain the expiry: the caller may never have got the reply to its acquire, or its
+   * release may never have reached Redis. Only the watch sets it.
+   */
   readonly disturbedBy?: Disturbance | undefined;
 }
 
@@ -95,16 +110,18 @@ export type Disturbance = 'failover' | 'stall';
  */
 export type FailoverEffect = 'missing' | 'not_replicated' | 'old_master' | 'granted_twice' | 'expired';
 
-/** The lease of a hold ended while it was not watched, so it was released or has expired. */
+/**
+ * A lease ended during a gap in the change notifications, so it is not known whether the lock was released or expired.
+ */
 export interface PossibleExpiry {
   readonly expiry: ExpiredEvent;
-  /** It is known to have been held for this long. */
+  /** How long the lock is known to have been held. */
   readonly openMs: number;
 }
 
 /** A key was gone within its lease while Redis was evicting keys, so it was released or evicted. */
 export interface PossibleEviction {
-  /** The hold as it counts if it was released. */
+  /** The event to count if it turns out that the lock was released. */
   readonly release: ReleaseEvent;
   /** Redis's clock when the key was found gone. Undefined for a lock with several holders, whose key may have stayed. */
   readonly goneUs: number | undefined;
@@ -119,30 +136,40 @@ export interface TimeSpan {
 }
 
 /**
- * What Redis's connections show of the holder of an expired lock. Only `open` is evidence that it was alive.
- * `closed`: a connection has closed that may have been the holder's. `silent`: a host that may be the holder's has sent
- * nothing since the expiry. `unseen`: the connections of that time are not known.
+ * What Redis's list of connections shows about the holder of an expired lock:
+ * - `open`: the connections stayed open. Only this is evidence that the holder was alive.
+ * - `closed`: a connection that may have been the holder's has closed.
+ * - `silent`: a host that may be the holder's has sent nothing since the expiry.
+ * - `unseen`: the connections at that time are not known.
  */
 export type ConnectionEvidence = 'open' | 'closed' | 'silent' | 'unseen';
 
 /**
- * Redis has dropped a lock within its lease. That is certain, unless it is only `missing` after a failover, where the
- * holder may have released it on the new master. `serverUs` is the last time at which the hold is known to have been open.
+ * Redis itself lost a lock before its lease ended. The loss is certain unless `failover` is `missing`, in which case
+ * the holder may have released the lock on the new master. `serverUs` is the last time at which the lock is known to
+ * have been held.
  */
 export interface DroppedEvent extends ObservedEnd {
   readonly kind: 'dropped';
   readonly cause: 'flush' | 'restart' | 'eviction' | 'failover';
-  /** Set with the cause `failover`. A hold that was `granted_twice` may have another end too. */
+  /**
+   * What the failover did, if `cause` is `failover`. After `granted_twice`, the hold may also get another end event.
+   */
   readonly failover?: Exclude<FailoverEffect, 'expired'> | undefined;
   /** With `granted_twice`: the grant of the other master. */
   readonly rival?: Observation | undefined;
-  /** In a failover: the longest time for which the store may have had no master. Undefined if that was brief. */
+  /** In a failover: the longest time for which Redis may have had no master. Undefined if the outage was brief. */
   readonly outageMs?: number | undefined;
-  /** It may have had no holder: it had no expiry and was old, or its caller may have given up. Default false. */
+  /**
+   * The key may have had no live holder: it was old and had no expiry, or its caller may have given up. Default false.
+   */
   readonly mayBeOrphan?: boolean;
 }
 
-/** A dropped hold as the findings and the trace take it: like one that expired when it was last known to be open. */
+/**
+ * Converts a dropped lock into an expiry at the last time it was known to be held, so that the code that records
+ * expiries and looks for their holders can handle it too.
+ */
 export function asExpiry(drop: DroppedEvent): ExpiredEvent {
   return {
     ...drop,
@@ -176,7 +203,8 @@ export type ObservedEvent =
   | ReleaseEvent
   | ExpiredEvent
   | DroppedEvent
-  // A hold is no longer followed. With `hasEnded` it is over or out of sight, and nothing shows how it ended.
+  // The exporter has stopped tracking a hold. With `hasEnded`, the hold is over or can no longer be observed, and it is
+  // not known how it ended.
   | (Observation & {
       readonly kind: 'unwatched';
       readonly hasEnded: boolean;
@@ -187,17 +215,17 @@ export type ObservedEvent =
 /** One thing that happened to a hold, from any source. Every source passes these to `Store`. */
 export type HoldEvent = ClientEvent | ObservedEvent;
 
-/** The clients' reports, as far as they decide which source counts. */
+/** Looks up what lock clients have reported, for {@link countingSource}. */
 export interface Reports {
-  /** A client has reported the hold of this owner here. */
+  /** Whether a client has reported the hold with this token digest to this exporter. */
   hasOwner(owner: string): boolean;
   /** Clients report holds of this resource. */
   hasResource(resource: string): boolean;
 }
 
 /**
- * The source that counts for a hold that was seen in Redis, so that no hold counts twice. A lock whose token could not
- * be read is left to the clients if they report its resource.
+ * Decides which source counts a hold that was seen in Redis, so that no hold counts twice. It is `client` if a lock
+ * client reports the hold. If the token could not be read, it is `client` if clients report that resource.
  */
 export function countingSource(
   { source, owner, reports, resource }: Pick<Observation, 'source' | 'owner' | 'reports' | 'resource'>,
@@ -216,10 +244,16 @@ export interface ReadTtl {
   readonly lastSeen: { readonly serverUs: number };
 }
 
-/** A computed expiry jitters by the milliseconds between TIME and PTTL. A renewal moves it by much more. */
+/**
+ * An expiry must move by more than this to count as a renewal. It is computed from TIME and PTTL, so it jitters by the
+ * few milliseconds between the two commands.
+ */
 const RENEWAL_TOLERANCE_US = 20_000;
 
-/** Two sources compute the same expiry to within a few ms. One owner's next hold ends a whole lease later. */
+/**
+ * Expiry times closer than this belong to the same hold. Two sources agree on an expiry to within a few ms, whereas the
+ * same owner's next hold expires a whole lease later.
+ */
 const SAME_EXPIRY_US = 100_000;
 
 /** Whether two expiries of one lock and owner, by Redis's clock, are those of the same hold. Undefined: without expiry. */
@@ -237,11 +271,13 @@ export function isRenewal(beforeUs: number | null, afterUs: number | null): bool
   return beforeUs !== null && afterUs !== null && afterUs - beforeUs > RENEWAL_TOLERANCE_US;
 }
 
-/** From the least to the most that is traced. */
+/** The modes of MONITOR tracing, ordered from the least tracing to the most. */
 export const TRACE_MODES = ['off', 'after-expiry', 'always'] as const;
 export type TraceMode = (typeof TRACE_MODES)[number];
 
-/** Whether this is an expiry that a stall or a failover explains. It counts as an unknown end. */
+/**
+ * Whether a stall or a failover may have left this lock to expire without a holder. It then counts as an unknown end.
+ */
 export function mayHaveHadNoHolder(event: ObservedEvent): boolean {
   return event.kind === 'expired' && event.disturbedBy !== undefined && !event.mayBeRelease;
 }

@@ -7,15 +7,15 @@ export interface ResourceFigures extends CountedFigures {
   readonly isLibraryGuessed?: true;
   readonly library: string | null;
   readonly paging: Paging;
-  /** Empty until its keys have shown one. Absent in the answers of older exporters. */
+  /** The usage patterns of its keys; empty until one is recognised. Absent in the responses of older exporters. */
   readonly uses?: readonly Use[];
   readonly longestHold: LongestHold | null;
   readonly oldestHoldMs?: number;
-  /** Absent if there are none. */
+  /** The resource's keys that contain no id. Absent if there are none. */
   readonly fixedNames?: readonly FixedName[];
 }
 
-/** A key without an id, in a resource that collects unrelated keys. */
+/** A lock key that contains no id, such as `nightly-report`, in a resource that groups unrelated keys. */
 export interface FixedName extends ShownKey {
   readonly lock: string;
   readonly use: Use | null;
@@ -27,7 +27,7 @@ export interface FixedName extends ShownKey {
 export interface LongestHold {
   readonly holdMs: number;
   readonly leaseMs: number | null;
-  /** It was measured only until its lock expired, so the work took longer. */
+  /** The lock expired, and `holdMs` covers only the time until then, so the work took longer. */
   readonly hasExpired: boolean;
   /** Absent for a hold that has ended. */
   readonly isRunning?: true;
@@ -36,11 +36,14 @@ export interface LongestHold {
 /** Whether a lost lock of a resource would page now. */
 export interface Paging {
   readonly pages: 'yes' | 'at_times' | 'no';
-  /** On what condition, or what would change it. */
+  /** Explanation for the user: the condition under which a loss pages, or what to change so that it does. */
   readonly text: string;
-  /** Share of the period in which no connection closed; `null` unless the connections decide. */
+  /**
+   * Share of the period in which no connection to Redis closed. `null` unless the exporter relies on open connections
+   * to tell that the holder of an expired lock was alive.
+   */
   readonly calmShare: number | null;
-  /** A `yes` that rests on the inference. */
+  /** The `yes` depends on inferring the loss from Redis, rather than on a report. The web UI shows it as "Usually". */
   readonly isInferred?: true;
 }
 
@@ -50,7 +53,7 @@ export interface CountedFigures {
   readonly resource: string;
   readonly sources: readonly Source[];
   readonly reportsElsewhere: boolean;
-  /** The reports of a lock client that uses it have not arrived. */
+  /** A lock client uses this resource, but its reports do not arrive at this exporter. */
   readonly isUnheard?: true;
   /** Its healthy holds are not counted now, because the exporter is short of CPU. */
   readonly isUncounted?: true;
@@ -82,31 +85,34 @@ export interface CountedFigures {
 /** One step of a resource's graph. */
 export type FigureStep = readonly [holds: number, lost: number, expired: number];
 
-/** One hot lock, over the last full window. */
+/** The figures of one of the busiest locks. They cover one window, which is the last full minute. */
 export interface HotLock {
   /** Lock id. */
   readonly lock: string;
   readonly resource: string;
-  /** Commands sent to get it; at most `attemptsError` above the true number. `null` for a lock that is only watched. */
+  /**
+   * Number of commands sent to acquire the lock. It overestimates by at most `attemptsError`. `null` for a lock that is
+   * known only from change notifications.
+   */
   readonly attempts: number | null;
   readonly attemptsError: number | null;
-  /** Share of the attempts that met a holder, and their number. `null` unless a client or the trace shows them. */
+  /** Share and number of the attempts that found the lock held. `null` unless a lock client or MONITOR shows them. */
   readonly contendedRatio: number | null;
   readonly refusedAttempts: number | null;
   /** It was nearly always held, while callers failed or waited. */
   readonly isSaturated: boolean;
-  /** It is a leader's, or is left to expire. So its busy share says nothing about load. */
+  /** The lock belongs to a leader, or is meant to expire, so `busyRatio` says nothing about load. */
   readonly isHeldByDesign: boolean;
   /** Holds that ended in the window, and whose length is known. */
   readonly holds: number;
   /**
-   * Share of the window in which it was held, at most 1; running holds are counted up to the window's end, but no
-   * further than their lease, and not beyond a loss: work that goes on without the lock keeps nobody out.
+   * Share of the window in which the lock was held, at most 1. A running hold counts until the window ends, its lease
+   * ends or it is lost, whichever comes first, because work that continues without the lock blocks nobody.
    */
   readonly busyRatio: number;
   /** Share of the window in which it was free. */
   readonly headroomRatio: number;
-  /** Mean work of the holds that ended in the window; `null` when none did. */
+  /** Mean duration of the holds that ended in the window; `null` if none did. */
   readonly meanHoldMs: number | null;
 }
 
@@ -118,10 +124,10 @@ export type Use = 'mutex' | 'leader' | 'expiring' | 'marker';
 
 export const STEP_MS = 30_000;
 export const STEPS = 30;
-/** The period of the figures and of the page's verdict. */
+/** The period that the figures and the web UI's verdict cover: 15 minutes. */
 export const RECENT_MS = STEPS * STEP_MS;
 
-/** Whether these sources see the end of every hold. A sweep does not. */
+/** Whether at least one of these sources sees the end of every hold. Periodic scans do not. */
 export function followsHolds(sources: readonly Source[]): boolean {
   return sources.some((source) => source === 'client' || source === 'trace_always' || source === 'watch');
 }

@@ -1,15 +1,18 @@
-/** At this busy share, a newcomer waits five times the hold time on average (1 ÷ (1 − busy)). */
+/**
+ * A lock counts as saturated when it is held for this share of the time. A new caller then waits five times the hold
+ * time on average (1 ÷ (1 − busy)).
+ */
 export const SATURATED_BUSY = 0.8;
 
-/** The numbers by which a lock can be hot. */
+/** The figures by which locks are ranked to find the hottest. */
 interface HotNumbers {
   readonly busyRatio: number;
-  /** Over a longer period. Where it is known, it ranks the lock. */
+  /** The busy share over a longer period. If present, it is used for the ranking instead of `busyRatio`. */
   readonly meanBusyRatio?: number | undefined;
   readonly attempts: number | null;
   readonly holds?: number | null | undefined;
   readonly refusedAttempts?: number | null | undefined;
-  /** Default false. */
+  /** The lock is meant to stay held, as a leader's is, so its busy share ranks as 0. Default false. */
   readonly isHeldByDesign?: boolean | undefined;
 }
 
@@ -18,7 +21,10 @@ const busyOf = ({ busyRatio, meanBusyRatio = busyRatio, isHeldByDesign }: HotNum
 const useOf = ({ attempts, holds }: HotNumbers) => attempts ?? holds ?? 0;
 const refusedOf = ({ refusedAttempts }: HotNumbers) => refusedAttempts ?? 0;
 
-/** Chooses in turn the next lock by held time, by use and by refused attempts. Returns them with the busiest first. */
+/**
+ * Picks the `limit` hottest locks, round-robin from three rankings: by time held, by attempts or holds, and by refused
+ * attempts. Returns them with the busiest first.
+ */
 export function chooseHot<Lock extends HotNumbers>(locks: readonly Lock[], limit: number): Lock[] {
   const byBusy = (a: Lock, b: Lock) => busyOf(b) - busyOf(a) || useOf(b) - useOf(a);
   const rankings = [

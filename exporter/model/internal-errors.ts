@@ -2,7 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import { BoundedMap } from './bounded-map.js';
 import type { Log } from './log.js';
 
-/** The parts of the exporter for which internal errors are counted apart. `core` is all that is no source. */
+/** The parts of the exporter by which internal errors are counted. `core` is everything not named before it. */
 export const PARTS = [
   'client',
   'sweep',
@@ -39,7 +39,7 @@ export function internalErrorReporter(
   };
 }
 
-/** Leaves out the message, which may quote a key or a token, also on further lines. */
+/** Returns only the stack frames. The message may quote a key or a token, so all of its lines are left out. */
 function framesOf({ stack = '', message }: Error): string {
   return stack
     .split('\n')
@@ -48,7 +48,10 @@ function framesOf({ stack = '', message }: Error): string {
     .join('\n');
 }
 
-/** Wraps the context of one part. Its errors are reported under its name, and one in a timer does not end the process. */
+/**
+ * Wraps a context for one part of the exporter, so that errors are reported under that part's name. An error in a timer
+ * callback is reported too, instead of ending the process.
+ */
 export function asPart<Context extends { readonly clock: Clock; readonly onInternalError: OnInternalError }>(
   part: Part,
   context: Context,
@@ -74,7 +77,7 @@ export function asPart<Context extends { readonly clock: Clock; readonly onInter
   };
 }
 
-/** Whether the error comes from a mistake in code. Node's errors of sockets and TLS have a `code`. */
+/** Whether an error comes from a programming mistake. Errors with a `code`, as from Node's sockets and TLS, do not. */
 export function isBug(error: unknown): boolean {
   return [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind && !('code' in error));
 }

@@ -6,8 +6,8 @@ export interface Linked<Item extends Linked<Item>> {
 }
 
 /**
- * Items in the order in which they were added. An item is in one list at a time, and moves to another one, or to the end of its own,
- * in constant time and without being hashed: nearly every event moves some.
+ * An intrusive doubly linked list, in insertion order. An item is in one list at a time. Moving it to another list, or
+ * to the end of its own, takes constant time and no hashing. That matters because nearly every lock event moves items.
  */
 export class LinkedList<Item extends Linked<Item>> implements Iterable<Item> {
   #first: Item | undefined = undefined;

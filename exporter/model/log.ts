@@ -3,7 +3,7 @@ import type { Clock } from '../../contract/clock.js';
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** The messages that become sentences of their own on a terminal. */
+/** Log messages that other code recognises, to print its own wording when the output is a terminal. */
 export const MESSAGES = {
   listening: 'listening',
   sampling: 'sampling works',

@@ -1,7 +1,7 @@
-/** The gauge with the time of each resource's last event that pages, without its prefix. */
+/** Name, without `redis_lock_`, of the gauge with the time of each resource's last event that pages the on-call. */
 export const LAST_EVENT_METRIC = 'last_event_timestamp_seconds';
 
-/** Its label `kind`. Each kind has one alert. */
+/** Values of the label `kind` of {@link LAST_EVENT_METRIC}. Each kind has one alert. */
 export const PAGING_EVENTS = [
   'lost',
   'failover',
@@ -13,6 +13,9 @@ export const PAGING_EVENTS = [
 ] as const;
 export type PagingEvent = (typeof PAGING_EVENTS)[number];
 
-/** A further value of `kind`. It has no alert, and repeats the time of a loss that belongs to an incident of Redis. */
+/**
+ * A further value of `kind`, without an alert of its own. A loss in a restart, failover, flush or outage of Redis is
+ * published a second time under this kind.
+ */
 export const INCIDENT = 'incident';
 export type EventKind = PagingEvent | typeof INCIDENT;

@@ -1,6 +1,10 @@
-// When a lost lock pages. The alert rules, the web UI and the findings all read these tables.
+// Defines when a lost lock pages the on-call. The alert rules, the web UI and the texts about each loss share these
+// tables.
 
-/** The alerts that page for one lost lock, with the policy that each needs. */
+/**
+ * The alerts that page for a single lost lock, and the resource settings that each requires. `needsPage`: the resource
+ * must have `page: true`. `listedAs`: it must be configured or discovered, and have this kind.
+ */
 export const LOSS_ALERTS = {
   RedisLockSplitBrain: { needsPage: false, listedAs: undefined },
   RedisLockOverlap: { needsPage: true, listedAs: undefined },
@@ -11,7 +15,7 @@ export const LOSS_ALERTS = {
 } as const;
 export type LossAlert = keyof typeof LOSS_ALERTS;
 
-/** A page stays open for at least this long after its last loss: the window of its rule, and the time that it keeps firing. */
+/** The least time for which an alert fires after the last loss: its rule's window plus its `keep_firing_for`. */
 export const PAGE_OPEN_MS = 35 * 60_000;
 
 const ADD_TRACE = 'use --trace auto';

@@ -5,10 +5,10 @@ export type ReadFile = (path: string) => string;
 const MAX_BYTES = 1_048_576;
 
 /**
- * The text of a file. Refuses what is no regular file: a pipe could be read once only, though tokens and passwords are
- * read again, and a pipe without a writer would hold up the whole process.
+ * Reads a regular file as text, and rejects anything else. A pipe would not work: token and password files are read
+ * more than once, and a pipe without a writer would block the whole process.
  *
- * @throws Error whose `code` describes the problem in words, or Node's own
+ * @throws Error whose `code` describes the problem in words, or Node's own error
  */
 export function readRegularFile(path: string): string {
   const stat = statSync(path);

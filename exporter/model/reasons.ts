@@ -1,3 +1,6 @@
+// The reasons behind a verdict, which says whether the locks of a resource were safe in the last 15 minutes. Each
+// reason has a rank, and the dashboards show the reason with the highest rank.
+
 import type { CountName } from './counts.js';
 import { NOT_SEEN, TROUBLES, type TroubleKind, UNJUDGED, VERDICT_COUNTERS } from './verdict.js';
 
@@ -7,11 +10,11 @@ export interface ReasonRow {
   readonly rank: number;
   readonly text: string;
   readonly advice: string;
-  /** It only says that one exporter cannot see the locks, so it does not count where another can. */
+  /** The reason only says that this exporter cannot see the locks. It is ignored if another exporter can see them. */
   readonly isLocal?: true;
 }
 
-/** The lowest rank of each level. As in the web UI, work that is blocked now comes before a doubt about the past. */
+/** The lowest rank of each level. As in the web UI, work that is blocked now outranks a possible loss in the past. */
 export const LEVELS = { unsafe: 500, blocked: 400, unknown: 300, risk: 200, safe: 100 } as const;
 
 function unknown(rank: number, brief: string, advice: string): ReasonRow {
@@ -108,12 +111,15 @@ export const PROMETHEUS_REASONS = {
   },
 } as const satisfies Readonly<Record<string, ReasonRow>>;
 
-/** The local reasons, as a regular expression. */
+/** A regular expression that matches the reasons with `isLocal`. */
 export const LOCAL_REASONS = Object.entries<ReasonRow>(REASONS)
   .flatMap(([code, { isLocal }]) => (isLocal ? [code] : []))
   .join('|');
 
-/** Reasons that rest on a share of calls, of holds or of time. A sidecar has only a part, so the rule judges them again. */
+/**
+ * A regular expression for the reasons that depend on a share of calls, holds or time. A sidecar sees only its own pod,
+ * so the recording rule evaluates these reasons again over all sidecars.
+ */
 export const SHARE_REASONS = (
   ['failing_calls', 'near_lease', 'safe_since_start'] satisfies ReasonCode[]
 ).join('|');

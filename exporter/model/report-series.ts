@@ -29,12 +29,19 @@ export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
   oldest_hold_seconds: [],
 };
 
-/** Interval of the rules in {@link SIDECAR_RULES}. Each sample covers this time, so the samples add up. */
+/**
+ * Interval of the rules in {@link SIDECAR_RULES}. Each sample covers one interval, so samples can be summed over time.
+ */
 export const RECORD_S = 600;
-/** Step at which those rules read a series. A sample covers the time up to the last multiple of it. */
+/**
+ * Subquery step of the rules in {@link SIDECAR_RULES}. A sample covers the time up to the last multiple of this step.
+ */
 export const RECORD_STEP_S = 15;
 
-/** The rules that add up sidecars and shards. Each has several families, in the label `family`. */
+/**
+ * Recording rules that aggregate the exporters which see only their own clients (sidecars and shards). Each rule covers
+ * several metrics, whose names are in the label `family`.
+ */
 export const SIDECAR_RULES = {
   buckets: 'sidecars:redis_lock_buckets:increase10m',
   traffic: 'sidecars:redis_lock_traffic:increase10m',
@@ -46,7 +53,10 @@ export type FamilyKind = keyof typeof SIDECAR_RULES;
 
 const TRAFFIC = ['acquire_total', 'acquire_failures_total', 'release_total', 'renewals_total'];
 
-/** Of `peaks` the report needs the highest value, of `info` the number of scrapes, and of the others the increase. */
+/**
+ * Returns which of the {@link SIDECAR_RULES} covers a metric. For `peaks` the report needs the highest value, for
+ * `info` the number of scrapes, and for the others the increase.
+ */
 export function familyKind(name: string): FamilyKind {
   if (name.endsWith('_bucket')) return 'buckets';
   if (name.endsWith('_info')) return 'info';
@@ -62,7 +72,10 @@ export const HOT_RULES = {
   contended: RECORDED.hotContended,
 } as const;
 
-/** Has a sample while {@link HOT_RULES} work. Their own absence may also mean that no lock was hot. */
+/**
+ * A marker rule that has a sample while {@link HOT_RULES} work. Without it, missing series could mean either that those
+ * rules did not run or that no lock was hot.
+ */
 export const HOT_RECORDED_RULE = 'job:redis_lock_hot_recorded:group';
 
 /**

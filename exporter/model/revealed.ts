@@ -1,9 +1,9 @@
 import { maskedKeyOf } from './session-ids.js';
 
-/** A lock's key in an answer. Only with `--reveal-keys`. */
+/** A lock's key in an API response. The fields are present only with `--reveal-keys`. */
 export interface ShownKey {
   readonly key?: string | undefined;
-  /** For a key that is not UTF-8. */
+  /** Replaces `key` if the key is not valid UTF-8. */
   readonly keyBase64?: string | undefined;
   /** The text to show for a key with a session id. */
   readonly maskedKey?: string | undefined;
@@ -20,13 +20,13 @@ export function showKey(key: Buffer): ShownKey {
   return Buffer.from(text).equals(key) ? { key: text } : { keyBase64: key.toString('base64') };
 }
 
-/** The bytes of a key in an answer; undefined if it is not revealed. */
+/** Returns the bytes of a key from an API response; undefined if the response does not reveal it. */
 export function revealedKey({ key, keyBase64 }: ShownKey): Buffer | undefined {
   if (key !== undefined) return Buffer.from(key);
   return keyBase64 === undefined ? undefined : Buffer.from(keyBase64, 'base64');
 }
 
-/** The key by which a printed command names a lock; undefined if it is not revealed. */
+/** Returns the key to put in a suggested CLI command, with any session id masked; undefined if it is not revealed. */
 export function commandKey(shown: ShownKey): Buffer | undefined {
   return shown.maskedKey === undefined ? revealedKey(shown) : Buffer.from(shown.maskedKey);
 }
@@ -41,7 +41,10 @@ export function withMasks<T>(value: T): T {
   return Object.fromEntries(maskedKey ? [...fields, ['maskedKey', maskedKey]] : fields);
 }
 
-/** As {@link showKey}, for a key that is kept. @param name one character for each byte */
+/**
+ * Like {@link showKey}, for a key that will stay in memory. Returns no fields if the key is too long.
+ * @param name the key, one character for each byte
+ */
 export function keepKey(name: string | undefined): ShownKey {
   return name === undefined || name.length > MAX_KEPT_KEY_BYTES ? {} : showKey(Buffer.from(name, 'latin1'));
 }

@@ -13,14 +13,17 @@ export function isJavaString(stored: string): boolean {
   return stored.startsWith(JAVA_STRING) && stored === asJavaString(stored.slice(JAVA_STRING.length + 2));
 }
 
-/** A key or a value without what Java, JSON or PHP put around it. For recognising and showing, never for comparing. */
+/**
+ * Strips the Java, JSON or PHP serialization from a key or value. Use the result to recognise or display it, never to
+ * compare two of them.
+ */
 export function unwrapped(stored: string): string {
   if (isJavaString(stored)) return stored.slice(JAVA_STRING.length + 2);
   const match = JSON_OR_PHP.exec(stored);
   return match?.[1] ?? match?.[2] ?? stored;
 }
 
-/** The keys that are shown as this text, the literal one first. */
+/** The inverse of {@link unwrapped}: all keys that would be displayed as `text`, beginning with `text` itself. */
 export function storedForms(text: string): string[] {
   return [text, asJavaString(text), `"${text}"`, `s:${text.length}:"${text}";`];
 }

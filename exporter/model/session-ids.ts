@@ -3,13 +3,13 @@ import { lockId } from '../../contract/lock-id.js';
 import { unwrapped } from './serialized.js';
 
 const MASK_DIGITS = 12;
-/** Stands for a session id in a key that is shown. */
+/** Matches the placeholder that replaces a session id when a key is displayed. */
 export const MASK = new RegExp(`\\[masked-[0-9a-f]{${MASK_DIGITS}}\\]`);
 
 /**
- * A key with its session id masked, because that id is a login. Undefined for a key without one. The mask has a digest
- * of the key, by which commands find it.
- * @param name one character for each byte
+ * Returns the key with its session id masked, because anyone who sees that id could take over the session. Undefined if
+ * the key has no session id. The mask contains a hash of the key, so that CLI commands can still find the key.
+ * @param name the key, one character for each byte
  */
 export function maskedKeyOf(name: string): string | undefined {
   const text = unwrapped(name);

@@ -1,13 +1,18 @@
-// States of the watch and the trace, as the metrics, the API and the web UI show them.
+// States of the watch (change notifications from Redis) and of the trace (a MONITOR stream), as the metrics, the API
+// and the web UI show them.
 
 import type { OwnerInfo, TraceMode } from './events.js';
 
 /**
- * State of the watch. `starting`: connecting or reconnecting. `refused`: the user lacks permission, or the server lacks
- * support. `lagging`: changes are read late. `too_many_changes`: more than `--watch-limit`, or than the budget allows.
- * `patterns`: no prefix is known. `partly`: some keys are watched, and others only swept. `learned`: a pattern begins
- * with `*`, and the prefixes of all its locks that were found so far are watched. `overloaded`: the exporter is short of
- * CPU, and reads only a part of the changes of its busiest resources.
+ * State of the watch:
+ * - `starting`: connecting or reconnecting.
+ * - `refused`: the user lacks ACL permissions, or the server lacks support.
+ * - `lagging`: changes are read late.
+ * - `too_many_changes`: more changes than `--watch-limit` or the budget allows.
+ * - `patterns`: no key prefix is known to subscribe to.
+ * - `partly`: some keys are watched, and others only scanned.
+ * - `learned`: a pattern begins with `*`, so the prefixes of the locks found so far are watched.
+ * - `overloaded`: the exporter is short of CPU, and reads only some of the changes of its busiest resources.
  */
 export type WatchReason =
   | 'ok'
@@ -24,7 +29,8 @@ export type WatchReason =
 export type TraceStop =
   // MONITOR is not allowed, or does not exist.
   | 'refused'
-  // The server does not end the stream by itself, and shows no limit on a stalled reader's buffer.
+  // Nothing would limit the server's output buffer if the exporter stalled: the server shows no buffer limit, and does
+  // not end the stream by itself.
   | 'no_server_limit'
   | 'low_memory'
   // The traffic is above the budget, or Redis is short of CPU.
@@ -35,7 +41,7 @@ export type TraceStop =
   // A bug of the exporter.
   | 'internal_error';
 
-/** The mode that is in effect on all masters of a store. `reason` says why it is below what `--trace` allows. */
+/** The trace mode in effect on all masters of a Redis. `reason` says why less is traced than `--trace` allows. */
 export interface TraceState {
   readonly mode: TraceMode;
   readonly reason: 'ok' | 'starting' | TraceStop;
@@ -59,7 +65,7 @@ export interface TracedWaiter {
   readonly askedMs: number;
   /** It waits for a message, and does not poll. */
   readonly isListening: boolean;
-  /** Its attempts are those of a thread that does nothing else. */
+  /** The pattern of its attempts shows a thread that does nothing but wait for this lock. */
   readonly isBlocked: boolean;
 }
 
@@ -74,10 +80,13 @@ export interface TracedParties {
   readonly waiters: readonly TracedWaiter[];
 }
 
-/** Shares of one core: what the trace may add as a mean and at any time, and what Redis may then use in all. */
+/**
+ * CPU limits for MONITOR, as shares of one core of Redis. `mean`: what it may add on average. `added`: what it may add
+ * at any time. `total`: what Redis may use in all, including MONITOR.
+ */
 export const MAX_CPU = { mean: 0.05, added: 0.4, total: 0.8 };
 
-/** The work that the exporter gives up when it is short of CPU, in this order. Each has the words for its loss. */
+/** The work that the exporter stops when it is short of CPU, in this order, each with its description for users. */
 export const GIVEN_UP = {
   search: 'the search for new locks',
   stream: 'the trace between expiries, which counts calls',
@@ -90,6 +99,9 @@ export type GivenUp = keyof typeof GIVEN_UP;
 export interface WatchPort {
   /** @param sinceMs wall time since which no change was missed; undefined unless `reason` is `ok`, `learned` or `partly` */
   watchChanged(reason: WatchReason, sinceMs: number | undefined): void;
-  /** Locks may have been lost unseen from this monotonic time until now. A gap that lasts is reported again and again. */
+  /**
+   * Reports a gap from the monotonic time `sinceMs` until now, in which locks may have been lost unnoticed. It is
+   * called repeatedly while the gap lasts.
+   */
   watchWasBlind(sinceMs: number): void;
 }

@@ -1,3 +1,7 @@
+// The events that the trace derives from Redis's MONITOR stream. MONITOR runs either all the time, or for a short while
+// after a lock expires. In both modes the trace waits for a late command: a release, renewal or check from a holder
+// whose lock is already gone, which shows that the holder was still working.
+
 import type { NotOwnedOutcome } from '../../contract/wire/outcomes.js';
 import type {
   DroppedEvent,
@@ -9,7 +13,7 @@ import type {
   TraceMode,
 } from './events.js';
 
-/** The mode of an open stream. Only `always` shows whole holds; a window of `after-expiry` shows what follows their end. */
+/** Why MONITOR is running. `always` shows whole holds; `after-expiry` shows only the commands that follow an expiry. */
 export type StreamMode = Exclude<TraceMode, 'off'>;
 
 type OfLock = Pick<
@@ -20,10 +24,13 @@ type OfLock = Pick<
 /** One call to acquire a lock, with all its attempts. The grant of a successful call is an event of its own. */
 export type CallEvent = OfLock & {
   readonly kind: 'acquire';
-  /** A call that is granted at once does not show whether it would have waited. */
+  /**
+   * Always `unknown` instead of `try` or `wait`: if a call succeeds at once, nothing shows whether it would have
+   * waited.
+   */
   readonly mode: 'unknown';
   readonly attempts: number;
-  /** Of the caller's connection. */
+  /** Address of the caller's connection. */
   readonly address?: string | undefined;
   readonly waitMs: number;
 } & (
@@ -32,7 +39,7 @@ export type CallEvent = OfLock & {
     | { readonly outcome: 'timeout'; readonly reason: 'wait_limit' }
   );
 
-/** One attempt that met a holder. It is known also where the attempts cannot be joined to calls. */
+/** One attempt that found the lock held. It is reported even if the attempts cannot be grouped into calls. */
 export type RefusedAttempt = OfLock & { readonly kind: 'refused' };
 
 /** A hold that has ended without a release, measured up to the time of the event. */
@@ -41,9 +48,9 @@ export interface AfterEnd extends ObservedEnd {
   readonly endedBy: 'expired' | 'removed';
   /** It was removed by Redis, for lack of memory. Default false. */
   readonly isEvicted?: boolean;
-  /** It was removed by the next holder's write, which had no condition. Default false. */
+  /** The next holder overwrote the key with an unconditional write. Default false. */
   readonly isOverwritten?: boolean;
-  /** The same hold, measured up to its end. */
+  /** The same hold, measured only until its key expired or was removed. */
   readonly end: ExpiredEvent;
   /** Our lock client took it with `holdAtLeastMs`. Default false. */
   readonly hasMinimumHold?: boolean;
@@ -51,15 +58,17 @@ export interface AfterEnd extends ObservedEnd {
 
 /** A command of a holder whose lock was gone. */
 export type LateCommand = AfterEnd & {
-  /** `connection`: the command has no token that identifies the holder, so another thread may have sent it. */
+  /** What links the command to the holder. `connection` is weaker than `token`: another thread may have sent it. */
   readonly proof: 'token' | 'connection';
-  /** It came on the connection of the grant, where nothing else explains it. Default false. */
+  /** The command came on the connection that acquired the lock, and only the holder can have sent it. Default false. */
   readonly isOnlySender?: boolean;
-  /** It is a DEL that compared nothing. Default false. */
+  /** The command is a DEL that did not check the token first. Default false. */
   readonly isPlainDelete?: boolean;
-  /** The first grant to another since the end. It has the time of the late command if its own is not known. */
+  /**
+   * The first grant to another holder since the lock ended. If its time is unknown, it has that of the late command.
+   */
   readonly next: ObservedGrant | undefined;
-  /** Only a deposed master has the lock, and the command went to the new one. Default false. */
+  /** After a failover, the lock exists only on the old master, and the command went to the new one. Default false. */
   readonly isStranded?: boolean;
 } & (
     | { readonly kind: 'lost'; readonly by: 'release' | 'renew' | 'check' }
@@ -79,11 +88,11 @@ export type UnreleasedEvent =
       readonly holder: 'not_seen' | 'unfollowed';
       /** The hold ended in a failover, and the trace did not reach the new master in time. */
       readonly isUntraced?: boolean;
-      /** For a part of the wait no stream was allowed. */
+      /** MONITOR was not allowed to run for part of the wait, so a late command may have been missed. */
       readonly wasTraceOff?: boolean;
     });
 
-/** The way in which a resource is locked hides its calls, its losses or its whole holds from the trace. */
+/** Reports that MONITOR cannot show a resource's calls, losses or whole holds, because of the way it is locked. */
 type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls' | 'losses' | 'holds' };
 
 /**
@@ -92,7 +101,9 @@ type BlindSpot = OfLock & { readonly kind: 'blind_spot'; readonly hides: 'calls'
  */
 export type UnmatchedCause = 'wrong_token' | 'not_holder';
 
-/** Its `owner` is that of the hold that it was probably meant for. */
+/**
+ * A release that freed nothing although no lock was lost. `owner` identifies the hold that it was probably meant for.
+ */
 export type UnmatchedRelease = OfLock & {
   readonly kind: 'unmatched_release';
   readonly cause: UnmatchedCause;
@@ -103,18 +114,20 @@ export type UnmatchedRelease = OfLock & {
 export type EarlyRelease = OfLock & {
   readonly kind: 'early_release';
   readonly by: 'release' | 'renew';
-  /** The hold up to that release. */
+  /** The hold, measured up to its first release. */
   readonly released: ExpiredEvent;
   readonly next: ObservedGrant;
 };
 
-/** An event of the trace. It describes holds as the watch does, and calls and losses as clients do. */
+/**
+ * Any event of the trace. Holds have the same fields as in change notifications, calls and losses as in client reports.
+ */
 export type TracedEvent = {
   readonly streamMode: StreamMode;
-} & ( // `isKnownByConnection`, of a release: a late holder would be recognised without a random token.
+} & ( // `isKnownByConnection`, on a release: the connection alone would identify a late holder of this resource.
   | (Exclude<ObservedEvent, ExpiredEvent | DroppedEvent> & {
       readonly isKnownByConnection?: boolean | undefined;
-      /** Of a release: such holds are released with their random token. */
+      /** Set on a release: the holders of this resource send their random token when they release. */
       readonly hasToken?: boolean | undefined;
     })
   | CallEvent
@@ -125,17 +138,20 @@ export type TracedEvent = {
   | EarlyRelease
 );
 
-/** The trace's answer to an event of the watch or a sweep. */
+/** What the trace returns when it is given an event from change notifications or from a scan. */
 export interface TraceAnswer {
-  /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
+  /** Since when, by Redis's clock, MONITOR has shown every command on the key. Undefined if the key is not traced. */
   readonly tracedSinceUs: number | undefined;
-  /** The event is an expiry, or a drop in a failover, whose holder is looked for, so a last {@link UnreleasedEvent} follows or has come. */
+  /**
+   * The lock expired or was dropped in a failover, and the trace waits for a late command of its holder. A final {@link
+   * UnreleasedEvent} will follow, or has already been emitted.
+   */
   readonly isFollowed: boolean;
-  /** The event is an expiry whose holder should be looked for, and is not. Default false. */
+  /** The lock expired and the trace should wait for a late command of its holder, but does not. Default false. */
   readonly isUnfollowed?: boolean;
-  /** The event is a release or an eviction, and an open stream may show which. Default false. */
+  /** The key was either released or evicted, and MONITOR is running, so it may show which. Default false. */
   readonly mayExplain?: boolean;
-  /** Events that the trace held back until this one confirmed their hold. Apply them next. */
+  /** Events that the trace delayed until the given event confirmed their hold. The caller must apply them next. */
   readonly confirmed: readonly TracedEvent[];
 }
 

@@ -2,28 +2,32 @@ import { MS_PER_SECOND } from './basics.js';
 import type { CountName } from './counts.js';
 import type { PagingEvent } from './paging-events.js';
 
-// The definition of the verdict. `store/verdict.ts` applies it to the last 15 minutes, and `reasons.ts` ranks its reasons.
+// Defines the verdict: whether the locks of a resource were safe, and if not, why. `store/verdict.ts` applies these
+// tables to the last 15 minutes, and `reasons.ts` ranks the reasons. A `trouble` is a problem other than a lost lock.
 
 /**
- * The answers, the worst first. `safe`: no loss was seen, and no gap. `trouble`: the same, but something else needs
- * attention. `unjudged`: the settings say that the locks are meant to expire.
+ * The possible verdicts, the worst first. `safe`: no loss was seen, and monitoring had no gap. `trouble`: like `safe`,
+ * but another problem needs attention. `unjudged`: the settings say that the locks are meant to expire.
  */
 export const ANSWERS = ['unsafe', 'unknown', 'trouble', 'safe', 'unjudged'] as const;
 export type Answer = (typeof ANSWERS)[number];
 
 /** The words for one thing that the verdict reports. */
 export interface Wording {
-  /** A clause. */
+  /** A clause to use within a sentence, such as "a holder lost its lock". */
   readonly statement: string;
   /** The same in a few words, for a tile or a table cell. */
   readonly brief: string;
   readonly advice: string;
 }
 
-/** A count that is not 0 in a safe resource. Only `unsafe` ones apply to a resource that is meant to expire. */
+/**
+ * A count that makes the verdict `unsafe` or `unknown` when it is above 0. For a resource whose locks are meant to
+ * expire, only the `unsafe` counts apply.
+ */
 export interface VerdictCounter extends Wording {
   readonly count: CountName;
-  /** Its row in `reasons.ts`. */
+  /** Its key in `REASONS` in `reasons.ts`. */
   readonly code: string;
   readonly answer: 'unsafe' | 'unknown';
 }
@@ -38,7 +42,9 @@ const LOST = {
 } as const;
 const CUT_OFF = 'Cut clients off from the old master, then check what both holders wrote.';
 
-/** Every end of a hold other than a release in time raises one of these counts. The gravest comes first. */
+/**
+ * The counts that decide the verdict, the most serious first. Any hold that is not released in time raises one of them.
+ */
 export const VERDICT_COUNTERS = [
   {
     count: 'overlaps',
@@ -161,11 +167,14 @@ export const PAGING_COUNTS = {
 
 /** Limits that the verdict shares with the alerts. `alerts/source/thresholds.ts` gives their reasons. */
 export const TROUBLE_LIMITS = {
-  /** A hold is long at this multiple of the longest of at least `usualHolds` released ones, and not before `longHoldMs`. */
+  /**
+   * A hold is too long once it lasts this many times the longest released hold, and at least `longHoldMs`. This rule
+   * applies after `usualHolds` releases have been seen.
+   */
   longHoldFactor: 10,
   longHoldMs: 60_000,
   usualHolds: 18,
-  /** Until then, a renewed hold of a mutex is long after this many leases. */
+  /** Until `usualHolds` releases have been seen, a renewed mutex is held too long after this many leases. */
   stuckLeases: 30,
   refusingMs: 120_000,
   nearLease: 0.8,
@@ -175,8 +184,8 @@ export const TROUBLE_LIMITS = {
 } as const;
 
 /**
- * Trouble that is no loss, the most urgent first. With any of it, the answer is not `safe`. A trouble that rests on the
- * last 15 minutes is worded in the past tense, because it may have ended.
+ * Problems other than a lost lock, the most urgent first. With any of them, the verdict is not `safe`. A problem that
+ * is computed over the last 15 minutes is worded in the past tense, because it may be over.
  */
 export const TROUBLES = {
   refusing: {
@@ -255,7 +264,7 @@ export type LockTrouble = Extract<
   'deadlock' | 'stuck' | 'left_over' | 'overdue' | 'blocking' | 'no_expiry'
 >;
 
-/** Whether callers are kept from a lock now. The other troubles are risks. */
+/** Whether this problem keeps callers from getting a lock now. The other problems are only risks. */
 export function blocksWork(kind: TroubleKind): boolean {
   return kind !== 'no_expiry' && kind !== 'near_lease';
 }
@@ -263,7 +272,9 @@ export function blocksWork(kind: TroubleKind): boolean {
 export const NOT_SEEN = 'Work that runs without a lock is not seen.';
 export const UNJUDGED = 'expires by your setting';
 
-/** Age above which a renewed hold is a leader's or is stuck, where nothing shows how long the work takes. */
+/**
+ * Age above which a renewed lock is taken to be a leader's or stuck. It is used when the usual hold time is unknown.
+ */
 export function stuckMsOf(leaseMs: number | null | undefined): number {
   return TROUBLE_LIMITS.stuckLeases * Math.max(leaseMs ?? 0, MS_PER_SECOND);
 }

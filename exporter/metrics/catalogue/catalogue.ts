@@ -8,9 +8,9 @@ const PROCESS = { sources: [], created: 'eager' } as const;
 const GC_SECONDS = [0.001, 0.01, 0.1, 1, 2, 5] as const;
 
 /**
- * Not exported although prom-client makes them: three gauges whose names end in `_total` (`promtool check
- * metrics` refuses them, and their parts by type are exported), and a minimum that shows 292 years when two
- * scrapes come close together.
+ * Default metrics of prom-client that we do not export. Three are gauges whose names end in `_total`, which `promtool
+ * check metrics` rejects; the same counts are still exported by type. The fourth, the minimum lag, shows 292 years when
+ * two scrapes come close together.
  */
 export const LEFT_OUT_PROCESS_FAMILIES = [
   'nodejs_active_resources_total',
@@ -97,8 +97,8 @@ function specOf([name, help]: readonly [string, string]): FamilySpec {
 }
 
 /**
- * Every family on the page of metrics, in its order. The one source of names, types, help texts, units, labels
- * and buckets: the storage, the reference page and the lints of rules and dashboards are made from it.
+ * Every metric on `/metrics`, in the order of the output. Names, types, help texts, units, labels and buckets are
+ * defined only here: the series in memory, the reference page and the lints of rules and dashboards all use this list.
  */
 export const CATALOGUE: readonly FamilySpec[] = [
   ...specsOf(EVENT_FAMILIES),

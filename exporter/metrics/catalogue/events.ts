@@ -31,7 +31,7 @@ export const TRACED_MODE: CallEvent['mode'] = 'unknown';
 const LAZY = { created: 'lazy' } as const;
 const OF_RENEWALS = { created: 'lazy', feature: 'renewals' } as const;
 
-/** The measured end of a hold. A watched lock may have no lease. */
+/** The end of a hold whose duration is known. `leaseMs` may be undefined for a lock that was only observed in Redis. */
 interface MeasuredEnd {
   readonly holdMs: number;
   readonly leaseMs: number | undefined;
@@ -39,18 +39,22 @@ interface MeasuredEnd {
   readonly peakUse: number | undefined;
 }
 
-/** Reacts to the end of each hold whose length is known: by a release, or by an expiry whose holder was seen alive. */
+/**
+ * Builds the handlers that call `react` when a hold of known duration ends. That is either a release, or an expiry
+ * whose holder was later seen alive (the event `length`).
+ */
 function atEnd<S>(react: (end: MeasuredEnd, series: S) => void) {
   const onEnd = (end: ReleaseEvent | ObservedEnd, series: S) => {
-    // The renewals of a hold are known whenever its length is.
+    // The cast is safe, because `renewals` is set whenever `holdMs` is.
     if (end.holdMs !== undefined) react(end as MeasuredEnd, series);
   };
   return { release: onEnd, length: onEnd };
 }
 
 /**
- * Metrics of holds and calls. Rare reasons are not seeded: the first increments of a series that appears late are
- * held back, so `increase()` sees them all the same.
+ * Metrics of holds and of calls to acquire. `seeds` lists the label values whose series are created in advance. Rare
+ * reasons need not be listed: a series that is created later shows 0 at first, so `increase()` still sees its first
+ * increments.
  */
 export const EVENT_FAMILIES = {
   acquire_total: {
@@ -185,7 +189,7 @@ export const EVENT_FAMILIES = {
     help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command after the end of the lock, with its token or as the only possible sender. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. detected_by="report": an application posted the loss. detected_by="note": a lock client left a note of the loss in Redis. These four series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas, and "note" appears with a resource of lock clients while notes can be read.',
     on: {
       lost: (event, series) => {
-        // Such a hold was counted when it reached maxHoldMs.
+        // Skip a second loss event after maxHoldMs, because the hold was already counted when it reached that limit.
         if (!('isAfterMaxHold' in event && event.isAfterMaxHold)) series.get(event.by).inc();
       },
       ghost_holder: (_, series) => series.get('sample').inc(),

@@ -6,7 +6,9 @@ import { OBSTACLES } from '../../model/paging.js';
 import type { FamilyTable } from './spec.js';
 
 const OWN = { sources: [], created: 'eager' } as const;
-/** Reasons for refused requests. Batches have their own counter. */
+/**
+ * Reasons for which an HTTP request is refused, by listener. Refused event batches count in `exporter_batches_total`.
+ */
 const REFUSALS_OF = {
   metrics: ['overloaded', 'not_ready'],
   local: ['bad_query', 'shutting_down'],
@@ -25,7 +27,10 @@ const REFUSALS_OF = {
 const COUNTER = { ...OWN, type: 'counter', unit: 'count', labels: [] } as const;
 const GAUGE = { ...OWN, type: 'gauge', unit: 'count', labels: [] } as const;
 
-/** The exporter's own metrics. Not held back: these start at 0 with the process, before the first scrape. */
+/**
+ * The exporter's own metrics. Unlike the lock metrics, they show their first increments without a delay, because they
+ * start at 0 with the process, before the first scrape.
+ */
 export const EXPORTER_FAMILIES = {
   exporter_build_info: {
     ...GAUGE,
@@ -155,10 +160,13 @@ type OwnTable = typeof EXPORTER_FAMILIES;
 export type OwnCounter = {
   [K in keyof OwnTable]: OwnTable[K]['type'] extends 'counter' ? K : never;
 }[keyof OwnTable];
-/** Counts what the exporter does itself. @param labels values in the order of the catalogue */
+/**
+ * Adds `amount` to one of the exporter's own counters.
+ * @param labels the label values, in the order of the metric's `labels`
+ */
 export type CountOwn = (counter: OwnCounter, amount: number, ...labels: readonly string[]) => void;
 
-/** The exporter's own metrics that exist once for each store. */
+/** The exporter's own metrics that exist once for each store (one monitored Redis database). */
 export const STORE_FAMILIES = {
   store_info: {
     ...GAUGE,
@@ -193,7 +201,9 @@ export const STORE_FAMILIES = {
 const RESOURCE = ['store', 'resource'] as const;
 const POLICY = { sources: [], type: 'gauge' } as const;
 
-/** The policy and the sources of a resource, for rules to join. */
+/**
+ * Gauges that show the settings of each resource and how it is monitored, so that Prometheus rules can join on them.
+ */
 export const POLICY_FAMILIES = {
   resource_info: {
     ...POLICY,
@@ -259,7 +269,7 @@ export const POLICY_FAMILIES = {
 
 const TRACED = { sources: ['trace'], created: 'lazy', labels: ['store'] } as const;
 
-/** Metrics about the trace itself. Absent with `--trace off`. */
+/** Metrics about the state and the cost of tracing with MONITOR. Absent with `--trace off`. */
 export const TRACE_FAMILIES = {
   tracing: {
     type: 'gauge',

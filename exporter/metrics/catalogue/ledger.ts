@@ -8,7 +8,7 @@ const GAUGE = { ...LAZY, type: 'gauge' } as const;
 const HOT = { ...GAUGE, labels: [...RESOURCE, 'lock'] } as const;
 const HOT_OR_WATCHED = { ...HOT, sources: ['client', 'trace_always', 'watch'] } as const;
 
-/** Metrics derived from events and samples together. */
+/** Metrics that the exporter derives by combining lock events with what it reads from Redis. */
 export const LEDGER_FAMILIES = {
   holders: {
     ...GAUGE,
@@ -93,7 +93,7 @@ export const LEDGER_FAMILIES = {
     labels: [...RESOURCE, 'kind'],
     help: 'Time of the last event that pages, by the exporter’s own clock. Absent before the first one, and never held back, so one scrape is enough. The kinds are lost (not at maxHoldMs, and not with detected_by="failover"), failover, overrun, overlap, split_brain (if certain), fence_regression and duplicate (if not absorbed). A loss in a restart, failover, flush or outage of Redis is also shown with the kind incident. Two exporters may show the same event.',
   },
-  // At most ten locks at a time: those with the most attempts or watched grants.
+  // The `hot_*` gauges cover at most ten locks at a time. The help of `hot_busy_ratio` says how they are chosen.
   hot_attempts: {
     ...HOT,
     help: 'Commands sent in the last full minute to get one of the ten hottest locks. Above the true number by at most the share that /api/v1/hot shows.',

@@ -10,7 +10,10 @@ const STORE_GAUGE = { ...SAMPLED, type: 'gauge', labels: STORE } as const;
 const STORE_COUNTER = { ...SAMPLED, type: 'counter', labels: STORE } as const;
 const BY_REASON = ['store', 'reason'] as const;
 
-/** Metrics of samples of Redis. The gauges of a store disappear with a failed sample: they neither keep their last value nor show 0. */
+/**
+ * Metrics that come from samples, the periodic reads of the lock keys in Redis. When a sample fails, the gauges of that
+ * Redis disappear: they neither keep their last value nor show 0.
+ */
 export const SAMPLE_FAMILIES = {
   up: {
     ...STORE_GAUGE,
@@ -156,7 +159,8 @@ export const SAMPLE_FAMILIES = {
     type: 'counter',
     ...RESOURCE_COUNTER,
     help: 'Holds whose end no source knows: they were read too late to tell, ended in a gap of the watch, may have been evicted or lost with the data of their server, expired after a stall or a failover, or were deleted by somebody else as the trace saw. Holds that a lock client reports are left out.',
-    // The series appears with its resource. The store counts, because the count depends on the other sources.
+    // The empty object only makes the series appear with its resource. The counter is incremented elsewhere, through
+    // `countUnknownEnd`, because another source, such as MONITOR, may still show how the hold ended.
     onObserved: {},
   },
   unwatched_seconds_total: {

@@ -1,3 +1,7 @@
+// The types in which metrics are defined, and the histogram buckets. A family is one metric with all its series. A
+// source is a way to learn about locks: reports of our lock client, MONITOR (`trace`), change notifications (`watch`)
+// or scans (`sweep`). A finding is the record of a problem with one lock, such as two holders at once.
+
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Abandoned, Finding, OverlapEnd, SplitBrain } from '../../findings/finding.js';
 import type { HoldEvent, ObservedEnd, ObservedEvent, Source } from '../../model/events.js';
@@ -19,10 +23,15 @@ type MeasuredFinding =
   | Pick<Abandoned, 'kind' | 'takenOver'>
   | Pick<OverlapEnd, 'kind' | 'lengthMs'>;
 
-/** The calls of holders, Redis's answers to them, and the findings made from both. */
+/**
+ * Events that describe what an application did: its lock calls, Redis's replies, and the findings derived from both.
+ */
 type HolderOccurrence = LockEvent | MetricFinding | CallEvent | LateCommand;
 
-/** The length of a hold whose end was counted before, when it was not known whether its holder was alive. */
+/**
+ * Supplies the duration of an expired hold afterwards, once its holder is known to have been alive. The end of the hold
+ * itself has already been counted.
+ */
 type HoldLength = ObservedEnd & { readonly kind: 'length' };
 
 /** The grant, a renewal or the end of a hold. */
@@ -30,17 +39,20 @@ export type HoldOccurrence = HoldEvent | HoldLength | (LateCommand & { readonly 
 
 export type Occurrence = HolderOccurrence | HoldOccurrence;
 
-/** Sampled keys of one resource whose owner is not a reporting client. */
+/** Counts of one resource's keys in the last sample, by whether a lock client reports their holder. */
 export interface KeyStandings {
   readonly resource: string;
   readonly unreported: number;
-  /** Without expiry, and of a reporting client. */
+  /** Keys that have no expiry and belong to a client that reports events. */
   readonly reportingWithoutExpiry: number;
-  /** Undefined unless clients report the resource here. */
+  /** Keys whose client has gone silent or shut down. Undefined unless clients report the resource to this exporter. */
   readonly orphans: number | undefined;
 }
 
-/** Locks of one resource that need attention, by their trouble; the callers that wait; or its longest running work. */
+/**
+ * Signs of blocked work in one resource: the number of locks with each kind of problem, the number of waiting callers,
+ * or the age of the oldest held mutex.
+ */
 export interface BlockedLocks {
   readonly resource: string;
   readonly troubled?: Readonly<Record<string, number>>;
@@ -96,23 +108,28 @@ type Reactions<S extends Series, O extends Occurrence> = {
 };
 
 interface Reacting<S extends Series> {
-  /** For the events of clients and their findings, and for the trace's calls and late commands if it is in `sources`. */
+  /**
+   * Handlers for the events of lock clients and the findings derived from them. If `sources` includes the trace, they
+   * also get the calls to acquire and the commands of late holders that MONITOR shows.
+   */
   readonly on?: Reactions<S, HolderOccurrence>;
-  /** For the events of all of the metric's `sources`. Each hold counts once, by its best source. */
+  /**
+   * Handlers for events from any of the metric's `sources`. If several sources see a hold, only the best one counts it.
+   */
   readonly onAny?: Reactions<S, HoldOccurrence>;
-  /** For every change that is seen in Redis, also of locks that clients report. */
+  /** Handlers for every change that is observed in Redis, even if a client also reports that lock. */
   readonly onObserved?: Reactions<S, ObservedEvent>;
 }
 
 /** One value, or one for each value of the metric's last label. */
 export type GaugeValue = number | Readonly<Record<string, number>>;
 
-/** Gives the value from a periodic report. Without a value there is no series. */
+/** Functions that read a gauge's value from a periodic report. If one returns undefined, the gauge has no series. */
 type Values<K extends keyof ValueInputs> = {
   readonly [I in K]?: (input: ValueInputs[I]) => GaugeValue | undefined;
 };
 
-/** Gives the value from a sample. */
+/** A function that reads a gauge's value from a whole sample of Redis, rather than from one resource. */
 interface SampleValue {
   readonly sample?: (sample: SampleReport) => GaugeValue;
 }
@@ -122,25 +139,25 @@ export type Seeds = readonly (readonly string[])[];
 interface CommonRow {
   readonly help: string;
   readonly unit: Unit;
-  /** In the order of the text format: `store`, then `resource`, then the metric's own labels. */
+  /** Label names in the order of the output: `store`, then `resource`, then the metric's own labels. */
   readonly labels: readonly string[];
-  /** Values of the metric's own labels whose series exist from the start, each tuple in the order of `labels`. */
+  /** Series to create in advance. Each tuple has the values of the labels after `store` and `resource`, in order. */
   readonly seeds?: Seeds;
-  /** Replaces `seeds` for a traced resource, where the trace cannot know all of them. */
+  /** Replaces `seeds` when the events come from MONITOR, which cannot produce all of those label values. */
   readonly tracedSeeds?: Seeds;
   /**
-   * The sources that can know the value. A resource without any of them has no series, because a 0 would claim that all
-   * is well. Empty for metrics about the exporter itself, which do not hold their first increments back.
+   * The sources that can measure this metric. A resource that has none of them gets no series, because a 0 would claim
+   * that all is well. Empty for metrics about the exporter itself; these also skip `--first-increment-hold`.
    */
   readonly sources: readonly Source[];
   readonly created: Creation;
-  /** Lazy metrics of one feature appear together. */
+  /** Groups lazy metrics: when one is first used for a resource, all with the same `feature` get their series. */
   readonly feature?: string;
 }
 
 /**
- * One metric without its name: help, type, labels, and the functions that give its value. Without reactions and `value` it is
- * changed where the exporter does what it counts.
+ * The definition of one metric, without its name: help, type, labels, and the functions that compute its value. A
+ * metric that has neither event handlers nor `value` is updated directly by the code that it measures.
  */
 export type FamilyRow =
   | (CommonRow & Reacting<Counter> & { readonly type: 'counter' })
@@ -148,7 +165,7 @@ export type FamilyRow =
       Reacting<Gauge> & {
         readonly type: 'gauge';
         readonly value?: Values<keyof ValueInputs> & SampleValue;
-        /** Joins the values of resources that share a series. Default: their sum. */
+        /** Combines the values of resources that share one series, as under `__other__`. Default: their sum. */
         readonly merge?: (a: number, b: number) => number;
       })
   | (CommonRow &
@@ -174,15 +191,15 @@ export function specsOf(table: FamilyTable): FamilySpec[] {
  * `le="1"`, Prometheus 3 `le="1.0"`.
  */
 
-/** From one round trip on a local network to the longest wait that a request still survives. */
+/** Buckets for wait times: from one round trip on a local network to the longest wait that a request survives. */
 export const WAIT_SECONDS = [0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60] as const;
 
-/** From a counter update to a batch job of half an hour. */
+/** Buckets for hold times: from a counter update to a batch job of half an hour. */
 export const HOLD_SECONDS = [
   0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800,
 ] as const;
 
-/** From a race of two clients to a holder that works on for a minute without its lock. */
+/** Buckets for the time with two holders: from a brief race to a holder that works for a minute without its lock. */
 export const OVERLAP_SECONDS = [0.01, 0.1, 1, 10, 60] as const;
 
 /** The bounds of {@link LEASE_RATIO} that older exporters lack. The threshold of an alert must not be among them. */
@@ -190,20 +207,26 @@ export const FINE_LEASE_RATIO: readonly number[] = [
   0.02, 0.04, 0.06, 0.08, 0.125, 0.155, 0.175, 0.2, 0.31, 0.35, 0.4, 0.6,
 ];
 
-/** Shares of a lease. Up to 1.5, no bucket is wider than 0.02 or a quarter of its lower bound, which limits a P99's error. */
+/**
+ * Buckets for the share of a lease that a hold used. Up to 1.5, each bucket is at most 0.02 wide, or a quarter of its
+ * lower bound if that is more. This limits the error of a P99.
+ */
 export const LEASE_RATIO: readonly number[] = [
   ...[0.1, 0.25, 0.5, 0.7, 0.8, 0.9, 0.95, 1.001, 1.05, 1.25, 1.5, 2, 3, 5, 10],
   ...FINE_LEASE_RATIO,
 ].sort((a, b) => a - b);
 
-/** Two bounds fewer, to stay within the series budget of a watched resource. The error grows to three tenths. */
+/**
+ * {@link LEASE_RATIO} without two of its bounds, to keep the cardinality of a watched resource within its budget. The
+ * error of a P99 can then reach 30% instead of 25%.
+ */
 export const PEAK_USE_RATIO = LEASE_RATIO.filter((bound) => bound !== 0.175 && bound !== 0.35);
 
-/** Lease left when a renewal is sent: a watchdog at a third of the lease shows about 0.67. */
+/** Buckets for the share of the lease left when a renewal is sent. Renewing after a third of it gives about 0.67. */
 export const MARGIN_RATIO = [0.05, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9] as const;
 
-/** From the jitter of a healthy event loop to a pause longer than most leases. */
+/** Buckets for the delay of a renewal: from the jitter of a healthy event loop to a pause longer than most leases. */
 export const LATENESS_SECONDS = [0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
-/** The client's default ends a hold after 30 renewals (10 leases, renewed at a third). */
+/** Buckets for the renewals of one hold. By default our client ends a hold after 30 (10 leases, 3 renewals each). */
 export const RENEWALS = [2, 5, 10, 20, 30, 50, 100, 300, 1000] as const;
