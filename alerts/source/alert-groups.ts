@@ -4,12 +4,12 @@ import { FIRST_GROUP } from './policy.js';
 import type { AlertSpec, Subject } from './rule.js';
 
 export interface AlertGroup {
-  /** The end of its name. */
+  /** The suffix of the rule group's name. */
   readonly name: string;
   readonly comment: string;
-  /** It has pages about events, which cannot wait for the slower interval. */
+  /** Evaluate the group at the short interval, because it pages for events such as a lost lock, which cannot wait. */
   readonly isFast?: true;
-  /** An alert belongs to the first group that takes it. */
+  /** Whether an alert fits this group. Each alert goes into the first group that it fits. */
   readonly takes: (spec: AlertSpec) => boolean;
 }
 
@@ -72,7 +72,9 @@ export function groupOf(spec: AlertSpec): AlertGroup {
   return ALERT_GROUPS.find(({ takes }) => takes(spec)) ?? LAST;
 }
 
-/** The last group. It has the tickets of the fast groups. */
+/**
+ * Name of the last group. The non-paging rules of the `isFast` groups are moved there, to run at the slower interval.
+ */
 export const NO_PAGE_GROUP = 'no-page';
 
 export const GROUP_NAMES = [...ALERT_GROUPS.map(({ name }) => name), NO_PAGE_GROUP];

@@ -22,8 +22,8 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): AlertR
 }
 
 /**
- * Alerts to begin with: a lost lock by any source, damage that our client proves, a lease that is too short or missing,
- * work that hangs or fails, and a blind exporter.
+ * The alerts of the smaller starter set. They cover lost locks, damage that our lock client proves, leases that are too
+ * short or missing, work that hangs or fails, and an exporter that cannot see the locks.
  */
 const STARTERS = [
   ...['Lost', 'Failover', 'MassLost', 'LikelyLost', 'Overrun', 'LocksExpired'],
@@ -38,7 +38,7 @@ export function isStarter({ name }: AlertSpec): boolean {
   return STARTERS.includes(name);
 }
 
-/** Every alert before policies and links are applied. */
+/** Returns the definitions of all alerts. {@link toRules} later adds the paging condition and the links. */
 export function alertSpecs(thresholds: Thresholds, options: RuleOptions): AlertSpec[] {
   return [
     ...ownershipAlerts(thresholds),
@@ -50,7 +50,10 @@ export function alertSpecs(thresholds: Thresholds, options: RuleOptions): AlertS
   ];
 }
 
-/** The recording rules that alerts read, each before its readers, and without the teams. */
+/**
+ * Returns the recording rules that the alerts read, in dependency order. The rules for the label `team` are not
+ * included.
+ */
 export function alertMemory(thresholds: Thresholds, options: RuleOptions): RecordingRule[] {
   const specs = alertSpecs(thresholds, options);
   const all = [
@@ -61,7 +64,8 @@ export function alertMemory(thresholds: Thresholds, options: RuleOptions): Recor
   const figures = [...new Map(all.map((rule) => [rule.record, rule])).values()];
   const groups = new Set(specs.filter(hasTicketToo).map((spec) => groupOf(spec).name));
   const policies = [...groups].map((group) => noPageRule(group, thresholds.durations.policyWindow));
-  // A scrape may be stored between two rules. Policies are read late, so that no event is seen before its policy.
+  // Prometheus may store a scrape between two rules of a group. The `page: false` rules come last, so that an alert
+  // never sees a resource's event without also seeing that setting.
   return [...figures, ...policies];
 }
 
@@ -69,7 +73,10 @@ function hasTicketToo({ severity, scope }: AlertSpec): boolean {
   return severity === 'critical' && scope === 'resource';
 }
 
-/** The rules of one alert. A page about a resource is two rules of one name, and the resource's policy picks one. */
+/**
+ * Builds the Prometheus rules of one alert. A critical alert about a resource becomes two rules with the same name: one
+ * pages, and the other opens a ticket for resources that have `page: false`.
+ */
 export function toRules(spec: AlertSpec, { durations }: Thresholds, options: RuleOptions): AlertRule[] {
   const { name, severity, subject, signal, pending, keep } = spec;
   const annotations = annotationsOf(spec, durations.eventWindow, options);

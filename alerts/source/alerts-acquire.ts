@@ -61,10 +61,13 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
   ];
 }
 
-/** Failures by calls of the worse of the two modes, so that thousands of contended tries do not hide failing waits. */
+/**
+ * Records the share of calls that failed. It is computed for each mode (try or wait) and the worse one is taken, so
+ * that thousands of contended tries do not hide failing waits.
+ */
 function failureRatio(suffix: string, window: number, floor: number): RecordingRule {
   const byMode = `${RESOURCE}, mode`;
-  // The exporter decides whether the refusals that its trace infers do any harm.
+  // Leave out failures seen in MONITOR that the exporter marks as harmless, such as those of a leader's standbys.
   const expected = `last_over_time(redis_lock_refusals_expected[${duration(window)}]) == 1`;
   const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n)`;
   const share = `${failures}\n/ (${increases('acquire_total', window, byMode)} >= ${floor})`;
@@ -80,7 +83,7 @@ function contentionHigh(
   state: Pick<AlertSpec, 'subject' | 'signal' | 'scope'>,
 ): AlertSpec {
   const window = durations.ticketWindow;
-  // All three are born with the resource's first event.
+  // The three counters are all created at a resource's first event, so neither sum can lack an operand.
   const retries = rates('acquire_retries_total', window);
   const attempts = `(${rates('acquire_total', window)} + ${retries})`;
   const refused = `(${rates('acquire_failures_total{reason=~"contended|wait_limit"}', window)} + ${retries})`;

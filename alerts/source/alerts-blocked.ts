@@ -20,7 +20,7 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
       ...trouble,
       name: 'Deadlock',
       needs: 'trace_always',
-      // It mutes the ticket about the same long holds.
+      // This is the subject of WatchdogRunaway, so that a deadlock inhibits that alert for the same long holds.
       subject: 'renewal',
       severity: 'critical',
       ...troubled('deadlock'),
@@ -88,7 +88,7 @@ function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
       ...common,
       severity: 'critical',
       ...pages,
-      // The gauge has waited already.
+      // One evaluation is enough for `for`, because the threshold on the gauge already requires a lasting fault.
       pending: durations.evaluation,
       says: 'for {{ $value | humanizeDuration }}, Redis has refused writes ({{ $labels.reason }}) and granted no lock.',
       next: 'Remove that cause in Redis.',

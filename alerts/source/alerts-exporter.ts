@@ -18,7 +18,8 @@ const WARNING = { severity: 'warning', signal: 'state' } as const;
 
 function eventsMissing({ durations }: Thresholds): AlertSpec {
   const { ticketWindow, policyWindow } = durations;
-  // Calls that applications or the trace count are no events of a client.
+  // Select only calls that lock clients reported: not those seen in MONITOR (mode="unknown"), nor those that an
+  // application exports itself.
   const reported = `acquire_total{mode!="unknown",${EXPORTERS_ONLY}}`;
   const handovers = `increase(redis_lock_observed_reporting_handovers_total[${duration(ticketWindow)}])`;
   return {
@@ -47,7 +48,8 @@ function eventsMissing({ durations }: Thresholds): AlertSpec {
 
 function unsureHolders({ durations, limits, floors }: Thresholds): AlertSpec {
   const holders = `sum by (${STORE}) (${bridged('holders', durations.bridge)})`;
-  // The least, not the most: a client that has just come is unsure until its first heartbeat.
+  // Take the minimum over the window, because the holds of a new client always count as unsure until its first
+  // heartbeat.
   const unsure = `sum by (${STORE}) (min_over_time(redis_lock_unsure_holders[${duration(durations.bridge)}]))`;
   return {
     ...WARNING,
@@ -79,7 +81,8 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       ...common,
       name: 'EventsDropped',
       needs: 'client',
-      // A client that ends with a full queue drops the rest of it: a rolling deployment is no fault.
+      // Ignore drops at shutdown. A client drops its queued events when it exits, and a rolling deployment should not
+      // alert.
       expr: happened('exporter_producer_dropped_total{reason!="shutdown"}', `${JOB}, reason`),
       pending: durations.eventsDroppedFor,
       summary: 'Lock clients dropped events they could not deliver',

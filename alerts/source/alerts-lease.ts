@@ -92,9 +92,11 @@ function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] 
 
 function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec {
   const rare = `${increases('release_total', durations.ticketWindow)} < ${floors.holds}`;
-  // The gauge stays until the next release, perhaps for a day: it is news only while its exporter has just seen one.
+  // Require a recent release at the same exporter. The ratio gauge keeps its value until the next release, perhaps for
+  // a day, so the alert would otherwise keep firing.
   const released = `${increases('release_total', durations.eventWindow, RESOURCE_AT)} > 0`;
-  // The watch sets the gauge at an expiry too, which other alerts report, perhaps minutes later as a loss.
+  // Leave out resources with a recent expiry. An expiry can set the ratio gauge too, but other alerts report it,
+  // perhaps minutes later as a loss.
   const expired = `${increases('observed_unreported_expired_total', durations.eventWindow)} > 0`;
   const news = `${bridged('last_hold_lease_ratio', durations.bridge)}\n  and on (${RESOURCE_AT})\n  ${released}`;
   return {
@@ -118,7 +120,10 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
   };
 }
 
-/** Four signs of one fault, each a rule of its own: their values mean different things. */
+/**
+ * Alerts on locks that are held too long. Each of the four symptoms has its own rule, because `$value` differs in
+ * meaning.
+ */
 function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string): AlertSpec[] {
   const { eventWindow, eventKeep, ticketWindow, policyWindow } = durations;
   const noLeader = `unless ${policy('kind="leader"', policyWindow)}`;
@@ -174,7 +179,8 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
     },
     {
       ...common,
-      // An open alert does not notify again when its value rises.
+      // A separate alert for an additional hanging lock, because a firing alert does not notify again when its value
+      // rises.
       labels: { sign: 'further_hold' },
       ...when(
         {
@@ -212,14 +218,15 @@ function hangingLocks(noLeader: string, bridge: number, job: string): [Recording
 
 function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {
   const window = durations.ticketWindow;
-  // The exporter beside sidecars counts their failures again, but not their renewals.
+  // Count failures only at exporters that also count renewals. The central exporter sees the failures that sidecars
+  // have already counted, but not their successful renewals.
   const failures = `increase(redis_lock_renewal_failures_total[${duration(window)}])`;
   const failed = {
     comment: `Renewals that failed in the last ${duration(window)}, at the exporters that count renewals.`,
     record: 'resource:redis_lock_failed_renewals:increase15m',
     expr: `sum by (${RESOURCE}) (${failures} and on (${RESOURCE_AT}) increase(redis_lock_renewals_total[${duration(window)}]))`,
   };
-  // Both are born together, with the first renewal of a resource.
+  // Both counters are created at a resource's first renewal, so the sum cannot lack an operand.
   const tries = `${failed.record} + on (${RESOURCE}) ${increases('renewals_total', window)}`;
   return {
     ...STATE,

@@ -5,7 +5,7 @@ import { EVENTS, LOSS_EVENTS, LOSS_TIMES, LOST, LOST_IN_INCIDENT, recent } from 
 import { type AlertSpec, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
-/** A loss reads the same, whichever source was first to see it. */
+/** Texts shared by the alerts on a lost lock, so that the notification is the same however the loss was detected. */
 export const LOSS_TEXTS = {
   summary: 'A Redis lock was lost while its work went on',
   says: 'a lock ended while its holder was alive and had not released it.',
@@ -13,7 +13,7 @@ export const LOSS_TEXTS = {
   runbook: 'Lost',
 } as const;
 
-/** Alerts on the one thing a lock is for: that there is one holder, and the storage hears the right one. */
+/** Alerts on broken mutual exclusion: a lock was lost or had two holders, or a stale holder tried to write. */
 export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, eventPageKeep, massLostKeep, massLostWindow } = durations;
   const event = { subject: 'ownership', signal: 'event', scope: 'resource', keep: eventKeep } as const;
@@ -43,7 +43,8 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
     events: LOSS_EVENTS,
     seenBy: 'events',
   } as const;
-  // The window ends at the store's last loss and not now, because Prometheus may have been away.
+  // Selects the resources that lost a lock within `massLostWindow` of the latest loss in the same Redis. The window
+  // ends at that loss instead of now, because Prometheus may have been down when it happened.
   const lostTogether = [
     LOSS_TIMES,
     `>= ignoring (resource) group_left () max without (resource) (${LOSS_TIMES}) - ${massLostWindow}`,

@@ -1,3 +1,6 @@
+// Terms in this file: a store is one monitored Redis database. A page wakes the on-call, and a ticket does not. A late
+// holder kept working after its lock expired; an overrun is such a case that the exporter infers without direct proof.
+
 import { hotTotal, unfiltered } from '../../exporter/model/across-exporters.js';
 import { INTENDED } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
@@ -19,7 +22,7 @@ import { LOST, OVERRUNS, ofListedMutexes, recent } from './recent-events.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
-/** Alerts on what the sampler and the ledger see in Redis itself. */
+/** Alerts on what the exporter sees in Redis itself, and on its ability to see it. */
 export function redisAlerts(thresholds: Thresholds): AlertSpec[] {
   return [
     ...storeAlerts(thresholds),
@@ -78,7 +81,8 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
   const { bridge, sampleAge } = durations;
   const state = { subject: 'redis', signal: 'state', scope: 'store' } as const;
   const latest = bridged('sample_timestamp_seconds', durations.pageWindow);
-  // Sidecars and shards sample the locks of their clients only, so they count only where no exporter sweeps the store.
+  // Prefer the sample time of an exporter that scans the whole store. Sidecars and shards sample only the locks of
+  // their own clients, so they are just the fallback.
   const sweeps = `on (${STORE}, instance) ${bridged('store_info{mode="sweep"}', durations.pageWindow)}`;
   const sampled = `max by (${STORE}) (${latest} and ${sweeps})\nor\nmax by (${STORE}) (${latest})`;
   const down = redisDown(bridge);
@@ -97,8 +101,8 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
     },
     {
       ...state,
-      // Notifies nobody. RedisDown resolves at once so that the next outage pages; this alert inhibits the
-      // after-effects.
+      // This alert notifies nobody. It keeps firing after an outage, to inhibit the alerts that the outage caused.
+      // RedisDown cannot do that, because it must resolve at once so that the next outage pages again.
       name: 'RedisWasDown',
       needs: 'exporter',
       severity: 'info',
@@ -150,7 +154,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
   ];
 }
 
-/** Share of the scrapes in which a state gauge had one of the `fine` reasons, at the best exporter. */
+/** Share of the scrapes in which a gauge's label `reason` matched `fine`. With several exporters, the highest share. */
 function fineShare(gauge: string, fine: string, by: string, window: number) {
   // Each reason is a series of its own, so scrapes are counted over all of them.
   const counts = (matchers = '') => `count_over_time(redis_lock_${gauge}${matchers}[${duration(window)}])`;
@@ -161,7 +165,9 @@ function fineShare(gauge: string, fine: string, by: string, window: number) {
   } as const;
 }
 
-/** Stores at which no exporter was fine for even half of the time. */
+/**
+ * Builds the common part of an alert that fires when no exporter of a store had a `fine` reason even half of the time.
+ */
 function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
   const { expr, lists } = fineShare(gauge, fine, STORE, durations.watchWindow);
   const share = {
@@ -183,7 +189,8 @@ function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
 }
 
 function notWatched(thresholds: Thresholds): AlertSpec {
-  // With `learned` the value is 0, but every lock that was found is watched.
+  // The reason `learned` counts as fine although its gauge is 0, because all locks found so far get change
+  // notifications.
   const { spec, since } = mostlyNot('watching', 'ok|learned', thresholds);
   return {
     ...spec,
@@ -235,7 +242,9 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
   };
 }
 
-/** One ticket for a store with resources for which no exporter could page even half of the time. */
+/**
+ * Opens one ticket for a store if, for some resource, no exporter could have paged for a loss even half of the time.
+ */
 function cannotPage({ durations }: Thresholds): AlertSpec {
   const { expr, lists } = fineShare('loss_would_page', INTENDED.join('|'), RESOURCE, durations.pagingWindow);
   const able = {
@@ -289,7 +298,8 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
     {
       ...common,
       severity: 'warning',
-      // Keys that nobody wrote down may be meant to live forever.
+      // Only keys of lock clients and of configured or discovered resources count. Other keys may be meant to live
+      // forever.
       ...when(
         {
           comment: `Known locks without an expiry, where the policy neither requires one nor allows that.`,
@@ -351,10 +361,11 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
 
 function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
   const { foreignWindow, policyWindow } = durations;
-  // Sampled: exporters that sample one Redis see the same keys, so the largest share counts, not that of the sums.
+  // Exporters that read the same Redis see the same keys. So compute the share for each exporter and take the largest,
+  // instead of adding up their counts.
   const rise = (counter: string) => `increase(redis_lock_${counter}_total[${duration(foreignWindow)}])`;
   const ends = (how: string) => `max by (${RESOURCE_AT}) (${rise(`observed_${how}`)})`;
-  // Both are born with the store's first sample of the resource, so that neither side of the sum is missing.
+  // Both counters in the divisor are created when the resource is first sampled, so the sum cannot lack an operand.
   const share = `${ends('unreported_expired')}\n/ (${ends('expired')} + ${ends('released')} >= ${floors.foreignEnds})`;
   const expired = {
     comment: `Share of the locks that expired, from ${floors.foreignEnds} in ${duration(foreignWindow)}. Resources whose policy expects expiries are left out.`,
@@ -362,11 +373,13 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
     expr: [
       `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
       `unless ${policy('kind=~"leader|cron|unknown"', policyWindow)}`,
-      // There a deploy is one ticket for the store.
+      // Skip resources with `page-on: overruns`. LocksExpired covers their expiries, as in a deploy, with one ticket
+      // per store.
       `unless on (${RESOURCE}) (${bridged('resource_overruns_only', policyWindow)} and ${listed(policyWindow)})`,
     ].join('\n'),
   };
-  // The window outlasts the alerts on a loss, so inhibition would only delay a second notification.
+  // Exclude resources whose losses have had their own alert. An inhibition rule would only delay the second
+  // notification, because this alert's window lasts longer than the alerts on a loss.
   const lost = {
     comment: `Losses or overruns in the last ${duration(foreignWindow)}, which have had their own alert.`,
     record: 'resource:redis_lock_alerted_losses:increase60m',
@@ -388,8 +401,9 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
 }
 
 /**
- * Of an overrun and a reported loss, only the first notifies. An overrun mutes RedisLockLost in Alertmanager, and does
- * not begin while RedisLockLost fires. Two inhibitions would mute both alerts when they arrive together.
+ * Pages for an overrun. The same loss may also fire RedisLockLost, and only the first of the two should notify. So this
+ * alert inhibits RedisLockLost in Alertmanager, and its query keeps it from starting while RedisLockLost fires.
+ * Inhibition in both directions would mute both alerts when they arrive together.
  */
 function overrun({ durations }: Thresholds): AlertSpec {
   const { eventPageKeep } = durations;
@@ -408,7 +422,10 @@ function overrun({ durations }: Thresholds): AlertSpec {
   };
 }
 
-/** Where a late holder can be told from a dead one, its loss pages, and the other expiries are one ticket for the store. */
+/**
+ * Alerts when several locks expire without a release. It pages if the exporter cannot tell a late holder from a dead
+ * one. If it can, a late holder has its own page, so the remaining expiries only open one ticket for the store.
+ */
 function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
   const { eventWindow, eventKeep, policyWindow, bridge } = durations;
   const counts = (matchers: string) =>
@@ -438,7 +455,8 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
     expr: `group by (${RESOURCE}) (\n  ${indent(sources.join('\n'))}\n)`,
   };
   const several = `${expired.record} > ${floors.expiredLocks}`;
-  // Remembered for longer than the expiries, or they would page once the trace or the holders' pod has gone away.
+  // Look back further than the window of the expiries. Otherwise, expiries that were only a ticket would start to page
+  // when MONITOR stops or the holders' pod is gone.
   const wasToldApart = `last_over_time(${toldApart.record}[${duration(policyWindow)}])`;
   const ticket = [several, `and ${wasToldApart}`, `unless ${LOST}`, `unless ${OVERRUNS}`].join('\n');
   const common = {
@@ -474,7 +492,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
 
 function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { bridge, policyWindow } = durations;
-  // Bridged after the sum, because each pod's busiest minute may be another one.
+  // Sum over the pods first, and only then take the maximum over time, because each pod may peak in a different minute.
   const perLock = (gauge: 'hot_busy_ratio' | 'hot_attempts', more: { isMeasuredOnly?: true } = {}) => {
     const total = hotTotal(gauge, { by: `${RESOURCE}, lock`, select: unfiltered, ...more });
     return `max_over_time(${total}[${duration(bridge)}:${duration(bridge / 4)}])`;
@@ -492,7 +510,8 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       name: 'HotLockSaturated',
       needs: 'client',
       severity: 'warning',
-      // A watched lock has no attempts. It may be the lock of one long job, for which nobody waits.
+      // Require a series of attempts. A lock known only from change notifications has none, and may simply be held by
+      // one long job for which nobody waits.
       ...when(
         {
           comment: `Share of the time for which each hot lock with attempts is held. Leaders are left out.`,

@@ -1,16 +1,17 @@
-// The texts of an alert. A description is sentences and a command, and each other look-up has its own annotation.
+// Builds the annotations of an alert. The description has a few sentences and a command to run. Other details that a
+// template queries from Prometheus, such as the library, each get their own annotation.
 
 import { duration } from './promql.js';
 import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
 import { REPORTERS, TO_ASK, unlessOnlyReading } from './witnesses.js';
 
-/** A page stays readable when a failover hits every pod. */
+/** The most exporters that an annotation lists, so that it stays readable when a failover hits every pod. */
 const MAX_NAMED = 10;
-/** The name in the chart and in the manifests. */
+/** Name of the exporter's container in the Helm chart and in the Kubernetes manifests. */
 const CONTAINER = 'redis-lock-exporter';
 
-/** @param eventWindow seconds */
+/** Builds all annotations of one alert. @param eventWindow how far back to look for events, in seconds */
 export function annotationsOf(
   spec: AlertSpec,
   eventWindow: number,
@@ -19,7 +20,7 @@ export function annotationsOf(
   const { name, signal, lists, events, runbook = name } = spec;
   const scope = spec.coversStore ? 'store' : spec.scope;
   const found = findings(scope, links.exporter);
-  // A pager may show nothing but summary and description.
+  // Repeat the command in the description, because a pager may show only the summary and the description.
   const run = signal === 'event' && found.command ? ` Run:${addressed(found.command, events, scope)}` : '';
   return allowMissingLabels({
     summary: spec.summary,
@@ -45,10 +46,16 @@ const SUBJECTS: Readonly<Record<Scope, string>> = {
   instance: 'Exporter {{ $labels.instance }} (job {{ $labels.job }})',
 };
 
-/** A label of the alert that is passed to a function. `with` and a plain `{{ … }}` accept a missing one. */
+/**
+ * Matches `$labels.x` where a template passes it to a function. It skips `with` and a plain `{{ … }}`, which already
+ * tolerate a missing label.
+ */
 const PASSED_LABEL = /(?<!\{\{ (?:with )?)\$labels\.\w+|\$labels\.\w+(?= \|)/g;
 
-/** Makes a missing label an empty text, as in Prometheus. An older vmalert would fail the template, and drop the alert. */
+/**
+ * Rewrites templates so that a missing label becomes an empty string, as it does in Prometheus. An older vmalert would
+ * otherwise fail the template and drop the alert.
+ */
 function allowMissingLabels(annotations: Record<string, string>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(annotations).map(([name, text]) => [name, text.replace(PASSED_LABEL, '(or $& ``)')]),
@@ -67,7 +74,7 @@ function listOf(label: string, series: string): string {
   return `{{ range $i, $_ := ${found} }}{{ if $i }}, {{ end }}{{ label "${label}" . }}{{ end }}`;
 }
 
-/** Leaves out our own client, whose name would tell the reader nothing. */
+/** Template that looks up the resource's lock library. It leaves out our own client, whose name would add nothing. */
 const LIBRARY = `{{ range ${lookUp('topk(1, redis_lock_resource_library_info{library!="redis-lock-exporter",%s})', 'resource')} }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}`;
 
 function seenBy({ seenBy: source, events = [] }: AlertSpec, scope: Scope, window: number): string {
@@ -82,8 +89,9 @@ function seenBy({ seenBy: source, events = [] }: AlertSpec, scope: Scope, window
 }
 
 /**
- * Repeats the command for the exporter beside Redis and for the sidecars that have seen the event, because each may know
- * only a part, and any pod may be gone. Only its own pod or host can reach a sidecar.
+ * Builds a template that repeats the command for the central exporter and for each sidecar that saw the event. Each may
+ * know only part of what happened, and any pod may be gone. Pods are addressed with `kubectl exec`, because a sidecar
+ * can be reached only from its own pod or host.
  */
 function addressed(command: string, events: AlertSpec['events'], scope: Scope): string {
   if (events === undefined) return ` ${command}`;
@@ -91,15 +99,17 @@ function addressed(command: string, events: AlertSpec['events'], scope: Scope): 
     `topk(${MAX_NAMED + 1}, max without (resource, kind) (${TO_ASK}{${kindIn(events)},%s})) or on () vector(0)`,
     scope,
   );
-  // No real namespace, pod or address has a quote. `html` leaves them as they are, and defuses any other value.
+  // `html` escapes quotes, so that a label value cannot break out of the shell quoting. Real namespaces, pod names and
+  // addresses have no quotes, and stay unchanged.
   const exec = `{{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c ${CONTAINER} --{{ end }}`;
   const address = `{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}`;
   return `\n{{- range $i, $_ := ${exporters} }}{{ if $i }};{{ end }}\n${exec} ${command}${address}{{ end }}`;
 }
 
 /**
- * A missing label is left out, so that its variable stays on All. An empty value would match nothing in a central
- * store, whose series have external labels that a rule does not see.
+ * Template that sets a Grafana variable in a link only if the alert has that label; otherwise the variable stays on
+ * All. An empty value would match nothing in central metrics storage, where series have external labels that the rule
+ * does not see.
  */
 const ifPresent = (label: string) => `{{ with $labels.${label} }}var-${label}={{ . | urlquery }}&{{ end }}`;
 
@@ -113,10 +123,11 @@ const DASHBOARDS: Readonly<Record<Scope, string>> = {
   instance: `redis-lock-exporter?${VARIABLES}&var-instance={{ $labels.instance | urlquery }}`,
 };
 
-/** The command and the page that list the findings of the alert's resource or store. */
+/** Builds the CLI command and the web UI link that list the lost and expired locks of the alert's resource or store. */
 function findings(scope: Scope, exporter: string | undefined): Record<string, string> {
   if (scope !== 'resource' && scope !== 'store') return {};
-  // Findings keep the real names of the resources that metrics fold into `__other__`.
+  // Do not filter by the resource `__other__`. It exists only in metrics, and the exporter's records keep the real
+  // names.
   const ofResource = (text: string) =>
     scope === 'resource' ? `{{ if ne $labels.resource "__other__" }}${text}{{ end }}` : '';
   // With `=`, a name that begins with a dash is not read as a flag.

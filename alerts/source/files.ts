@@ -6,8 +6,8 @@ import { THRESHOLDS, type Thresholds } from './thresholds.js';
 const HEADER = '# Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.\n';
 
 /**
- * Every rule file by its name in `alerts/`, as text.
- * @param hour seconds that an hour of the daily figures takes; for live proofs
+ * Returns the text of every rule file, by its name in `alerts/`.
+ * @param hour length of an "hour" in the daily rules, in seconds. Tests with a real Prometheus shorten it
  */
 export function ruleFiles(
   thresholds: Thresholds = THRESHOLDS,
@@ -26,8 +26,8 @@ export function starterFile(
 }
 
 /**
- * The rule files of the Helm chart, by their paths in its folder `rules/`. A chart cannot read files outside its folder.
- * It sets the job, the links, the interval and fixed labels itself.
+ * Returns the Helm chart's copies of the rule files, by their paths in its folder `rules/`. The chart needs copies
+ * because it cannot read files outside its folder. It fills in the job, links, interval and fixed labels itself.
  */
 export function chartFiles(): Map<string, string> {
   const withoutKeep = { ...DEFAULT_OPTIONS, lacksKeepFiringFor: true };

@@ -14,12 +14,15 @@ import {
 } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
-/** Labels that an alert gets from its series. A fixed value only fills in for a missing one, so that alerts stay distinct. */
+/**
+ * Labels that an alert normally inherits from its series. A value in `options.labels` is only a fallback for them,
+ * because overwriting them could give two alerts the same labels.
+ */
 const FALLBACK_LABELS = ['team', 'cluster', 'namespace'];
 
 /**
- * All alerts and recording rules, by the names of their files in `alerts/`.
- * @param hour seconds that an hour of the daily figures takes; for live proofs
+ * Returns all alerts and recording rules, by the names of their files in `alerts/`.
+ * @param hour length of an "hour" in the daily rules, in seconds. Tests with a real Prometheus shorten it
  */
 export function ruleGroups(
   thresholds: Thresholds,
@@ -77,7 +80,7 @@ function alertGroups(
   for (const group of ALERT_GROUPS) {
     const members = specs.filter((spec) => groupOf(spec) === group);
     const alerts = members.flatMap((spec) => finishedRules(spec, thresholds, options));
-    // A recording rule stands in the first group that reads it. The groups with pages come first.
+    // Put each recording rule into the first group that reads it. The groups with paging alerts come first.
     const figures = readBy(
       alerts.flatMap(({ expr, annotations }) => [expr, ...Object.values(annotations)]),
       unplaced,
@@ -115,8 +118,9 @@ function finishedRules(spec: AlertSpec, thresholds: Thresholds, options: RuleOpt
 }
 
 /**
- * Replaces `keep_firing_for` by a subquery, so that an alert still outlasts those that it mutes. A subquery would also
- * carry a short fault through `for`, so an alert that has a `for` and notifies somebody just ends sooner.
+ * Rewrites a rule for evaluators that lack `keep_firing_for`. A subquery keeps the alert firing instead, so that it
+ * still outlasts the alerts that it inhibits. But the subquery would also stretch a brief fault until it satisfies
+ * `for`. So an alert that has a `for` and notifies somebody gets no subquery, and simply resolves sooner.
  */
 function withoutKeep(
   { keep_firing_for: keep, ...rule }: AlertRule,

@@ -4,7 +4,7 @@ import type { Thresholds } from './thresholds.js';
 
 const LAST_GRANT = 'resource:redis_lock_last_acquired_timestamp_seconds:remembered';
 
-/** A scheduled job whose last known grant is too old. */
+/** Alerts when a scheduled job has not acquired its lock for longer than its interval allows. */
 export function notAcquired(thresholds: Thresholds): AlertSpec {
   const { durations, limits } = thresholds;
   const interval = {
@@ -29,9 +29,9 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
 }
 
 /**
- * The last grant of each resource with an interval. An exporter forgets it with its restart, and a sidecar ends with
- * its job, so the rule reads its own last value and keeps it while newer ones are missing. Without any grant it is the
- * time at which the resource was first seen here.
+ * Records when the lock of each resource with an interval was last acquired. An exporter forgets that time when it
+ * restarts, and a sidecar exits with its job, so the rule also carries its own last value forward. If the lock was
+ * never acquired, the value is the time at which this rule first saw the resource.
  */
 function lastGrantRule({ durations }: Thresholds): RecordingRule {
   const { pageWindow, grantMemory } = durations;
@@ -40,9 +40,10 @@ function lastGrantRule({ durations }: Thresholds): RecordingRule {
     (how) => `increase(redis_lock_observed_${how}_total[${duration(pageWindow)}])`,
   );
   const known = [
-    // A grant stamped by a clock that runs ahead would be remembered until that time has come.
+    // Ignore timestamps in the future, from a clock that runs ahead. The rule would keep them until that time has come.
     ['reported', `${bridged('last_acquired_timestamp_seconds', pageWindow)} <= time()`],
-    // Locks of other libraries, and of jobs that end before their sidecar is scraped.
+    // A recent handover, release or expiry seen in Redis counts as a grant now. This covers locks of other libraries,
+    // and jobs that end before their sidecar is scraped.
     ['sampled', `0 * (${ends.join(' + ')} > 0) + time()`],
     ['remembered', `last_over_time(${LAST_GRANT}[${duration(grantMemory)}])`],
   ].map(([source, expr]) => `label_replace(${expr}, "source", "${source}", "", "")`);

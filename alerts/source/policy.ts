@@ -1,4 +1,5 @@
-// The team and the policy `page: false`, which every alert gets in the same way.
+// Applies two settings to every alert: the label `team`, and `page: false`, which turns a page into a ticket. The
+// settings of a resource are called its policy.
 //
 // Alerts read only recorded series, and match them with `ignoring` and `without`. That also works where the evaluator
 // adds labels of its own to what it records.
@@ -7,25 +8,28 @@ import { duration, indent, policyInfo, RESOURCE, STORE } from './promql.js';
 import { EVENTS_BY_INSTANCE } from './recent-events.js';
 import { type AlertSpec, type RecordingRule, recordsIn } from './rule.js';
 
-/** The scopes that can have a team, and the labels that identify one of their members. */
+/** The scopes that can have a team, each with the labels that identify one resource or one store. */
 const OWNED = { resource: RESOURCE, store: STORE } as const;
 type Owned = keyof typeof OWNED;
 
-/** The first group, which has the pages about events. */
+/** Name of the first rule group, whose alerts page for events such as a lost lock. */
 export const FIRST_GROUP = 'events';
 
 function noPageOf(group: string): string {
   return `resource:redis_lock_no_page:for_${group}`;
 }
 
-/** The resources that do not page, for the alerts about events. */
+/** Name of the recording rule that lists the resources with `page: false`, for the alerts of the first group. */
 export const NO_PAGE = noPageOf(FIRST_GROUP);
 
 function teamsOf(scope: Owned, group: string): string {
   return `${scope}:redis_lock_team:for_${group}`;
 }
 
-/** @param window seconds for which a policy outlives its exporter */
+/**
+ * Records the resources that have `page: false`.
+ * @param window seconds for which the setting still applies after its exporter is gone
+ */
 export function noPageRule(group: string, window: number): RecordingRule {
   return {
     comment: 'Resources whose policy says page: false. They get a ticket instead of a page.',
@@ -34,7 +38,7 @@ export function noPageRule(group: string, window: number): RecordingRule {
   };
 }
 
-/** The condition for only the resources that may page (`unless`), or for only the others (`and`). */
+/** Restricts an alert's condition to the resources that may page (`unless`), or to those with `page: false` (`and`). */
 export function byPolicy(
   { expr, extraLabels }: AlertSpec,
   operator: 'and' | 'unless',
@@ -44,13 +48,15 @@ export function byPolicy(
 }
 
 /**
- * The teams for the alerts of one group. PromQL has no outer join, so whatever these alerts could fire for gets a series
- * without a team. Each group reads the exporters itself, because another group may not know a new resource yet.
- * @param window seconds for which a team outlives its exporter
+ * Builds the recording rules from which the alerts of one group join their label `team`. PromQL has no outer join, so
+ * anything that could alert but has no team also gets a series, without that label. Each group has its own rules,
+ * because those of another group may not have run since a new resource appeared.
+ * @param window seconds for which a team still applies after its exporter is gone
  */
 export function teamRules(group: string, specs: readonly AlertSpec[], window: number): RecordingRule[] {
   return (['resource', 'store'] as const).flatMap((scope) => {
-    // A condition only narrows down the first series that it names, and all series about events come from one.
+    // Collect the series for which these alerts could fire. A condition only filters the first recorded series that it
+    // names, and all event series derive from `EVENTS_BY_INSTANCE`.
     const subjects = new Set(
       specs
         .filter((spec) => spec.scope === scope)
@@ -69,13 +75,13 @@ export function teamRules(group: string, specs: readonly AlertSpec[], window: nu
 function publishedTeams(scope: Owned, window: number): string {
   const info = `redis_lock_${scope}_info{team!=""}`;
   const latest = `${info} or on (${OWNED[scope]}) last_over_time(${info}[${duration(window)}])`;
-  // Where the scrape target has a label `team`, Prometheus renames the exporter's.
+  // If the scrape target also has a label `team`, Prometheus renames the exporter's to `exported_team`. Copy it back.
   return `label_replace(\n  ${latest},\n  "team", "$1", "exported_team", "(.+)"\n)`;
 }
 
 /**
- * Adds the label `team` to a condition. Two teams would fail the whole rule, so `topk` picks one. It stands here and not
- * in the recording rule, whose old series lingers after a restart of Prometheus.
+ * Joins the label `team` to a condition. Two matching teams would fail the whole rule, so `topk` picks one. A `topk` in
+ * the recording rule would not be enough, because that rule's old series lingers after Prometheus restarts.
  */
 export function withTeam(condition: string, { scope, extraLabels }: AlertSpec, group: string): string {
   if (scope !== 'resource' && scope !== 'store') return condition;

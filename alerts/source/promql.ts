@@ -7,15 +7,16 @@ export const INSTANCE = `${JOB}, instance`;
 export const STORE = `${JOB}, store`;
 export const RESOURCE = `${STORE}, resource`;
 /**
- * Labels of one resource at one exporter. A sidecar samples the locks of its pod, and another exporter all of them
- * without knowing their clients, so values are compared within one exporter before the exporters are joined.
+ * Labels that identify one resource at one exporter. Use them to compare values within each exporter before
+ * aggregating, because exporters see different things: a sidecar samples only the locks of its pod, and the central
+ * exporter samples all locks but does not know their clients.
  */
 export const RESOURCE_AT = `${RESOURCE}, instance`;
 
 /** Matcher that leaves out applications, which may export some of our counters under the exporters' job. */
 export const EXPORTERS_ONLY = 'role!="application"';
 
-/** The series of a count that has one metric, without the prefix. */
+/** Returns the selector, without `redis_lock_`, for an entry of `COUNTS` that consists of a single metric. */
 export function counted(name: CountName): string {
   const matchers = matchersOf(COUNTS[name]);
   return `${COUNTS[name].metrics[0]}${matchers.length > 0 ? `{${matchers.join(',')}}` : ''}`;
@@ -37,12 +38,12 @@ export function duration(seconds: number): string {
   return `${ms}ms`;
 }
 
-/** `sum by (…) (increase(redis_lock_X[window]))`: what comes from events is summed over exporters, after the increase. */
+/** Builds `sum by (…) (increase(redis_lock_X[window]))`: the increase at each exporter, summed over all exporters. */
 export function increases(counter: string, window: number, by = RESOURCE): string {
   return `sum by (${by}) (increase(redis_lock_${counter}[${duration(window)}]))`;
 }
 
-/** The exporters that read a resource in Redis while its lock clients report to others: to sidecars or shards. */
+/** Selects the exporters that see a resource only in Redis, while its lock clients report to sidecars or shards. */
 export function besideSidecars(window: number): string {
   const clients = bridged('resource_source_info{source="client"}', window);
   return `(${bridged('resource_info', window)} and on (${RESOURCE}) ${clients} unless on (${RESOURCE_AT}) ${clients})`;
@@ -53,12 +54,15 @@ export function rates(counter: string, window: number, by = RESOURCE): string {
   return `sum by (${by}) (rate(redis_lock_${counter}[${duration(window)}]))`;
 }
 
-/** A gauge over the last `bridge` seconds, so that a failed scrape does not end `for`. */
+/** The maximum of a gauge over the last `bridge` seconds, so that a failed scrape does not reset an alert's `for`. */
 export function bridged(gauge: string, bridge: number): string {
   return `max_over_time(redis_lock_${gauge}[${duration(bridge)}])`;
 }
 
-/** A gauge that is bridged only while its exporter is not scraped. A plain window would make a short state outlast `for`. */
+/**
+ * The current value of a gauge, falling back to {@link bridged} only while scrapes of its exporter fail. Always using
+ * `bridged` would stretch a brief state until it satisfies an alert's `for`.
+ */
 export function lasting(gauge: string, bridge: number, job: string): string {
   const whileDown = `${bridged(gauge, bridge)} unless on (cluster, namespace, instance) up{job=${JSON.stringify(job)}} == 1`;
   return `redis_lock_${gauge}\nor (${whileDown})`;
@@ -69,7 +73,10 @@ export function quantile(q: number, selector: string, window: number): string {
   return `histogram_quantile(${q}, ${rates(selector, window, `${RESOURCE}, le`)})`;
 }
 
-/** Policies of resources, as they were within the last `window`. `labels` is a matcher such as `kind="leader"`. */
+/**
+ * Builds the right side of `and` or `unless` that matches resources by their settings within the last `window`.
+ * `labels` is a matcher such as `kind="leader"`.
+ */
 export function policy(labels: string, window: number): string {
   return `on (${RESOURCE}) ${policyInfo(labels, window)}`;
 }
@@ -81,7 +88,10 @@ export function policyInfo(labels: string, window: number): string {
 
 export { indent };
 
-/** The resources that somebody wrote down, or that the exporter knows to be locks. Nobody is paged for others. */
+/**
+ * Builds the right side of `and` that matches the resources which are configured, or which the exporter knows to be
+ * locks. Alerts use it to avoid paging for other keys.
+ */
 export function listed(window: number): string {
   return `on (${RESOURCE}) ${bridged('resource_listed', window)}`;
 }

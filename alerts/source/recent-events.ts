@@ -1,4 +1,5 @@
-// The recording rules behind the pages about events. Each has a series only after such an event.
+// The recording rules for the alerts that page on a single event, such as a lost lock. Each rule has a series only
+// after such an event. Exporters publish an event in two ways: as a counter, and as a gauge with its timestamp.
 //
 // Each rule reads either scraped or recorded series. A ruler may add labels to what it records, and a rule that joined
 // both with `or` would then get two series for one event, and fail.
@@ -17,7 +18,10 @@ import type { Thresholds } from './thresholds.js';
 
 type Durations = Thresholds['durations'];
 
-/** The counter of each event, without its prefix. Applications and older exporters publish no time. */
+/**
+ * The counter of each event, without its prefix. It is needed because applications and older exporters lack the
+ * timestamp.
+ */
 const EVENT_COUNTERS: Readonly<Record<PagingEvent, string>> = {
   lost: LOSSES.replace('}', ',detected_by!="failover"}'),
   failover: 'lost_total{detected_by="failover"}',
@@ -57,12 +61,14 @@ export function kindIn(events: readonly EventKind[]): string {
   return `kind${events.length > 1 ? '=~' : '='}"${events.join('|')}"`;
 }
 
-/** The times that lie within the window. One scrape is enough, also if the series has ended since. */
+/** Selects the timestamps within the last `window` seconds. One scrape is enough, even if the series has since gone. */
 export function timesWithin(selector: string, window: number): string {
   return `max_over_time(${selector}[${duration(window)}]) > time() - ${window}`;
 }
 
-/** Only the overruns that page. */
+/**
+ * Filters overruns (expiries with a live holder) to the resources that page for them: configured or discovered mutexes.
+ */
 export function ofListedMutexes(overruns: string, policyWindow: number): string {
   return [
     `max by (${RESOURCE}) (${overruns}) > 0`,
@@ -71,7 +77,7 @@ export function ofListedMutexes(overruns: string, policyWindow: number): string 
   ].join('\n');
 }
 
-/** All these rules, each before its readers. */
+/** Returns all rules of this file, in dependency order. */
 export function recentEventRules({ durations }: Thresholds): RecordingRule[] {
   const { eventWindow, policyWindow } = durations;
   const overruns = `${timesWithin(lastEvent('overrun'), eventWindow)} or ${risen('overrun', eventWindow)}`;
@@ -87,7 +93,8 @@ export function recentEventRules({ durations }: Thresholds): RecordingRule[] {
       record: LOST,
       expr: `max by (${RESOURCE}) (${ofKinds(EVENTS_BY_INSTANCE, LOSS_EVENTS)})`,
     },
-    // After the losses, so that a scrape between two rules cannot show a loss without its incident.
+    // This rule must follow the rules for losses. Otherwise, a scrape stored between them could show a loss without the
+    // Redis incident that it belongs to.
     lostInIncident(durations),
     lossTimes(durations),
     {
@@ -120,8 +127,9 @@ function eventsByInstance({ eventWindow }: Durations): RecordingRule {
 }
 
 /**
- * The label `time_slot` makes the loss of a later incident a new alert. Alertmanager says nothing about an alert that
- * ends and returns with the same labels, as long as other alerts keep its group open.
+ * Records the resources whose last loss happened in an incident of Redis, such as a restart or a failover. The label
+ * `time_slot` makes a loss in a later incident a new alert. Without it, Alertmanager would not notify of an alert that
+ * resolves and fires again with the same labels while other alerts keep its group open.
  */
 function lostInIncident({ incidentMemory, sameLoss }: Durations): RecordingRule {
   const inIncident = `max by (${RESOURCE}) (${timesWithin(lastEvent(INCIDENT, 'failover'), incidentMemory)})`;

@@ -28,12 +28,14 @@ import { THRESHOLDS } from './thresholds.js';
 import { verdictRules } from './verdict-rule.js';
 
 const PAGE_WINDOW = 5 * 60;
-/** A new sidecar shows its first count this late: `--first-increment-hold`, and a scrape. */
+/** Seconds until Prometheus has the first count of a new sidecar: `--first-increment-hold` plus one scrape interval. */
 const FIRST_COUNT_DELAY = 75;
 const HOUR = 60 * 60;
 const HOURS_A_DAY = 24;
 const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
-/** Readers share a lock, so their times can add up to more than the whole. */
+/**
+ * Share of the time for which each hot lock is held. It is capped at 1, because the holds of a read lock can overlap.
+ */
 const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 
 /** Rules for dashboards: what many panels ask for, computed once. No alert depends on them. */
@@ -63,7 +65,7 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
   return [
     { name: 'redis-lock-recording', rules },
     { name: 'redis-lock-recording-holds', rules: leaseRules() },
-    // The verdict reads the busy share of hot locks.
+    // The hot-lock rules come first in this group, because the verdict rules read their busy share.
     { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
     reportRules(),
   ];
@@ -122,7 +124,9 @@ function outcomes(): RecordingRule {
   };
 }
 
-/** One exporter that would page is enough. */
+/**
+ * Records whether a lost lock would page. It takes the maximum over the exporters, because one that pages is enough.
+ */
 function pagingLevel(): RecordingRule {
   const levels = [
     '0.5 + redis_lock_loss_would_page{reason="settings"}',
@@ -136,7 +140,10 @@ function pagingLevel(): RecordingRule {
   };
 }
 
-/** A resource's first renewal creates its counter. Until then it has 0, if a source would see and count one. */
+/**
+ * Records the renewals per minute. The counter exists only after a resource's first renewal, so the rule fills in 0,
+ * but only for resources whose renewals the exporter would see and count.
+ */
 function renewalsPerMinute(): RecordingRule {
   const rows = [
     `60 * ${RECORDED.renewals} > 0`,
@@ -150,22 +157,23 @@ function renewalsPerMinute(): RecordingRule {
   };
 }
 
-/** Here, unlike in the alerts, a quiet resource has no value, and one without failures is 0. */
+/** Share of the calls that failed. A resource without calls has no value, and one with calls but no failures has 0. */
 function failureRatio(by: string): string {
   const failures = `${RECORDED.failures}{${matchersOf(COUNTS.failedCalls)}}`;
   return `sum by (${by}) (${failures} or 0 * ${RECORDED.callsByMode})\n/ (sum by (${by}) (${RECORDED.callsByMode}) > 0)`;
 }
 
 /**
- * Losses, which a sidecar and the exporter beside Redis may both count. It is the larger of two sums: over the exporters
- * that get reports, and over the others, which may have replaced each other within the window.
+ * The increase of a loss counter, without counting twice what both a sidecar and the central exporter saw. It is the
+ * larger of two sums: over the exporters that get reports, and over all others. The others are summed too, because one
+ * may have replaced another within the window.
  */
 function increasesOnce(counter: string, window: number): string {
   const counts = `increase(redis_lock_${counter}[${duration(window)}])`;
   const reporters = `last_over_time(redis_lock_resource_source_info{source=~"client|application"}[${duration(window)}])`;
   const sumOf = (operator: string) =>
     `sum by (${RESOURCE}) (${counts} ${operator} on (${RESOURCE_AT}) ${reporters})`;
-  // The label only keeps the two sums apart.
+  // The label `from` only keeps `or` from dropping the second sum.
   return `max by (${RESOURCE}) (\n  ${sumOf('and')}\n  or label_replace(${sumOf('unless')}, "from", "redis", "", "")\n)`;
 }
 
@@ -188,7 +196,10 @@ function eventRules(): RecordingRule[] {
   ];
 }
 
-/** The window of the reports is wider, because a client may report the same loss sooner or later. */
+/**
+ * Records how many more losses were seen in Redis than lock clients reported. Reports are counted over a window twice
+ * as long, because a client may report a loss at another time than Redis shows it.
+ */
 function unreportedLosses(): RecordingRule[] {
   const { eventWindow } = THRESHOLDS.durations;
   const wider = duration(2 * eventWindow);
@@ -196,7 +207,8 @@ function unreportedLosses(): RecordingRule[] {
   const seen = (counter: string) =>
     `round(increase(redis_lock_${counter}[${duration(eventWindow)}] offset ${duration(FIRST_COUNT_DELAY)}))`;
   const reported = `resource:redis_lock_lost_reported:increase${wider}`;
-  // An overrun is another proof of the same loss, so the larger count is taken. Its label only keeps the two apart.
+  // `overruns_total` and `lost_total` may count the same loss, so take the larger of them. The label `proof` only keeps
+  // `or` from dropping the overruns.
   const counts = [
     reported,
     `sum by (${RESOURCE_AT}) (${seen('lost_total')} unless ${clients})`,
@@ -289,13 +301,14 @@ function hotRules(): RecordingRule[] {
 }
 
 /**
- * A few daily series for the quarterly review, kept longer than the raw data. Evaluated once an hour: the hourly rules
- * come first, the daily ones add them up, so that few read a day of raw samples. Query them with
+ * A few daily series for the quarterly capacity review, to be kept longer than the raw data. The group runs once an
+ * hour. Most daily rules aggregate the hourly ones before them, to avoid reading a day of raw samples. Query them with
  * `last_over_time(…[2h])`.
- * @param hour seconds that an hour takes here; a live proof has shorter ones, and days of 24 of them
+ * @param hour length of an "hour" in seconds; a day is 24 of them. Tests with a real Prometheus shorten it
  */
 export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
-  // Half an hour less than a day: Prometheus 2 counts a value at the very start of a window, Prometheus 3 does not.
+  // 23.5 hours cover exactly 24 hourly samples in any version. With 24 hours, Prometheus 2 would also include the
+  // sample at the very start of the window, and Prometheus 3 would not.
   const day = duration((HOURS_A_DAY - 0.5) * hour);
   const hourly = (family: string, counter: string, level = 'resource', by = RESOURCE) => ({
     comment: `Rise of redis_lock_${counter} in an hour, unless another copy of this rule has recorded it.`,
@@ -307,7 +320,8 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
     record: `resource:redis_lock_${family}:increase1d`,
     expr: `sum_over_time(resource:redis_lock_${family}:increase1h[${day}])`,
   });
-  // An increment between the last scrape of one hour and the first of the next is in neither, and here every single one matters.
+  // For losses and overlaps, where each one matters, read a whole day of raw samples. A sum of hourly increases would
+  // miss an increment between the last scrape of one hour and the first of the next.
   const wholeDay = (family: string) => ({
     ...daily(family),
     expr: increaseOf(`${family}_total`, HOURS_A_DAY * hour),

@@ -15,7 +15,10 @@ import type { RecordingRule, RuleGroup } from './rule.js';
 
 /** One step longer than the interval, so that no event falls between two evaluations. */
 const RANGE_S = RECORD_S + RECORD_STEP_S;
-/** An ended pod's counters of incidents stay this long, or `increase` would extrapolate its last loss to two. */
+/**
+ * Seconds for which the counters of rare events keep their last value after a pod is gone. Otherwise `increase` would
+ * extrapolate the pod's last loss to two.
+ */
 const LINGER_S = 120;
 const INSTALLATIONS = `group by (${JOB}) (redis_lock_store_info)`;
 
@@ -25,8 +28,9 @@ const steps = (series: string) =>
 const increase = (series: string) => `increase(${steps(series)}) * ${RECORD_S} / ${RANGE_S}`;
 
 /**
- * The sums of the sidecars for `report`. The dashboards' sums would not do: they include the exporter beside Redis and
- * the applications, which may count the same locks, and a rate does not give back single losses.
+ * Records sums over all sidecars for the `report` command. It cannot use the dashboards' rules: those also include the
+ * central exporter and the applications, which may count the same locks, and their rates give no exact number of
+ * losses.
  */
 export function reportRules(): RuleGroup<RecordingRule> {
   const unless = `unless on (${JOB})`;
@@ -54,7 +58,7 @@ export function reportRules(): RuleGroup<RecordingRule> {
 }
 
 function sumRule(kind: FamilyKind, comment: string, read: (series: string) => string): RecordingRule {
-  // Only the trace counts unmatched releases, and no sidecar traces.
+  // Skip `release_unmatched_total`, because it needs MONITOR, which sidecars never run.
   const names = Object.keys(REPORT_FAMILIES).filter(
     (name) => familyKind(name) === kind && name !== 'release_unmatched_total',
   );

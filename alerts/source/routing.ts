@@ -6,9 +6,9 @@ const TIMES = ['group_wait', 'group_interval', 'repeat_interval'];
 const UNIT_SECONDS: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600, d: 86_400 };
 
 /**
- * An Alertmanager configuration with the times of all routes divided by `factor`, as `scaleDurations` divides those
- * of the rules: a live proof keeps the proportions between scrape, evaluation and grouping.
- * @throws Error for a time that is not a number and a unit
+ * Divides all durations in the routes of an Alertmanager configuration by `factor`, as `scaleDurations` does for the
+ * rules. A sped-up test then keeps the proportions between scraping, evaluation and grouping.
+ * @throws Error for a duration that is not a number and a unit
  */
 export function scaleRouting(text: string, factor: number): string {
   const file = parseDocument(text);

@@ -34,7 +34,7 @@ function withAliases(file: Document): (node: Scalar | YAMLMap, anchor: string) =
   };
 }
 
-/** Stands above the alerts, for whoever has to approve them. */
+/** A YAML comment that is printed above the alerts, to help whoever has to approve them. */
 export const READING_HELP = `#
 # An alert with page: "true" wakes somebody, and the others are tickets. Each group first records its figures, and its
 # alerts then compare them with a threshold. The line that begins with \`* ignoring (team\` only adds the label team.

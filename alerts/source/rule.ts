@@ -20,14 +20,14 @@ export interface RecordingRule {
 
 export type Rule = AlertRule | RecordingRule;
 
-/** The recorded series that a text names, in its order. */
+/** Returns the names of the recording rules that appear in a query or template, in order of appearance. */
 export function recordsIn(text: string): string[] {
   return text.match(/\w+:redis_lock_\w+:\w+/g) ?? [];
 }
 
 /**
- * The recording rules that these texts read, also through other rules.
- * @param rules each before its readers
+ * Returns the recording rules that these queries or templates read, directly or through other rules.
+ * @param rules the candidates, in dependency order
  */
 export function readBy(texts: readonly string[], rules: readonly RecordingRule[]): RecordingRule[] {
   const names = new Set(texts.flatMap(recordsIn));
@@ -72,34 +72,42 @@ export type Subject =
   | 'foreign'
   | 'exporter';
 
-/** Whom an alert is about; its labels, and the dashboard it links to, follow from it. */
+/** What an alert is about. This decides its labels and the dashboard that it links to. */
 export type Scope = 'resource' | 'store' | 'job' | 'instance';
 
 /**
- * The least that an alert needs to fire; the list in `alerts/README.md` is grouped by it. Our client also meets
- * `trace` and `trace_always`.
+ * The least monitoring that an alert needs to fire: just an exporter, scans (`sweep`), change notifications (`watch`),
+ * MONITOR after expiries (`trace`) or all the time (`trace_always`), or our lock client. The client also satisfies
+ * `trace` and `trace_always`. The list in `alerts/README.md` is grouped by this value.
  */
 export type Need = 'exporter' | 'sweep' | 'watch' | 'trace' | 'trace_always' | 'client';
 
-/** One alert before policies and links: what `alert-rules.ts` makes rules of. */
+/**
+ * The definition of one alert. `alert-rules.ts` turns it into Prometheus rules, adding the paging condition and links.
+ */
 export interface AlertSpec {
-  /** Without the prefix RedisLock. */
+  /** Name of the alert, without the prefix RedisLock. */
   readonly name: string;
   readonly needs: Need;
   readonly severity: 'critical' | 'warning' | 'info';
   readonly subject: Subject;
-  /** `event`: something happened, there is no "resolved"; `state`: it lasts, and ends. */
+  /**
+   * `event`: a one-time occurrence, for which "resolved" means nothing. `state`: a condition that lasts and then ends.
+   */
   readonly signal: 'event' | 'state';
   readonly scope: Scope;
-  /** The condition. For a resource or store it reads only recorded series, and narrows down the first of them. */
+  /**
+   * The PromQL condition. With the scope `resource` or `store`, it must read only recorded series, and may fire only
+   * for resources or stores that the first of those series has.
+   */
   readonly expr: string;
-  /** The recording rules that it brings, each before its readers. Those of `recent-events.ts` are always there. */
+  /** The recording rules that `expr` needs, in dependency order. Those of `recent-events.ts` need not be listed. */
   readonly reads?: readonly RecordingRule[];
   /** Labels that the condition has beyond those of a resource or store, as a list for PromQL. */
   readonly extraLabels?: string;
-  /** Seconds. */
+  /** The rule's `for`, in seconds. */
   readonly pending?: number;
-  /** Seconds. */
+  /** The rule's `keep_firing_for`, in seconds. */
   readonly keep?: number;
   /** It notifies nobody, and exists to mute other alerts. */
   readonly onlyMutes?: true;
@@ -108,25 +116,34 @@ export interface AlertSpec {
   readonly says: string;
   /** The sentence that says what to do. */
   readonly next: string;
-  /** For the annotation `reasons` or `resources`: series with that label. `%s` stands for the matchers of the store. */
+  /**
+   * Adds the annotation `reasons` or `resources`, which lists the values of `label` in the query `series`. In that
+   * query, `%s` is replaced by the label matchers of the alert's store.
+   */
   readonly lists?: { readonly label: 'reason' | 'resource'; readonly series: string };
   /** The alert whose runbook it links to. Default: its own. */
   readonly runbook?: string;
   /** Labels beyond the usual ones. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** What the exporters in the annotation `seen_by` have seen. A counter is given without its prefix. */
+  /**
+   * Adds the annotation `seen_by`, which lists the exporters that saw one of `events`, or at which this counter rose.
+   * The counter is named without its prefix.
+   */
   readonly seenBy?: 'events' | { readonly counter: string };
   /** The events that it pages for. Such an alert reads the rules of `recent-events.ts`. */
   readonly events?: readonly PagingEvent[];
-  /** It shares a page with the alerts of other resources, so its command and links are those of the whole store. */
+  /**
+   * The alert is grouped with those of other resources in one notification, so its command and links cover the whole
+   * store.
+   */
   readonly coversStore?: true;
 }
 
-/** Where the pages and dashboards are published, without a slash at the end. */
+/** Base URLs for the links in alerts, without a trailing slash. */
 export interface Links {
   readonly runbooks: string;
   readonly grafana: string;
-  /** The exporter's own page. */
+  /** The exporter's web UI. */
   readonly exporter: string;
 }
 
@@ -144,7 +161,10 @@ export interface RuleOptions {
   readonly lacksKeepFiringFor?: boolean | undefined;
 }
 
-/** The shipped values. `example.com` never resolves to anything of somebody else's: `redis-lock-exporter rules` takes the real addresses. */
+/**
+ * The options of the shipped rule files. The links are placeholders on the reserved domain `example.com`. Users pass
+ * their real addresses to `redis-lock-exporter rules`.
+ */
 export const DEFAULT_OPTIONS: RuleOptions & { readonly links: Links } = {
   job: 'redis-lock',
   links: {

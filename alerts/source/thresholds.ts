@@ -2,13 +2,16 @@ import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { TROUBLE_LIMITS } from '../../exporter/model/verdict.js';
 
 /**
- * Every number of the alert rules, each with its reason. Nothing else in `alerts/source/` holds a limit. Those that the
- * verdict uses too come from `exporter/model/verdict.ts`.
- * `durations` are seconds of the rules' own time: windows, `for`, `keep_firing_for`; a live test divides them by a
- * stated factor. `limits` and `floors` are about locks and stay as they are.
+ * Every number of the alert rules. Nothing else in `alerts/source/` holds a limit. The numbers that the exporter also
+ * uses come from `exporter/model/verdict.ts`. A page is an alert that wakes the on-call; a ticket is one that can wait.
+ *
+ * - `durations`: seconds. `…Window` is the range of a query, `…For` an alert's `for`, and `…Keep` its
+ *   `keep_firing_for`. Tests with a real Prometheus divide only these by a factor.
+ * - `limits`: the thresholds at which alerts fire.
+ * - `floors`: the minimum amounts of data that an alert needs before it may fire.
  */
 export interface Thresholds {
-  /** Seconds. */
+  /** All durations are in seconds. */
   readonly durations: Readonly<Record<keyof typeof THRESHOLDS.durations, number>>;
   readonly limits: Readonly<Record<keyof typeof THRESHOLDS.limits, number>>;
   readonly floors: Readonly<Record<keyof typeof THRESHOLDS.floors, number>>;
@@ -21,15 +24,18 @@ const HOUR = 60 * MINUTE;
 export const THRESHOLDS = {
   durations: {
     /**
-     * How often pages about events are evaluated, whatever Prometheus does by default (a minute). Together with
-     * `group_wait` of a page it stays below a scrape interval of 15 s, so that a page leaves within two of them.
+     * Evaluation interval of the alerts that page for an event, instead of Prometheus's default of a minute. This plus
+     * the `group_wait` of a page is below a scrape interval of 15 s, so a page is sent within two scrape intervals.
      */
     evaluation: 5,
-    /** How often the other alerts are evaluated. `group_wait` of a ticket is longer, so that what mutes it is there. */
+    /**
+     * Evaluation interval of all other alerts. A ticket's `group_wait` is longer, so an inhibiting alert arrives in
+     * time.
+     */
     slowEvaluation: 30,
-    /** How long an event is news. Longer than a scrape outage of ten minutes, so that a loss within it is seen after it. */
+    /** How long an event counts as recent. A loss during a scrape outage of ten minutes still alerts afterwards. */
     eventWindow: 15 * MINUTE,
-    /** At least the window, so that two of them within half an hour are one alert, not two. */
+    /** At least `eventWindow`, so that two events within half an hour cause one alert instead of two. */
     eventKeep: 15 * MINUTE,
     /**
      * An inhibiting alert must outlast the alerts it mutes, or they notify when it resolves. A page keeps firing five
@@ -38,45 +44,82 @@ export const THRESHOLDS = {
     eventPageKeep: 20 * MINUTE,
     /** Step of the subquery that stands in for `keep_firing_for`. Each step evaluates the alert once more. */
     keepStep: 30,
-    /** An overlap mutes the loss that is part of it. */
+    /**
+     * Longer than `eventPageKeep`, because the alert on two holders inhibits the alert on the first holder's lost lock.
+     */
     overlapKeep: 25 * MINUTE,
-    /** An overrun stops holding when the same loss is reported, and from then on must outlast the page that it mutes. */
+    /**
+     * RedisLockOverrun inhibits RedisLockLost, but its condition turns false as soon as the same loss is reported. So
+     * this time alone must outlast RedisLockLost.
+     */
     overrunKeep: 40 * MINUTE,
-    /** A failover or flush is noticed by every holder within its lease; five minutes cover most leases. */
+    /**
+     * Losses this close together count as one mass loss. Every holder notices a failover or a flush within its lease,
+     * and five minutes cover most leases.
+     */
     massLostWindow: 5 * MINUTE,
-    /** A mass loss outlasts the tickets that it mutes, also if a later loss ends its condition after `massLostWindow`. */
+    /**
+     * Long enough for RedisLockMassLost to outlast the tickets that it inhibits, even if its condition ends early. That
+     * happens when a later loss moves `massLostWindow` past the earlier losses.
+     */
     massLostKeep: 30 * MINUTE,
     /**
-     * How long it is remembered that a loss belongs to an incident. It is longer than `eventWindow`, so that the loss
-     * never pages again by itself, and shorter than its alert lasts, so that the next alert has another `time_slot`.
+     * How long a loss stays attributed to an incident of Redis, such as a restart. It is longer than `eventWindow`, so
+     * that the loss never pages again as an ordinary loss. It is shorter than the alert fires, so that the next alert
+     * gets a different label `time_slot`.
      */
     incidentMemory: 30 * MINUTE,
-    /** Two exporters may date one loss this far apart, by their clocks and by the delay of its report. */
+    /**
+     * Timestamps this close count as the same loss. Two exporters may differ by clock skew and by the delay of a
+     * report.
+     */
     sameLoss: 30,
-    /** Bridges failed scrapes of a gauge: one at an interval of a minute, seven at fifteen seconds. */
+    /**
+     * How far back a gauge is read, to tolerate failed scrapes: one at an interval of a minute, or seven at 15 seconds.
+     */
     bridge: 2 * MINUTE,
-    /** A resource's policy outlives its exporter by twice the window of an event alert. */
+    /** How long a resource's settings still apply after its exporter is gone: twice `eventWindow`. */
     policyWindow: 30 * MINUTE,
     /**
-     * How long no exporter may be there before it counts as unknown whether a job ran. An upgrade or the move to another
-     * node takes less; a job of that time may not have been able to report.
+     * How long the last run of a scheduled job is remembered while no exporter is up. After that, the job may have run
+     * without being able to report. An upgrade or a move to another node takes less time.
      */
     grantMemory: 30 * MINUTE,
-    /** Enough calls for the floor at four a minute, and short enough to end soon after the fault. */
+    /**
+     * Range of the rates that page. Four calls a minute reach `floors.acquires`, and the alert ends soon after the
+     * fault.
+     */
     pageWindow: 5 * MINUTE,
-    /** Tickets use a longer window, because calls are rarer, and nobody waits for the answer. */
+    /**
+     * Range of the rates that open tickets. It is longer, to cover rarely used locks, and because tickets are not
+     * urgent.
+     */
     ticketWindow: 15 * MINUTE,
-    /** Foreign locks end rarely. */
+    /**
+     * Range for the share of expiries among "foreign" locks, which no lock client reports. It is long, as they end
+     * rarely.
+     */
     foreignWindow: HOUR,
-    /** Anything that makes the picture incomplete stays visible this long. */
+    /** How long the alerts on incomplete data, such as dropped events, look back. */
     incompleteWindow: 30 * MINUTE,
-    /** Renewals of a zombie come at least this often: most leases are shorter than five minutes. */
+    /**
+     * Range for renewals of a lock that was already released. They recur within it, because most leases are shorter.
+     */
     zombieWindow: 5 * MINUTE,
-    /** A sample is due every 15 s, later on a large keyspace where the duty is spent. Ten missed are no such pause. */
+    /**
+     * Age at which the last sample of Redis counts as stale. A sample is due every 15 s, but a large keyspace can use
+     * up the time budget and delay it. This limit is well beyond such a delay.
+     */
     sampleAge: 5 * MINUTE,
-    /** Whether locks are watched is judged by most scrapes of this time, because a watch that retries works for moments. */
+    /**
+     * Change notifications count as working if most scrapes in this range say so. A single scrape would mislead,
+     * because they work for a moment after each retry.
+     */
     watchWindow: 3 * MINUTE,
-    /** Whether a loss would page is judged by most scrapes of this time, which also bridges a restart. */
+    /**
+     * A resource counts as able to page if most scrapes in this range say so. The range also covers an exporter
+     * restart.
+     */
     pagingWindow: 10 * MINUTE,
 
     acquireFailingFor: 5 * MINUTE,
@@ -86,7 +129,10 @@ export const THRESHOLDS = {
     redisDownFor: 2 * MINUTE,
     /** Longer than the rotation of a password takes. */
     exporterRefusedFor: 5 * MINUTE,
-    /** Calls that failed in an outage fill a ticket's window and keep time; five minutes more for what was pending. */
+    /**
+     * Calls that failed in an outage keep a ticket firing for `ticketWindow` plus its `keep_firing_for`. This covers
+     * both, and five more minutes for calls that were still pending.
+     */
     redisWasDownKeep: 25 * MINUTE,
     withoutExpiryFor: 5 * MINUTE,
     orphanKeysFor: 10 * MINUTE,
@@ -98,25 +144,40 @@ export const THRESHOLDS = {
     leaseNearlyUsedUpFor: 15 * MINUTE,
     notAcquiredFor: 5 * MINUTE,
     watchdogRunawayFor: 10 * MINUTE,
-    /** The exporter has already waited for the hold limit, so this only lets a trouble pass that ends by itself. */
+    /**
+     * The `for` of problems such as a deadlock. It is short, because the exporter has already waited before it reports
+     * one. It only filters out problems that end by themselves.
+     */
     troubleFor: MINUTE,
-    /** A hold is too long from one minute on, but rare long work that ends within three needs nobody. */
+    /**
+     * The exporter may flag a hold as too long after one minute. Waiting two more avoids alerts for occasional long
+     * work.
+     */
     hangFor: 2 * MINUTE,
-    /** Bridges failed scrapes and a restart of the exporter, which then judges each hold anew. */
+    /**
+     * Keeps an alert on blocked work firing through failed scrapes, and while a restarted exporter detects the problem
+     * again.
+     */
     troubleKeep: 3 * MINUTE,
-    /** Longer than the page needs, so that a Redis which refuses every lock opens no ticket before it. */
+    /**
+     * The `for` of the ticket about refused writes. If Redis refuses every lock, the page fires first and no ticket
+     * opens.
+     */
     refusingFor: 3 * MINUTE,
     renewalFailuresFor: 10 * MINUTE,
-    /** The evidence of a live holder follows an expiry, and then a page replaces the ticket. */
+    /**
+     * Delays the ticket about expired locks. Evidence of a live holder comes after the expiry, and then a page fires
+     * instead.
+     */
     locksExpiredFor: MINUTE,
     foreignExpiredFor: 15 * MINUTE,
     hotLockSaturatedFor: 30 * MINUTE,
     sampleStaleFor: 5 * MINUTE,
     sampleTruncatedFor: 15 * MINUTE,
     notWatchedFor: 5 * MINUTE,
-    /** A deploy, or a new lock that has not been released yet, passes by itself. */
+    /** Long enough to ignore temporary causes, such as a deploy or a new lock that has not been released yet. */
     cannotPageFor: 60 * MINUTE,
-    /** An overload that comes in waves is one ticket. */
+    /** Keeps the alert firing between waves of overload, so that they cause only one ticket. */
     notWatchedKeep: 5 * MINUTE,
     eventsMissingFor: 10 * MINUTE,
     eventsDroppedFor: 5 * MINUTE,
@@ -126,7 +187,9 @@ export const THRESHOLDS = {
     unsureHoldersFor: 15 * MINUTE,
     /** Time for whoever changed the settings to see the log line and fix them. */
     reloadFailedFor: 10 * MINUTE,
-    /** A disk that is full for a moment loses nothing, because saving resumes from memory. */
+    /**
+     * Ignores a disk that is full only briefly. Nothing is lost then, because the exporter resumes saving from memory.
+     */
     findingsNotSavedFor: 10 * MINUTE,
     exporterDownFor: 5 * MINUTE,
     exporterAbsentFor: 10 * MINUTE,
@@ -134,65 +197,90 @@ export const THRESHOLDS = {
     hotLockSkewFor: 30 * MINUTE,
   },
   limits: {
-    /** Half of all callers fail: users feel it. */
+    /** Share of failed calls that pages. When half of all callers fail, users notice. */
     acquireFailing: TROUBLE_LIMITS.failingShare,
-    /** One in five: capacity or Redis is in trouble, but most get through. */
+    /** Share of failed calls that opens a ticket. Capacity or Redis has a problem, but most calls still succeed. */
     acquireFailureRateHigh: 0.2,
-    /** Not 1: the buckets end at 1.001, and a quantile is interpolated within them; at 1 a hold of 0.99 leases could page. */
+    /**
+     * P99 of hold time divided by lease that pages. It equals a bucket bound, because quantiles are interpolated within
+     * a bucket: with a limit of 1, holds of 0.99 leases could page.
+     */
     holdBeyondLease: 1.001,
-    /** A fifth of the lease is the margin for one pause or slow call. */
+    /**
+     * P99 of hold time divided by lease that opens a ticket. It leaves a fifth of the lease for one pause or slow call.
+     */
     holdNearLease: TROUBLE_LIMITS.nearLease,
-    /** A watchdog at a third of the lease shows about 0.35; 0.8 means that two renewals in a row came too late. */
+    /**
+     * P99 of the share of a lease that passes before its renewal. Renewing after a third of the lease gives about 0.35,
+     * so 0.8 means that two renewals in a row came too late.
+     */
     leaseNearlyUsedUp: TROUBLE_LIMITS.nearLease,
     /** As holdNearLease, for locks too rare for a quantile. */
     lastHoldNearLease: 0.8,
-    /** Seconds. A caller behind a usual proxy has given up before; the next bucket ends at 10. */
+    /**
+     * P99 of the wait for a lock, in seconds. A caller behind a usual proxy has given up by then. The next bucket ends
+     * at 10.
+     */
     acquireWaitSeconds: 5,
-    /** Five resources at once have nothing in common but their Redis. */
+    /** Number of resources that must lose locks together. With five, the common cause is likely to be their Redis. */
     massLostResources: 5,
-    /** Half a minute late in each minute of the interval would be one missed run of four; jitter stays below. */
+    /** A scheduled job is overdue after this many of its intervals. The extra quarter allows for jitter. */
     notAcquiredIntervals: 1.25,
-    /** The client's default gives a hold up after 30 renewals; above 100 somebody raised maxHoldMs for work that never ends. */
+    /**
+     * P99 of the renewals of one hold. By default our client gives up after 30, so more than 100 means that somebody
+     * raised maxHoldMs for work that never ends.
+     */
     renewalsPerHold: 100,
-    /** Seconds in which refusals rose and no lock was granted. A failover takes less. */
+    /** Seconds for which Redis must refuse writes and grant no lock before it pages. A failover takes less time. */
     refusingSeconds: TROUBLE_LIMITS.refusingMs / 1000,
-    /** A single slow reply in twenty is a blip of the network; more endangers the lease. */
+    /** Share of renewals that fail. One in twenty can be a network blip; more than that endangers the lease. */
     renewalFailures: 0.05,
-    /** One in twenty foreign locks that ends at its expiry: more than the odd crashed process. */
+    /**
+     * Share of the locks without a lock client that expire unreleased. Occasional crashes explain less than one in
+     * twenty.
+     */
     foreignExpired: 0.05,
-    /** The web UI and the commands call a lock saturated at the same share. */
+    /** Share of the time for which one lock is held. The web UI and the CLI call a lock saturated at the same share. */
     hotLockBusy: SATURATED_BUSY,
-    /** One in ten holds of which nothing is known: findings may be missing. */
+    /**
+     * Share of the holds of which the exporter does not know whether they are still live. Above it, losses may be
+     * missed.
+     */
     unsureHolders: 0.1,
-    /** Every second attempt finds the lock held. */
+    /** Share of the attempts that find the lock held. */
     contentionHigh: 0.5,
-    /** One lock draws more attempts than all others together, and then some. */
+    /** Share of the attempts that go to the hottest lock: clearly more than to all other hot locks together. */
     hotLockSkew: 0.6,
   },
   floors: {
-    /** Calls in the window. One failure in one attempt is 100 % of nothing. */
+    /** Minimum number of calls in the window. Without it, a single failed call would be a failure rate of 100 %. */
     acquires: TROUBLE_LIMITS.failingCalls,
-    /** Holds in the window, for the same reason. */
+    /** Minimum number of holds in the window, so that a P99 does not rest on just a few. */
     holds: 20,
-    /** Renewals in the window. */
+    /** Minimum number of renewals in the window. */
     renewals: 20,
-    /** Locks in the window that expired instead of being released: one may be a crash or a restart. Below 3, since increase() estimates. */
+    /**
+     * At least three locks must expire in the window, because a single one may be a crash or a restart. The value is
+     * below 3 because `increase()` only estimates.
+     */
     expiredLocks: 2.5,
-    /** Foreign locks that ended in the window. */
+    /** Minimum number of locks that were seen to expire or be released in `foreignWindow`. */
     foreignEnds: 20,
-    /** Holds now. One unsure hold of one is the moment after a restart. */
+    /**
+     * Minimum number of current holds. Just after a restart, a single hold of unknown state would otherwise be 100 %.
+     */
     holders: 5,
-    /** With fewer locks one of them is bound to lead. */
+    /** Minimum number of hot locks for `hotLockSkew`. Among fewer, it is normal that one gets most of the attempts. */
     hotLocks: 5,
-    /** Attempts at hot locks in their window. */
+    /** Minimum number of attempts in a minute, over all hot locks of a resource. */
     hotAttempts: 100,
   },
 } as const;
 
 /**
- * The same thresholds with every duration divided by `factor`, for a live proof that can't wait for half an hour.
- * Limits and floors are not touched: the same faults fire the same alerts, sooner.
- * @param factor above 0; 10 makes five minutes thirty seconds
+ * Returns the thresholds with every duration divided by `factor`, for tests with a real Prometheus that cannot wait for
+ * half an hour. Limits and floors are unchanged, so the same faults fire the same alerts, only sooner.
+ * @param factor above 0; 10 turns five minutes into thirty seconds
  */
 export function scaleDurations(thresholds: Thresholds, factor: number): Thresholds {
   const scaled = Object.entries(thresholds.durations).map(([name, seconds]) => [name, seconds / factor]);

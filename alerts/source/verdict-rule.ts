@@ -1,3 +1,7 @@
+// The recording rules for the dashboards' verdict, which says whether the locks of a resource are safe. Each exporter
+// publishes its own verdict as reasons, such as `lost`, whose values rank their urgency. These rules combine the
+// exporters and keep the highest rank. A sidecar sees only its own pod, so ratios are computed again over all sidecars.
+
 import {
   AT_EXPORTER,
   HOT_BUSY_RULE,
@@ -80,7 +84,10 @@ function highest(ranks: readonly string[]): string {
   return `max by (${RESOURCE}) (\n  ${indent(ranks.join('\nor '))}\n)`;
 }
 
-/** The most urgent first, because `or` keeps the first of two series with the same labels. */
+/**
+ * Builds a query that gives each resource the rank of its most urgent case. The cases are sorted by rank, because `or`
+ * keeps the first of two series with the same labels.
+ */
 function ranked(cases: readonly Case[]): string {
   const rank = ([reason]: Case) => ALL_REASONS[reason].rank;
   const sorted = [...cases].sort((a, b) => rank(b) - rank(a));
@@ -91,7 +98,10 @@ function ranked(cases: readonly Case[]): string {
   return highest([lines.join('\n')]);
 }
 
-/** An idle sidecar, or an exporter that only scans, leaves the answer to one that sees the locks. */
+/**
+ * Combines the exporters' own verdicts. A reason that only says "cannot see the locks", as from an idle sidecar or an
+ * exporter that only scans, is dropped if another exporter does see them.
+ */
 function ofExporters(): string {
   const local = (more = '') => `${VERDICT}{reason=~"${LOCAL_REASONS}"${more}}`;
   const seeing = `(${VERDICT} unless ignoring (reason) ${local()})`;
@@ -102,7 +112,10 @@ function ofExporters(): string {
   ]);
 }
 
-/** A reason that no exporter contradicts is true of the sum too. */
+/**
+ * Records the resources for which a sidecar has a reason based on a ratio while an exporter reports no problem. The sum
+ * over all sidecars then decides. If no exporter disagrees, the reason also holds for the sum, and is kept.
+ */
 function overruled(): RecordingRule {
   return {
     comment: 'Resources whose sidecars disagree about their shares, so that the sum decides.',
@@ -125,14 +138,18 @@ function risen(name: CountName): string {
     .join('\nor ');
 }
 
-/** The counts that clients and applications report. */
+/**
+ * Builds the cases for counters that clients and applications report: `damage` for the unsafe ones, else `warnings`.
+ */
 function ofCounters(kind: 'damage' | 'warnings'): Case[] {
   return VERDICT_COUNTERS.filter(
     ({ count, answer }) => COUNTS[count].from !== 'redis' && (answer === 'unsafe') === (kind === 'damage'),
   ).map(({ count, code }) => [code, risen(count)]);
 }
 
-/** A hold that was given up outranks the other warnings, so it comes first. */
+/**
+ * Ranks the warnings. Holds that reached maxHoldMs have the highest rank among them, so they come first in the `or`.
+ */
 function ofWarnings(): string {
   const unlessKind = (kind: string, cases: Case[]) =>
     `${ranked(cases)}\nunless ${policy(`kind="${kind}"`, RECENT_S)}`;
@@ -207,7 +224,8 @@ function exporterDown(job: string): RecordingRule {
 
 function ofPrometheus(): Case[] {
   return [
-    // A missing expiry ranks lower, and its own words say more.
+    // Leave out RedisLockWithoutExpiry. The generic reason `paging` would outrank and hide the more specific
+    // `no_expiry`.
     [
       'paging',
       'ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"}',

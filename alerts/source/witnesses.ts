@@ -1,4 +1,4 @@
-// The recording rules with the exporters behind an event. Only annotations read them.
+// Recording rules that list the exporters which saw an event, such as a lost lock. Only alert annotations read them.
 
 import { duration, indent, RESOURCE, RESOURCE_AT, STORE } from './promql.js';
 import { EVENTS_BY_INSTANCE } from './recent-events.js';

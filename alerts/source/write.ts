@@ -1,7 +1,7 @@
-// `npm run alerts`: writes the rule files. For other addresses see docs/alerts.md.
+// `npm run alerts`: writes the rule files. To change the URLs that the alerts link to, see docs/alerts.md.
 //
-// For live tests, `--out DIR --faster 10` divides every time in the rules and in a copy of `alertmanager.yml` by ten, but
-// no limit. Divide `scrape_interval` as well. Never use it in production.
+// For live tests, `--out DIR --faster 10` divides every duration in the rules and in a copy of `alertmanager.yml` by
+// ten. Thresholds are unchanged. Divide `scrape_interval` as well. Never use it in production.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -33,7 +33,7 @@ const links = { runbooks: base(runbooks), grafana: base(grafana), exporter: base
 const thresholds = scaleDurations(THRESHOLDS, factor);
 const options = { job: values.job, links };
 const files = ruleFiles(thresholds, options);
-// A Prometheus that loads a whole folder must not find a rule in two files.
+// Write only the starter file, because a Prometheus that loads the whole folder would otherwise get rules twice.
 if (values.starter && values.out !== 'alerts') files.clear();
 if (values.starter || values.out === 'alerts')
   files.set('starter-rules.yml', starterFile(thresholds, options));
@@ -44,7 +44,7 @@ if (factor !== 1) {
   writeFileSync(join(values.out, 'alertmanager.yml'), scaleRouting(routing, factor));
 }
 
-// The pages that the alerts link to. In alerts/ they are there already.
+// Copy the runbooks that the alerts link to. The default folder, alerts/, already has them.
 if (values.runbooks !== undefined && values.out !== 'alerts') {
   const folder = join(values.out, 'runbooks');
   mkdirSync(folder, { recursive: true });

@@ -1,10 +1,15 @@
-/** Minutes of every proof: long enough for an hour's window, the wait of half an hour and what follows. */
+// Builds the input series for proofs, which are the promtool tests of the alerts. A `Line` is one series, with a sample
+// for each minute.
+
+/**
+ * Length of every proof in minutes: enough for a window of an hour, a `for` of half an hour, and the time afterwards.
+ */
 export const MINUTES = 150;
 
 /** The minute in which the fault of a proof begins. Before it, an hour of calm. */
 export const ONSET = 70;
 
-/** One series: its value at each minute, `undefined` where there is no sample. */
+/** One series, with its sample at each minute. */
 export interface Line {
   readonly metric: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -17,7 +22,7 @@ export type Sample = number | '_' | 'stale';
 type PerMinute = (minute: number) => number;
 type Labels = Readonly<Record<string, string>>;
 
-/** Where the series of the proofs come from. */
+/** Labels of the scrape target from which the series come by default. */
 export const TARGET: Labels = {
   cluster: 'eu1',
   namespace: 'shop',
@@ -34,7 +39,7 @@ export function fault(calm: number, bad: number, end = MINUTES): PerMinute {
   return (minute) => (minute >= ONSET && minute < end ? bad : calm);
 }
 
-/** `times` in the minute of the onset, else nothing. */
+/** Returns a function that gives `times` in minute `at`, and 0 in all other minutes. */
 export function once(times = 1, at = ONSET): PerMinute {
   return (minute) => (minute === at ? times : 0);
 }
@@ -54,7 +59,9 @@ export function gauge(metric: string, labels: Labels, value: PerMinute): Line {
   return { metric, labels, values };
 }
 
-/** A histogram: how many observations a minute fall at or below each bound; the last one is `+Inf`, and the count. */
+/**
+ * Builds a histogram. `growth` gives the observations per minute at or below each bound. `+Inf` also makes `_count`.
+ */
 export function histogram(
   family: string,
   labels: Labels,
@@ -123,7 +130,7 @@ function runAt(values: readonly Sample[], start: number): { text: string; length
   const step = round(second - first);
   let length = 2;
   while (isStep(values[start + length - 1], values[start + length], step)) length += 1;
-  // A jump belongs to the run that follows it.
+  // A single jump is not a run. Emit only the first value, so that the second can begin the next run.
   if (length === 2 && step !== 0) return { text: String(first), length: 1 };
   const growth = step === 0 ? '' : step > 0 ? `+${step}` : `${step}`;
   return { text: `${first}${growth}x${length - 1}`, length };

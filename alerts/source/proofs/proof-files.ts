@@ -15,13 +15,16 @@ import {
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
-/** Where the shipped rules say pages and dashboards are. */
+/** The placeholder addresses to which the shipped rules link. */
 const RUNBOOKS = 'https://runbooks.example.com/redis-lock';
 const GRAFANA = 'https://grafana.example.com/d';
 
 const EXPORTER = 'https://exporter.example.com';
 
-/** Without an order, promtool may evaluate a ticket before the group whose series it reads. */
+/**
+ * Evaluation order of the rule groups. Without it, promtool may evaluate an alert before the group that records its
+ * input.
+ */
 const GROUP_ORDER = GROUP_NAMES.map((name) => `redis-lock-alerts-${name}`);
 
 const SCOPES = {
@@ -65,7 +68,9 @@ export function proofFileName({ alert, variant }: Proof): string {
   return `RedisLock${alert}${variant === undefined ? '' : `-${variant}`}.yml`;
 }
 
-/** A test file for promtool: the alert fires with these labels and annotations, then, and only then. */
+/**
+ * Builds the promtool test file of one alert. It checks labels and annotations, and when the alert fires and does not.
+ */
 export function proofFile(proof: Proof, specs: readonly AlertSpec[]): string {
   const tests = [
     firing(proof, specs),
@@ -170,7 +175,9 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
   };
 }
 
-/** Judges by the series ALERTS: exact labels, whatever the value in the annotations. */
+/**
+ * Builds an assertion on the series `ALERTS`. It checks the exact labels, but not the annotations, whose values vary.
+ */
 function expectFiring(proof: Proof, minute: number, fires: boolean, drop?: string): object {
   const { [drop ?? '']: _, ...labels } = labelsOf(proof);
   const alertname = `RedisLock${proof.alert}`;
@@ -192,7 +199,9 @@ function onLabels(proof: Proof, name: string, lines: readonly Line[], minutes: r
   };
 }
 
-/** Policies that ask for nothing special change nothing. */
+/**
+ * Builds a test that the alert still fires when the resource has a `redis_lock_resource_info` with default settings.
+ */
 function ordinaryPolicy(proof: Proof): object[] {
   const about = proof.scope === 'resource' || proof.scope === 'store';
   if (!about || proof.lines.some(({ metric }) => metric === 'redis_lock_resource_info')) return [];

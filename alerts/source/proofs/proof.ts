@@ -1,46 +1,48 @@
 import type { Line } from './lines.js';
 
-/** How one alert is proven. The tests generate a file for promtool from it. Minutes count from the start of the test. */
+/** The test cases of one alert, from which a promtool file is generated. Minutes count from the start of the test. */
 export interface Proof {
-  /** Without the prefix RedisLock. */
+  /** Name of the alert, without the prefix RedisLock. */
   readonly alert: string;
-  /** Where an alert has several rules, which one: part of the file's name. */
+  /** Distinguishes several proofs of the same alert. It becomes part of the file name. */
   readonly variant?: string;
-  /** Why these numbers. */
+  /** Explains the choice of numbers. It becomes the comment at the top of the file. */
   readonly why: string;
-  /** Series that make it fire, as near above the threshold and floor as can be. */
+  /** Input series that fire the alert. They should only just pass its threshold and its minimum number of events. */
   readonly lines: readonly Line[];
   /**
-   * In this minute it does not fire yet. Prometheus 3 leaves out a sample at the very start of a window, so that some
-   * alerts fire a minute earlier there.
+   * A minute in which the alert must not fire yet. Leave a margin: Prometheus 3 excludes a sample at the very start of
+   * a window, so some alerts fire a minute earlier there.
    */
   readonly notYet: number;
-  /** in this one it does. */
+  /** A minute in which the alert must fire. */
   readonly firesAt: number;
-  /** Still firing then, and no longer then: for alerts that end by themselves. */
+  /**
+   * For alerts that resolve by themselves: the alert must still fire in minute `stillAt`, and no longer in `goneAt`.
+   */
   readonly stillAt?: number;
   readonly goneAt?: number;
-  /** All of its labels but the scope's. */
+  /** The expected labels of the alert, apart from those that `scope` implies. */
   readonly labels: Readonly<Record<string, string>>;
-  /** The scope's labels: those of the series that stay. */
+  /** What the alert is about. This decides which labels of the input series it is expected to keep. */
   readonly scope: 'resource' | 'store' | 'job' | 'instance';
-  /** The description after "Lock resource … : ", with the value as a person reads it. */
+  /** The expected description after "Lock resource … : ", with `$value` filled in and formatted. */
   readonly says: string;
   /** The alert whose runbook it links to. Default: its own. */
   readonly runbook?: string;
-  /** Another sign of the same alert, which fires throughout. */
+  /** A second alert with the same name but another label `sign`, which is expected to fire throughout the test. */
   readonly beside?: Pick<Proof, 'labels' | 'says'> & { readonly saysFromOnset: string };
-  /** A matcher for the alerts that the cases judge, where others of the same name fire too. */
+  /** A label matcher that limits which alerts are checked, for cases in which others of the same name fire too. */
   readonly only?: string;
-  /** Annotations with the result of a look-up, such as `reasons`. */
+  /** Expected values of the annotations that run a template query, such as `reasons`. */
   readonly lookedUp?: Readonly<Record<string, string>>;
   /** Exporters named in `seen_by`. */
   readonly seenBy?: string;
   /** The command in the description, if it names a sidecar or a pod. */
   readonly sidecarCommand?: string;
-  /** Series at or just below each threshold and floor, each on its own; none may fire at any time. */
+  /** Near misses by name, each at or just below one threshold or minimum. None may fire the alert at any time. */
   readonly silent: Readonly<Record<string, readonly Line[]>>;
-  /** Cases that fire like the first one, at these minutes, with the same labels. */
+  /** Further inputs by name. Like `lines`, each must fire the alert in minute `firesAt`, with the same labels. */
   readonly alsoFires?: Readonly<Record<string, readonly Line[]>>;
   /** Generated variants that make no sense for this alert, each with the reason. */
   readonly skip?: Partial<Readonly<Record<'gap' | 'restart' | 'traffic' | 'cluster', string>>>;

@@ -18,7 +18,9 @@ function calls(
   ];
 }
 
-/** One line for each reason, and each in a share that would page. */
+/**
+ * Calls that end without a lock for reasons that do not count as failures. Together they would page if they counted.
+ */
 function noFailures(): Line[] {
   const reasons = ['contended', 'signal', 'shed', 'closed'];
   return [

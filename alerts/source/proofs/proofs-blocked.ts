@@ -9,7 +9,7 @@ const SWEEPS = gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, ()
 const ON_GAUGES = { traffic: 'reads gauges; they show the state with and without traffic' };
 const TIMES = { notYet: ONSET, firesAt: ONSET + 1, stillAt: END + 2, goneAt: END + 5 };
 
-/** One lock has this trouble from the onset on. */
+/** A series that shows one lock with the problem `reason`, from minute `ONSET` until `end`. */
 function troubled(reason: string, end = END): Line {
   const line = gauge('redis_lock_troubled_keys', { ...AT_RESOURCE, reason }, () => 1);
   return during(line, (now) => now >= ONSET && now < end);
@@ -69,7 +69,10 @@ const LONG_HOLD: Proof = {
 const OLD_HANG = gauge('redis_lock_troubled_keys', { ...AT_RESOURCE, reason: 'overdue' }, () => 1);
 
 const OLD_ENDLESS = { ...OLD_HANG, labels: { ...OLD_HANG.labels, reason: 'no_expiry' } };
-/** The alert is brief, so a silent case begins just before a minute that is checked. */
+/**
+ * Starts a series in minute 89, just before the check in minute 90. The alert fires only briefly, so with an earlier
+ * start a false alert would be over before the check.
+ */
 const later = (line: Line) => during(line, (now) => now >= 89);
 
 const FURTHER_HOLD: Proof = {
@@ -151,7 +154,10 @@ const WRONG_TOKEN: Proof = {
   skip: ON_GAUGES,
 };
 
-/** Redis is full from the onset on. @param risen seconds for which its refusals have risen without a grant */
+/**
+ * A series that shows Redis out of memory from minute `ONSET` on.
+ * @param risen maps the minutes since then to the gauge's value: the seconds of refused writes without a granted lock
+ */
 function full(risen: (minutes: number) => number, end = END): Line {
   const labels = { ...AT_STORE, reason: 'out_of_memory' };
   const line = gauge('redis_lock_refusing_seconds', labels, (now) => risen(now - ONSET));

@@ -68,7 +68,10 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
   },
 ];
 
-/** Pod 0 runs until minute 80, the next three for a minute each, and pod 4 from then on. Each has half of its first minute. */
+/**
+ * The series of one of five pods that replace each other. Pod 0 runs until minute 80, the next three for a minute each,
+ * and pod 4 from then on. Each shows a busy share of 0.5 in its first minute.
+ */
 function replaced(pod: number): Line[] {
   const [from, until] = [pod === 0 ? 0 : 79 + pod, pod === 4 ? Infinity : 80 + pod];
   const share = (now: number) => (now === from ? 0.5 : fault(0.2, 0.81)(now));
@@ -77,7 +80,7 @@ function replaced(pod: number): Line[] {
   );
 }
 
-/** One of two exporters beside Redis, of which each is there in every other minute. */
+/** The series of one of two central exporters that alternate: one exists in even minutes, the other in odd minutes. */
 function inTurn(turn: number): Line[] {
   const store = gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1);
   return [busy(() => 0.45), WANTED, JUST_GRANTED, store].map((line) =>

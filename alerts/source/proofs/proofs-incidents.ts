@@ -40,7 +40,10 @@ const ON_ITS_OWN = {
   'an older exporter has only counted a failover': [counted('failover')],
 };
 
-/** Each loss fires one of the two rules of RedisLockLost, and never the other. Made from the proof of a single loss. */
+/**
+ * RedisLockLost has one rule for losses in an incident of Redis, such as a restart, and one for all other losses.
+ * Derives from the basic test `lost` the tests that each loss fires the right rule, and never the other.
+ */
 export function incidentProofs(lost: Proof): Proof[] {
   const policy = policyLine({ page: lost.labels.page ?? 'true' });
   const withPolicy = (cases: Record<string, Line[]>) =>

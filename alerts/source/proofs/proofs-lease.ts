@@ -6,7 +6,10 @@ import { atSidecar } from './sidecar-lines.js';
 const SECOND = { instance: '10.0.0.2:9722' };
 const FIXED = { ...AT_RESOURCE, renewed: 'false' };
 
-/** `over` of the holds a minute take between 1.001 and 1.05 leases from the onset on, the rest half a lease. */
+/**
+ * A histogram of `perMinute` holds a minute that use half their lease. During the fault, `over` of them take between
+ * 1.001 and 1.05 leases.
+ */
 function overruns(perMinute: number, over: number, end?: number): Line[] {
   return histogram('redis_lock_hold_lease_ratio', FIXED, {
     '0.5': fault(perMinute, perMinute - over, end),
@@ -58,7 +61,7 @@ function beyondLease(page: 'true' | 'false'): Proof {
   };
 }
 
-/** `high` of the observations a minute lie in (0.8, 0.9] from the onset on, the rest below a half. */
+/** A histogram of `perMinute` observations a minute, up to 0.5. During the fault, `high` of them lie in (0.8, 0.9]. */
 function nearly(family: string, labels: Record<string, string>, perMinute: number, high: number): Line[] {
   return histogram(family, labels, {
     '0.5': fault(perMinute, perMinute - high),
@@ -69,7 +72,7 @@ function nearly(family: string, labels: Record<string, string>, perMinute: numbe
   });
 }
 
-/** Every observation lies in the bucket that ends at the limit. */
+/** A histogram whose observations all lie in the bucket that ends at the alert's threshold of 0.8. */
 function justBelow(family: string, labels: Record<string, string>): Line[] {
   return histogram(family, labels, { '0.7': () => 0, '0.8': () => 100, '0.9': () => 100, '+Inf': () => 100 });
 }

@@ -6,7 +6,7 @@ import { eventTime, fromOnset, inOtherCluster, scrapedOnce, timeCases } from './
 
 const NO_PAGE = { page: 'false' };
 
-/** Alerts on events: one increment in one minute, after an hour without any. */
+/** Tests of the alerts on single events. In the basic case, a counter rises by one after a quiet hour. */
 export const OWNERSHIP_PROOFS: readonly Proof[] = [
   ...pageAndTicket({
     alert: 'Overlap',
@@ -102,13 +102,13 @@ function goneEarly(line: Line): Line {
 interface EventCase extends Pick<Proof, 'alert' | 'labels' | 'says'> {
   variant?: string;
   counter: string;
-  /** The kind under which exporters publish its time. */
+  /** The event's label `kind` in `redis_lock_last_event_timestamp_seconds`, if exporters publish its time. */
   kind?: PagingEvent;
   /** How long it keeps firing after the window. Default 15. */
   keepMinutes?: number;
   /** Labels of the alert's scope. Default: those of a resource. */
   at?: Readonly<Record<string, string>>;
-  /** Labels of the counter beyond those. */
+  /** Labels of the counter in addition to those in `at`. */
   more?: Readonly<Record<string, string>>;
   silent?: Proof['silent'];
   policy?: readonly Line[];

@@ -38,7 +38,7 @@ const WATCHED = gauge('redis_lock_resource_source_info', { ...AT_RESOURCE, sourc
 const OVERRUN = counter('redis_lock_overruns_total', AT_RESOURCE, once(1, 100));
 export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
 
-/** Alerts on what the sampler and the ledger see in Redis itself. */
+/** Tests of the alerts on what the exporter sees in Redis itself. */
 export const REDIS_PROOFS: readonly Proof[] = [
   redisDown(),
   {
@@ -551,7 +551,7 @@ function overrun(): Proof[] {
   return [proof('true'), { ...proof('false'), variant: 'no-page' }];
 }
 
-/** Three expiries in minute 70. */
+/** Tests of RedisLockLocksExpired. In the basic case, three locks expire in minute 70. */
 function locksExpired(): Proof[] {
   const expired = (count: number) =>
     counter('redis_lock_observed_unreported_expired_total', AT_RESOURCE, (now) =>

@@ -2,7 +2,7 @@ import { AT_RESOURCE, counter, gauge, type Line, ONSET, withGap } from './lines.
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
-/** A job of every 40 minutes: 1.25 intervals are 50. */
+/** A job that runs every 40 minutes. It is overdue after 1.25 intervals, which is 50 minutes. */
 const INTERVAL = gauge('redis_lock_resource_interval_seconds', AT_RESOURCE, () => 2400);
 const CRON = [INTERVAL, policyLine({ kind: 'cron' })];
 
@@ -26,7 +26,7 @@ function granted(minute: number, until = Number.POSITIVE_INFINITY, host = 1, fro
   return { ...line, values: line.values.map((value, now) => (isShown(now) ? value : '_')) };
 }
 
-/** The policy as it is shown from a minute on. */
+/** The series with the cron resource's settings, starting in minute `from`. */
 function policyFrom(from: number): Line[] {
   return CRON.map((line) => ({
     ...line,
@@ -34,7 +34,10 @@ function policyFrom(from: number): Line[] {
   }));
 }
 
-/** A grant in minute 70, then no exporter for some minutes, and one that knows of no grant. */
+/**
+ * The lock is acquired in minute 70. Later the exporter is down for `minutes`, and returns without knowing of that
+ * grant.
+ */
 function away(minutes: number): Line[] {
   const from = ONSET + 5;
   return [granted(ONSET, from), ...CRON.map((line) => withGap(line, from, minutes))];

@@ -25,7 +25,10 @@ const withLabels = (line: Line, more: Line['labels']): Line => ({
   labels: { ...line.labels, ...more },
 });
 
-/** Whom the page of a loss names and asks, made from its proof with one exporter. */
+/**
+ * Tests which exporters the alert on a lost lock lists in `seen_by`, and which ones its suggested command queries. The
+ * cases are derived from `proof`, the alert's test with a single exporter.
+ */
 export function sidecarProofs(proof: Proof): Proof[] {
   const givenUp = counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once());
   const lines = [

@@ -1,6 +1,8 @@
 import { AT_RESOURCE, AT_STORE, gauge, type Line } from './lines.js';
 
-/** The same series at the sidecar of a pod, with those that show that it is a sidecar and gets reports. */
+/**
+ * Relabels series as coming from a pod's sidecar, and adds the two info series of a sidecar that gets client reports.
+ */
 export function atSidecar(pod: number, ...lines: Line[]): Line[] {
   return [
     ...lines,

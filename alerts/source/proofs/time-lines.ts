@@ -8,23 +8,24 @@ export function eventTime(kind: EventKind, minute = ONSET, resource = 'stock'): 
   return during(line, (now) => now >= Math.floor(minute));
 }
 
-/** The line in another cluster, which has the same names. */
+/** Copies a series into another cluster. All other labels stay the same. */
 export function inOtherCluster(line: Line): Line {
   return { ...line, labels: { ...line.labels, cluster: 'us1' } };
 }
 
-/** The line of a pod that is gone after one scrape, at the onset. */
+/** Keeps only the sample in minute `ONSET`, as for a pod that is gone after one scrape. */
 export function scrapedOnce(line: Line): Line {
   return during(line, (now) => now === ONSET);
 }
 
-/** The line as a Prometheus has it that is new at the onset, or back. */
+/** Drops the samples before minute `ONSET`, as for a Prometheus that starts or recovers in that minute. */
 export function fromOnset(line: Line): Line {
   return during(line, (now) => now >= ONSET);
 }
 
 /**
- * The cases in which the time of an event alone must fire its alert, and their near misses.
+ * Test cases in which an event's timestamp gauge must fire its alert without any counter, and near misses that must
+ * not.
  * @param policy the other series that the alert needs
  */
 export function timeCases(kind: PagingEvent, policy: readonly Line[]) {
