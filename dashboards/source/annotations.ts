@@ -5,7 +5,7 @@ import { alerts, family, lookup, target } from './metrics.js';
 import { DATA_SOURCE, type Due } from './panel-source.js';
 import { unlessOtherRecordedTeam } from './teams.js';
 
-/** How often the expression of an annotation is evaluated: an event shorter than that is still seen, counters remember. */
+/** Query step of the annotations. An event shorter than one step is still seen, because it has raised a counter. */
 const STEP = '60s';
 
 /** Errors that Redis returns during or right after a failover. */
@@ -20,9 +20,9 @@ interface AnnotationSource {
   readonly tags: string;
   /** The value is the time of the event, in milliseconds. */
   readonly valueIsTime?: boolean;
-  /** Until somebody turns its switch on. */
+  /** The annotation is off until the user turns on its toggle. */
   readonly isOff?: true;
-  /** A third switch would take a further line of the first screen. */
+  /** Hides the annotation's toggle, because a third toggle would take another line at the top of the dashboard. */
   readonly hidesSwitch?: true;
   readonly due: Due;
 }
@@ -31,7 +31,7 @@ interface AnnotationSource {
 export const ANNOTATIONS: readonly AnnotationSource[] = [
   {
     name: 'Mark pages',
-    // One region however many fire: in an incident a region for each would drown the graphs in red.
+    // `max` merges all paging alerts into one region. In an incident, a region for each would cover the graphs in red.
     expr: `max(${unlessOtherRecordedTeam(`max_over_time(${alerts('page="true"')}[$__interval])`)})`,
     colour: COLOURS.bad,
     title: 'Somebody is paged',
@@ -47,13 +47,13 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
     text: '{{job}} {{instance}}',
     tags: 'instance',
     valueIsTime: true,
-    // With sidecars, each deploy would draw a line for every pod.
+    // Off by default, because with sidecars each deploy would draw a line for every pod.
     isOff: true,
     due: 'alive',
   },
   {
     name: 'Failovers',
-    // Grafana draws only values above 0.
+    // `up` is inverted with `1 -`, because Grafana draws annotations only for values above 0.
     expr: `${sumBy(['store', 'reason'], rate(family('acquire_failures_total', FAILOVER_REASONS)))} > 0 or 1 - max by (store, reason) (min_over_time(${family('up', 'reason!="starting"')}[$__interval])) > 0`,
     colour: COLOURS.warn,
     title: 'Redis failed over or is away',
@@ -64,7 +64,7 @@ export const ANNOTATIONS: readonly AnnotationSource[] = [
   },
 ];
 
-/** {@link ANNOTATIONS} as Grafana has them. */
+/** Returns {@link ANNOTATIONS} in Grafana's JSON format. */
 export function annotations(): readonly PromAnnotation[] {
   return ANNOTATIONS.map((source) => ({
     name: source.name,

@@ -4,7 +4,7 @@ import { DASHBOARD_TITLES, links } from './links.js';
 import type { DashboardSource, PanelSource, Section } from './panel-source.js';
 import { variables } from './variables.js';
 
-/** The grid of Grafana. */
+/** Number of columns in Grafana's layout grid. */
 const COLUMNS = 24;
 
 /** A dashboard as file provisioning takes it. The same source always gives the same dashboard. */
@@ -81,7 +81,7 @@ function withPosition(panel: PanelSource['panel'], id: number, gridPos: GridPosi
   return { id, gridPos, ...panel };
 }
 
-/** A heading keeps the panels of a section that is closed. */
+/** Builds the row panel that heads a section. Grafana expects the panels of a collapsed section inside that row. */
 function heading(title: string, id: number, y: number, closed: readonly QueryPanel[]): HeadingPanel {
   const gridPos = { x: 0, y, w: COLUMNS, h: 1 };
   return { id, gridPos, type: 'row', title, collapsed: closed.length > 0, panels: closed };

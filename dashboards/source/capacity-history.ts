@@ -80,7 +80,8 @@ export function growing(): Section {
 
 function growth(): PanelSource {
   const calls = (offset = '') => sumBy(BY_RESOURCE, ofTeam(total(CALLS, '7d', offset)));
-  // A week that was only partly monitored would look like growth.
+  // Require data from 14 days ago. If the earlier week was only partly monitored, the difference would look like
+  // growth.
   const monitored = `last_over_time(${RECORDED.calls}[1h] offset 14d)`;
   const [now, before] = [calls(), `(${calls(' offset 7d')} and on (store) ${monitored})`];
   return table({
@@ -99,7 +100,7 @@ function growth(): PanelSource {
   });
 }
 
-/** The daily rules keep a sample an hour. */
+/** Minimum step of the graphs. The daily rules write one sample an hour, so each step contains at least one. */
 const DAILY_STEP = '2h';
 
 /** Graphs of the daily recording rules, with one value a day. */
@@ -108,7 +109,8 @@ export function lastDays(): Section {
   const daily = (name: `resource:${string}`) => perPoint('max', recorded(name));
   const each = (name: `resource:${string}`) => maxBy(BY_RESOURCE, ofTeam(daily(name)));
   const peak = maxBy(BY_RESOURCE, mutexesOfTeam(daily('resource:redis_lock_hot_busy_ratio:peak_hour1d')));
-  // Each value covers a day, so the largest of a day would repeat the losses of the day before.
+  // Take the last value of each step, not the maximum. Each value covers the preceding 24 hours, so the maximum would
+  // repeat the losses of the day before.
   const lost = `last_over_time(${recorded('resource:redis_lock_lost:increase1d')}[$__interval])`;
   return {
     title: 'The last 90 days',

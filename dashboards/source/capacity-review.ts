@@ -3,7 +3,9 @@ import { fullestKeys, fullestLocks, keysToSplit } from './fullest-keys.js';
 import { leases, leasesToLengthen } from './leases.js';
 import type { DashboardSource } from './panel-source.js';
 
-/** The first screen has the answers for a meeting. The rest is closed until somebody asks. */
+/**
+ * The capacity dashboard. Its first screen says which keys to split and which leases to change; the rest is collapsed.
+ */
 export function capacityReview(): DashboardSource {
   return {
     uid: 'redis-lock-capacity',

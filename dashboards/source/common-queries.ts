@@ -3,26 +3,33 @@ import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
 import { anyOf, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup, target } from './metrics.js';
 
-/** The name of a resource's line in every graph, because the name decides the colour. */
+/** Legend of a resource's line. All graphs use the same one, because Grafana derives the line's colour from it. */
 export const NAMED = '{{resource}} ({{store}})';
 
-/** The two parts of the calls that got no lock, as matchers. */
+/**
+ * Label matchers that split the calls that got no lock: those refused at once, and those that gave up or had an error.
+ */
 export const REFUSED = matchersOf(COUNTS.refusedCalls).join(', ');
 export const FAILED = matchersOf(COUNTS.gaveUpCalls).join(', ');
 
-/** 1 or 0 for each target that was an exporter within a day. Applications may be scraped under the same job. */
+/**
+ * `up` of the targets that were an exporter within the last day. It leaves out applications scraped under the same job.
+ */
 export function exporterTargets(up = target('up')): string {
   return `${up} and on (cluster, namespace, job, instance) last_over_time(${lookup('exporter_build_info')}[1d])`;
 }
 
-/** How many of a set fulfil a condition: 0 where the set is there and none does, nothing where the set is not there. @param condition such as `== 0` */
+/**
+ * Counts the series of `set` that meet a condition. The result is 0 if none does, and empty if `set` has no series.
+ * @param condition such as `== 0`
+ */
 export function countWhere(set: string, condition: string): string {
   return `sum(${set} ${condition.replace(' ', ' bool ')})`;
 }
 
 /**
- * Sampled age: seconds since the last good sample of each store. Sidecars and shards, which sample the locks of their
- * clients only, count where no exporter sweeps the store.
+ * Seconds since the last successful sample of each Redis. Sidecars and shards sample only the locks of their own
+ * clients, so they are used only if no exporter scans that whole Redis.
  */
 export function sampleAge(): string {
   const latest = family('sample_timestamp_seconds');
@@ -30,12 +37,15 @@ export function sampleAge(): string {
   return `time() - (max by (store) (${latest} and ${sweeps}) or max by (store) (${latest}))`;
 }
 
-/** Acquires per second, the whole of every share. */
+/** Calls to acquire per second. This is the denominator of ratios such as the failure rate. */
 export function attempts(by: readonly string[] = []): string {
   return sumBy(by, `rate(${family('acquire_total')}[$__rate_interval])`);
 }
 
-/** A resource's first renewal creates its counter. Until then it has 0, if a source would see and count one. */
+/**
+ * Renewals per minute of each resource. The counter exists only after the first renewal, so the query fills in 0, but
+ * only for resources whose renewals the exporter would see and count.
+ */
 export function renewalsPerMinute(perSecond: string): string {
   const overloaded = lookup('watching', 'reason="overloaded"');
   const sources = anyOf(

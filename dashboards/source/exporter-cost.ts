@@ -124,7 +124,9 @@ export function cost(): Section {
   };
 }
 
-/** The process families have common names: only those of exporters, whatever else the chosen jobs scrape. */
+/**
+ * Selects a process metric for exporters only. Other targets of the chosen jobs may export a metric of the same name.
+ */
 function exporterOnly(name: string): string {
   return `${maxBy(['instance'], target(name))} and on (instance) ${byBuild()}`;
 }

@@ -66,7 +66,7 @@ function targets(): PanelSource {
 
 function spots(): PanelSource {
   const shown = (name: string) => sumBy([], increaseShown(family(name)));
-  // With the reason `learned` the gauge is 0, but every lock that was found is watched.
+  // Count the reason `learned` as 1. Its gauge is 0, but all locks found so far do get change notifications.
   const watched = maxBy(['store'], `1 + ${family('watching', 'reason="learned"')} or ${family('watching')}`);
   return stat({
     title: 'Blind spots',

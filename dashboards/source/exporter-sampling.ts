@@ -10,7 +10,7 @@ const BY_STORE = ['store'] as const;
 
 /** Whether exporters see their Redis. */
 export function sampling(): Section {
-  // One sample is one change of its time: a lower bound where several samples fall between two scrapes.
+  // Count samples by the changes of their timestamp. This undercounts if several samples fall between two scrapes.
   const samples = `changes(${family('sample_timestamp_seconds')}[5m])`;
   const spent = `${samples} * avg_over_time(${family('sample_duration_seconds')}[5m])`;
   return {
@@ -83,7 +83,7 @@ export function sampling(): Section {
   };
 }
 
-/** Whether exporters hear from their clients. */
+/** The section that shows whether the events of lock clients reach the exporters. */
 export function events(): Section {
   return {
     title: 'With the lock client: are its events heard?',

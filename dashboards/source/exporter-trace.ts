@@ -6,7 +6,7 @@ import { timeline } from './panels.js';
 
 const OFF = 'The trace is off';
 
-/** State of the watch, and state and cost of the trace. */
+/** The section with the state of change notifications ("Watch"), and the state and cost of MONITOR ("Trace"). */
 export function tracing(): Section {
   const graph = { noData: OFF, width: 12 } as const;
   const state = (...more: string[]) => maxBy(['store', 'mode', 'reason'], family('tracing', ...more));

@@ -1,13 +1,16 @@
 import { keysOnce } from '../../exporter/model/across-exporters.js';
 import { buckets, type FamilyName, largestBucket } from './metrics.js';
 
-/** Labels that one line of a graph is about. */
+/** The labels of a `by (…)` clause. A graph has one line for each combination of their values. */
 export type By = readonly string[];
 
 /** Labels that identify a resource in graphs. */
 export const BY_RESOURCE = ['store', 'resource'] as const;
 
-/** Staging may use the names of production, so joins include the cluster and the namespace. */
+/**
+ * Labels that identify a resource in joins. They include cluster and namespace, as staging may reuse production's
+ * names.
+ */
 export const ONE_RESOURCE = ['cluster', 'namespace', ...BY_RESOURCE] as const;
 
 /** The union of several results, with one on each line. Of series with the same labels, the first is kept. */
@@ -26,30 +29,30 @@ export function rate(selector: string): string {
   return `rate(${selector}[$__rate_interval])`;
 }
 
-/** Additions within the rate interval: for the cells of a heatmap, whose colours are only compared with each other. */
+/** The increase within the rate interval. It suits the cells of a heatmap, where only relative values matter. */
 export function increase(selector: string): string {
   return `increase(${selector}[$__rate_interval])`;
 }
 
 /**
- * Additions since the bar before. The sum of all bars is the true number, which `increase` over the rate interval is not: that
- * interval is longer than a step, so that each addition would be in several bars.
+ * The increase since the previous bar, so that all bars add up to the true total. {@link increase} would count each
+ * increment in several bars, because the rate interval is longer than a step.
  */
 export function perBar(selector: string): string {
   return `${rate(selector)} * $__interval_ms / 1000`;
 }
 
-/** Additions within the whole time shown. */
+/** The increase over the dashboard's whole time range. */
 export function increaseShown(selector: string): string {
   return `increase(${selector}[$__range])`;
 }
 
-/** A sum, after the rate: a restart of one exporter is then no spike. */
+/** Builds `sum by (…)`. Apply it after `rate`, so that the restart of one exporter causes no spike. */
 export function sumBy(by: By, expression: string): string {
   return aggregate('sum', by, expression);
 }
 
-/** The largest, by labels. */
+/** Builds `max by (…)`. */
 export function maxBy(by: By, expression: string): string {
   return aggregate('max', by, expression);
 }
@@ -60,40 +63,41 @@ export function groupBy(by: By, expression: string): string {
 }
 
 /**
- * Deduplicates a series of a resource that several exporters sample from the same Redis. It names the labels to keep,
- * because exporters may differ in any other: Prometheus often copies all labels of a pod.
+ * Deduplicates a series that several exporters read from the same Redis. It uses `by` instead of `without`, because
+ * exporters may differ in any other label: Prometheus often copies all labels of a pod.
  */
 export function sampledOnce(selector: string): string {
   return maxBy(['cluster', 'namespace', 'job', ...BY_RESOURCE], selector);
 }
 
-/** As {@link sampledOnce} for a number of keys, of which each sidecar samples its own. */
+/** Like {@link sampledOnce}, for a count of keys. Sidecars are added up first, because each sees only its own keys. */
 export function sampledKeys(selector: string, ...labels: string[]): string {
   return keysOnce(selector, [...ONE_RESOURCE, ...labels].join(', '));
 }
 
-/**
- * A quantile over the buckets of a family. Without any observation there is no result instead of NaN: nothing
- * compares with NaN.
- */
+/** A quantile of a histogram. Without observations the quantile is NaN, which `>= 0` turns into an empty result. */
 export function quantile(q: number, name: FamilyName, by: By = [], ...more: string[]): string {
   return `histogram_quantile(${q}, ${sumBy([...by, 'le'], rate(buckets(name, ...more)))}) >= 0`;
 }
 
-/** {@link quantile} only where it sits at the largest bucket: what is true may be anything above. */
+/**
+ * {@link quantile}, but only where it reaches the largest finite bucket. The true value may then be anything higher.
+ */
 export function saturatedQuantile(q: number, name: FamilyName, by: By = [], ...more: string[]): string {
   return quantile(q, name, by, ...more).replace(/>= 0$/, `>= ${largestBucket(name)}`);
 }
 
 /**
- * A share of time. It may come out above 1, because Prometheus extrapolates rates, a new counter holds back its first
- * increments, and readers share a lock.
+ * Caps a share of time at 1. It can exceed 1 because Prometheus extrapolates rates, a new counter shows its first
+ * increments late, and the holds of a read lock overlap.
  */
 export function timeShare(expression: string): string {
   return `clamp_max(${expression}, 1)`;
 }
 
-/** A share with equal labels on both sides; no result where there was no traffic, 0 where nothing was found. */
+/**
+ * Divides `part` by `whole`, which must have the same labels. Gives 0 if `part` is absent, and nothing if `whole` is 0.
+ */
 export function share(part: string, whole: string): string {
   return `(${part}\n  or 0 * ${whole})\n/ (${whole} > 0)`;
 }

@@ -21,7 +21,10 @@ import { outcomeShare, perPoint, RULE_STEP } from './recorded-sums.js';
 import { ANY, FAILURES, LEASE_USE } from './steps.js';
 import { ofTeam, unlessOtherTeam } from './teams.js';
 
-/** Every resource is drawn, because a ranking by traffic would hide a rare lock in trouble. */
+/**
+ * Settings common to the four graphs. Each draws every resource, because a top list by traffic would hide a rarely used
+ * lock that has a problem.
+ */
 const GRAPH = { width: 6, height: 8, link: SERIES_LINK, minStep: RULE_STEP } as const;
 
 /** Queries for the rates and the P99 of each resource. */
@@ -33,13 +36,15 @@ interface Figures {
   readonly renewals: string;
   readonly noData: Readonly<Record<'calls' | 'holds', string>>;
   readonly standbys: string;
-  /** The last sentence of a description. */
+  /** The end of the panel's description, which says what time and which pods a point covers. */
   readonly scope: string;
 }
 
 const RECORDED_P99 = perPoint('max', recorded(RECORDED.leaseUseP99));
 
-/** The worst five minutes of each step, as the rules would record them. */
+/**
+ * Makes a query on raw series match the recording rules: it uses 5-minute rates, and takes the maximum of each step.
+ */
 const asRecorded = (figure: string) =>
   `max_over_time((${figure.replaceAll('$__rate_interval', '5m')})[$__interval:${RULE_STEP}])`;
 const scrapedShare = (reasons: string) =>
@@ -72,7 +77,10 @@ const FIGURES = {
   },
 } as const satisfies Record<string, Figures>;
 
-/** The four numbers as graphs by resource. Fills one row. Only scraped series can show one pod. */
+/**
+ * One row of four graphs by resource: failure rate, lease used, unlocks that returned 0, and renewals. They read either
+ * recording rules or scraped series. Only the scraped series can be filtered to one pod.
+ */
 export function fourNumbers(from: keyof typeof FIGURES): PanelSource[] {
   const figures = FIGURES[from];
   return [failures(figures), leaseUse(figures), returnedZero(), renewals(figures)];

@@ -19,7 +19,10 @@ const NO_HOT_LOCKS = 'No busy key seen. Needs the recording rules';
 const ON = `on (${ONE_LOCK.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
 
-/** Holds a minute. Fewer are those of a leader whose resource lacks that kind, which would otherwise top the table. */
+/**
+ * Minimum holds per minute for the ranking. A lock with fewer is probably a leader's whose resource is not set to
+ * `kind: leader`, and it would always top the table.
+ */
 const LEAST_HOLDS = 0.1;
 
 /** Selects the locks of {@link fullestLocks}. */
@@ -27,16 +30,19 @@ const FULLEST = 'lock=~"$fullest"';
 const BUSY_SHARE = recorded(HOT_BUSY_RULE, FULLEST);
 /** The busy share of each lock in its busiest minute. */
 const PEAK = most(BUSY_SHARE);
-/** {@link PEAK} on the right of a join. */
+/** {@link PEAK} without the dashboard's filters, for the right side of a join. */
 const ANY_PEAK = most(lookupRecorded(HOT_BUSY_RULE, FULLEST));
 const everAbove = (least: number, rule: `resource${string}`) =>
   `and ${most(lookupRecorded(rule, FULLEST))} > ${least}`;
-/** One long hold fills a minute too, but is no traffic that a split would spread. */
+/**
+ * Requires more than one hold in a minute. A single long hold also fills a minute, but splitting the key would not
+ * help.
+ */
 const MANY_HOLDS = everAbove(1, RECORDED.hotHolds);
 const CONTENDED = everAbove(0, RECORDED.hotContended);
 const SATURATED = [`${PEAK} >= ${SATURATED_BUSY}`, MANY_HOLDS, CONTENDED].join('\n');
 
-/** {@link fullestLocks} has applied the team already. */
+/** Aggregates by lock, for mutexes only. It needs no team filter, because {@link fullestLocks} has applied that. */
 const ofEachLock = (figure: string) => maxBy(BY_LOCK, onlyMutexes(figure));
 
 const KEY_TABLE = {
@@ -48,8 +54,9 @@ const KEY_TABLE = {
 const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
 
 /**
- * The ten locks that were held longest, and the ten with the fullest rush, which hardly moves the mean of a week. A week
- * can have series of many thousand locks, so they are ranked once, and not again for each column.
+ * A hidden variable that lists the locks to show: the ten that were held longest in total, and the ten with the highest
+ * peak, because a short peak hardly changes a weekly mean. A week can have series of many thousand locks, so they are
+ * ranked once here, instead of in each column's query.
  */
 export function fullestLocks(): Variable {
   const all = recorded(HOT_BUSY_RULE);
@@ -62,7 +69,7 @@ export function fullestLocks(): Variable {
   return hiddenList('fullest', 'lock', locks);
 }
 
-/** The saturated keys, which may be far down in the table if their rush was short. */
+/** A tile with the keys that were saturated. If their peak was short, the table may list them far down. */
 export function keysToSplit(): PanelSource {
   const fullest = `topk(3, ${ofEachLock(SATURATED)})`;
   return stat({

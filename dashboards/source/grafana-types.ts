@@ -101,7 +101,9 @@ export type QueryPanel =
 /** The heading over a section, with the panels of a section that is closed. */
 export type HeadingPanel = Plain<Omit<RowPanel, 'panels'>> & { readonly panels: readonly QueryPanel[] };
 
-/** An annotation: the query once as current versions of Grafana read it and once as older ones do. */
+/**
+ * An annotation. Its query appears twice: in `target` for current versions of Grafana, and in `expr` for older ones.
+ */
 export type PromAnnotation = Plain<Omit<AnnotationQuery, 'target'>> & {
   readonly target: Omit<PromTarget, 'legendFormat' | 'format' | 'instant'> & { readonly interval: string };
   readonly expr: string;

@@ -7,7 +7,7 @@ import { dueOf, leastStep, type PanelSource, type QuerySource, refId, targets } 
 interface GraphWords extends WithQueries {
   /** Areas on top of each other, for parts of a whole. */
   readonly stacked?: boolean;
-  /** Bars on top of each other, each with the additions since the one before: see `perBar`. */
+  /** Draws stacked bars, each with the increase since the previous bar. See `perBar`. */
   readonly bars?: boolean;
   /** Time between two bars: `1d`. Default: as many as stay legible. */
   readonly barEvery?: string;
@@ -23,16 +23,16 @@ interface GraphWords extends WithQueries {
 
 /** More bars than this are illegible at half the width of a small screen. */
 const BARS = 60;
-/** The legend of a narrower graph has room for one number. */
+/** Minimum width, in grid columns, at which the legend shows the last value as well as the maximum. */
 const WIDE = 8;
 
 /**
- * Lines over time, the largest first in the legend; `steps` are the only dashed lines. Where there is no value the line has a
- * gap: no traffic is not 0.
+ * Builds a time series panel, with the largest series first in the legend. Only the thresholds in `steps` are dashed.
+ * Missing values leave a gap in the line, so that "no traffic" does not look like 0.
  */
 export function timeseries(words: GraphWords): PanelSource {
   const isFilled = words.stacked || words.bars;
-  // Grafana's axis ends at 100 when all bars are 0.
+  // Bars get a small default maximum, because Grafana's axis would run to 100 when all of them are 0.
   const softMax = words.softMax ?? (words.bars ? 4 : undefined);
   const interval = words.barEvery ?? words.minStep ?? leastStep(words.queries);
   return {
@@ -65,7 +65,7 @@ export function timeseries(words: GraphWords): PanelSource {
           min: 0,
           custom: {
             ...(softMax === undefined ? {} : { axisSoftMax: softMax }),
-            // A bar has what was added before its time.
+            // Draw each bar to the left of its timestamp, because it shows the increase before that time.
             ...(words.bars ? { barAlignment: -1 } : {}),
             drawStyle: words.bars ? 'bars' : 'line',
             fillOpacity: words.bars ? 90 : isFilled ? 60 : 0,
@@ -93,8 +93,8 @@ function isByResource({ queries }: GraphWords): boolean {
 }
 
 /**
- * Grafana hashes the name of a series, so a resource has one colour in all graphs. Other lines get their colours in turn,
- * because two hashes may give the same colour.
+ * Chooses how lines are coloured. Lines of resources are coloured by a hash of their name, so that a resource has the
+ * same colour in all graphs. Other lines use the palette in order, because two hashes may give the same colour.
  */
 function lineColour(words: GraphWords) {
   if (isByResource(words)) return { mode: 'palette-classic-by-name' } as const;
@@ -122,7 +122,7 @@ function fixed(meaning: Meaning) {
   return { id: 'color', value: { mode: 'fixed', fixedColor: COLOURS[meaning] } };
 }
 
-/** Marks the line of a saturated quantile: red points on the line of the quantile. */
+/** Draws red points on a quantile's line where it has reached the largest bucket, so that its true value is unknown. */
 const SATURATED: FieldOverride = {
   matcher: { id: 'byRegexp', options: '/beyond the largest bucket/' },
   properties: [

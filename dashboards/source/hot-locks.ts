@@ -3,7 +3,7 @@ import { BY_RESOURCE, groupBy, maxBy, ONE_RESOURCE, timeShare } from './expressi
 import { family, lookup } from './metrics.js';
 import { mutexesOfTeam } from './teams.js';
 
-/** Labels of a lock in a table, and in a join. */
+/** Labels that identify a lock: `BY_LOCK` in a table, and `ONE_LOCK`, with cluster and namespace, in a join. */
 export const BY_LOCK = [...BY_RESOURCE, 'lock'] as const;
 export const ONE_LOCK = [...ONE_RESOURCE, 'lock'] as const;
 
@@ -27,15 +27,16 @@ export const ABOUT_KEYS =
   'A lock has its id instead of its key unless --publish-hot-keys covers its resource, and it was among the ten hottest for three minutes in a row.';
 
 /**
- * Adds the label `key` to a figure by {@link BY_LOCK}: a key that any exporter has published in the time shown, or else
- * the lock id with the name of the setting.
- * @param locks any series of at least the locks of the figure
- * @param window where to look for keys, if not in the time shown
+ * Adds the label `key` to a query that is grouped by {@link BY_LOCK}. Its value is the Redis key, if any exporter has
+ * published it in the dashboard's time range. Otherwise it is the lock id, with a hint at `--publish-hot-keys`.
+ * @param locks any query that has a series for each lock in `figure`
+ * @param window the range in which to look for keys. Default: the dashboard's time range
  */
 export function withKeys(figure: string, locks: string, window = '[$__range] @ end()'): string {
   const published = `last_over_time(${lookup('hot_key_info')}${window})`;
   const ids = `label_replace(${locks}, "key", "id $1 (see --publish-hot-keys)", "lock", "(.*)")`;
-  // Exporters may differ in the text of a key, and a join needs one series for each lock. Its id includes the store.
+  // The join needs one series for each lock, and exporters may publish different texts for a key, so `topk` picks one.
+  // Joining on `lock` alone is safe, because the lock id also depends on the store.
   const keys = groupBy(['lock', 'key'], `topk by (lock) (1, ${published})\nor on (lock) ${ids}`);
   return `${figure}\n* on (lock) group_left (key) ${keys}`;
 }

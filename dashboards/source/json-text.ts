@@ -1,4 +1,4 @@
-/** A line of a generated file is at most this long, as in the sources: the formatter of the repository agrees. */
+/** Maximum width of a generated line. It matches the repository's formatter, so that formatting changes nothing. */
 const LINE_WIDTH = 110;
 
 /**

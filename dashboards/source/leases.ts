@@ -12,7 +12,10 @@ import { LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
 import { everMutexesOfTeam, onlyMutexes } from './teams.js';
 
-/** As in the report, a lease should be twice as long as its holds. Both shares are bounds of buckets. */
+/**
+ * Shares of the lease from which the table advises a change. As in the `report` command, a hold should use at most half
+ * of its lease. Both values must be bucket bounds of the histogram.
+ */
 const HALF = 0.5;
 const NEARLY_ALL = 0.8;
 /** Fewer holds than this say little about their 99th percentile. */
@@ -99,7 +102,10 @@ export function leases(): PanelSource {
   });
 }
 
-/** The first case that applies. A hold that expires is often not measured, so the other holds cannot show a fit. */
+/**
+ * Builds the query of the column "Advice". The first matching case wins. A resource with expiries is never said to fit,
+ * because expired holds are often missing from the histogram.
+ */
 function advice(): string {
   const lost = `${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
   const expired = `${increaseShown(lookup(COUNTS.expired.metrics[0]))} > 0`;
@@ -113,7 +119,10 @@ function advice(): string {
   return maxBy(BY_RESOURCE, onlyMutexes(`(${cases})\nand ${ON} ${mutexes}`));
 }
 
-/** Two buckets decide this as all of them would, and a week of them is much less to read. */
+/**
+ * Selects the resources whose P99 of lease use is at least `share`. It reads only the buckets `share` and +Inf, which
+ * gives the same result as all buckets, and is much cheaper over a week.
+ */
 function usesAtLeast(share: number): string {
   return `${leaseUse(lookupRecorded(RECORDED.leaseUse, `le=~"${share}|.Inf"`))} >= ${share}`;
 }

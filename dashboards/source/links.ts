@@ -37,8 +37,9 @@ const WEB_UI = {
 };
 
 /**
- * Links to the other dashboards, which carry the variables and the time. The resource is neither carried to the detail, which
- * can't show all of them, nor away from it: an overview of one resource would look as if all were well.
+ * Builds the links to the other dashboards, which keep the variables and the time range. Links to and from the detail
+ * dashboard drop the variable `resource`: the detail cannot show All, and an overview that is still filtered to one
+ * resource could wrongly look healthy.
  */
 export function links(from: DashboardUid): readonly Link[] {
   const others = Object.entries(DASHBOARD_TITLES).filter(([uid]) => uid !== from);
@@ -59,13 +60,13 @@ export function links(from: DashboardUid): readonly Link[] {
 
 /** A link on the cells of a column, or on a number. */
 export interface CellLink {
-  /** The column. */
+  /** Name of the table column whose cells get the link. */
   readonly label: string;
   readonly title: string;
   readonly url: string;
 }
 
-/** The detail of the store and resource in a row of a table, with the other variables and the time. */
+/** Link from a table row to the detail dashboard of its resource. It keeps the other variables and the time range. */
 export const RESOURCE_LINK: CellLink = {
   label: 'resource',
   title: 'Detail of this resource',

@@ -8,7 +8,7 @@ export const COLOURS = {
   warn: '#b87d00',
   /** Not evaluated. */
   unknown: '#7b8290',
-  /** Neither good nor bad: a number, one line, and another line next to it. */
+  /** Neutral colours: `plain` for a number, `line` for a line, and `otherLine` for a second line in the same graph. */
   plain: 'text',
   line: 'blue',
   otherLine: 'purple',
@@ -23,9 +23,9 @@ export const NOTHING = {
   losses: 'Needs --trace or the lock client',
   calls: 'No calls seen. Needs the full trace or the lock client',
   sample: 'Redis is not sampled',
-  /** For series by resource, which a sampled Redis without locks does not have either. */
+  /** For panels by resource. They are also empty when Redis is sampled successfully but has no locks. */
   keys: 'No lock seen in Redis',
-  /** Locks that are only swept may still be busy. */
+  /** Says "seen", because locks that are only scanned periodically may be busy without the exporter noticing. */
   traffic: 'No traffic seen',
   renewals: 'No renewal seen',
   holds: 'No hold was measured',
@@ -34,7 +34,7 @@ export const NOTHING = {
   client: 'Needs the lock client',
 } as const;
 
-/** Meanings from a value on; `plain` below the first step. */
+/** Colour thresholds: each meaning applies from its value upwards. Values below the first step are `plain`. */
 export type Steps = readonly (readonly [from: number, meaning: Meaning])[];
 
 // Grafana's own files have null for the lowest step; the published type says number.

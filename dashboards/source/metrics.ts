@@ -1,7 +1,9 @@
 import { CATALOGUE } from '../../exporter/metrics/catalogue/catalogue.js';
 import { type FamilySpec, METRIC_PREFIX } from '../../exporter/metrics/catalogue/spec.js';
 
-/** A family of ours without its prefix. A name that is not in the catalogue stops the generator. */
+/**
+ * The name of one of our metrics, without `redis_lock_`. A name that is not in the catalogue makes the generator throw.
+ */
 export type FamilyName = string;
 
 /** Labels that identify a scrape target. A target without the label `cluster` or `namespace` fits `.*` as well. */
@@ -12,14 +14,17 @@ function matchersOf(labels: readonly string[]): string[] {
 }
 
 /**
- * A selector of one family with a matcher for each variable that it has a label for: the target's always, `store`
- * and `resource` where the family is labelled so. `more` are further matchers.
+ * Builds the selector of a metric, filtered by the dashboard's variables: always by those in `TARGET`, and by `store`
+ * and `resource` if the metric has these labels. `more` are further matchers.
  */
 export function family(name: FamilyName, ...more: string[]): string {
   return selector(METRIC_PREFIX + name, specOf(name).labels, more);
 }
 
-/** A family on the right of a join. It needs no variables, because the left side has them. */
+/**
+ * Builds a selector without the dashboard's variables, for the right side of a join whose left side is already
+ * filtered.
+ */
 export function lookup(name: FamilyName, ...more: string[]): string {
   return specOf(name).name + (more.length > 0 ? `{${more.join(',')}}` : '');
 }
@@ -44,7 +49,7 @@ export function target(name: string, ...more: string[]): string {
   return selector(name, [], more);
 }
 
-/** A selector of a recording rule, which has no instance. A test holds the name against the rules. */
+/** Builds the selector of a recording rule, which has no label `instance`. A test checks that the rule exists. */
 export function recorded(name: `resource${string}`, ...more: string[]): string {
   return `${name}{${[...matchersOf(['job', 'cluster', 'namespace', 'store', 'resource']), ...more].join(',')}}`;
 }
@@ -55,9 +60,8 @@ export function lookupRecorded(name: `resource${string}`, ...more: string[]): st
 }
 
 /**
- * Firing alerts of this project. Not every alert has an instance, a store or a resource, and one that lacks the
- * label must still be seen when the variable is narrowed down: the empty alternative matches what is missing. `more` are further
- * matchers.
+ * Selects this project's firing alerts. Each matcher ends in `|`, so that it also matches a missing label. An alert
+ * without an instance, store or resource thus stays visible when the user filters by one. `more` are further matchers.
  */
 export function alerts(...more: string[]): string {
   const own = ['alertname=~"RedisLock.*"', 'alertstate="firing"', 'cluster=~"$cluster|"'];

@@ -21,7 +21,10 @@ import {
 import { table } from './table-panel.js';
 import { ofTeam, unlessOtherTeam } from './teams.js';
 
-/** The entry dashboard: is it healthy, which resource, since when, and what now? Then the four numbers, and one table. */
+/**
+ * The entry dashboard. It shows whether locks are healthy, which resource is not, since when, and what to do. Below
+ * that are four graphs of the key figures, and a table of all resources.
+ */
 export function overview(): DashboardSource {
   return {
     uid: 'redis-lock-overview',

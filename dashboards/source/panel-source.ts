@@ -3,22 +3,29 @@ import type { DashboardUid } from './links.js';
 import type { Meaning } from './meaning.js';
 
 /**
- * When a query must give data. `alive`: whenever an exporter is scraped; `load`: once clients take locks; `trouble`:
- * only in a state that the demo does not always show; `minutes`: after
- * a few full minutes of load; `daily`: with the daily recording rules; `weeks`: when there is data of the week before.
+ * The condition under which a query must return data:
+ * - `alive`: whenever an exporter is scraped.
+ * - `load`: once clients take locks.
+ * - `trouble`: only during a problem, which the demo does not always have.
+ * - `minutes`: after a few full minutes of load.
+ * - `daily`: with the daily recording rules.
+ * - `weeks`: when there is data from the week before.
  */
 export type Due = 'alive' | 'load' | 'trouble' | 'minutes' | 'daily' | 'weeks';
 
 /** One query of a panel. */
 export interface QuerySource {
   readonly expr: string;
-  /** How its lines are called: `{{store}} {{resource}}`. */
+  /** Legend format of its lines, such as `{{store}} {{resource}}`. */
   readonly legend?: string;
-  /** Default `load`. */
+  /** When the query must return data. Default `load`. */
   readonly due?: Due;
   /** Colour of its lines in a graph. Default: that of the graph. */
   readonly meaning?: Meaning;
-  /** For a gauge over time: the value of each step that is drawn. Default `max`. `last` suits one that only rises in an incident. */
+  /**
+   * For a gauge in a graph: which of the values within a step is drawn. Default `max`. `last` suits a gauge that keeps
+   * rising during an incident.
+   */
   readonly drawn?: 'min' | 'max' | 'last';
 }
 
@@ -29,9 +36,9 @@ export interface PanelWords {
   readonly description: string;
   /** Shown instead of "No data". */
   readonly noData: string;
-  /** Columns of 24. */
+  /** Width in columns of Grafana's grid, which has 24. */
   readonly width: number;
-  /** Rows of the grid; default by kind. */
+  /** Height in rows of the grid. The default depends on the panel type. */
   readonly height?: number;
 }
 
@@ -40,7 +47,7 @@ export interface PanelSource {
   readonly width: number;
   readonly height: number;
   readonly panel: WithoutPosition<QueryPanel>;
-  /** By reference id of the query. */
+  /** When each query must return data, by its `refId`. */
   readonly due: ReadonlyMap<string, Due>;
 }
 
@@ -63,24 +70,27 @@ export interface DashboardSource {
   /** Start of the default time range, such as `now-6h`. */
   readonly from: string;
   readonly refresh: string;
-  /** Beside the variables that all dashboards have. */
+  /** Hidden variables of this dashboard, in addition to the variables that all dashboards have. */
   readonly hiddenVariables?: readonly Variable[];
   readonly sections: readonly Section[];
 }
 
-/** The data source of everything: the variable, so that a dashboard works with any Prometheus and can switch. */
+/** The data source of all queries. It refers to a variable, so that the user can choose any Prometheus. */
 export const DATA_SOURCE = { type: 'prometheus', uid: `\${datasource}` } as const;
 
-/** How a query is asked: over time, or once for now. */
+/** Whether a query is an instant or a range query, and the format of its result. */
 export interface Asking {
   readonly instant: boolean;
   readonly format: PromTarget['format'];
 }
 
-/** Distance of the values of which a graph takes the worst. It is the longest scrape interval that the manual allows. */
+/** Subquery resolution for {@link worstOfStep}. It equals the longest scrape interval that our documentation allows. */
 const FINE_STEP = '30s';
 
-/** Whether a query reads all samples since the point before. Any other would skip short incidents in a long time range. */
+/**
+ * Whether a query reads all samples since the graph's previous point. If not, it can skip short incidents when zoomed
+ * out.
+ */
 function coversStep(expr: string): boolean {
   return /\$__(rate_)?interval/.test(expr);
 }
@@ -90,7 +100,7 @@ function worstOfStep(expr: string, worst: 'min' | 'max'): string {
   return `${worst}_over_time((${expr})[$__interval:${FINE_STEP}])`;
 }
 
-/** The least step of a graph, so that no step of {@link worstOfStep} is empty. */
+/** The minimum step of a graph, so that each range of {@link worstOfStep} contains at least one value. */
 export function leastStep(queries: readonly QuerySource[]): string | undefined {
   return queries.every(({ expr }) => coversStep(expr)) ? undefined : FINE_STEP;
 }

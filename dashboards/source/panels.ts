@@ -43,7 +43,7 @@ interface TimelineWords extends WithQueries {
   readonly words: Words;
   /** Least time between two points. */
   readonly minStep?: string;
-  /** For a low panel, whose bars have their own words. */
+  /** Hides the legend, for a panel of little height whose bars are already labelled. */
   readonly hidesLegend?: true;
 }
 

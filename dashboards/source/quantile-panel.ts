@@ -7,7 +7,7 @@ import type { PanelSource, PanelWords } from './panel-source.js';
 export const FROM_BUCKETS =
   'A P99 in seconds lies near the upper bound of its bucket, so the true value can be much lower. The web UI has the exact longest hold.';
 
-/** Median and 99th percentile, with red points where the latter is saturated. */
+/** A graph of the median and the P99. Red points mark where the P99 has reached the histogram's largest bucket. */
 export function quantiles(
   title: string,
   name: FamilyName,

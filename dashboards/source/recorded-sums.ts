@@ -1,9 +1,10 @@
-// Figures from the recording rules. They cost the same for any number of pods, and `Instance` does not change them.
+// Queries on the recording rules. The rules have already summed over all pods, so these queries cost the same for any
+// number of pods, and the dashboard's variable `Instance` does not affect them.
 
 import { RECORDED } from '../../exporter/model/across-exporters.js';
 import { recorded } from './metrics.js';
 
-/** Distance of the points that {@link total} adds up. A fixed one makes the sum independent of how often rules run. */
+/** Subquery step of {@link total}. A fixed step makes the sum independent of how often the rules are evaluated. */
 export const TOTAL_STEP_S = 30;
 
 /** The least step of a graph with {@link perPoint}. Prometheus evaluates rules once a minute by default. */

@@ -25,7 +25,7 @@ import { stat } from './stat-panel.js';
 import { lossTiles, nextStepTile, redisTile, verdictTile } from './state-tiles.js';
 import { ANY, BUSY } from './steps.js';
 
-/** From the best source to the weakest. */
+/** The ways in which a resource can be monitored, with their display names, from the most informative to the least. */
 const SOURCES = [
   ['client', 'Lock client'],
   ['trace_always', 'Full trace'],
@@ -153,7 +153,7 @@ function busy(): PanelSource {
 }
 
 function ends(): PanelSource {
-  // A sidecar sees too few ends for a rate.
+  // Use only exporters that scan the whole Redis. A sidecar sees too few releases and expiries there for a rate.
   const seen = (name: FamilyName) =>
     sumBy([], sampledOnce(`${rate(family(name))} and on (instance) ${lookup('store_info', 'mode="sweep"')}`));
   return timeseries({
@@ -210,7 +210,7 @@ function attemptsByOutcome(): PanelSource {
 }
 
 function keysAndWaiters(): PanelSource {
-  // Sidecars sample at different times, so two of them may count the same hot key.
+  // Prefer the central exporter's count. Sidecars sample at different times, so their sum may count a busy key twice.
   const swept = maxBy(ONE_RESOURCE, `${family('keys')} unless on (${AT_EXPORTER}) ${PARTIAL}`);
   return timeseries({
     title: 'Held, stuck and waiting',

@@ -53,7 +53,7 @@ export function waiting(): Section {
   };
 }
 
-/** How long it is held, and how near that comes to the lease. */
+/** Panels about hold times, and how close they come to the lease. */
 export function holding(): Section {
   return {
     title: '$resource: how long it is held',
@@ -84,7 +84,11 @@ export function holding(): Section {
   };
 }
 
-/** The pod of a nightly job is gone by now, and an idle pod still shows an old hold. */
+/**
+ * The share of its lease that each resource's latest hold used. It looks back over the whole time range, because the
+ * pod of a nightly job may be gone. It picks the exporter with the latest grant, because an idle pod still shows an old
+ * hold.
+ */
 function lastHold(): string {
   const last = (name: FamilyName) => `last_over_time(${family(name)}[$__range])`;
   const grants = `(${last('last_acquired_timestamp_seconds')} and ${last('last_hold_lease_ratio')})`;

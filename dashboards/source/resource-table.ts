@@ -91,7 +91,7 @@ function ofNow(): Column[] {
   ];
 }
 
-/** Whether a loss would page. A "No" that is intended is grey. */
+/** The column that says whether a lost lock would page. "No" is grey if the resource's settings ask for no page. */
 export function paging(): Column {
   return {
     title: 'Loss pages',

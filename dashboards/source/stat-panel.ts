@@ -12,7 +12,7 @@ interface StatWords extends WithQueries {
   readonly textPx?: number;
 }
 
-/** One number, or one per query, as of now. It has the colour of its meaning, or none when it is neither good nor bad. */
+/** Builds a stat panel with the current value of each query. A value is coloured only if `steps` or `words` say so. */
 export function stat(words: StatWords): PanelSource {
   const hasNames = words.lists || (words.queries.length > 1 && !words.sentences);
   return {
@@ -41,9 +41,9 @@ export function stat(words: StatWords): PanelSource {
 }
 
 /**
- * Gives a tile that lists trouble the line "Seen: 0", but only where `measured` has a series. An empty tile then means
- * that nothing is known.
- * @param label the one that names a line
+ * Adds the fallback line "Seen: 0" to a query that lists problems, but only if `measured` has a series. The tile can
+ * then distinguish "no problem seen" from "not measured", in which case it is empty.
+ * @param label the label that the legend uses as the name of a line
  */
 export function orNoneSeen(lines: string, label: string, measured: string): string {
   return `${lines}\nor on () label_replace(0 * group(${measured}), "${label}", "Seen", "", "")`;

@@ -12,13 +12,15 @@ import { ANY } from './steps.js';
 import { ofTeam, unlessOtherRecordedTeam, unlessOtherTeam } from './teams.js';
 import { CAUSES, NEXT_STEPS, NO_VERDICT, VERDICTS, verdict } from './verdict.js';
 
-/** More lines do not fit into a tile. The table has all resources. */
+/** The most lines that fit into a tile. The overview's table lists all resources. */
 const LINES = 3;
 const LIST = { lists: true, textPx: 15, link: SERIES_LINK } as const;
 
 const NOT_KNOWN = 'Not known';
 
-/** One exporter that reads a Redis is enough. One that is starting knows nothing yet. */
+/**
+ * Labels that identify one Redis. It counts as up if any exporter can read it; exporters that are starting are ignored.
+ */
 const ONE_STORE = ['cluster', 'namespace', 'store'];
 const UP = family('up', 'reason!="starting"');
 const NO_LOGIN = 'no_auth|no_permission';
@@ -55,7 +57,7 @@ export function troubleTile(): PanelSource {
   });
 }
 
-/** A Redis that is down comes before any status, because it causes losses and failed calls. */
+/** The tile with advice. If a Redis is down, that is listed first, because it causes losses and failed calls. */
 export function nextStepTile(width: number): PanelSource {
   const down = `${maxBy(ONE_STORE, family('up', `reason!~"starting|${NO_LOGIN}"`))} == 0`;
   return stat({
@@ -137,7 +139,10 @@ export function callsTile(): PanelSource {
   });
 }
 
-/** The worst status of the locks and of Redis in each step. The hundreds of a rank are its level. */
+/**
+ * A timeline of the worst status of the locks and of Redis in each step. The status of the locks is a numeric rank,
+ * which is rounded down to a multiple of 100 to get one of the `LEVELS`.
+ */
 export function sinceWhen(): PanelSource {
   const rank = maxBy([], unlessOtherRecordedTeam(perPoint('max', recorded(VERDICT_RULE))));
   const level = (name: keyof typeof LEVELS) => String(LEVELS[name]);

@@ -1,11 +1,15 @@
 import type { Meaning, Steps } from './meaning.js';
 
-/** An event that should not happen. Between 0 and 1, because increase() extrapolates and rarely gives whole numbers. */
+/**
+ * Colour threshold for events that should never happen. It is 0.5 instead of 1, because `increase()` extrapolates and
+ * rarely gives whole numbers.
+ */
 export const ANY = (meaning: Meaning): Steps => [[0.5, meaning]];
 
 /**
- * Hold time against the lease: a fifth of the lease is the margin for one pause or slow call. Not 1, which is where a
- * lock ends that expired: a quantile of those may come out slightly above.
+ * Colour thresholds for hold time divided by lease. 0.8 leaves a fifth of the lease for one pause or slow call. Red
+ * begins just above 1, because an expired lock is measured as exactly 1, and a quantile of expired locks can be
+ * slightly higher.
  */
 export const LEASE_USE: Steps = [
   [0.8, 'warn'],

@@ -18,14 +18,16 @@ export interface Column extends QuerySource {
   readonly decimals?: number;
   readonly steps?: Steps;
   readonly words?: Words;
-  /** Below the first step. Default: plain. */
+  /**
+   * Colour of values below the first threshold in `steps`. Default: `plain`, or `unknown` if the column has `words`.
+   */
   readonly base?: Meaning;
 }
 
 interface TableWords extends PanelWords {
-  /** Labels that name a row, in their order; what the queries sum by. */
+  /** The labels that identify a row, in column order. The queries must aggregate by these labels. */
   readonly rows: readonly string[];
-  /** Labels that only join the columns, or that links read. */
+  /** Labels that are not displayed, because they are needed only to join the queries or to build links. */
   readonly hidden?: readonly string[];
   readonly columns: readonly Column[];
   /** Rows are sorted by this many of the first columns, largest first. Default: 1. */
@@ -35,7 +37,7 @@ interface TableWords extends PanelWords {
   readonly links?: readonly CellLink[];
 }
 
-/** Narrower columns cut off their numbers. With Grafana's default of 150 the last ones are out of sight on a small screen. */
+/** Minimum column width. Less would cut off numbers, and Grafana's default of 150 pushes columns off a small screen. */
 const COLUMN_PX = 60;
 
 /** A table as of now, joined from one query for each column. */
@@ -81,7 +83,9 @@ export function table(words: TableWords): PanelSource {
   };
 }
 
-/** The values of query B come in a field "Value #B"; with one query it is "Value". */
+/**
+ * Orders the columns and gives them their titles. Grafana calls query B's column "Value #B", and a lone one "Value".
+ */
 function organised({ rows, columns }: TableWords) {
   const fields = columns.map((_, index) => (columns.length === 1 ? 'Value' : `Value #${refId(index)}`));
   return {
@@ -100,7 +104,7 @@ function columnOverride(column: Column): FieldOverride {
     matcher: { id: 'byName', options: column.title },
     properties: [
       { id: 'unit', value: column.unit },
-      // The text for "no rows at all" would fill every empty cell.
+      // Show a dash in an empty cell. Otherwise it would show `noData`, the text that is meant for an empty table.
       { id: 'noValue', value: '–' },
       ...decimals,
       ...(column.words ? [{ id: 'custom.align', value: 'left' }] : []),
@@ -122,7 +126,7 @@ function widthOverrides(widths: TableWords['widths'] = {}): FieldOverride[] {
   }));
 }
 
-/** Grafana has renamed this option, and ignores the name that it does not know. */
+/** Hides a column. The option's name depends on the version of Grafana, so both are set; the unknown one is ignored. */
 function hiddenOverride(label: string): FieldOverride {
   const properties = ['custom.hidden', 'custom.hideFrom.viz'].map((id) => ({ id, value: true }));
   return { matcher: { id: 'byName', options: label }, properties };

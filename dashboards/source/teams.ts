@@ -2,14 +2,18 @@ import { RECORDED } from '../../exporter/model/across-exporters.js';
 import { ONE_RESOURCE } from './expressions.js';
 import { lookup, lookupRecorded } from './metrics.js';
 
-// Only `resource_info` has the label `team`, so the variable filters by a join. Its All also matches resources without one.
+// Filters queries by the dashboard's variable `team`. The lock metrics have no such label, so each filter joins
+// `resource_info`, which does. The value All also matches resources without a team.
 
 const ON = `on (${ONE_RESOURCE.join(', ')})`;
 const TEAM = 'team=~"$team"';
 const CHOSEN = lookup('resource_info', TEAM);
 const BY_DESIGN = 'kind!~"mutex|try"';
 
-/** The resources of the whole time shown, because a job's resource may be gone by now, or between two points of a graph. */
+/**
+ * Selects the resources that existed at any time in the dashboard's range. The resource of a short job may be gone by
+ * now, or may have existed only between two points of a graph.
+ */
 const ever = (...matchers: string[]) =>
   `last_over_time(${lookupRecorded(RECORDED.resources, ...matchers)}[$__range] @ end())`;
 
@@ -18,22 +22,32 @@ export function ofTeam(series: string): string {
   return `${series}\nand ${ON} ${ever(TEAM)}`;
 }
 
-/** {@link ofTeam} for scraped series and for trouble, which stay in sight where no exporter says whose they are. */
+/**
+ * Like {@link ofTeam}, but keeps a series whose resource has no `resource_info` now. It is used for scraped series and
+ * for problems, which must stay visible even if no exporter says which team they belong to.
+ */
 export function unlessOtherTeam(series: string): string {
   return `${series}\nunless ${ON} (${lookup('resource_info')} unless ${ON} ${CHOSEN})`;
 }
 
-/** {@link unlessOtherTeam} from the rule, for queries with thousands of points. */
+/**
+ * Like {@link unlessOtherTeam}, but joins the recording rule, which is cheaper for queries with thousands of points.
+ */
 export function unlessOtherRecordedTeam(series: string): string {
   return `${series}\nunless ${ON} (${RECORDED.resources} unless ${ON} ${lookupRecorded(RECORDED.resources, TEAM)})`;
 }
 
-/** {@link ofTeam} without leaders and throttles, whose keys are meant to stay. It reads the resources of now. */
+/**
+ * Like {@link ofTeam}, but only for resources that are mutexes now. Leaders and throttles hold their keys by design.
+ */
 export function mutexesOfTeam(series: string): string {
   return `${series}\nand ${ON} ${lookup('resource_info', TEAM, 'kind=~"mutex|try"')}`;
 }
 
-/** The same for the time shown. A leader is taken for a mutex until its use shows, so today's kind counts, or any once it is gone. */
+/**
+ * Like {@link mutexesOfTeam}, for the whole time range. A resource's current kind decides, because the exporter treats
+ * a leader as a mutex until it recognises the pattern. A resource that is gone is left out if it ever had another kind.
+ */
 export function everMutexesOfTeam(series: string): string {
   return `${ofTeam(series)}\nunless ${ON} (${ever(BY_DESIGN)} unless ignoring (kind) ${lookupRecorded(RECORDED.resources, 'kind=~"mutex|try"')})`;
 }

@@ -3,15 +3,15 @@ import type { Variable } from './grafana-types.js';
 import type { DashboardUid } from './links.js';
 import { DATA_SOURCE } from './panel-source.js';
 
-/** Always there while an exporter is scraped, also before any lock was taken. */
+/** The metric from which the exporters are listed. Every exporter has it, even before any lock was taken. */
 const ALIVE = 'redis_lock_exporter_build_info';
 const STORES = 'redis_lock_store_info';
-/** Every resource has it. */
+/** The metric from which teams and resources are listed. Every resource has a series of it. */
 const OWNERS = 'redis_lock_resource_info';
 
 const EDITOR = 'PrometheusVariableQueryEditor-VariableQuery';
 
-/** Each narrows down those after it. */
+/** The filter variables, in order. The choice in each one limits the options of those after it. */
 const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'team', 'resource'] as const;
 
 type Name = (typeof CHAIN)[number];
@@ -27,7 +27,10 @@ const DESCRIPTIONS: Readonly<Record<Name, string>> = {
   resource: 'Class of locks.',
 };
 
-/** The variables, the same on every dashboard, so that links can carry them. Only the detail begins with one resource. */
+/**
+ * Builds the variables. They are the same on every dashboard, so that links can pass them on. The only difference is
+ * that `resource` has no All on the detail dashboard.
+ */
 export function variables(uid: DashboardUid): readonly Variable[] {
   const chain = CHAIN.map(queryVariable).map((variable) =>
     variable.name === 'resource' && uid === 'redis-lock-resource' ? withoutAll(variable) : variable,
@@ -35,7 +38,10 @@ export function variables(uid: DashboardUid): readonly Variable[] {
   return [dataSourceVariable(), ...chain, webUiVariable()];
 }
 
-/** The values of a label in the result of a query, for the panels of one dashboard. Nobody chooses it, and no link carries it. */
+/**
+ * Builds a hidden variable with all values of `label` in a query's result. Users cannot set it, and links do not pass
+ * it.
+ */
 export function hiddenList(name: string, label: string, expr: string): Variable {
   // Grafana recognises query_result() only on one line.
   const query = `query_result(${groupBy([label], expr).replace(/\s*\n\s*/g, ' ')})`;
@@ -55,7 +61,10 @@ export function hiddenList(name: string, label: string, expr: string): Variable 
   };
 }
 
-/** Prometheus does not know this address. The `dashboards` command and the chart replace the default. */
+/**
+ * A text box for the URL of the exporter's web UI, which cannot be queried from Prometheus. The `dashboards` command
+ * and the Helm chart replace the default.
+ */
 function webUiVariable(): Variable {
   const address = 'http://127.0.0.1:9723';
   const current = { selected: true, text: address, value: address };
@@ -72,7 +81,10 @@ function webUiVariable(): Variable {
   };
 }
 
-/** Grafana begins with the first value. Several can still be chosen, which is also what makes it escape a value. */
+/**
+ * Removes the option All, so that Grafana selects the first value. The variable stays multi-value, because only then
+ * does Grafana escape its values for a regular expression.
+ */
 function withoutAll({ allValue: _, current: __, ...variable }: Variable): Variable {
   return { ...variable, includeAll: false };
 }
@@ -97,8 +109,8 @@ function dataSourceVariable(): Variable {
 }
 
 /**
- * Several values and All, which is `.*` and not a list of every name. Grafana's data source writes chosen values as
- * a regular expression with their special characters escaped, for both levels: PromQL's string and the expression.
+ * Builds a multi-value variable, whose All is `.*` instead of a list of every name. Grafana's data source writes the
+ * chosen values as a regular expression, and escapes special characters for both that expression and the PromQL string.
  */
 function queryVariable(name: Name): Variable {
   return {

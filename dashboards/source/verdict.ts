@@ -1,3 +1,6 @@
+// The status ("verdict") that the dashboards show. Its metrics have a rank as their value: each reason for a status,
+// such as a lost lock, has its own rank, and a higher one is more urgent.
+
 import { CURRENT_RULES } from '../../exporter/model/across-exporters.js';
 import {
   LEVELS,
@@ -21,7 +24,7 @@ export const NO_VERDICT = `Not known: ${NOTHING.exporter.toLowerCase()} for thes
 export const VERDICTS: Words = Object.fromEntries(
   ROWS.map(({ rank, text }) => [rank, [text, meaningOf(rank)]]),
 );
-/** Beside the status, a resource needs only the reason. */
+/** Like {@link VERDICTS}, without prefixes such as "Unsafe: ", for the tile next to the one that shows the status. */
 export const CAUSES: Words = Object.fromEntries(
   ROWS.map(({ rank, text }) => [
     rank,
@@ -45,9 +48,10 @@ function meaningOf(rank: number): Meaning {
 }
 
 /**
- * The rank of the most urgent reason. The rule joins all exporters. Their gauges add the trouble that is newer than its last
- * evaluation, and stand in while the rules are missing, when nothing is called safe.
- * @param by no labels for the verdict on everything, which includes reasons that name no resource
+ * Queries the rank of the most urgent reason. The main input is the recording rule, which combines all exporters. The
+ * exporters' own gauges add problems that are newer than its last evaluation. They are also the fallback if the rules
+ * are missing, but then the status is never "safe".
+ * @param by labels to group by. Pass none for the overall status, which includes reasons that name no resource
  */
 export function verdict(by: By): string {
   const { unsafe_earlier: earlier, no_rules: noRules } = PROMETHEUS_REASONS;
