@@ -5,7 +5,7 @@ import { plainText } from './plain.js';
 
 type Rows = readonly ResourceFigures[];
 
-/** One labelled figure beside the verdict. */
+/** One labelled figure in the summary of all resources, such as "expired: 3". */
 export interface Figure {
   readonly label: string;
   /** Undefined if it is not measured in any resource. */
@@ -22,7 +22,7 @@ const COUNTS = [
 ] as const;
 const NAMED = 3;
 
-/** The figures beside every verdict. No threshold or guess may hide one of them. */
+/** Computes the totals shown with the overall status. All are always returned, so that no heuristic can hide one. */
 export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]> {
   const figure = (label: string, value: string, { length }: readonly unknown[], where: string[]): Figure => {
     const gaps =

@@ -1,3 +1,7 @@
+// Orders a lock's timeline by the clock of each Redis server. An entry is either an event, such as a grant, or a
+// finding: a problem that the exporter detected, such as two holders at once. Entries without a Redis timestamp get an
+// estimate.
+
 import { EVENT_KINDS } from '../../contract/wire/event.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
@@ -44,7 +48,10 @@ export function isFinding({ kind }: TimelineEntry): boolean {
   return kind !== 'expired' && !EVENT_KINDS.some((eventKind) => eventKind === kind);
 }
 
-/** Undefined for an entry with a Redis timestamp, because the timestamp could come from any server. */
+/**
+ * Infers an entry's server from another entry of the same hold. Returns undefined if the entry has a Redis timestamp,
+ * because that timestamp could come from another server's clock.
+ */
 function serverOfHold(
   { owner, serverUs }: TimelineEntry,
   entries: readonly TimelineEntry[],
@@ -53,7 +60,7 @@ function serverOfHold(
   return entries.find((one) => one.owner === owner && one.serverId !== undefined)?.serverId;
 }
 
-/** @param known entries of the server whose clock is used */
+/** Gives each entry a server time, and sorts by it. @param known entries of the server whose clock is used */
 function sortByTime(entries: readonly TimelineEntry[], known: readonly TimelineEntry[]): TimedEntry[] {
   const timed = entries.map((entry) => {
     const us = entry.serverUs ?? entry.settledUs;
@@ -84,11 +91,14 @@ function timeInHold(entry: TimelineEntry, known: readonly TimelineEntry[]): numb
   return grant.serverUs + (hasClockJumped ? spanMs : sinceMs) * US_PER_MS;
 }
 
-/** A finding gets no server time if the nearest event is further away, whether really or through clock skew. */
+/**
+ * A finding's server time is estimated only from an event whose wall time is this close. Clock skew counts as distance.
+ */
 const MAX_APART_MS = 60_000;
 
 /**
- * Maps wall time to server time by the nearest event that has both: from the same client, or from any for a finding.
+ * Converts an entry's wall time to server time, using the offset of the nearest event that has both times. That event
+ * must come from the same client, unless the entry is a finding.
  */
 function mapWallTime(entry: TimelineEntry, known: readonly TimelineEntry[]): number | undefined {
   const apartMs = ({ atMs }: TimelineEntry) => Math.abs(atMs - entry.atMs);

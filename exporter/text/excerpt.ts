@@ -7,10 +7,13 @@ import type { ShownTimeline } from './timeline.js';
 /** A timeline of up to this many entries fits on a screen or two. */
 const BRIEF_ENTRIES = 30;
 const HOLDS = { before: 1, after: 4, latest: 3 } as const;
-/** Entries from the end of each hold, and of those that belong to no hold. */
+/** How many of each hold's last entries are kept. The same limit applies to the entries that belong to no hold. */
 const LAST_ENTRIES = 6;
 
-/** Shortens a long timeline to its latest holds, and those around the latest that ended badly. */
+/**
+ * Shortens a long timeline. It keeps the latest holds, and the neighbours of the last hold that expired or had a
+ * problem.
+ */
 export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
   const { entries: all } = timeline;
   if (all.length <= BRIEF_ENTRIES) return timeline;

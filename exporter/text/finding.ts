@@ -1,3 +1,5 @@
+// Describes a finding in words. A finding is the record of one lock that expired, was lost or had two holders.
+
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
@@ -9,10 +11,10 @@ import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
 import { libraryText, partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, plainText } from './plain.js';
 
-/** The first facts, which say who it was and what to change. */
+/** Labels of the facts that form a finding's summary: what happened, to which holder, and what to do. */
 export const SUMMARY_LABELS = ['What', 'Key', 'Holder', 'Meaning', 'What to do', 'Alert'];
 
-/** The known facts of a finding, each with a label. The command and the page show the same. */
+/** Returns the known facts of a finding, each with a label. The CLI and the web UI both use it. */
 export function findingFacts(
   finding: ShownFinding & { readonly paging?: FindingPaging },
   nowMs: number,
@@ -104,7 +106,8 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
       ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
       : `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
-    // Once the holder has come back, a closed connection was somebody else's.
+    // Omit the evidence from connections once the loss is proven. The holder was alive, so a closed one was somebody
+    // else's.
     Connections: finding.provenBy ? undefined : finding.connections && CONNECTIONS[finding.connections],
   };
 }
@@ -190,7 +193,7 @@ function meaningText(finding: ShownFinding): string {
   return `${unknown}; ${trace ? 'the trace did not wait long enough to say which' : 'Redis cannot say which'}`;
 }
 
-/** The party with its digest, by which the timeline names it. */
+/** Names a holder, followed by its short token digest, so that the user can find it in the timeline. */
 function sideText(party: Partial<Party> | null): string {
   const [text, owner] = [partyText(party), shortOwner(party?.owner).trim()];
   return text === owner || owner === '' ? text : `${text} (${owner})`;

@@ -8,7 +8,7 @@ export const USE_WORDS: Readonly<Record<Use, string>> = {
   marker: 'a job’s marker',
 };
 
-/** The locks with fixed names, as the web UI and `report` list them. */
+/** The locks whose keys contain no id, such as `lock:payroll`, as the web UI and `report` list them. */
 export interface FixedNames {
   readonly locks: readonly (FixedName & Pick<ResourceFigures, 'store' | 'resource'>)[];
   /** Number of locks beyond the limit. */
@@ -17,7 +17,10 @@ export interface FixedNames {
   readonly setting: readonly string[];
 }
 
-/** @param all the resources whose names a new one must not take */
+/**
+ * Lists the keys without an id in the `chosen` resources, and suggests settings that give each key its own resource.
+ * @param all all existing resources, whose names the suggestions must avoid
+ */
 export function listFixedNames(
   chosen: readonly ResourceFigures[],
   all: readonly ResourceFigures[],
@@ -38,7 +41,7 @@ export function listFixedNames(
   };
 }
 
-/** The sentences above the setting. */
+/** The explanation that is printed above the suggested settings. */
 export function namingAdvice({ setting }: FixedNames): string[] {
   return [
     'Keys without an id share the figures and alerts of one resource.',

@@ -10,7 +10,7 @@ export interface HoldBar {
   readonly grantUs: number;
   /** When Redis last confirmed that the holder owned the lock. */
   ownUs: number;
-  /** When the lease ended, or the lock is known to have been gone before that. Infinite for a lock without a lease. */
+  /** When the lease ended, or an earlier time at which the lock was found gone. Infinite for a lock without a lease. */
   leaseEndUs: number;
   /** The lock disappeared before its lease ended, at some time after `ownUs`. */
   isGoneEarly: boolean;
@@ -53,14 +53,20 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
   return bars;
 }
 
-/** The fields of a finding that name its hold, and say until when its holder was alive. */
+/**
+ * The fields of a finding (the record of a lost or expired lock) that identify its hold, and say until when its holder
+ * was alive.
+ */
 export interface HoldEvidence {
   readonly holder: Pick<Party, 'owner' | 'grantUs'>;
   readonly suspectFromUs: number | null;
   readonly holderAliveUs?: number;
 }
 
-/** The hold that a finding is about. The time decides, because some libraries use one token for many holds. */
+/**
+ * Finds the hold that a finding is about. Some libraries reuse a token, so among holds with the same token it takes the
+ * last one granted before `suspectFromUs`.
+ */
 export function barAbout(
   bars: readonly HoldBar[],
   { holder, suspectFromUs }: HoldEvidence,
@@ -70,17 +76,23 @@ export function barAbout(
   return own.findLast(({ grantUs }) => grantUs < (suspectFromUs ?? Infinity));
 }
 
-/** The holder that entries are about. An entry that was seen in Redis has the library as its `app`. */
+/**
+ * Identifies the holder from a hold's entries. `app` is used only from a client's report: otherwise it names the
+ * library.
+ */
 export function holderOf(entries: readonly TimelineEntry[]): Partial<Party> {
   const { owner, app, instance, source } = entries[0] ?? {};
   if (source === undefined || source === 'client') return { owner, app, instance };
-  // A name may be found only after the grant.
+  // Prefer the latest entry with a name, because the exporter may learn the holder's name only after the grant.
   const { ownerInfo } =
     entries.findLast((entry) => entry.ownerInfo?.name) ?? entries.find((entry) => entry.ownerInfo) ?? {};
   return { owner, ownerInfo, address: entries.find((entry) => entry.address)?.address };
 }
 
-/** The watch follows one holder of a lock at a time, and reads each change a little late. So its holds never overlap. */
+/**
+ * Trims a hold known from change notifications, so that it ends by the next grant. These show only one holder at a
+ * time, so an apparent overlap just means that a change was read late.
+ */
 function endBefore(bar: HoldBar, next: HoldBar | undefined): void {
   if (next === undefined || bar.grant.source !== 'watch') return;
   if (bar.endUs === undefined) bar.leaseEndUs = Math.min(bar.leaseEndUs, next.grantUs);
@@ -92,7 +104,10 @@ export function lastUsOf({ endUs, leaseEndUs, ownUs, lateUs, grantUs }: HoldBar)
   return Math.max(endUs ?? lateUs ?? (Number.isFinite(leaseEndUs) ? leaseEndUs : ownUs), grantUs);
 }
 
-/** While the trace lags, the watch also notes a grant. */
+/**
+ * Whether an entry repeats this hold's grant from another source. When MONITOR lags, change notifications record it
+ * too.
+ */
 function isSameGrant(bar: HoldBar, entry: TimelineEntry, us: number): boolean {
   return (
     isGrant(entry) && entry.source !== bar.grant.source && bar.endUs === undefined && us < bar.leaseEndUs
@@ -112,11 +127,13 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
     bar.isGoneEarly = true;
   }
   if (!isFinding(entry) && kind !== 'expired' && bar.hasExpired && us > bar.leaseEndUs) bar.lateUs = us;
-  // A hold of no length is drawn, too.
+  // Make the hold at least 1 µs long, so that it is still drawn.
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
 }
 
-/** Whether the entry shows that the lock was gone. At `maxHoldMs` a client gives up a lease that Redis still keeps. */
+/**
+ * Whether the entry shows that the lock was gone. A loss at `maxHoldMs` does not, because the key is still in Redis.
+ */
 function showsGone({ kind, outcome }: TimelineEntry): boolean {
   if (kind === 'lost') return outcome !== 'max_hold';
   return kind === 'overlap' || kind === 'ghost_holder' || outcome === 'expired' || outcome === 'stolen';

@@ -5,7 +5,7 @@ import { commandKey, type ShownKey, showKey } from '../model/revealed.js';
 import { unwrapped } from '../model/serialized.js';
 import { plainText } from './plain.js';
 
-/** Digits of an owner that distinguish the holds of one lock. */
+/** How many hex digits of a token's digest are displayed: enough to tell the holds of one lock apart. */
 const OWNER_DIGITS = 8;
 
 /** The line that says how to see more than digests. */
@@ -41,7 +41,10 @@ export function ownerInfoText({ host, process, thread, job, name }: OwnerInfo = 
   return plainText(texts.filter(Boolean).join(' '));
 }
 
-/** One side of a finding: its client, or what its library stores and its address, else its digest. May be empty. */
+/**
+ * Names a holder for display: by its lock client's app and instance, or else by the details that its library stores,
+ * followed by its address. If none of these is known, returns the token's digest, or an empty string.
+ */
 export function partyText(party: Partial<Party> | null): string {
   const { app, instance, ownerInfo, owner, address } = party ?? {};
   const name = plainText([app, instance].filter(Boolean).join(' ')) || ownerInfoText(ownerInfo);

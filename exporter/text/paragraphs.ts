@@ -20,7 +20,7 @@ export function paragraph(text: string, width = Infinity, indent = ''): string[]
   return [...lines, line];
 }
 
-/** `a, b and 7 more`. */
+/** Joins up to `limit` names and counts the rest, as in `a, b and 7 more`. */
 export function namesText(names: readonly string[], limit: number): string {
   const more = names.length > limit ? ` and ${names.length - limit} more` : '';
   return names.slice(0, limit).join(', ') + more;

@@ -17,7 +17,10 @@ export function keyText(name: string): string {
   return plainText(escaped).replace(/^ | $/g, '\\u{20}');
 }
 
-/** The keys that a printed key may stand for, the literal one first. Each has one character for each byte. */
+/**
+ * Reverses the escaping of a key that a user copied from our output. Returns all keys that could have been printed that
+ * way, beginning with the literal text. Each has one character for each byte.
+ */
 export function keysPrintedAs(printed: string): string[] {
   const bytesOf = (text: string) => Buffer.from(text).toString('latin1');
   const literal = bytesOf(printed);

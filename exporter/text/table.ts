@@ -2,7 +2,7 @@ import stringWidth from 'string-width';
 import { sum } from '../model/basics.js';
 
 export interface Column<Row> {
-  /** A line break divides a long title. All titles end in the header's last line. */
+  /** The column's title, which may contain line breaks. Titles are aligned to the bottom of the header. */
   readonly title: string;
   /** The text of a cell; empty where nothing is known. A column without any text is left out. */
   readonly text: (row: Row) => string;

@@ -1,3 +1,7 @@
+// Renders the history of one lock as text. Its entries are events, such as grants, and findings: problems that the
+// exporter detected, such as a lost lock or two holders at once (an overlap). An owner is the digest of a holder's
+// token.
+
 import { causeRow } from '../findings/causes.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
@@ -12,7 +16,10 @@ import { plainText } from './plain.js';
 const BAR_WIDTH = 60;
 
 export interface ShownTimeline extends ShownKey {
-  /** `null` if an exporter with several stores knows the lock in none; then a key has no lock id either. */
+  /**
+   * `null` if the exporter monitors several Redis databases and none has this lock. After a lookup by key, `lock` is
+   * then `null` too.
+   */
   readonly store: string | null;
   readonly lock: string | null;
   readonly entries: readonly TimelineEntry[];
@@ -36,7 +43,10 @@ const MAX_FINDINGS = 5;
 const TIME_WIDTH = 12;
 const CLOCK_WIDTH = '00:00:00.000'.length;
 
-/** Reasons that only findings and the trace have. */
+/**
+ * Explanations for the values of `reason` that come from findings and from MONITOR. Other reasons are printed as they
+ * are.
+ */
 const REASONS: Readonly<Record<string, string>> = {
   by_connection: 'likely, not proven: its connection sent a command without a token',
   taken_over: 'another was granted the lock since',
@@ -45,7 +55,7 @@ const REASONS: Readonly<Record<string, string>> = {
   likely: 'likely, not proven: their clocks may differ by more than that',
 };
 
-/** Names of `spanMs` by kind; `after` for all others. */
+/** The word printed before an entry's `spanMs`, by its kind. Other kinds use `after`. */
 const SPANS: Readonly<Record<string, string>> = {
   acquire: 'waited',
   release: 'held',
@@ -73,7 +83,7 @@ export function timelineText(timeline: ShownTimeline): string {
     lines.push(
       `Its findings: ${findings.slice(0, MAX_FINDINGS).join(', ')}${findings.length > MAX_FINDINGS ? ', …' : ''}`,
     );
-  // Scripts search this text for kind and outcome, so both are kept.
+  // Print both kind and outcome, even if redundant ("acquire acquired"), because scripts search this output for them.
   const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`, timeline.seenAlive);
   return `${[...lines, ...forgottenLines(timeline)].join('\n')}\n\n${list}`;
 }
@@ -101,7 +111,10 @@ export function entriesText(entries: readonly TimelineEntry[], evidence?: readon
   );
 }
 
-/** Only the bars of {@link entriesText}, with the evidence of the finding that they are about. Empty without a grant. */
+/**
+ * Renders only the bars of {@link entriesText}. The bar of the finding's hold is extended for as long as its holder is
+ * known to have been alive. Empty if there is no grant.
+ */
 export function barsText(entries: readonly TimelineEntry[], finding: ShownFinding): string {
   return orderByServer(entries)
     .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries), [finding]))
@@ -114,7 +127,10 @@ type Wording = (entry: TimelineEntry) => string;
 /** The text by which a line or a bar names an owner. All have the same width. */
 type Labels = (owner: string | undefined) => string;
 
-/** The name that a lock stores of its holder, else the digest. A client's holds keep their digests, which tell them apart. */
+/**
+ * Labels each owner with the holder's name as stored in the lock, or else with its digest. Holds reported by a lock
+ * client always use the digest, because it tells that client's holds apart.
+ */
 function labelsOf(entries: readonly TimelineEntry[]): Labels {
   const names = new Map<string | undefined, string>();
   for (const [owner, own] of groupBy(entries, (entry) => entry.owner)) {
@@ -138,7 +154,7 @@ function serversText(
   ].join('\n');
 }
 
-/** A lock of the present sample. */
+/** A lock that is held according to the latest sample of Redis. */
 export interface HeldNow {
   readonly lock: string;
   readonly owner: string | null;
@@ -190,7 +206,7 @@ function clockText(ms: number): string {
 
 function factsText({ entry, us }: TimedEntry, all: readonly TimelineEntry[]): string {
   const { kind, cause, reason, owner, fence, latestFence, leaseMs, spanMs, app } = entry;
-  // The other grant of a split brain is in the list of its own server.
+  // In a split brain, the other grant is listed under the other server, so only mention it here.
   const elsewhere = `another master granted it${latestFence === undefined ? '' : ` with fence ${latestFence}`}, too`;
   const others = kind === 'split_brain' ? elsewhere : grantedMeanwhile(entry, all);
   const isIntroduction = all.find((one) => one.owner === owner && ownerInfoText(one.ownerInfo)) === entry;
@@ -218,7 +234,8 @@ function factsText({ entry, us }: TimedEntry, all: readonly TimelineEntry[]): st
 }
 
 /**
- * Lists the other grants from the start of an overlap until the late work ended; only the first if the end is unknown.
+ * For an overlap, lists who else was granted the lock until the original holder finished its work. If that time is
+ * unknown, lists only the first of them.
  */
 function grantedMeanwhile(entry: TimelineEntry, all: readonly TimelineEntry[]): string | undefined {
   const { kind, owner, serverUs, settledUs } = entry;
@@ -266,7 +283,9 @@ function barLines(
   ];
 }
 
-/** Draws a holder that did not come back as far as it is known to have been alive. False without such evidence. */
+/**
+ * Extends the bar of an expired, unreleased hold to the last time its holder was seen alive. Returns whether it did.
+ */
 function extendByEvidence(bars: readonly HoldBar[], finding: HoldEvidence): boolean {
   const bar = barAbout(bars, finding);
   const { holderAliveUs = 0 } = finding;
@@ -288,7 +307,7 @@ function barText(bar: HoldBar, startUs: number, lastUs: number): string {
     grant.fence !== undefined && `fence ${grant.fence}`,
     shortPartyText({ app, instance }),
   ].filter(Boolean);
-  // The scale may end with this lease, and the bar must not look finished then.
+  // Add a `>` after the bar. If the scale ends with this lease, no cell can show one, and the hold would look finished.
   const open = bar.endUs === undefined && bar.hasExpired ? '> its lock ended, its work may not have' : '';
   return [`|${cells.join('')}|${open}`, notes.join(', ')].join('  ').trimEnd();
 }

@@ -4,7 +4,7 @@ import type { HotLock } from '../model/figures.js';
 import { shortPartyText } from './names.js';
 import { countText, keyText, percentText, plainText, shellWord } from './plain.js';
 
-/** Waiters that one line names. */
+/** The most waiters that are listed by name. */
 const NAMED = 3;
 
 /** Ends the description of a deadlock that has only one lock. */
@@ -49,12 +49,12 @@ export function blockingText({ leftMs, refused }: Blocking, kind = ''): string {
     .join(' ');
 }
 
-/** Whether nothing shows that the holder of a lock with this trouble is alive, so that `release` may be the fix. */
+/** Whether a lock with this kind of problem may have a dead holder, so that the `release` command may be the fix. */
 export function mayBeLeftOver(kind: string): boolean {
   return ['left_over', 'overdue', 'blocking', 'no_expiry'].includes(kind);
 }
 
-/** The arguments by which a command names a key. A key that does not print as it is goes as Base64. */
+/** Returns the CLI arguments for a key. It is passed as Base64 if it needs escaping or begins with a dash. */
 export function keyArguments(key: Buffer): string[] {
   const name = key.toString('latin1');
   const isPlain = !name.startsWith('-') && keyText(name) === key.toString();

@@ -1,6 +1,6 @@
 import { type Html, html } from './html.js';
 
-/** So few that their labels fit on a phone. */
+/** Limits the number of ticks on the axis, so that their labels fit on a phone. */
 const MAX_TICKS = 4.5;
 const STEPS_MS = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
@@ -19,7 +19,7 @@ export class TimeAxis {
     this.toMs = toMs;
   }
 
-  /** A time outside the period is at its edge. */
+  /** Returns the x position of a time, in percent. A time outside the period is clamped to the nearest edge. */
   xOf(ms: number): number {
     const share = (ms - this.fromMs) / (this.toMs - this.fromMs);
     return Math.round(Math.min(1, Math.max(0, share)) * 10_000) / 100;
@@ -33,7 +33,7 @@ export class TimeAxis {
     const ticks: Html[] = [];
     for (let ms = Math.ceil(this.fromMs / stepMs) * stepMs; ms <= this.toMs; ms += stepMs) {
       const x = this.xOf(ms);
-      // Its label would stick out of the picture.
+      // Skip a tick near the edge, because its label would stick out of the picture.
       if (x < EDGE || x > 100 - EDGE) continue;
       ticks.push(
         html`<line class="axis" x1="${x}%" x2="${x}%" y1="${top}" y2="${bottom + 3}"/><text class="dim" x="${x}%" y="${bottom + 16}" text-anchor="middle">${clockText(ms, digits)}</text>`,

@@ -1,3 +1,6 @@
+// The overview's scatter chart. Each dot is a hold, placed by its time and by the share of its lease that it used. Each
+// mark is a finding: the record of a lock that expired, was lost or had two holders.
+
 import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy, sumBy } from '../model/basics.js';
@@ -9,16 +12,16 @@ import { clockText, TimeAxis } from './axis.js';
 import { type Html, html } from './html.js';
 import { amount, legend, overviewUrl, periodText, placeLink, type Scene, storesOf } from './parts.js';
 
-/** Heights from the top: the marks of losses, twice the lease, the lease, and no use of it. */
+/** Y coordinates in pixels: of the marks for losses, and of holds that used 200%, 100% and 0% of their lease. */
 const Y = { lost: 9, double: 24, lease: 50, zero: 176 } as const;
 const MIN_PERIOD_MS = 10_000;
-/** Dots and marks that would cover each other become one. */
+/** Number of columns into which the time axis is divided, to merge dots or marks that would cover each other. */
 const COLUMNS = { dots: 125, marks: 60 } as const;
 
 type Place = Pick<LeaseUse, 'store' | 'resource'>;
 type Dot = Place & { readonly atMs: number; readonly share: number };
 
-/** A listed finding, or some that were evicted. */
+/** A mark for one finding, or for `count` findings whose details have been evicted from memory. */
 interface Mark extends Place {
   readonly atMs: number;
   readonly answer: 'unsafe' | 'unknown';
@@ -64,7 +67,7 @@ ${closest && html`<span>Highest within its lease: ${percent(closest.share)}, in 
 </section>`;
 }
 
-/** The highest hold in each cell of a grid, the highest first. */
+/** Thins out the dots: keeps the hold with the highest lease use in each cell of a grid. Returns the highest first. */
 function highestDots(uses: readonly LeaseUse[], { fromMs, toMs }: TimeAxis): Dot[] {
   const cells = new Array<Dot | undefined>((COLUMNS.dots + 1) * (BANDS + 1)).fill(undefined);
   const columnMs = (toMs - fromMs) / COLUMNS.dots;
@@ -82,7 +85,7 @@ function markOf(finding: ShownFinding): Mark {
   return { store, resource, atMs, answer: judgeFinding(finding).answer, count: 1, finding };
 }
 
-/** The part above the lease is compressed, and ends at twice the lease. */
+/** Maps a share of the lease to a y coordinate. The scale is compressed above 100%, and capped at 200%. */
 function yOf(share: number): number {
   if (share <= 1) return Math.round(Y.zero - share * (Y.zero - Y.lease));
   return Math.round(Y.lease - Math.min(1, share - 1) * (Y.lease - Y.double));
@@ -107,7 +110,10 @@ function dotPaths(dots: readonly Dot[], axis: TimeAxis): Html {
   return html`<svg width="100%" height="${Y.zero}" viewBox="0 0 1000 ${Y.zero}" preserveAspectRatio="none">${paths}</svg>`;
 }
 
-/** In each group the latest listed finding comes first. Later marks are drawn over earlier ones. */
+/**
+ * Groups the marks of one kind that fall into the same column. Each group begins with its latest finding that is still
+ * in memory. The groups are ordered so that later marks are drawn on top.
+ */
 function groupMarks(marks: readonly Mark[], axis: TimeAxis): (readonly [Mark, ...Mark[]])[] {
   const sorted = marks.toSorted((a, b) => Number(!a.finding) - Number(!b.finding) || b.atMs - a.atMs);
   const columnOf = ({ atMs, answer }: Mark) =>

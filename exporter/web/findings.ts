@@ -12,15 +12,18 @@ type Group = readonly [ShownFinding, ...ShownFinding[]];
 type Context = Pick<Scene, 'findings' | 'stores' | 'nowMs'>;
 
 interface Listing {
-  /** `resource`: the findings of a resource share a line, so that a storm takes only one. */
+  /** With `resource`, all findings of a resource share one line, so that a burst of them does not fill the list. */
   readonly linePer: 'resource' | 'finding';
-  /** Lines of each kind. */
+  /** The most lines to show for each kind of finding. */
   readonly limit: number;
-  /** Follows the number of lines that are left out. */
+  /** Text or link that is shown after "N more:" when lines are left out. */
   readonly rest: Part;
 }
 
-/** Findings by kind, the recent and grave ones first. */
+/**
+ * Renders the findings (records of locks that expired, were lost or had two holders), grouped by kind. Kinds with
+ * recent findings come first, and among them the most serious.
+ */
 export function findingsSection(scene: Context, listing: Listing): Html {
   const groups = [...groupBy(scene.findings, (one) => rowOf(one).title).values()].sort(
     ([a], [b]) => Number(isOld(a, scene)) - Number(isOld(b, scene)) || byGravity(a, b),

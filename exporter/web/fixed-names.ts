@@ -16,7 +16,10 @@ import { table } from './table.js';
 
 const ROWS = 10;
 
-/** The keys without an id that share a resource, and the setting that separates them. @param all also the resources that are not shown */
+/**
+ * Lists the keys that contain no id and therefore share one resource, with the settings that give each its own.
+ * @param all all resources, including those that the page's filter hides
+ */
 export function fixedNamesSection(scene: Scene, all: readonly ResourceFigures[], view: View): Part {
   const names = listFixedNames(scene.resources, all, view.all ? undefined : ROWS);
   const { locks, setting, omitted } = names;

@@ -12,7 +12,10 @@ export const SETTINGS_PATH = '/locks.yml';
 const MAX_PATTERNS = 3;
 const MAX_GUESSES = 20;
 
-/** The page of the locks that `--discover` has found, its guesses, and the link to them as a settings file. */
+/**
+ * Renders the page with the locks that `--discover` has found, the key patterns that only might be locks, and a link to
+ * download the results as a settings file.
+ */
 export function foundPage(answers: Pick<Answers, 'discoveries'>): string {
   const all = answers.discoveries();
   const sections = [...all].flatMap(([store, found]) => {
@@ -34,7 +37,7 @@ ${found.guesses.length > 0 && guessesTable(found.guesses)}
   return frame({ title: 'Found in Redis · Redis locks', body });
 }
 
-/** The link to that page; undefined without `--discover`. */
+/** Renders the link to {@link foundPage}, or nothing without `--discover`. */
 export function foundLink(answers: Pick<Answers, 'discoveries'>, { store }: View): Part {
   const link = store === undefined ? FOUND_PATH : `${FOUND_PATH}?${new URLSearchParams({ store })}`;
   return [...answers.discoveries().values()].some(Boolean) && html`<a href="${link}">Found in Redis</a> `;

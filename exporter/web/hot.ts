@@ -7,7 +7,7 @@ import { html, type Part } from './html.js';
 import { lockLink, NOT_KNOWN, placeLink, type Scene, storesOf, type View, withCode } from './parts.js';
 import { table } from './table.js';
 
-/** Enough hot locks to find those of one resource, or of a search. */
+/** How many hot locks to fetch: enough that filtering them by a resource or a search still finds the matches. */
 export const SEARCHED_HOT = 1024;
 const ROWS = { short: 5, all: 50 } as const;
 

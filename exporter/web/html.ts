@@ -136,7 +136,9 @@ svg .who{display:none}svg .narrow{display:inline}svg .who,svg .bad{font-size:10.
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
 
-/** Nothing is loaded, no script runs, and no other page may embed this one. */
+/**
+ * The Content-Security-Policy of all pages: they load nothing, run no script, and cannot be embedded in another page.
+ */
 export const SECURITY_POLICY = [
   "default-src 'none'",
   `style-src 'sha256-${STYLE_HASH}'`,
@@ -145,7 +147,10 @@ export const SECURITY_POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** Makes the links of a page relative, which its templates write from `/`. Users' texts cannot match, because their quotes are escaped. */
+/**
+ * Rewrites the links that begin with `/` to begin with the relative path `root`. User-supplied text cannot match the
+ * pattern, because its quotes are escaped.
+ */
 export function relativeTo(root: string, page: string): string {
   return page.replaceAll(/ (href|action)="\//g, ` $1="${root}`);
 }

@@ -1,3 +1,6 @@
+// The pages of one lock and of one finding. A finding is the record of a lock that expired, was lost or had two
+// holders.
+
 import { judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
@@ -21,7 +24,7 @@ import { holdsFigure } from './picture.js';
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const LISTED_FINDINGS = 5;
-/** Held locks that are searched for one whose key is not shown. */
+/** How many held locks to search for a lock id, when the key is not revealed and so cannot be looked up directly. */
 const MAX_LOCKS = 100;
 
 /**
@@ -60,7 +63,10 @@ ${timeline.keysRevealed === false && html`<p class="note">${withCode(REVEAL_HINT
 
 type LockTrouble = Pick<Trouble, 'kind' | 'store'> & Partial<Trouble>;
 
-/** The verdict names only the longest held lock of a resource, so a held lock brings its own troubles. */
+/**
+ * Returns the problems of one lock. The list `all` may name only the longest held lock of a resource, so the problems
+ * of a held lock are taken from the lock itself.
+ */
 function troublesOf(lock: string, held: ShownLock | undefined, all: readonly Trouble[]): LockTrouble[] {
   const named = all.filter((one) => locksOf(one).some((some) => some.lock === lock));
   if (held === undefined) return named;
@@ -76,7 +82,9 @@ function troubleSection(trouble: LockTrouble, { commandOptions }: Pick<Answers, 
 <p><b>What to do:</b> ${withCode(advice)}</p>${releaseHint(trouble, { optionsOf: commandOptions })}</section>`;
 }
 
-/** The page of one finding: who it was and what to change, then the picture, the facts, and the timeline that it has kept. */
+/**
+ * Renders the page of one finding: a summary with advice, a chart of the holds, the details, and the saved timeline.
+ */
 export function findingPage(finding: FindingAnswer, nowMs: number): string {
   const { id, store, resource, lock, library, holder, entries, keysRevealed, traceUrl } = finding;
   const { answer } = judgeFinding(finding);

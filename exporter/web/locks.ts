@@ -15,7 +15,10 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
   no_expiry: 'no expiry',
 };
 
-/** The locks that are in Redis now: those in trouble, then those with waiters. @param rest the note below a list that leaves some out */
+/**
+ * Renders the locks that are held now. Those with a problem that blocks work come first, then those with waiters.
+ * @param rest the note to show below the list if it is truncated
+ */
 export function heldSection(
   { matching, locks }: LocksAnswer,
   stores: Stores,

@@ -1,3 +1,6 @@
+// The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
+// record of one lock that expired, was lost or had two holders.
+
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/answers/answers.js';
@@ -17,7 +20,9 @@ import { resourcesSection } from './resources.js';
 import { traceNotes } from './trace.js';
 import { leadingAnswer, verdictSection } from './verdict.js';
 
-/** Lines of each kind of finding. */
+/**
+ * The most lines for each kind of finding: with a line per resource, with a line per finding, and after "show more".
+ */
 const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 
 /** Figures appear in the first seconds after the start, so the page then reloads sooner. */
@@ -113,7 +118,7 @@ function storeLinks({ stores }: Status, { reasons, resources }: Verdict): Html {
   return html`<nav aria-label="Stores">${links}</nav>`;
 }
 
-/** The picture of the finding that the verdict names. */
+/** Renders a chart of the holds around the finding that made the verdict "unsafe". */
 function worstSection(finding: FindingAnswer | undefined): Part {
   if (finding === undefined) return undefined;
   const { id, lock, entries } = finding;
@@ -124,7 +129,7 @@ function worstSection(finding: FindingAnswer | undefined): Part {
   );
 }
 
-/** One resource's findings are listed singly. */
+/** Chooses how to list findings: one line per resource, or one per finding if the page is filtered to one resource. */
 function listingOf(view: View): Parameters<typeof findingsSection>[1] {
   const linePer = view.resource === undefined ? 'resource' : 'finding';
   if (view.all) return { linePer, limit: ROWS.all, rest: html`<a href="/api/v1/findings">all as JSON</a>` };

@@ -22,7 +22,10 @@ const NO_FINDING = frame({
 <main><h1>No such finding</h1><p>It was evicted, is from another exporter, or from before a restart without --state-dir.</p></main>`,
 });
 
-/** Adds the HTML pages: `/`, the finds, the search, and one for each lock and each finding. They are rendered on each request and contain no scripts. */
+/**
+ * Adds the HTML pages: the overview at `/`, the discovered locks, the search, and a page for each lock and each finding
+ * (the record of a lost or expired lock). They are rendered on each request and contain no scripts.
+ */
 export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 'wallMs'>): void {
   app.get('/', (request, response) => {
     const { resource, all, still, sort } = request.query;
@@ -75,7 +78,10 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
   });
 }
 
-/** The way from the page that is asked for to `/`. A proxy may serve the pages under a path that the exporter does not know. */
+/**
+ * Returns the relative path from the requested page to `/`, such as `../`. Links must be relative, because a proxy may
+ * serve the pages under a prefix that the exporter does not know.
+ */
 function rootOf({ req }: Response): string {
   return '../'.repeat(req.path.split('/').length - 2) || './';
 }

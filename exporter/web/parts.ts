@@ -8,10 +8,10 @@ import { revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
 
-/** Characters of a search. */
+/** Maximum length of a search text, in characters. */
 export const MAX_SEARCH = 1024;
 
-/** Each answer has a mark and a word, so that it does not depend on colour. */
+/** The symbol and the label of each status, so that colour is not the only way to tell them apart. */
 export const ANSWER_TEXTS: Readonly<Record<Answer, { readonly mark: string; readonly word: string }>> = {
   unsafe: { mark: '✕', word: 'Unsafe' },
   unknown: { mark: '?', word: 'Not known' },
@@ -25,10 +25,10 @@ export interface Scene {
   readonly stores: readonly StoreStatus[];
   readonly verdict: Verdict;
   readonly resources: readonly ResourceFigures[];
-  /** The latest first. */
+  /** Records of locks that expired, were lost or had two holders, the latest first. */
   readonly findings: readonly ShownFinding[];
   readonly nowMs: number;
-  /** The options with which a command reaches the Redis of a store. */
+  /** Returns the CLI options that a suggested command needs to connect to this store's Redis. */
   readonly optionsOf: (store: string) => readonly string[];
 }
 
@@ -80,7 +80,7 @@ export function badge(answer: Answer): Html {
   return html`<span class="badge ${answer}"><span aria-hidden="true">${mark}</span> ${word}</span>`;
 }
 
-/** Sets flags and the commands in backticks as code. Only for the exporter's own texts. */
+/** Wraps `--flags` and text in backticks in `<code>`. Use it only for the exporter's own messages. */
 export function withCode(text: string): Part {
   return text
     .split(/(`[^`]+`|--[a-z-]+(?: (?:after-expiry|always|auto|watch|off)\b)?)/)
@@ -94,7 +94,10 @@ export function lockLink(lock: ShownKey & { readonly lock: string }): Html {
   return html`<a class="mono" href="/lock/${lock.lock}">${revealedKeyText(lock) || lock.lock}</a>`;
 }
 
-/** Explains the shapes that a picture uses. A shape is named by its classes, and has a colour or a character. */
+/**
+ * Builds the legend of an SVG, with only the shapes whose CSS classes occur in it. Each entry shows its `mark`
+ * character, or a colour swatch if it has none.
+ */
 export function legend(
   picture: Html,
   shapes: readonly (readonly [classes: string, text: string, mark?: string])[],

@@ -1,3 +1,7 @@
+// Draws the holds of one lock as bars on a time axis. A bar turns red where its holder was alive without the lock. A
+// finding is the record of a lock that expired, was lost or had two holders. An owner is the digest of a holder's
+// token.
+
 import type { Party } from '../findings/finding.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
@@ -20,7 +24,7 @@ const NOTE = 15;
 const MAX_HOLDS = 6;
 const MAX_NAME = 48;
 const HOLDS_BEFORE = 1;
-/** Time around the hold that is shown, as a share of its length. */
+/** How far before and after the highlighted hold other holds are included, as a multiple of its length. */
 const MARGIN = 1;
 
 /** The hold that a picture highlights. Without an owner it shows the latest holds. */
@@ -32,7 +36,7 @@ export interface Subject {
   readonly others?: readonly ShownFinding[];
 }
 
-/** `alive`: the finding that shows that its holder was alive after the expiry. */
+/** A hold to draw. `alive` is the finding, if any, which shows that the holder was alive after the lock expired. */
 type Bar = HoldBar & {
   readonly alive?: ShownFinding;
   readonly isChosen: boolean;
@@ -57,7 +61,9 @@ export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject)
   ])}</figcaption></figure>`;
 }
 
-/** A hold that began before it was watched has no grant. Its bar begins where it was first seen. */
+/**
+ * Makes up a grant entry for a hold whose grant the exporter missed, so that its bar begins where it was first seen.
+ */
 function missingGrant(entries: readonly TimelineEntry[], finding: ShownFinding | undefined): TimelineEntry[] {
   if (!finding?.hold || finding.hold.isGrantSeen) return [];
   const { source, holder, hold } = finding;
@@ -98,7 +104,7 @@ function withFindings(bars: readonly HoldBar[], { owner, finding, others = [] }:
   const alive = [...(finding ? [finding] : []), ...others].filter(({ holderAliveUs }) => holderAliveUs);
   return bars.map((bar) => {
     const own = alive.find((one) => barAbout(bars, one) === bar && bar.hasExpired);
-    // A window of the trace gives the finding addresses that the entries of the watch lack.
+    // Prefer the holder from the finding if it has an address. MONITOR can supply one, but change notifications cannot.
     const traced = [finding?.holder, finding?.other].find(
       (party) => party?.address && party.owner === bar.grant.owner,
     );

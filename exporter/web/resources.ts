@@ -16,7 +16,7 @@ import { traceNotes } from './trace.js';
 const SHOWN_RESOURCES = 10;
 const NAMED_RESOURCES = 3;
 
-/** The uses that excuse a long hold or an expiry. An ordinary lock needs no note. */
+/** Notes for the usage patterns in which long holds or expiries are normal. An ordinary mutex needs no note. */
 const USE_NOTES: Readonly<Record<Exclude<Use, 'mutex'>, string>> = {
   leader: 'held permanently by a leader',
   expiring: 'left to expire, not released',
@@ -29,7 +29,7 @@ const PAGING_WORDS: Readonly<Record<Paging['pages'], string>> = {
   no: 'No',
 };
 
-/** No source of the resource measures the number. */
+/** Returned instead of a cell when the figure cannot be measured with the way the resource is monitored. */
 interface Unmeasured {
   /** The setting or source that the figure needs. */
   readonly needs: string;
@@ -57,7 +57,7 @@ interface NumberColumn {
   readonly by: (row: ResourceFigures) => number | null | undefined;
 }
 
-/** The four numbers come first. */
+/** The numeric columns of the table, beginning with the four key figures. */
 const NUMBERS: readonly NumberColumn[] = [
   {
     title: 'Failure rate',
@@ -74,7 +74,8 @@ const NUMBERS: readonly NumberColumn[] = [
 ];
 
 /**
- * One row for each resource, the worst first. A number that no row has is left out, and named below the table.
+ * Renders a table with one row for each resource, the worst first. A column that is measured for no resource is left
+ * out, and a note below the table says what it needs.
  * @param view makes the table sortable
  */
 export function resourcesSection(scene: Scene, view?: View): Html {
@@ -126,7 +127,7 @@ ${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, 
 </section>`;
 }
 
-/** One clause for each reason. */
+/** Builds the clauses of the note "Not measured": one for each missing prerequisite, with the columns that need it. */
 function missingTexts(columns: readonly { title: string; gaps: readonly string[] }[]): Html[] {
   const all = columns.flatMap(({ title, gaps }) => [...new Set(gaps)].map((needs) => ({ needs, title })));
   return [...groupBy(all, ({ needs }) => needs)].map(
@@ -138,7 +139,10 @@ function missingTexts(columns: readonly { title: string; gaps: readonly string[]
 const OVERRULE = html`<p class="note">If a guess (“seems”) is wrong, set <code>hold-limit</code> or <code>kind: mutex</code> for the resource.</p>`;
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
-/** Where no other exporter is seen, the verdict has a warning instead. */
+/**
+ * Renders a note that some lock clients probably report to sidecars instead of this exporter. It is left out if no
+ * other exporter is seen on that Redis, because the top of the page then warns of the missing reports.
+ */
 function sidecarNote({ resources, verdict }: Scene): Part {
   const warned = verdict.warnings.filter(({ statement }) => statement === UNHEARD.statement);
   const rows = resources.filter((row) => row.isUnheard && !warned.some(({ store }) => store === row.store));
@@ -157,7 +161,9 @@ function usesText({ uses = [] }: ResourceFigures): string | false {
   return notes.length > 0 && `${uses.length > 1 ? 'some keys seem' : 'seems'} to be ${notes.join(' or ')}`;
 }
 
-/** A trouble that lasts says more than a doubt about the past. */
+/**
+ * Renders a resource's name and status. A problem that blocks work now takes precedence over the status "Not known".
+ */
 function nameCell(row: ReturnType<typeof rankedRows>[number], scene: Scene): Html {
   const { answer, trouble } = row;
   const shown = answer === 'unknown' && trouble && blocksWork(trouble) ? 'trouble' : answer;
@@ -204,7 +210,7 @@ function orDash(cell: Html | Unmeasured): Html {
 function lostCell({ lost, overruns, sources }: ResourceFigures): Html | Unmeasured {
   if (lost === null && overruns === null)
     return sources.includes('trace') ? dash('not all holders seen') : lateCommands(sources);
-  // Both may count the same hold.
+  // Take the maximum instead of the sum, because `lost` and `overruns` may count the same hold.
   const count = Math.max(lost ?? 0, overruns ?? 0);
   return figure(count.toLocaleString('en'), undefined, count > 0 && 'bad');
 }
@@ -281,7 +287,7 @@ function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html |
   return lateCommands(sources);
 }
 
-/** Names the source needed to see holders that come back after their lock was gone. */
+/** Says what is missing to detect holders that send a command after their lock is gone. */
 function lateCommands(sources: readonly Source[]): Unmeasured {
   return sources.includes('trace_always') ? { needs: 'releases with a random token' } : TRACE;
 }

@@ -55,7 +55,10 @@ ${!keysRevealed && withCode(`${REVEAL_HINT} Until then, a part of a key finds no
   return frame({ title: 'Search · Redis locks', body });
 }
 
-/** Says why a key has no history. A word that has found something is taken for a key only if it looks like one. */
+/**
+ * Explains why the searched key has no history. If the search has other results, the text counts as a key only if it
+ * contains a colon.
+ */
 function keyNotes(answers: Answers, text: string, hasResults: boolean): Part {
   if (LOCK_ID.test(text) || text === '' || (hasResults && !text.includes(':'))) return undefined;
   const all = answers.explainKey(Buffer.from(text));

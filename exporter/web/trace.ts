@@ -6,7 +6,10 @@ import { type Html, html } from './html.js';
 
 const NAMED_STORES = 5;
 
-/** Says what the trace does and costs now, with one line for the stores in each state. Empty with `--trace off`. */
+/**
+ * Renders notes on the state and the cost of MONITOR tracing. Redis databases in the same state share one note. Empty
+ * with `--trace off`.
+ */
 export function traceNotes(stores: readonly StoreStatus[]): Html[] {
   const traced = stores.filter(({ trace }) => trace.setting !== 'off');
   return [...groupBy(traced, ({ trace }) => stateText(trace))].map(([text, some]) => {
@@ -29,7 +32,7 @@ function stateText({ setting, mode, reason }: StoreStatus['trace']): string {
     : 'The trace opens only when a lock expires.';
 }
 
-/** @param stores all in the same state */
+/** Describes what MONITOR costs the busiest of these stores. @param stores must all have the same trace state */
 function costText(stores: readonly StoreStatus[]): string {
   const [most] = stores.flatMap(({ trace }) => trace.cost ?? []).sort((a, b) => b.share - a.share);
   const mode = stores[0]?.trace.mode;

@@ -14,7 +14,7 @@ import {
 import { type Html, html, type Part } from './html.js';
 import { amount, lockLink, type Scene } from './parts.js';
 
-/** The locks that a trouble names. */
+/** Returns the locks involved in a problem, such as all locks of a deadlock's cycle. */
 export function locksOf({
   cycle,
   held,
@@ -26,7 +26,9 @@ export function locksOf({
   return cycle ?? (one ? [one, ...others] : []);
 }
 
-/** The locks of a trouble: who holds each, and who waits. Undefined if it is about no lock. */
+/**
+ * Renders the locks involved in a problem, with their holders and waiters. Undefined if it involves no specific lock.
+ */
 export function troubleDetails(trouble: Partial<Trouble>): Part {
   const { held, cycle, free, hot, kind, others = [] } = trouble;
   if (hot) return html`<p><b>Saturated:</b> ${lockLink(hot)} ${saturationText(hot)}</p>`;
@@ -39,7 +41,9 @@ export function troubleDetails(trouble: Partial<Trouble>): Part {
   return html`<p>${heldText(held)}. ${usualText(held)} ${blockingText(held, kind)} ${waitersText(held)} ${held.locks > 1 && `The resource has ${amount(held.locks - 1, 'more such lock')}.`}</p>${others.map((other) => html`<p>${heldText(other)}.</p>`)}`;
 }
 
-/** The command that frees a lock which may be left over. It refuses a holder that shows life. */
+/**
+ * Suggests the `release` command for a lock whose holder may be dead. That command refuses if the holder seems alive.
+ */
 export function releaseHint(
   { kind, store = '', held }: Partial<Trouble>,
   { optionsOf }: Pick<Scene, 'optionsOf'>,

@@ -1,3 +1,7 @@
+// Renders the verdict at the top of the overview: whether the locks were safe in the last 15 minutes, and why not. A
+// `trouble` is a problem other than a lost lock, such as a deadlock. A finding is the record of one lost or expired
+// lock.
+
 import { groupBy, sumBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS } from '../model/figures.js';
@@ -13,12 +17,15 @@ import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const SHOWN_PLACES = 3;
 
-/** Reasons, troubles or warnings with one statement. */
+/** Reasons, problems or warnings that have the same `statement`, and are shown together. */
 type Group = readonly [Line, ...Line[]];
 type Line = Omit<Reason, 'answer' | 'code'> &
   Partial<Pick<Reason, 'answer' | 'code'> & Pick<Trouble, 'kind' | 'held' | 'cycle' | 'free'>>;
 
-/** The answer that a page shows first. Work that hangs now matters more than a doubt about the past. */
+/**
+ * Returns the status to show. It is `trouble` instead of `unknown` if work is blocked now, because that matters more
+ * than a possible loss in the past.
+ */
 export function leadingAnswer({ answer, troubles }: Scene['verdict']): Scene['verdict']['answer'] {
   return answer === 'unknown' && troubles.some(({ kind }) => blocksWork(kind)) ? 'trouble' : answer;
 }
@@ -36,7 +43,7 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
   const lines: Line[] = [...ofAnswer('unsafe'), ...middle, ...warnings, ...unseen];
   const others = [...groupBy(lines, ({ statement }) => statement).values()];
   const first = answer === 'safe' || answer === 'unjudged' ? undefined : others.shift();
-  // An outage that is going on now must not hide below an earlier loss.
+  // Show an ongoing outage of Redis above the headline, so that an earlier loss does not hide it.
   const down = others.filter(([{ code }]) => code === 'not_read');
   const { counts, times } = verdictFigures(scene.resources);
   const period = periodText(Math.min(scene.nowMs - sinceAtMs, RECENT_MS));
@@ -58,13 +65,19 @@ ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
 }
 
-/** The style sheet puts the label on top. Without it, a count reads "3 expired", and a time "Last grant 4s ago". */
+/**
+ * Renders one figure. CSS puts the label on top. The HTML is ordered so that it also reads well as plain text: "3
+ * expired" for a count, and "Last grant 4s ago" for a time.
+ */
 function tile({ label, value, notes }: Figure, kind: 'count' | 'time'): Html {
   const parts = [html`<span>${label}</span> `, value ? html`<b>${value}</b> ` : html`<i>not measured</i> `];
   return html`<p>${value && kind === 'count' ? parts.reverse() : parts}<small>${notes.join(', ')}</small></p>\n`;
 }
 
-/** Among several resources, a further trouble takes one line. The pages of its locks have the rest. */
+/**
+ * Renders an item of the list below the headline. If the page shows several resources, a problem gets only one line,
+ * with links to the pages of its locks for the details.
+ */
 function otherText(group: Group, scene: Scene): Part {
   const named = group.flatMap(locksOf);
   if (named.length === 0 || scene.resources.length === 1)
@@ -74,7 +87,7 @@ function otherText(group: Group, scene: Scene): Part {
   return html`${capital(group[0].statement)}: ${links}${locks.length > SHOWN_PLACES && ` and ${locks.length - SHOWN_PLACES} more`}. <span class="dim">${whereText(group, scene)}</span>`;
 }
 
-/** The resources of one deadlock all have its cycle, which is shown once. */
+/** Renders the locks involved, without duplicates. A deadlock across several resources is reported for each of them. */
 function lockDetails(group: Group): Part {
   const idsOf = (line: Line) =>
     locksOf(line)
@@ -84,7 +97,7 @@ function lockDetails(group: Group): Part {
   return [...groupBy(group, idsOf).values()].slice(0, SHOWN_PLACES).map(([line]) => troubleDetails(line));
 }
 
-/** The lock and the holder that the next step is about. */
+/** Renders the lock and the holder of the latest finding behind the headline, to which the advice refers. */
 function latestText(line: Line, { findings }: Scene): Part {
   const finding = findings.find(({ id }) => id === line.finding?.id);
   if (finding === undefined) return undefined;
@@ -109,7 +122,7 @@ function whereText(group: Group, scene: Scene): Part {
     .map(([place], at) => [at > 0 && ', ', placeLink(place, storesOf(scene))]);
   const where = html`In ${links}${places.length > SHOWN_PLACES && ` and ${places.length - SHOWN_PLACES} more`}`;
   if (finding === undefined) return html`${where}.`;
-  // The exporter keeps only the latest findings.
+  // This is a lower bound, because the exporter keeps only the latest findings.
   const count = sumBy(group, (one) => one.finding?.count ?? 0);
   return html`${where}: ${count === 1 ? 'once,' : `at least ${count} times, most recently`} ${shortTime(nowMs - finding.foundAtMs)} ago.`;
 }
