@@ -87,7 +87,7 @@ ${GROUP_HELP}`,
           : [
               ...trouble,
               '',
-              ...nothingLines(all, { resource, verdict, nowMs }),
+              ...emptyListLines(all, { resource, verdict, nowMs }),
               ...(verdict
                 ? [...(await partialLines(exporters)), ...(await countLines(exporters, resource))]
                 : []),
@@ -159,16 +159,16 @@ async function countLines(exporters: ExporterGroup, resource: string | undefined
   return [...each.map((rows) => `Last 15 minutes: ${countsText(rows)}`), NOT_SEEN];
 }
 
-interface NothingForm {
+interface EmptyListOptions {
   readonly resource: string | undefined;
   readonly verdict: Verdict | undefined;
   readonly nowMs: number;
 }
 
 /** The output for an empty list: how long the exporter has run without a finding, and what it may have missed. */
-function nothingLines(
+function emptyListLines(
   { sinceAtMs, findings }: FindingsAnswer,
-  { resource, verdict, nowMs }: NothingForm,
+  { resource, verdict, nowMs }: EmptyListOptions,
 ): string[] {
   const others = [...new Set(findings.map((one) => plainText(one.resource)))];
   const start = `the exporter's start ${shortTime(nowMs - sinceAtMs)} ago`;
@@ -186,14 +186,14 @@ function nothingLines(
   ];
 }
 
-interface ListForm {
+interface ListOptions {
   readonly resource: string | undefined;
   readonly nowMs: number;
   readonly width: number | undefined;
   readonly commands: NextCommands;
 }
 
-function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }: ListForm): string[] {
+function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }: ListOptions): string[] {
   const { sinceAtMs, findings, keysRevealed } = answer;
   const earlier = findings.filter(({ foundAtMs }) => foundAtMs < sinceAtMs).length;
   const listed = findings.length - earlier;

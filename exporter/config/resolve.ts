@@ -8,7 +8,7 @@ import { ALL_ROWS, OPTION_ROWS, OPTIONS, type OptionName, type OptionSpec } from
 import { ALL_RESOURCES, DEFAULT_POLICY } from './policy.js';
 import { namesDatabase } from './redis-url.js';
 import type { Settings } from './settings.js';
-import { completeStore, findDoubles } from './stores.js';
+import { completeStore, findDuplicateStores } from './stores.js';
 import { quote, suggest } from './values.js';
 import type { ReadWebConfig } from './web.js';
 
@@ -151,7 +151,7 @@ export function resolveConfig(
   problems.push(
     ...new Set(checked.flatMap((one) => checkSettings(one.settings, one.sources, readFile, readWebConfig))),
   );
-  problems.push(...findDoubles(stores));
+  problems.push(...findDuplicateStores(stores));
   if (
     checked.some(
       ({ settings, sources }) =>

@@ -49,7 +49,7 @@ function notInherited({ address }: RedisTarget, own: Unchecked): OptionName[] {
 }
 
 /** Reports entries that share a name, or that share a server and database, so that their locks would count twice. */
-export function findDoubles(stores: readonly { entry: StoreEntry; settings: Unchecked }[]): string[] {
+export function findDuplicateStores(stores: readonly { entry: StoreEntry; settings: Unchecked }[]): string[] {
   const problems: string[] = [];
   const byName = new Map<string, string>();
   const byDatabase = new Map<string, string>();

@@ -14,7 +14,7 @@ import type { ServerTls } from '../config/web-tls.js';
 import type { Log } from '../model/log.js';
 import { sendRefusal } from './refusals.js';
 import { type ConnectionRefusal, refuseConnection, refuseTunnel } from './refuse-connection.js';
-import { clearSocketPath, withSocketRights } from './socket-file.js';
+import { clearSocketPath, withSocketPermissions } from './socket-file.js';
 import { TlsGate } from './tls.js';
 
 interface ListenOptions {
@@ -34,7 +34,7 @@ interface ListenOptions {
 /**
  * Timeouts in ms. A whole request must arrive within `requestTimeout`, so that a slow sender cannot occupy a slot.
  * `keepAliveTimeout` is longer than the pause between a client's batches, because closing a connection just as it is
- * reused would break that request. `SILENCE_MS`, below, ends a connection whose client does not read the response.
+ * reused would break that request. `SOCKET_TIMEOUT_MS`, below, ends a connection whose client does not read the response.
  */
 const SERVER_TIMES = {
   headersTimeout: 10_000,
@@ -42,7 +42,7 @@ const SERVER_TIMES = {
   connectionsCheckingInterval: 1000,
   keepAliveTimeout: 65_000,
 } as const;
-const SILENCE_MS = 120_000;
+const SOCKET_TIMEOUT_MS = 120_000;
 
 /**
  * Starts a server. `localhost` always binds 127.0.0.1, however the system resolves it, so that client and server agree.
@@ -75,7 +75,7 @@ export class Listener {
     this.#options = options;
     // The apps judge the Host header themselves, and say in JSON what is wrong with it.
     this.#server = createServer({ ...SERVER_TIMES, requireHostHeader: false }, (request, response) => {
-      this.#watch(response, request.socket);
+      this.#trackResponse(response, request.socket);
       if (tls && !(request.socket instanceof TLSSocket)) this.#refusePlain(request, response);
       else if (isReadable(request.url)) app(request, response);
       else this.#refuse(request, response, 'The address of the request cannot be read');
@@ -83,12 +83,12 @@ export class Listener {
     const handshakeMs = SERVER_TIMES.headersTimeout;
     this.#gate = tls && new TlsGate(this.#server, { clock, log, countRefusal, tls, handshakeMs });
     this.#server.on('checkExpectation', (request: IncomingMessage, response: ServerResponse) => {
-      this.#watch(response, request.socket);
+      this.#trackResponse(response, request.socket);
       this.#refuse(request, response, 'The Expect header may only be 100-continue');
     });
     this.#server.on('connect', (_request, socket) => countRefusal(refuseTunnel(socket)));
     if (maxConnections !== undefined) this.#server.maxConnections = maxConnections;
-    this.#server.timeout = SILENCE_MS;
+    this.#server.timeout = SOCKET_TIMEOUT_MS;
     this.#server.on('clientError', (error, socket) => {
       const reason = refuseConnection(error, socket, this.#answers.get(socket as Socket));
       if (reason !== undefined) countRefusal(reason);
@@ -106,7 +106,7 @@ export class Listener {
         this.address = writeListenAddress(readBound(this.#server, wanted));
         resolve();
       });
-      if (wanted.kind === 'unix') withSocketRights(() => this.#server.listen({ path: wanted.path }));
+      if (wanted.kind === 'unix') withSocketPermissions(() => this.#server.listen({ path: wanted.path }));
       else
         this.#server.listen({
           host: wanted.host === 'localhost' ? '127.0.0.1' : wanted.host,
@@ -154,7 +154,7 @@ export class Listener {
    * Records a socket's current response. During shutdown, also closes the connection when the response ends, because it
    * would otherwise stay open until the keep-alive timeout.
    */
-  #watch(response: ServerResponse, socket: Socket): void {
+  #trackResponse(response: ServerResponse, socket: Socket): void {
     this.#answers.set(socket, response);
     if (this.#closed) response.setHeader('connection', 'close');
     response.once('close', () => {

@@ -11,10 +11,10 @@ import { ANY_CHARSET, BodyBuffers, type BodyReading, readJsonBody } from './body
 import { LOSSES_PATH, type LossAnswer } from './losses.js';
 import {
   type AppContext,
-  closeApp,
+  addErrorHandlers,
   createBareApp,
-  noteOf,
   RequestRefused,
+  refusalOf,
   refuseMethod,
   sendJson,
   sendRefusal,
@@ -84,7 +84,7 @@ export function createLocalApp(options: LocalAppOptions): RequestListener {
   for (const path of [EVENTS_PATH, LOSSES_PATH]) app.all(path, refuseMethod('POST'));
   addApiRoutes(app, options.answersOf, reading);
   options.addPages(app);
-  closeApp(app, options);
+  addErrorHandlers(app, options);
   return (request, response) => {
     if (request.method !== 'POST' || request.url !== EVENTS_PATH) return app(request, response);
     takeBatch(request, response).catch((error) => {
@@ -109,7 +109,7 @@ function createBatchHandler(options: BatchHandlerOptions, reading: BodyReading) 
       const result = options.receiveBatch(body);
       sendJson(response, result.status, result.status === 200 ? result.answer : result.refusal);
     } catch (error) {
-      const note = noteOf(error, options.onInternalError);
+      const note = refusalOf(error, options.onInternalError);
       options.countBatch(note.id);
       sendRefusal(request, response, note, options.clock);
     }

@@ -5,7 +5,13 @@ import { constants, createGzip } from 'node:zlib';
 import type { Request } from 'express';
 import { apiPointer } from './api-pointer.js';
 import type { Logins } from './logins.js';
-import { type AppContext, closeApp, createBareApp, RequestRefused, refuseMethod } from './refusals.js';
+import {
+  type AppContext,
+  addErrorHandlers,
+  createBareApp,
+  RequestRefused,
+  refuseMethod,
+} from './refusals.js';
 import { Slots, type Turn } from './slots.js';
 
 export interface MetricsAppOptions extends AppContext {
@@ -75,7 +81,7 @@ export function createMetricsApp(options: MetricsAppOptions): RequestListener {
     );
   });
   app.all(['/', '/metrics', '/-/healthy', '/-/ready'], refuseMethod('GET, HEAD'));
-  closeApp(app, options);
+  addErrorHandlers(app, options);
   return app;
 }
 

@@ -4,7 +4,7 @@ import type { Clock } from '../../contract/clock.js';
 import type { Refusal } from '../../contract/wire/batch.js';
 import { REFUSALS, type RefusalId } from '../../contract/wire/refusals.js';
 
-export interface RefusalNote {
+export interface RefusalDetails {
   readonly id: RefusalId;
   /** One sentence that says what to do. It never quotes the request. */
   readonly message: string;
@@ -13,16 +13,16 @@ export interface RefusalNote {
 
 /** Thrown where a request is refused. */
 export class RequestRefused extends Error {
-  readonly note: RefusalNote;
+  readonly note: RefusalDetails;
 
-  constructor(id: RefusalId, message: string, headers: RefusalNote['headers'] = {}) {
+  constructor(id: RefusalId, message: string, headers: RefusalDetails['headers'] = {}) {
     super(message);
     this.note = { id, message, headers };
   }
 }
 
 /** The refusal for a thrown error. Any error other than a refusal is reported as a bug. */
-export function noteOf(error: unknown, onInternalError: (error: unknown) => void): RefusalNote {
+export function refusalOf(error: unknown, onInternalError: (error: unknown) => void): RefusalDetails {
   if (error instanceof RequestRefused) return error.note;
   onInternalError(error);
   return { id: 'internal', message: 'The exporter failed to answer; its log says more' };
@@ -54,7 +54,7 @@ export function sendJson(
 export function sendRefusal(
   request: IncomingMessage,
   response: ServerResponse,
-  note: RefusalNote,
+  note: RefusalDetails,
   clock: Clock,
 ): void {
   if (response.headersSent) {
@@ -118,7 +118,7 @@ export interface AppContext {
   /** Counts a refused request. Not called for event batches, which have their own counter. */
   countRefusal(id: RefusalId): void;
   /** Called with each refused request that gets an error response, after `countRefusal` has counted it. */
-  onRefused?(request: IncomingMessage, note: RefusalNote): void;
+  onRefused?(request: IncomingMessage, note: RefusalDetails): void;
 }
 
 /** Creates an Express app without `X-Powered-By` or ETags, whose routes match case and trailing slashes exactly. */
@@ -143,7 +143,7 @@ export function refuseMethod(allow: string): RequestHandler {
  * Adds the final handlers, which respond to unknown paths and thrown errors in JSON, without internal details. The 404
  * response lists the valid paths, because people often confuse the metrics port and the API port.
  */
-export function closeApp(
+export function addErrorHandlers(
   app: Express,
   { clock, countRefusal, onRefused, onInternalError }: AppContext,
 ): void {
@@ -152,7 +152,7 @@ export function closeApp(
     throw new RequestRefused('not_found', message);
   });
   const refuse: ErrorRequestHandler = (error, request, response, _next) => {
-    const note = noteOf(error, onInternalError);
+    const note = refusalOf(error, onInternalError);
     countRefusal(note.id);
     onRefused?.(request, note);
     sendRefusal(request, response, note, clock);

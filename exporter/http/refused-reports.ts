@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../../contract/clock.js';
 import type { Log, LogFields } from '../model/log.js';
-import type { RefusalNote } from './refusals.js';
+import type { RefusalDetails } from './refusals.js';
 
 /** Matches the URL for reporting a lost lock, even if mistyped as `/api/v1/losses` or `/v1/loss/`. */
 const REPORT_URL = /^[^?]*\/loss/i;
@@ -29,7 +29,7 @@ export class RefusedReports {
   }
 
   /** Records a refused request if it was a report of a lost lock, and ignores any other. */
-  add({ url = '', socket }: IncomingMessage, { id, message }: RefusalNote): void {
+  add({ url = '', socket }: IncomingMessage, { id, message }: RefusalDetails): void {
     if (!REPORT_URL.test(url)) return;
     // `bad_query` covers every invalid field, so its message identifies the cause. The messages are fixed texts, which
     // bounds the number of causes.

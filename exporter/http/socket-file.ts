@@ -33,7 +33,7 @@ export async function clearSocketPath(path: string, clock: Clock): Promise<strin
 }
 
 /** Runs a call that creates a socket file under {@link SOCKET_UMASK}, so that other users never have access to it. */
-export function withSocketRights<T>(make: () => T): T {
+export function withSocketPermissions<T>(make: () => T): T {
   const before = process.umask(SOCKET_UMASK);
   try {
     return make();

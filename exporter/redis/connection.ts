@@ -30,14 +30,14 @@ const UNKNOWN_CAUSE = /(?<=Last error: )Connection is closed\.$/;
 /** Command failures after which the connection is dropped. */
 const FATAL_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>(['max_clients', 'command_timeout']);
 
-const FIRST_MS = 50;
+const BASE_BACKOFF_MS = 50;
 /** Longest reconnect backoff. The exporter samples every few seconds, so a longer one would only delay the recovery. */
-const LONGEST_MS = 2000;
+const MAX_BACKOFF_MS = 2000;
 /**
  * Longest reconnect backoff with Sentinels. It is short because lock holders reconnect as soon as the Sentinels name a
  * new master, and the exporter's MONITOR should be running there by then.
  */
-const LONGEST_WITH_SENTINELS_MS = 500;
+const MAX_SENTINEL_BACKOFF_MS = 500;
 
 /**
  * A connection of the sampler. It reconnects forever, and commands fail at once while it is down. Never throws because
@@ -71,13 +71,13 @@ export class SampleRedis {
    */
   #ignoredPassword: Error | undefined;
   readonly #stopRenewing: () => void;
-  #borrowers = 0;
+  #keepOpenCount = 0;
   #isClosed = false;
 
   constructor(settings: ConnectionSettings) {
     const pauses = new ReconnectPauses(
       settings.random,
-      settings.address.kind === 'sentinel' ? LONGEST_WITH_SENTINELS_MS : LONGEST_MS,
+      settings.address.kind === 'sentinel' ? MAX_SENTINEL_BACKOFF_MS : MAX_BACKOFF_MS,
     );
     const retryStrategy = () => {
       Object.assign(redis.options, accessOptions(settings));
@@ -104,7 +104,7 @@ export class SampleRedis {
       sentinelError = undefined;
       hideSecrets(error);
       settings.onError?.(error);
-      if (commandOf(error) === 'select') this.#selectError = redisReasonOf(this.#blameLogin(error));
+      if (commandOf(error) === 'select') this.#selectError = redisReasonOf(this.#preferAuthError(error));
       else this.#recordError(error);
     });
     redis.on('close', () => {
@@ -138,8 +138,8 @@ export class SampleRedis {
     );
     socket?.uncork();
     const answers = await Promise.all(replies);
-    this.#recordAnswers(answers);
-    return this.#ignoredPassword ? answers.map((answer) => this.#blameLogin(answer)) : answers;
+    this.#recordReplies(answers);
+    return this.#ignoredPassword ? answers.map((answer) => this.#preferAuthError(answer)) : answers;
   }
 
   /** Why the connection is unusable, if known. More specific than the error of a failed command. */
@@ -189,7 +189,7 @@ export class SampleRedis {
   /** Closes the connection permanently, as soon as no {@link keepOpen} is outstanding. Safe to repeat. */
   close(): void {
     this.#isClosed = true;
-    if (this.#borrowers > 0) return;
+    if (this.#keepOpenCount > 0) return;
     this.#stopRenewing();
     this.#redis.disconnect();
   }
@@ -199,9 +199,9 @@ export class SampleRedis {
    * monitored databases get their key changes through this connection's CLIENT TRACKING.
    */
   keepOpen(): () => void {
-    this.#borrowers += 1;
+    this.#keepOpenCount += 1;
     return () => {
-      this.#borrowers -= 1;
+      this.#keepOpenCount -= 1;
       if (this.#isClosed) this.close();
     };
   }
@@ -226,7 +226,7 @@ export class SampleRedis {
    * Replaces a NOPERM error with the earlier AUTH error if Redis ignored the password. A password without a user name
    * leaves the connection logged in as the default user, so the real cause of NOPERM is then the login.
    */
-  #blameLogin(answer: unknown): unknown {
+  #preferAuthError(answer: unknown): unknown {
     return redisReasonOf(answer) === 'no_permission' ? (this.#ignoredPassword ?? answer) : answer;
   }
 
@@ -253,7 +253,7 @@ export class SampleRedis {
    * Resets the backoff after a reply, and records failures that end the connection, so that `explain` can report them.
    * A server with too many clients sends an error as its first reply and hangs up; one that times out is dropped.
    */
-  #recordAnswers(answers: readonly unknown[]): void {
+  #recordReplies(answers: readonly unknown[]): void {
     if (answers.some(isReply)) this.#pauses.reset();
     if (answers.some((answer) => !(answer instanceof Error))) {
       this.#lastError = undefined;
@@ -274,14 +274,14 @@ export class ReconnectPauses {
   readonly #longestMs: number;
   #tries = 0;
 
-  constructor(random: Random, longestMs = LONGEST_MS) {
+  constructor(random: Random, longestMs = MAX_BACKOFF_MS) {
     this.#random = random;
     this.#longestMs = longestMs;
   }
 
   nextMs(): number {
     this.#tries += 1;
-    const capMs = Math.min(this.#longestMs, FIRST_MS * 2 ** Math.min(this.#tries, 10));
+    const capMs = Math.min(this.#longestMs, BASE_BACKOFF_MS * 2 ** Math.min(this.#tries, 10));
     return Math.ceil(capMs * (0.5 + this.#random() / 2));
   }
 

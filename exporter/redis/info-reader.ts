@@ -57,7 +57,7 @@ export class InfoReader {
    */
   #known: { readonly connection: number; readonly server: string } | undefined;
   /** Number of the connection whose server was found to accept only one section per INFO, as before version 7. */
-  #singlyOn: number | undefined;
+  #singleSectionConnection: number | undefined;
 
   constructor(
     redis: Pick<SampleRedis, 'batch' | 'connections'>,
@@ -95,7 +95,7 @@ export class InfoReader {
   async readSections(first: string, second?: string): Promise<InfoReading> {
     const [connection, fromMs] = [this.#redis.connections(), this.#clock.monoMs()];
     const sections = second === undefined ? [first] : [first, second];
-    const isJoined = second !== undefined && this.#singlyOn !== connection;
+    const isJoined = second !== undefined && this.#singleSectionConnection !== connection;
     const replies = await this.#redis.batch(isJoined ? [['INFO', ...sections]] : sections.map(commandFor));
     const [reply, other] = replies;
     const span = { fromMs, untilMs: this.#clock.monoMs() };
@@ -103,7 +103,7 @@ export class InfoReader {
     const info = texts[0] === reply ? new Info(texts.join('\n')) : undefined;
     // Fall back to one INFO per section if the server rejects two, or if a proxy ignores the second.
     if (isJoined && (info ? !info.hasSection(second) : isSyntaxError(reply))) {
-      this.#singlyOn = connection;
+      this.#singleSectionConnection = connection;
       return this.readSections(first, second);
     }
     if (info === undefined) return { ...span, info, error: reply };

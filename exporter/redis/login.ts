@@ -147,7 +147,7 @@ async function probeLogin(settings: ConnectionSettings, login: string[]): Promis
   }
 }
 
-const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [
+const IGNORED_LOGIN_REPLIES: readonly (readonly [RegExp, IgnoredLogin])[] = [
   // The first wording is from Redis 5 and before, the second from Redis 6 and later.
   [/no password is set|without any password configured for the default user/, 'password'],
   [/wrong number of arguments for 'auth' command/, 'user'],
@@ -157,7 +157,7 @@ const ANSWERS: readonly (readonly [RegExp, IgnoredLogin])[] = [
  * Finds from an error reply to AUTH whether Redis ignored the password or the user. Undefined if it refused the login.
  */
 export function ignoredPartOf(reply: string): IgnoredLogin | undefined {
-  return ANSWERS.find(([words]) => words.test(reply))?.[1];
+  return IGNORED_LOGIN_REPLIES.find(([words]) => words.test(reply))?.[1];
 }
 
 /** Reports a login that Redis ignores. ioredis would print its own warning, as plain text in a JSON log. */

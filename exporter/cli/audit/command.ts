@@ -19,7 +19,7 @@ import {
 import { type Auditor, type AuditRequest, type AuditResult, sumOf } from './audit.js';
 import { LikelyKeys } from './likely-keys.js';
 import { auditReport } from './report.js';
-import { Stories } from './stories.js';
+import { HoldHistories } from './stories.js';
 import { Tally } from './tally.js';
 import { auditText } from './text.js';
 
@@ -81,7 +81,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
     const database = line.flags.database ?? (top.stores.length > 0 || (isLive && db > 0) ? db : null);
     const listed = limit ?? DEFAULT_LIMIT[json ? 'json' : 'text'];
     const tally = new Tally(Math.max(listed, DEFAULT_LIMIT.json));
-    const stories = new Stories(
+    const stories = new HoldHistories(
       key === undefined ? SMALL_FILE_HOLDS : (limit ?? Math.max(listed, DEFAULT_KEY_HOLDS)),
     );
     const likelyKeys = new LikelyKeys();

@@ -3,7 +3,7 @@ import { measuredTime } from '../../model/durations.js';
 import { countText } from '../../text/plain.js';
 import { placeText, whoText } from './lines.js';
 import type { AuditReport, LostLock } from './report.js';
-import type { KeyStory, ToldHold } from './story-report.js';
+import type { KeyHistory, ReportedHold } from './story-report.js';
 
 /** A time, and what happened then. A step without a time is left out. */
 type Step = readonly [at: string | null | undefined, text: string];
@@ -23,7 +23,7 @@ const HIDDEN: Readonly<Record<BlindSpot, string>> = {
 };
 
 /** Formats the history of each key: a timeline for each time it was held, followed by advice on its lease. */
-export function storySections({ stories, moreHolds, omissions }: AuditReport): string[][] {
+export function historySections({ stories, moreHolds, omissions }: AuditReport): string[][] {
   const silence =
     omissions.length === 0
       ? 'it died, or works on without the lock'
@@ -38,7 +38,7 @@ export function storySections({ stories, moreHolds, omissions }: AuditReport): s
   ];
 }
 
-/** Formats the lost locks, unless {@link storySections} has shown them all, and advice for their lock libraries. */
+/** Formats the lost locks, unless {@link historySections} has shown them all, and advice for their lock libraries. */
 export function lossSections({
   lostLocks,
   moreLostLocks,
@@ -52,14 +52,14 @@ export function lossSections({
         `No lost lock was seen${resources.every(({ lossesKnown }) => lossesKnown) ? '' : ', but some may be hidden'}.`,
       ],
     ];
-  const isTold = stories.length > 0 && !moreHolds;
+  const isShownAbove = stories.length > 0 && !moreHolds;
   const fixes = new Set(
     lostLocks.flatMap(({ resource, advice }) => (advice ? `  In ${resource}: ${advice}` : [])),
   );
   return [
-    [`Lost locks: ${lostLocks.length + moreLostLocks}${isTold ? ', shown above' : ''}`],
-    ...(isTold ? [] : lostLocks.map(lossLines)),
-    ...(moreLostLocks > 0 && !isTold ? [[`  … and ${moreLostLocks} more: --limit shows more`]] : []),
+    [`Lost locks: ${lostLocks.length + moreLostLocks}${isShownAbove ? ', shown above' : ''}`],
+    ...(isShownAbove ? [] : lostLocks.map(lossLines)),
+    ...(moreLostLocks > 0 && !isShownAbove ? [[`  … and ${moreLostLocks} more: --limit shows more`]] : []),
     ...(fixes.size > 0 ? [[...fixes]] : []),
   ];
 }
@@ -73,7 +73,7 @@ function lossLines(lock: LostLock): string[] {
  * Formats the timeline of one hold.
  * @param silence the explanation to print if the holder sent nothing after its lock ended
  */
-function holdLines(story: KeyStory, hold: ToldHold, silence: string): string[] {
+function holdLines(story: KeyHistory, hold: ReportedHold, silence: string): string[] {
   const { grantedAt, waitMs, renewals, renewedAt } = hold;
   const waited = waitMs ? ` after a wait of ${measuredTime(waitMs)}` : '';
   const lines = linesOf(story, hold, [
@@ -85,7 +85,7 @@ function holdLines(story: KeyStory, hold: ToldHold, silence: string): string[] {
   return grantedAt === null ? lines.toSpliced(1, 0, '    its grant was not seen') : lines;
 }
 
-function lateSteps(hold: LostLock | ToldHold): Step[] {
+function lateSteps(hold: LostLock | ReportedHold): Step[] {
   const { endedAt, endedBy, cameBackAt, cameBackBy, releasedAt, grantedToAnother: next } = hold;
   const late = (at: string | null) => `${timeBetween(endedAt, at)} too late`;
   const sign = cameBackBy === 'renew' ? 'tried to renew it' : 'asked for its lock';
@@ -98,7 +98,7 @@ function lateSteps(hold: LostLock | ToldHold): Step[] {
 }
 
 function lastSteps(
-  { end, grantedAt, endedAt, releasedAt, followedUntil, hiddenBy }: ToldHold,
+  { end, grantedAt, endedAt, releasedAt, followedUntil, hiddenBy }: ReportedHold,
   silence: string,
 ): Step[] {
   switch (end) {
@@ -121,7 +121,11 @@ function lastSteps(
   }
 }
 
-function linesOf(key: KeyStory | LostLock, hold: LostLock | ToldHold, steps: readonly Step[]): string[] {
+function linesOf(
+  key: KeyHistory | LostLock,
+  hold: LostLock | ReportedHold,
+  steps: readonly Step[],
+): string[] {
   return [
     `  ${placeText(key)}, held by ${whoText(hold)}`,
     ...(hold.proof === 'connection' ? ['    likely: the holder is known only by its connection'] : []),

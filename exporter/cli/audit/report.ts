@@ -7,8 +7,8 @@ import type { TrafficRead } from './audit.js';
 import { holderOf, keyOf, knownTime, timeOf } from './fields.js';
 import type { LikelyKey } from './likely-keys.js';
 import { OMISSIONS } from './omissions.js';
-import type { Stories } from './stories.js';
-import { keyStories } from './story-report.js';
+import type { HoldHistories } from './stories.js';
+import { keyHistories } from './story-report.js';
 import type { Loss, ResourceTally, Tally } from './tally.js';
 
 const ONE_SCRIPT =
@@ -67,7 +67,7 @@ export interface AuditScope {
   /** The most lost locks that are listed. */
   readonly limit: number;
   /** The histories of individual holds; undefined if the report does not list them. */
-  readonly stories: Stories | undefined;
+  readonly stories: HoldHistories | undefined;
   readonly likelyKeys: readonly LikelyKey[];
 }
 
@@ -115,7 +115,7 @@ export function auditReport(
     omissions: [...omissions],
     resources,
     likelyKeys: resources.length === 0 ? likelyKeys : [],
-    stories: keyStories(stories?.holds ?? []),
+    stories: keyHistories(stories?.holds ?? []),
     moreHolds: stories?.isCut ?? false,
     lostLocks: listed.map(lostLock),
     moreLostLocks: resources.reduce((sum, { lost }) => sum + lost, 0) - listed.length,

@@ -26,7 +26,7 @@ const PAUSE_US = { named: 1_000_000, unnamed: 50_000, withoutCall: 1000 } as con
  * Longest pause after which a `lua` line is assigned to an earlier, non-adjacent call that declares its key. Once the
  * file is known to mix several servers, `PAUSE_US.named` applies instead.
  */
-const STRAY_US = 2000;
+const NON_ADJACENT_US = 2000;
 const RECENT_CALLS = 64;
 /**
  * A file counts as written by several servers if its timestamps go back at least `steps` times, each by less than
@@ -106,7 +106,7 @@ export class ScriptGrouping {
     if (open && names(open.head, key) && isWithin(open, PAUSE_US.named)) return open;
     const other = this.#isMerged
       ? calls.findLast((call) => isWithin(call, PAUSE_US.named) && names(call.head, key))
-      : calls.findLast((call) => isWithin(call, STRAY_US) && declares(call.head, key));
+      : calls.findLast((call) => isWithin(call, NON_ADJACENT_US) && declares(call.head, key));
     this.#isMerged ||= other !== undefined;
     if (other || open === undefined) return other;
     if (open.head.client !== NO_CLIENT) return isWithin(open, PAUSE_US.unnamed) ? open : undefined;

@@ -1,7 +1,7 @@
 import type { BlindSpot, Comeback, Conclusion, Lapse, TracedHold } from '../../inference/trace/events.js';
 
 /** Everything that MONITOR showed about one hold, which is one holder's possession of a lock from grant to end. */
-export interface HoldStory {
+export interface HoldHistory {
   /** The state of the hold at its latest event. */
   hold: TracedHold;
   /** The lease at the hold's first event. */
@@ -19,12 +19,12 @@ export interface HoldStory {
 }
 
 /** Keeps the individual histories of the first `maxHolds` holds of an audit. `Tally` keeps the totals of all holds. */
-export class Stories {
-  readonly holds: HoldStory[] = [];
+export class HoldHistories {
+  readonly holds: HoldHistory[] = [];
   /** There were more holds than are kept. */
   isCut = false;
   readonly #maxHolds: number;
-  readonly #open = new Map<string, HoldStory>();
+  readonly #open = new Map<string, HoldHistory>();
 
   constructor(maxHolds: number) {
     this.#maxHolds = maxHolds;
@@ -47,7 +47,7 @@ export class Stories {
     if (isRelease || kind === 'silent' || kind === 'unfollowed') this.#open.delete(id);
   }
 
-  #begin(id: string, hold: TracedHold, atUs: number): HoldStory | undefined {
+  #begin(id: string, hold: TracedHold, atUs: number): HoldHistory | undefined {
     this.isCut ||= this.holds.length >= this.#maxHolds;
     if (this.isCut) return undefined;
     const story = { hold, firstLeaseMs: hold.leaseMs, firstUs: hold.grantedUs ?? atUs, lastUs: atUs };

@@ -1,27 +1,27 @@
 import { US_PER_MS } from '../../model/basics.js';
 import { adviceOnHolds } from '../report/lease-advice.js';
 import { holderOf, keyOf, knownTime } from './fields.js';
-import type { HoldStory } from './stories.js';
+import type { HoldHistory } from './stories.js';
 
 type HoldEnd = 'released' | 'lost' | 'unreleased' | 'held' | 'unknown';
-export type KeyStory = ReturnType<typeof keyStories>[number];
-export type ToldHold = ReturnType<typeof toldHold>;
+export type KeyHistory = ReturnType<typeof keyHistories>[number];
+export type ReportedHold = ReturnType<typeof reportedHold>;
 
 /** Groups the holds (acquisitions of a lock) by key, in order of time, and adds a suggested lease for each key. */
-export function keyStories(stories: readonly HoldStory[]) {
-  const byKey = new Map<string, [HoldStory, ...HoldStory[]]>();
+export function keyHistories(stories: readonly HoldHistory[]) {
+  const byKey = new Map<string, [HoldHistory, ...HoldHistory[]]>();
   for (const story of stories.toSorted((a, b) => a.firstUs - b.firstUs)) {
     const id = `${story.hold.db} ${story.hold.key}`;
     if (!byKey.get(id)?.push(story)) byKey.set(id, [story]);
   }
   return [...byKey.values()].map((holds) => ({
     ...keyOf(holds[0].hold),
-    holds: holds.map(toldHold),
+    holds: holds.map(reportedHold),
     ...leaseOf(holds),
   }));
 }
 
-function toldHold(story: HoldStory) {
+function reportedHold(story: HoldHistory) {
   const { hold, lapse, comeback, next } = story;
   return {
     ...holderOf(hold),
@@ -42,7 +42,7 @@ function toldHold(story: HoldStory) {
   };
 }
 
-function endOf({ comeback, releasedUs, hiddenBy, lapse }: HoldStory): HoldEnd {
+function endOf({ comeback, releasedUs, hiddenBy, lapse }: HoldHistory): HoldEnd {
   if (comeback) return 'lost';
   if (releasedUs !== undefined) return 'released';
   if (hiddenBy) return 'unknown';
@@ -50,7 +50,7 @@ function endOf({ comeback, releasedUs, hiddenBy, lapse }: HoldStory): HoldEnd {
 }
 
 /** Gives advice on a key's lease, based on the finished hold that used the largest share of its lease. */
-function leaseOf(stories: readonly HoldStory[]) {
+function leaseOf(stories: readonly HoldHistory[]) {
   const ended = stories.filter(
     (story) => story.hold.peakUse !== undefined && !['held', 'unknown'].includes(endOf(story)),
   );

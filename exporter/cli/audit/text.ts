@@ -4,7 +4,7 @@ import { measuredTime } from '../../model/durations.js';
 import { TROUBLE_LIMITS, TROUBLES, type Wording } from '../../model/verdict.js';
 import { countText, percentText, plainText, shellWord } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
-import { lossSections, storySections } from './hold-text.js';
+import { historySections, lossSections } from './hold-text.js';
 import { type Line, listText, placeText, sectionsText } from './lines.js';
 import { type NextStep, nextLines } from './next-step.js';
 import type { AuditReport, ResourceRow } from './report.js';
@@ -61,7 +61,7 @@ export function auditText(report: AuditReport, { width, next }: AuditPage): stri
             text,
           })),
           noteLines(report),
-          ...storySections(report),
+          ...historySections(report),
           ...lossSections(report),
           ...mistakeSections(report),
           ...troubleSections(report),

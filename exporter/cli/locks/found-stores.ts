@@ -18,7 +18,7 @@ export interface FoundStore {
  * @param exporter the value of `--exporter`
  * @throws CommandError when `--store` names none of them
  */
-export async function withFinds(
+export async function storesToRead(
   line: CommandLine,
   exporter: string | undefined,
   tools: CommandTools,

@@ -120,7 +120,7 @@ class Inspector {
      * For locks with several keys: a secondary key, by the lock's main key. It is listed only if the main key is not
      * found.
      */
-    const standIns = new Map<string, FoundLock>();
+    const secondaryKeys = new Map<string, FoundLock>();
     const batch: FoundLock[] = [];
     const tooLarge = new Set<string>();
     let unreadable = 0;
@@ -151,13 +151,13 @@ class Inspector {
         const mainKey = recognizer.mainKeyOf(name);
         if (!lock && this.#mayHideLock(name, live)) tooLarge.add(name);
         if (!lock || seen.has(mainKey)) return;
-        if (mainKey !== name) return void standIns.set(mainKey, standIns.get(mainKey) ?? lock);
+        if (mainKey !== name) return void secondaryKeys.set(mainKey, secondaryKeys.get(mainKey) ?? lock);
         seen.add(name);
-        standIns.delete(name);
+        secondaryKeys.delete(name);
         batch.push(lock);
       },
     });
-    for (const lock of standIns.values()) batch.push(lock);
+    for (const lock of secondaryKeys.values()) batch.push(lock);
     await flush(1);
     await passing;
     return { ...read, unreadable, tooLarge: tooLarge.size };

@@ -5,7 +5,7 @@ import { csvLine } from '../../text/table.js';
 import type { FoundLock } from './found-lock.js';
 import { holderText, type LockRow, locksText } from './rows.js';
 
-export interface ListForm {
+export interface ListFormat {
   readonly form: 'text' | 'json' | 'csv';
   /** Most rows to print; undefined prints all. */
   readonly limit: number | undefined;
@@ -37,13 +37,13 @@ const CSV_HEAD = 'key resource library holder owner holders held_ms left_ms rene
 
 /** Collects rows and writes them: locks with problems first, then the longest held. */
 export class LockList {
-  readonly #options: ListForm;
+  readonly #options: ListFormat;
   readonly #write: (text: string) => void;
   #rows: LockRow[] = [];
   #written = 0;
   matching = 0;
 
-  constructor(options: ListForm, write: (text: string) => void) {
+  constructor(options: ListFormat, write: (text: string) => void) {
     this.#options = options;
     this.#write = write;
   }

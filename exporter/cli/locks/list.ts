@@ -14,8 +14,8 @@ import {
   valueFlag,
 } from '../command-line.js';
 import { EXPORTER_ADDRESS } from '../exporter-client.js';
-import { withFinds } from './found-stores.js';
-import { type ListForm, LockList, type RowChoice, RowFilter } from './list-output.js';
+import { storesToRead } from './found-stores.js';
+import { type ListFormat, LockList, type RowChoice, RowFilter } from './list-output.js';
 import { ListStore, type SearchedStore } from './list-store.js';
 import { otherDatabasesText, placeText } from './named-lock.js';
 
@@ -52,7 +52,7 @@ const WATCH_EVERY_MS = 2000;
 const CLEAR_SCREEN = '\x1b[H\x1b[2J';
 
 /** Which locks to show, and how. */
-interface ListOptions extends ListForm, RowChoice {
+interface ListOptions extends ListFormat, RowChoice {
   readonly deadlineMs: number;
   readonly isRepeated: boolean;
 }
@@ -73,7 +73,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. All keys
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);
     const given = readListOptions(line);
-    const { top, stores: chosen } = await withFinds(line, line.flags.exporter, tools);
+    const { top, stores: chosen } = await storesToRead(line, line.flags.exporter, tools);
     const options = { ...given, hasStores: top.stores.length > 0, width: tools.width };
     const stores = chosen.map((one) => new ListStore(one, top, line.flags.exporter, tools));
     try {

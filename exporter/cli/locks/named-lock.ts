@@ -8,7 +8,7 @@ import { CommandError, type CommandTools } from '../command.js';
 import { type CommandLine, exporterStore, switchFlag, valueFlag } from '../command-line.js';
 import { EXPORTER_ADDRESS, findExporter, type OptionalExporter } from '../exporter-client.js';
 import { type FoundLock, helperProblemOf, queueKeysOf } from './found-lock.js';
-import { withFinds } from './found-stores.js';
+import { storesToRead } from './found-stores.js';
 import type { Inspection } from './inspector.js';
 import { lockName } from './rows.js';
 
@@ -50,7 +50,7 @@ export async function withNamedLock(
   tools: CommandTools,
   use: (named: NamedLock) => Promise<void>,
 ): Promise<void> {
-  const { top, stores: chosen } = await withFinds(line, line.flags.exporter, tools);
+  const { top, stores: chosen } = await storesToRead(line, line.flags.exporter, tools);
   const stores = chosen.map(({ settings, found }) => ({
     settings,
     inspection: tools.inspect(settings, found),

@@ -54,7 +54,7 @@ const LOST = number('LOST', ({ lostWhileAlive }) => lostWhileAlive);
 const OVERLAPS = number('OVERLAPS', ({ overlaps }) => overlaps);
 const SUGGESTED = time('SUGGESTED', ({ suggestedLeaseMs }) => suggestedLeaseMs);
 
-export const DEMAND: readonly Figure[] = [
+export const USAGE_COLUMNS: readonly Figure[] = [
   RESOURCE,
   CALLS,
   FAILURE_RATE,

@@ -9,7 +9,7 @@ import { hasLongHolds, isRanked, showsSaturated } from './hot-limit.js';
 import type { ReportedHotLock } from './series.js';
 
 /** How to print the parts of a report. */
-export interface TextForm {
+export interface TextLayout {
   readonly places: readonly Column<Place>[];
   readonly width: number | undefined;
   /** True if the figures cover a period from Prometheus, and false if they cover one exporter's last minute. */
@@ -45,7 +45,7 @@ const CALLS: readonly Column<ReportedHotLock>[] = [
  * Formats a table of the few locks that limit throughput. Locks that one holder keeps for long are only named below the
  * table, and rarely held locks are left out.
  */
-export function hotOverview(all: readonly ReportedHotLock[], form: TextForm): string[] {
+export function hotOverview(all: readonly ReportedHotLock[], form: TextLayout): string[] {
   const ranked = chooseHot(all, Infinity);
   const contested = ranked.filter(isRanked);
   const busyOf = (hot?: ReportedHotLock) => hot?.meanBusyRatio ?? hot?.busyRatio ?? 0;
@@ -70,7 +70,7 @@ export function hotOverview(all: readonly ReportedHotLock[], form: TextForm): st
 }
 
 /** All hot locks of one resource, with their calls. */
-export function hotDetails(locks: readonly ReportedHotLock[], form: TextForm): string[] {
+export function hotDetails(locks: readonly ReportedHotLock[], form: TextLayout): string[] {
   const notes = form.isOfPeriod
     ? [
         'The counts are those of the highest minute. Here REFUSED counts attempts, also those of calls that wait. Each exporter publishes only its ten hottest locks of a minute, so the figures may be too low. Readers that share a lock count at each sidecar.',
@@ -83,7 +83,7 @@ export function hotDetails(locks: readonly ReportedHotLock[], form: TextForm): s
 function hotLines(
   locks: readonly ReportedHotLock[],
   more: readonly Column<ReportedHotLock>[],
-  { places, width, isOfPeriod }: TextForm,
+  { places, width, isOfPeriod }: TextLayout,
   notes: readonly string[],
 ): string[] {
   const columns: Column<ReportedHotLock>[] = [
@@ -127,7 +127,7 @@ function growthText(hot: ReportedHotLock): string {
   return growth > 10 ? '>1000%' : `+${percentText(growth)}`;
 }
 
-function keyHint(locks: readonly ReportedHotLock[], { isOfPeriod }: TextForm): string[] {
+function keyHint(locks: readonly ReportedHotLock[], { isOfPeriod }: TextLayout): string[] {
   if (locks.length === 0 || locks.some(keyOf)) return [];
   return [
     isOfPeriod

@@ -34,7 +34,7 @@ interface Holds extends ResourceNumbers {
   /** Upper bound of the longest hold by its histogram; `Infinity` beyond the last bucket. */
   readonly boundMs: number;
   /**
-   * Estimate of the longest hold: `boundMs`, tightened by {@link withinData} if it exceeds the time covered by data.
+   * Estimate of the longest hold: `boundMs`, tightened by {@link tightenedBoundMs} if it exceeds the time covered by data.
    */
   readonly longestMs: number;
   /** Largest share of a lease that a hold is known to have used. */
@@ -74,7 +74,7 @@ const LATE_RENEWAL = 0.8;
  */
 const MANY_EXPIRIES = 0.9;
 /** Holds that used at most this share of their lease were far from expiring. It is a bucket bound of lease use. */
-const FAR_BELOW = 0.25;
+const LOW_LEASE_USE = 0.25;
 const LEASES_S = [1, 2, 5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
 const RENAMED =
   'not known: the buckets were renamed in this period, as by an upgrade to Prometheus 3; choose fewer --days';
@@ -106,12 +106,15 @@ export function leaseAdvice(
   const holds = {
     ...numbers,
     boundMs: bounds.upTo,
-    longestMs: withinData(bounds, byLeaseMs, evidence.dataMs),
+    longestMs: tightenedBoundMs(bounds, byLeaseMs, evidence.dataMs),
     usedAtLeast: mostUsed?.above ?? 0,
     cutShort: (numbers.lost ?? 0) + abandoned,
   };
   const advice =
-    onHungHolds(counted, holds) ?? noSingleLease(counted, holds) ?? longer(holds) ?? shorter(holds, evidence);
+    onHungHolds(counted, holds) ??
+    noSingleLease(counted, holds) ??
+    adviceToLengthen(holds) ??
+    adviceToShorten(holds, evidence);
   // Also state the share of the lease that was used if it is the tighter bound. The coarse buckets of hold time alone
   // could suggest that most of the lease was used.
   const margin = byLeaseMs < bounds.upTo ? `, and none used over ${percentText(share)} of its lease` : '';
@@ -128,7 +131,7 @@ export function leaseAdvice(
 export function adviceOnHolds(holds: LeaseUse & { readonly isRenewed: boolean }): LeaseAdvice {
   const { words, leaseMs = null } = holds.isRenewed
     ? onRenewed(holds)
-    : (longer(holds) ?? { words: 'keep it' });
+    : (adviceToLengthen(holds) ?? { words: 'keep it' });
   return { suggestedLeaseMs: leaseMs, leaseAdvice: words };
 }
 
@@ -157,7 +160,7 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
  * `dataMs` or `byLeaseMs`, the bound derived from lease use. A value below the bucket's lower bound is ignored, because
  * a lock client also reports holds that began before the data.
  */
-function withinData({ above, upTo }: Bucket, byLeaseMs: number, dataMs: number): number {
+function tightenedBoundMs({ above, upTo }: Bucket, byLeaseMs: number, dataMs: number): number {
   if (upTo <= dataMs || !Number.isFinite(upTo)) return upTo;
   return Math.min(upTo, ...[byLeaseMs, dataMs].filter((limit) => limit > above));
 }
@@ -184,7 +187,7 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
     return action(words(time), words('longer than all others'));
   }
   // Count the holds that used much of their lease. They include lost holds whose holder was seen alive.
-  const long = Math.round(counted.above(FAR_BELOW, USE));
+  const long = Math.round(counted.above(LOW_LEASE_USE, USE));
   const cut = Math.max(long, holds.expired ?? 0);
   const cameBack = holds.lateReleases || counted.largest('lost');
   const needed = cameBack ? TROUBLE_LIMITS.usualHolds * cut : TROUBLE_LIMITS.usualHolds + long;
@@ -250,7 +253,13 @@ function adviceOnExpiries(counted: CountedSeries, { expired, holds }: ResourceNu
 }
 
 /** Suggests a longer lease if a lock expired, or if even one hold used more than half of its lease. */
-function longer({ leaseMs, longestMs, usedAtLeast, expired, lostWhileAlive }: LeaseUse): Advice | undefined {
+function adviceToLengthen({
+  leaseMs,
+  longestMs,
+  usedAtLeast,
+  expired,
+  lostWhileAlive,
+}: LeaseUse): Advice | undefined {
   if (leaseMs === null || (usedAtLeast < 1 / MARGIN && !expired)) return undefined;
   const lease = commonLease(MARGIN * Math.max(longestMs, expired ? leaseMs : 0));
   if (lease === undefined) return action('a hold used over half of the lease: lengthen it, or renew it');
@@ -265,7 +274,7 @@ function longer({ leaseMs, longestMs, usedAtLeast, expired, lostWhileAlive }: Le
   });
 }
 
-function shorter(
+function adviceToShorten(
   { leaseMs, longestMs, holds, cutShort }: Holds,
   { measuredMs, isComplete }: HoldStatistics,
 ): Advice {

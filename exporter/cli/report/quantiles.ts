@@ -28,7 +28,7 @@ const USE = LEASE_USE.metric;
 /**
  * A bucket is narrow if its upper bound is at most this times its lower bound: 25 % more, plus a margin for rounding.
  */
-const NARROW = 1.251;
+const NARROW_BUCKET_RATIO = 1.251;
 
 /** @param dataMs the time covered by data, used as an upper limit of hold and wait times */
 export function quantilesOf(counted: CountedSeries, dataMs: number): Quantiles {
@@ -94,7 +94,7 @@ function scaled({ above, upTo, value }: Estimate, factor: number): Estimate {
 }
 
 function boundIfWide(estimate: Estimate | null): number | null {
-  return estimate && Number.isFinite(estimate.upTo) && estimate.upTo > NARROW * estimate.above
+  return estimate && Number.isFinite(estimate.upTo) && estimate.upTo > NARROW_BUCKET_RATIO * estimate.above
     ? estimate.upTo
     : null;
 }

@@ -8,8 +8,16 @@ import { PARTIAL_HINT } from '../../text/names.js';
 import { namesText, paragraph } from '../../text/paragraphs.js';
 import { countText, plainText } from '../../text/plain.js';
 import { type Column, tableLines } from '../../text/table.js';
-import { DEMAND, LEASES, LOSSES, legendText, overviewColumns, placeColumns, RESOURCE } from './columns.js';
-import { hotDetails, hotOverview, LOCK, type TextForm } from './hot-text.js';
+import {
+  LEASES,
+  LOSSES,
+  legendText,
+  overviewColumns,
+  placeColumns,
+  RESOURCE,
+  USAGE_COLUMNS,
+} from './columns.js';
+import { hotDetails, hotOverview, LOCK, type TextLayout } from './hot-text.js';
 import type { ResourceReport } from './review.js';
 import type { ReportNumbers } from './series.js';
 
@@ -68,7 +76,7 @@ export function reportText(
   return `${lines.join('\n')}\n`;
 }
 
-function overviewLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+function overviewLines(reports: readonly ResourceReport[], form: TextLayout): string[] {
   const { places, width } = form;
   const needsAttention = ({ summary, lostWhileAlive, overlaps, failedRatio }: ResourceReport) =>
     summary.needsAction ||
@@ -100,7 +108,7 @@ function overviewLines(reports: readonly ResourceReport[], form: TextForm): stri
  * Prints each distinct advice once, after the names of the resources it applies to. Advice that needs action comes
  * first.
  */
-function adviceLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+function adviceLines(reports: readonly ResourceReport[], form: TextLayout): string[] {
   const ordered = reports.toSorted((a, b) => Number(b.summary.needsAction) - Number(a.summary.needsAction));
   return [...groupBy(ordered, ({ summary }) => summary.words)].flatMap(([words, group]) => {
     const names = group.map((report) => nameOf(report, form));
@@ -109,17 +117,17 @@ function adviceLines(reports: readonly ResourceReport[], form: TextForm): string
   });
 }
 
-function detailLines(reports: readonly ResourceReport[], form: TextForm): string[] {
+function detailLines(reports: readonly ResourceReport[], form: TextLayout): string[] {
   const { places, width } = form;
   const knowsLosses = LOSSES.slice(1).some(({ text }) => reports.some(text));
   return [
-    ...section('How much it is used', tableLines(reports, [...places, ...DEMAND], width)),
+    ...section('How much it is used', tableLines(reports, [...places, ...USAGE_COLUMNS], width)),
     ...section('Whether the lease fits', tableLines(reports, [...places, ...LEASES], width)),
     ...(knowsLosses
       ? section('Whether locks were lost', tableLines(reports, [...places, ...LOSSES], width))
       : []),
     '',
-    ...paragraph(legendText(reports, [...DEMAND, ...LEASES, ...LOSSES]), width),
+    ...paragraph(legendText(reports, [...USAGE_COLUMNS, ...LEASES, ...LOSSES]), width),
     ...reports.flatMap((report) => section(`Review of ${nameOf(report, form)}`, reviewLines(report, width))),
   ];
 }
@@ -191,7 +199,7 @@ export function remarksText({
   ].join('');
 }
 
-function nameOf(report: ResourceReport, { places }: TextForm): string {
+function nameOf(report: ResourceReport, { places }: TextLayout): string {
   const place = places.map(({ title, text }) => `${title.toLowerCase()} ${text(report) || '-'}`).join(', ');
   return `${plainText(report.resource)}${place && ` (${place})`}`;
 }
