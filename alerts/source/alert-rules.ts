@@ -11,7 +11,7 @@ import { duration } from './promql.js';
 import { recentEventRules } from './recent-events.js';
 import type { AlertRule, AlertSpec, RecordingRule, RuleOptions } from './rule.js';
 import type { Thresholds } from './thresholds.js';
-import { witnessRules } from './witnesses.js';
+import { eventExporterRules } from './witnesses.js';
 
 /** The name that every alert begins with. */
 const PREFIX = 'RedisLock';
@@ -54,11 +54,11 @@ export function alertSpecs(thresholds: Thresholds, options: RuleOptions): AlertS
  * Returns the recording rules that the alerts read, in dependency order. The rules for the label `team` are not
  * included.
  */
-export function alertMemory(thresholds: Thresholds, options: RuleOptions): RecordingRule[] {
+export function alertRecordingRules(thresholds: Thresholds, options: RuleOptions): RecordingRule[] {
   const specs = alertSpecs(thresholds, options);
   const all = [
     ...recentEventRules(thresholds),
-    ...witnessRules(thresholds),
+    ...eventExporterRules(thresholds),
     ...specs.flatMap(({ reads = [] }) => reads),
   ];
   const figures = [...new Map(all.map((rule) => [rule.record, rule])).values()];

@@ -5,8 +5,8 @@ import { hotTotal, unfiltered } from '../../exporter/model/across-exporters.js';
 import { INTENDED } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
-  besideSidecars,
   bridged,
+  centralExporters,
   duration,
   increases,
   indent,
@@ -155,7 +155,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
 }
 
 /** Share of the scrapes in which a gauge's label `reason` matched `fine`. With several exporters, the highest share. */
-function fineShare(gauge: string, fine: string, by: string, window: number) {
+function healthyScrapeShare(gauge: string, fine: string, by: string, window: number) {
   // Each reason is a series of its own, so scrapes are counted over all of them.
   const counts = (matchers = '') => `count_over_time(redis_lock_${gauge}${matchers}[${duration(window)}])`;
   const scrapes = (matchers?: string) => `sum by (${by}, instance) (${counts(matchers)})`;
@@ -168,8 +168,8 @@ function fineShare(gauge: string, fine: string, by: string, window: number) {
 /**
  * Builds the common part of an alert that fires when no exporter of a store had a `fine` reason even half of the time.
  */
-function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
-  const { expr, lists } = fineShare(gauge, fine, STORE, durations.watchWindow);
+function mostlyUnhealthyAlert(gauge: string, fine: string, { durations }: Thresholds) {
+  const { expr, lists } = healthyScrapeShare(gauge, fine, STORE, durations.watchWindow);
   const share = {
     comment: `Share of the last ${duration(durations.watchWindow)} in which the best exporter was ${gauge} the locks.`,
     record: `store:redis_lock_${gauge}:max_share3m`,
@@ -191,7 +191,7 @@ function mostlyNot(gauge: string, fine: string, { durations }: Thresholds) {
 function notWatched(thresholds: Thresholds): AlertSpec {
   // The reason `learned` counts as fine although its gauge is 0, because all locks found so far get change
   // notifications.
-  const { spec, since } = mostlyNot('watching', 'ok|learned', thresholds);
+  const { spec, since } = mostlyUnhealthyAlert('watching', 'ok|learned', thresholds);
   return {
     ...spec,
     name: 'NotWatched',
@@ -205,7 +205,7 @@ function notWatched(thresholds: Thresholds): AlertSpec {
 const NOT_TRACED = 'Redis locks are not traced as --trace asks';
 
 function notTraced(thresholds: Thresholds): AlertSpec {
-  const { spec, since } = mostlyNot('tracing', 'ok', thresholds);
+  const { spec, since } = mostlyUnhealthyAlert('tracing', 'ok', thresholds);
   return {
     ...spec,
     name: 'NotTraced',
@@ -246,7 +246,12 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
  * Opens one ticket for a store if, for some resource, no exporter could have paged for a loss even half of the time.
  */
 function cannotPage({ durations }: Thresholds): AlertSpec {
-  const { expr, lists } = fineShare('loss_would_page', INTENDED.join('|'), RESOURCE, durations.pagingWindow);
+  const { expr, lists } = healthyScrapeShare(
+    'loss_would_page',
+    INTENDED.join('|'),
+    RESOURCE,
+    durations.pagingWindow,
+  );
   const able = {
     comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged at the best exporter, or was not meant to.`,
     record: 'resource:redis_lock_loss_would_page:max_share10m',
@@ -446,7 +451,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
     overrunsOnly,
     `or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
     '# One exporter reads the resource in Redis, while its lock clients report to another.',
-    `or ${besideSidecars(bridge)}`,
+    `or ${centralExporters(bridge)}`,
   ];
   const toldApart = {
     comment:

@@ -4,7 +4,7 @@
 import { duration } from './promql.js';
 import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
-import { REPORTERS, TO_ASK, unlessOnlyReading } from './witnesses.js';
+import { EXPORTERS_TO_QUERY, REPORTERS, unlessOnlyReading } from './witnesses.js';
 
 /** The most exporters that an annotation lists, so that it stays readable when a failover hits every pod. */
 const MAX_NAMED = 10;
@@ -21,7 +21,8 @@ export function annotationsOf(
   const scope = spec.coversStore ? 'store' : spec.scope;
   const found = findings(scope, links.exporter);
   // Repeat the command in the description, because a pager may show only the summary and the description.
-  const run = signal === 'event' && found.command ? ` Run:${addressed(found.command, events, scope)}` : '';
+  const run =
+    signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
     summary: spec.summary,
     description: `${SUBJECTS[spec.scope]}: ${spec.says} ${spec.next}${run}`,
@@ -93,10 +94,10 @@ function seenBy({ seenBy: source, events = [] }: AlertSpec, scope: Scope, window
  * know only part of what happened, and any pod may be gone. Pods are addressed with `kubectl exec`, because a sidecar
  * can be reached only from its own pod or host.
  */
-function addressed(command: string, events: AlertSpec['events'], scope: Scope): string {
+function commandPerExporter(command: string, events: AlertSpec['events'], scope: Scope): string {
   if (events === undefined) return ` ${command}`;
   const exporters = lookUp(
-    `topk(${MAX_NAMED + 1}, max without (resource, kind) (${TO_ASK}{${kindIn(events)},%s})) or on () vector(0)`,
+    `topk(${MAX_NAMED + 1}, max without (resource, kind) (${EXPORTERS_TO_QUERY}{${kindIn(events)},%s})) or on () vector(0)`,
     scope,
   );
   // `html` escapes quotes, so that a label value cannot break out of the shell quoting. Real namespaces, pod names and

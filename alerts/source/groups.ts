@@ -1,5 +1,5 @@
 import { ALERT_GROUPS, groupOf, NO_PAGE_GROUP } from './alert-groups.js';
-import { alertMemory, alertSpecs, isStarter, toRules } from './alert-rules.js';
+import { alertRecordingRules, alertSpecs, isStarter, toRules } from './alert-rules.js';
 import { teamRules, withTeam } from './policy.js';
 import { duration, indent } from './promql.js';
 import { dailyRules, recordingGroups } from './recording-rules.js';
@@ -74,7 +74,7 @@ function alertGroups(
 ): RuleGroup<Rule>[] {
   const { evaluation, slowEvaluation, policyWindow } = thresholds.durations;
   const every = (seconds: number) => duration(options.intervalS ?? seconds);
-  let unplaced = alertMemory(thresholds, options);
+  let unplaced = alertRecordingRules(thresholds, options);
   const tickets: AlertRule[] = [];
   const groups: RuleGroup<Rule>[] = [];
   for (const group of ALERT_GROUPS) {

@@ -44,7 +44,7 @@ export function increases(counter: string, window: number, by = RESOURCE): strin
 }
 
 /** Selects the exporters that see a resource only in Redis, while its lock clients report to sidecars or shards. */
-export function besideSidecars(window: number): string {
+export function centralExporters(window: number): string {
   const clients = bridged('resource_source_info{source="client"}', window);
   return `(${bridged('resource_info', window)} and on (${RESOURCE}) ${clients} unless on (${RESOURCE_AT}) ${clients})`;
 }

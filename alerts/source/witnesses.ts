@@ -6,7 +6,7 @@ import type { RecordingRule } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 export const REPORTERS = 'instance:redis_lock_reporter:recent';
-export const TO_ASK = 'instance:redis_lock_ask:recent';
+export const EXPORTERS_TO_QUERY = 'instance:redis_lock_ask:recent';
 
 /** Leaves out the exporters that read a resource from Redis, and get no reports about it. */
 export function unlessOnlyReading(on: string): string {
@@ -17,7 +17,7 @@ export function unlessOnlyReading(on: string): string {
 /** Matches the name of a Deployment's pod, and captures the Deployment. Kubernetes may cut a long name within the hash. */
 const POD_OF_DEPLOYMENT = '(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}';
 
-export function witnessRules({ durations: { eventWindow } }: Thresholds): RecordingRule[] {
+export function eventExporterRules({ durations: { eventWindow } }: Thresholds): RecordingRule[] {
   const exporters = (mode: string) =>
     `last_over_time(redis_lock_store_info{${mode}}[${duration(eventWindow)}])`;
   const sidecars = `${EVENTS_BY_INSTANCE}\nand on (${STORE}, instance) ${exporters('mode!="sweep"')}`;
@@ -32,7 +32,7 @@ export function witnessRules({ durations: { eventWindow } }: Thresholds): Record
     {
       comment:
         'For the command in a page: the sidecars that saw an event, and above them the exporter beside Redis, by its Deployment.',
-      record: TO_ASK,
+      record: EXPORTERS_TO_QUERY,
       expr: [
         `max by (${RESOURCE_AT}, pod, pod_namespace, kind) (\n  ${indent(sidecars)}\n)`,
         `or 2 * max by (${RESOURCE}, kind) (${EVENTS_BY_INSTANCE})\n* on (${STORE}) group_left (pod, pod_namespace) topk by (${STORE}) (1, ${central})`,

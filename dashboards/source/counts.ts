@@ -88,7 +88,7 @@ const LOSS_TIMES = family(LAST_EVENT_METRIC, 'kind=~"lost|failover|overrun"');
  * Matches the processes that started within the time range and have not restarted. Their raw counters are the exact
  * count for the range, without `increase`.
  */
-const YOUNG =
+const STARTED_IN_RANGE =
   'on (cluster, instance) (last_over_time(process_start_time_seconds[$__range]) > time() - $__range_s\n    unless changes(process_start_time_seconds[$__range]) > 0)';
 
 /** The Unix time of each exporter's last loss, if that lies within the time shown. */
@@ -102,7 +102,7 @@ export function lost(period: Period): string {
   if (period === 'bar') return once(each, period, [overruns]);
   const atLeastOne = `sgn(${LOSS_TIMES_SHOWN})`;
   const counter = family('lost_total', ...matchersOf(COUNTS.lost));
-  const exact = (value: string) => `(${value}\n  and ${YOUNG}\nor ${each})`;
+  const exact = (value: string) => `(${value}\n  and ${STARTED_IN_RANGE}\nor ${each})`;
   // Lock clients also record each loss in Redis, which the central exporter counts as detected_by="note". If it gets
   // some reports too, it is summed with the sidecars, so these losses must be left out or they would count twice.
   const notes = `increase(${lookup('lost_total', 'detected_by="note"')}[$__range])`;

@@ -4,7 +4,7 @@ import { COLOURS, type Meaning, thresholds } from './meaning.js';
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
 import { dueOf, leastStep, type PanelSource, type QuerySource, refId, targets } from './panel-source.js';
 
-interface GraphWords extends WithQueries {
+interface GraphSpec extends WithQueries {
   /** Areas on top of each other, for parts of a whole. */
   readonly stacked?: boolean;
   /** Draws stacked bars, each with the increase since the previous bar. See `perBar`. */
@@ -30,7 +30,7 @@ const WIDE = 8;
  * Builds a time series panel, with the largest series first in the legend. Only the thresholds in `steps` are dashed.
  * Missing values leave a gap in the line, so that "no traffic" does not look like 0.
  */
-export function timeseries(words: GraphWords): PanelSource {
+export function timeseries(words: GraphSpec): PanelSource {
   const isFilled = words.stacked || words.bars;
   // Bars get a small default maximum, because Grafana's axis would run to 100 when all of them are 0.
   const softMax = words.softMax ?? (words.bars ? 4 : undefined);
@@ -83,12 +83,12 @@ export function timeseries(words: GraphWords): PanelSource {
 }
 
 /** `sortBy` takes Grafana's name of a calculation, not its id. */
-function legendOrder({ bars, width }: GraphWords): { calcs: string[]; sortBy: string } {
+function legendOrder({ bars, width }: GraphSpec): { calcs: string[]; sortBy: string } {
   if (bars) return { calcs: ['sum'], sortBy: 'Total' };
   return { calcs: width < WIDE ? ['max'] : ['lastNotNull', 'max'], sortBy: 'Max' };
 }
 
-function isByResource({ queries }: GraphWords): boolean {
+function isByResource({ queries }: GraphSpec): boolean {
   return queries.some(({ legend }) => legend === NAMED);
 }
 
@@ -96,7 +96,7 @@ function isByResource({ queries }: GraphWords): boolean {
  * Chooses how lines are coloured. Lines of resources are coloured by a hash of their name, so that a resource has the
  * same colour in all graphs. Other lines use the palette in order, because two hashes may give the same colour.
  */
-function lineColour(words: GraphWords) {
+function lineColour(words: GraphSpec) {
   if (isByResource(words)) return { mode: 'palette-classic-by-name' } as const;
   const [first, ...others] = words.queries;
   const isOneLine = others.length === 0 && !first?.legend?.includes('{{');
@@ -111,7 +111,7 @@ function queryColours(queries: readonly QuerySource[]): FieldOverride[] {
   );
 }
 
-function nameColours(meanings: GraphWords['meanings'] = {}): FieldOverride[] {
+function nameColours(meanings: GraphSpec['meanings'] = {}): FieldOverride[] {
   return Object.entries(meanings).map(([name, meaning]) => ({
     matcher: { id: 'byName', options: name },
     properties: [fixed(meaning)],

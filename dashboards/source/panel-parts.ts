@@ -1,6 +1,6 @@
 import type { CellLink } from './links.js';
 import { mappings, type Steps, thresholds, type Words } from './meaning.js';
-import { DATA_SOURCE, type PanelWords, type QuerySource } from './panel-source.js';
+import { DATA_SOURCE, type PanelSpec, type QuerySource } from './panel-source.js';
 
 /** A unit by its id in Grafana. The data are in the base unit; Grafana scales them. `locale`: 1,325, never "1 K". */
 export type GrafanaUnit =
@@ -18,7 +18,7 @@ export type GrafanaUnit =
   | 'suffix:cores';
 
 /** Definition of a panel whose queries share one unit. */
-export interface WithQueries extends PanelWords {
+export interface WithQueries extends PanelSpec {
   readonly queries: readonly QuerySource[];
   readonly unit: GrafanaUnit;
   readonly steps?: Steps;
@@ -29,7 +29,7 @@ export interface WithQueries extends PanelWords {
 }
 
 /** Fields common to all panel types. */
-export function head(words: PanelWords) {
+export function head(words: PanelSpec) {
   return { title: words.title, description: words.description, datasource: DATA_SOURCE };
 }
 

@@ -30,7 +30,7 @@ export interface QuerySource {
 }
 
 /** Texts that every panel has. */
-export interface PanelWords {
+export interface PanelSpec {
   readonly title: string;
   /** Describes the healthy state, and what to do otherwise. */
   readonly description: string;
@@ -79,7 +79,7 @@ export interface DashboardSource {
 export const DATA_SOURCE = { type: 'prometheus', uid: `\${datasource}` } as const;
 
 /** Whether a query is an instant or a range query, and the format of its result. */
-export interface Asking {
+export interface QueryMode {
   readonly instant: boolean;
   readonly format: PromTarget['format'];
 }
@@ -106,16 +106,16 @@ export function leastStep(queries: readonly QuerySource[]): string | undefined {
 }
 
 /** The queries of a panel as Grafana has them: A, B, C … */
-export function targets(queries: readonly QuerySource[], asking: Asking): readonly PromTarget[] {
+export function targets(queries: readonly QuerySource[], mode: QueryMode): readonly PromTarget[] {
   return queries.map(({ expr, legend = '__auto', drawn = 'max' }, index) => ({
     refId: refId(index),
     datasource: DATA_SOURCE,
-    expr: asking.instant || drawn === 'last' || coversStep(expr) ? expr : worstOfStep(expr, drawn),
+    expr: mode.instant || drawn === 'last' || coversStep(expr) ? expr : worstOfStep(expr, drawn),
     editorMode: 'code',
     legendFormat: legend,
-    format: asking.format,
-    instant: asking.instant,
-    range: !asking.instant,
+    format: mode.format,
+    instant: mode.instant,
+    range: !mode.instant,
   }));
 }
 

@@ -39,7 +39,7 @@ export function heatmap(words: Omit<WithQueries, 'steps'>): PanelSource {
   };
 }
 
-interface TimelineWords extends WithQueries {
+interface TimelineSpec extends WithQueries {
   readonly words: Words;
   /** Least time between two points. */
   readonly minStep?: string;
@@ -48,7 +48,7 @@ interface TimelineWords extends WithQueries {
 }
 
 /** A state over time, one line for each series. */
-export function timeline(words: TimelineWords): PanelSource {
+export function timeline(words: TimelineSpec): PanelSource {
   const interval = words.minStep ?? leastStep(words.queries);
   return {
     width: words.width,

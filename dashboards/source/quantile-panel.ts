@@ -2,7 +2,7 @@ import { quantile, saturatedQuantile } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import type { FamilyName } from './metrics.js';
 import type { GrafanaUnit } from './panel-parts.js';
-import type { PanelSource, PanelWords } from './panel-source.js';
+import type { PanelSource, PanelSpec } from './panel-source.js';
 
 export const FROM_BUCKETS =
   'A P99 in seconds lies near the upper bound of its bucket, so the true value can be much lower. The web UI has the exact longest hold.';
@@ -12,7 +12,7 @@ export function quantiles(
   title: string,
   name: FamilyName,
   unit: GrafanaUnit,
-  words: Pick<PanelWords, 'description' | 'noData'>,
+  words: Pick<PanelSpec, 'description' | 'noData'>,
 ): PanelSource {
   return timeseries({
     ...words,

@@ -14,7 +14,7 @@ import {
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
 import { buckets, type FamilyName, family } from './metrics.js';
-import type { PanelSource, PanelWords, Section } from './panel-source.js';
+import type { PanelSource, PanelSpec, Section } from './panel-source.js';
 import { heatmap } from './panels.js';
 import { quantiles } from './quantile-panel.js';
 import { LEASE_USE } from './steps.js';
@@ -215,7 +215,7 @@ export function ofClient(): Section {
 function spread(
   title: string,
   name: FamilyName,
-  words: Pick<PanelWords, 'description' | 'noData'>,
+  words: Pick<PanelSpec, 'description' | 'noData'>,
 ): PanelSource {
   const expr = sumBy(['le'], increase(buckets(name)));
   return heatmap({ ...words, title, unit: 's', width: 8, queries: [{ legend: '{{le}}', expr }] });

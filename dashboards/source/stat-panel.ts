@@ -1,7 +1,7 @@
 import { fieldDefaults, head, type WithQueries } from './panel-parts.js';
 import { dueOf, type PanelSource, targets } from './panel-source.js';
 
-interface StatWords extends WithQueries {
+interface StatSpec extends WithQueries {
   /** Shows the name of each series instead of its value. */
   readonly names?: boolean;
   /** Shows each series on a line, with its name. */
@@ -13,7 +13,7 @@ interface StatWords extends WithQueries {
 }
 
 /** Builds a stat panel with the current value of each query. A value is coloured only if `steps` or `words` say so. */
-export function stat(words: StatWords): PanelSource {
+export function stat(words: StatSpec): PanelSource {
   const hasNames = words.lists || (words.queries.length > 1 && !words.sentences);
   return {
     width: words.width,

@@ -2,14 +2,7 @@ import type { FieldOverride } from './grafana-types.js';
 import type { CellLink } from './links.js';
 import { type Meaning, mappings, type Steps, thresholds, type Words } from './meaning.js';
 import { type GrafanaUnit, head } from './panel-parts.js';
-import {
-  dueOf,
-  type PanelSource,
-  type PanelWords,
-  type QuerySource,
-  refId,
-  targets,
-} from './panel-source.js';
+import { dueOf, type PanelSource, type PanelSpec, type QuerySource, refId, targets } from './panel-source.js';
 
 /** One column of numbers, from one query. */
 export interface Column extends QuerySource {
@@ -24,7 +17,7 @@ export interface Column extends QuerySource {
   readonly base?: Meaning;
 }
 
-interface TableWords extends PanelWords {
+interface TableSpec extends PanelSpec {
   /** The labels that identify a row, in column order. The queries must aggregate by these labels. */
   readonly rows: readonly string[];
   /** Labels that are not displayed, because they are needed only to join the queries or to build links. */
@@ -41,7 +34,7 @@ interface TableWords extends PanelWords {
 const COLUMN_PX = 60;
 
 /** A table as of now, joined from one query for each column. */
-export function table(words: TableWords): PanelSource {
+export function table(words: TableSpec): PanelSource {
   return {
     width: words.width,
     height: words.height ?? 8,
@@ -86,7 +79,7 @@ export function table(words: TableWords): PanelSource {
 /**
  * Orders the columns and gives them their titles. Grafana calls query B's column "Value #B", and a lone one "Value".
  */
-function organised({ rows, columns }: TableWords) {
+function organised({ rows, columns }: TableSpec) {
   const fields = columns.map((_, index) => (columns.length === 1 ? 'Value' : `Value #${refId(index)}`));
   return {
     id: 'organize',
@@ -119,7 +112,7 @@ function columnOverride(column: Column): FieldOverride {
   };
 }
 
-function widthOverrides(widths: TableWords['widths'] = {}): FieldOverride[] {
+function widthOverrides(widths: TableSpec['widths'] = {}): FieldOverride[] {
   return Object.entries(widths).map(([label, px]) => ({
     matcher: { id: 'byName', options: label },
     properties: [{ id: 'custom.width', value: px }],

@@ -7,7 +7,7 @@ import { DATA_SOURCE } from './panel-source.js';
 const ALIVE = 'redis_lock_exporter_build_info';
 const STORES = 'redis_lock_store_info';
 /** The metric from which teams and resources are listed. Every resource has a series of it. */
-const OWNERS = 'redis_lock_resource_info';
+const RESOURCE_INFO = 'redis_lock_resource_info';
 
 const EDITOR = 'PrometheusVariableQueryEditor-VariableQuery';
 
@@ -149,7 +149,7 @@ function matchersBefore(name: Name): string {
 
 function source(name: Name): string {
   const matchers = matchersBefore(name);
-  if (name === 'team' || name === 'resource') return `${OWNERS}{${matchers}}`;
+  if (name === 'team' || name === 'resource') return `${RESOURCE_INFO}{${matchers}}`;
   if (name === 'store') return `${STORES}{${matchers}}`;
   return matchers === '' ? ALIVE : `${ALIVE}{${matchers}}`;
 }

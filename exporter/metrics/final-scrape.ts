@@ -120,7 +120,8 @@ export class FinalScrape {
     if (leftMs() <= 0) return;
     log.info(MESSAGES.awaitingScrape, { atMostMs: leftMs() });
     // Warn before the wait, because a short grace period may kill the process before it can log the outcome.
-    if (!this.#hasLosses(this.#latest)) log.warn('a lost lock is not scraped yet', { atMostMs: leftMs() });
+    if (!this.#showsAllPagingEvents(this.#latest))
+      log.warn('a lost lock is not scraped yet', { atMostMs: leftMs() });
     this.#onBegin = onBegin;
     for (let ms = leftMs(); ms > 0; ms = leftMs()) await this.#untilChange(ms);
     this.#onBegin = () => {};
@@ -131,7 +132,7 @@ export class FinalScrape {
     const { log } = this.#options;
     const unseen = this.#missingOn(this.#latest);
     if (Object.keys(unseen).length > 0) log[level]('ended with counts that no scrape has seen', unseen);
-    if (!this.#hasLosses(this.#latest))
+    if (!this.#showsAllPagingEvents(this.#latest))
       log[level]('ended before a lost lock was scraped, so this exporter cannot page for it', {
         hint: 'Check that Prometheus scrapes this exporter, and more often than --final-scrape-wait.',
       });
@@ -141,7 +142,7 @@ export class FinalScrape {
   #deadlineMs(): number {
     if (this.#end === undefined) return Number.NEGATIVE_INFINITY;
     const { beganMs, waitMs, usualMs, expectsScraper } = this.#end;
-    return beganMs + (expectsScraper && !this.#hasLosses(this.#latest) ? waitMs : usualMs);
+    return beganMs + (expectsScraper && !this.#showsAllPagingEvents(this.#latest) ? waitMs : usualMs);
   }
 
   /**
@@ -150,7 +151,7 @@ export class FinalScrape {
   #isAllShown(): boolean {
     const due = [...this.#scrapers.values()].filter(({ nextMs = 0 }) => nextMs <= this.#deadlineMs());
     return [this.#latest, ...due].every(
-      (page) => this.#hasLosses(page) && Object.keys(this.#missingOn(page)).length === 0,
+      (page) => this.#showsAllPagingEvents(page) && Object.keys(this.#missingOn(page)).length === 0,
     );
   }
 
@@ -166,7 +167,7 @@ export class FinalScrape {
     this.#onChange = () => {};
   }
 
-  #hasLosses(page: ShownPage | undefined): boolean {
+  #showsAllPagingEvents(page: ShownPage | undefined): boolean {
     return (page?.pagingEvents ?? 0) === this.#options.metrics.pagingEvents();
   }
 

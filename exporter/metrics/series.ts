@@ -31,7 +31,7 @@ export interface Series {
   /** Returns the count that a scrape at the monotonic time `nowMs` would show. Always 0 for a gauge. */
   countAt(nowMs: number): number;
   /** The initial period in which the series shows 0. A gauge has none. */
-  readonly hold?: FirstHold;
+  readonly hold?: FirstIncrementHold;
 }
 
 export interface SeriesOptions {
@@ -52,7 +52,7 @@ export interface SeriesOptions {
 export type EarlyEnd = 'after_first_page' | 'when_busy';
 
 /** The time for which a new counter or histogram shows 0. */
-class FirstHold {
+class FirstIncrementHold {
   earlyEnd: EarlyEnd | undefined = undefined;
   #untilMs: number;
   /** The true count at the previous scrape, which showed 0 instead. */
@@ -81,13 +81,13 @@ function isAmount(value: number): boolean {
 }
 
 export class Counter implements Series {
-  readonly hold: FirstHold;
+  readonly hold: FirstIncrementHold;
   readonly #options: SeriesOptions;
   #value = 0;
 
   constructor(options: SeriesOptions) {
     this.#options = options;
-    this.hold = new FirstHold(options);
+    this.hold = new FirstIncrementHold(options);
   }
 
   /** The true value, whether the page shows it yet or not. */
@@ -197,7 +197,7 @@ export function layOutBuckets(name: string, bounds: readonly number[]): BucketLa
 
 /** Counts observations by size. */
 export class Histogram implements Series {
-  readonly hold: FirstHold;
+  readonly hold: FirstIncrementHold;
   readonly #options: SeriesOptions;
   readonly #layout: BucketLayout;
   /** Observations per bucket, not cumulated; the last one is beyond every bound. */
@@ -206,7 +206,7 @@ export class Histogram implements Series {
 
   constructor(options: SeriesOptions, layout: BucketLayout) {
     this.#options = options;
-    this.hold = new FirstHold(options);
+    this.hold = new FirstIncrementHold(options);
     this.#layout = layout;
     this.#buckets = new Array<number>(layout.bounds.length + 1).fill(0);
   }

@@ -85,7 +85,7 @@ export function hotTotal(
     gauge === 'hot_attempts'
       ? [each]
       : [`${each} and ${attempts}`, `max by (${by}) (${each} unless ${attempts})`];
-  const parts = isMeasuredOnly ? running : [...running, ofEndedPods(each)];
+  const parts = isMeasuredOnly ? running : [...running, stoppedSidecarEstimate(each)];
   return `sum by (${by}) (\n  ${indent(parts.join('\nor '))}\n)`;
 }
 
@@ -100,7 +100,7 @@ export const SHOWN_MINUTE = '(time() - (time() - 1) % 60 - 61)';
  * so each deploy would look like a drop in load. The estimate is its last value, scaled by the share of that minute in
  * which its pod still took locks.
  */
-function ofEndedPods(gauge: string): string {
+function stoppedSidecarEstimate(gauge: string): string {
   const last = (selector: string) => `last_over_time(${selector}[2m])`;
   const pod = `${AT_EXPORTER}, resource`;
   const lastGrant = [

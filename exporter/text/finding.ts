@@ -23,7 +23,7 @@ export function findingFacts(
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
-    Holder: `${sideText(holder)}${isNameless(finding) ? NAMELESS : ''}`,
+    Holder: `${holderWithDigest(holder)}${isNameless(finding) ? NAMELESS : ''}`,
     Meaning:
       (finding.hold || finding.source === 'report' || finding.provenBy === 'note') &&
       `${meaningText(finding)}${sidecarMayKnow(finding) ? `. ${ASK_SIDECAR}` : ''}`,
@@ -35,7 +35,7 @@ export function findingFacts(
     Library: library && libraryText(finding),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
-    ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: sideText(other) }),
+    ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: holderWithDigest(other) }),
     Reported: finding.report && reportText(finding.report),
     'Other’s trace': other?.traceId && plainText(other.traceId),
     'Suspect writes': (!finding.hold || kind === 'lost') && windowText(finding),
@@ -103,7 +103,7 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
     [isGone ? 'Gone' : 'Expired']: goneUs !== undefined && timeText(goneUs),
     [failover === 'granted_twice' ? 'Other holder' : 'Next holder']: other
-      ? `${sideText(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
+      ? `${holderWithDigest(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
       : `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
     // Omit the evidence from connections once the loss is proven. The holder was alive, so a closed one was somebody
@@ -194,7 +194,7 @@ function meaningText(finding: ShownFinding): string {
 }
 
 /** Names a holder, followed by its short token digest, so that the user can find it in the timeline. */
-function sideText(party: Partial<Party> | null): string {
+function holderWithDigest(party: Partial<Party> | null): string {
   const [text, owner] = [partyText(party), shortOwner(party?.owner).trim()];
   return text === owner || owner === '' ? text : `${text} (${owner})`;
 }

@@ -49,7 +49,7 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
       byOwner.set(entry.owner, next);
     } else if (bar) addTo(bar, entry, us, leaseEndUs);
   }
-  for (const [at, bar] of bars.entries()) endBefore(bar, bars[at + 1]);
+  for (const [at, bar] of bars.entries()) trimToNextGrant(bar, bars[at + 1]);
   return bars;
 }
 
@@ -93,7 +93,7 @@ export function holderOf(entries: readonly TimelineEntry[]): Partial<Party> {
  * Trims a hold known from change notifications, so that it ends by the next grant. These show only one holder at a
  * time, so an apparent overlap just means that a change was read late.
  */
-function endBefore(bar: HoldBar, next: HoldBar | undefined): void {
+function trimToNextGrant(bar: HoldBar, next: HoldBar | undefined): void {
   if (next === undefined || bar.grant.source !== 'watch') return;
   if (bar.endUs === undefined) bar.leaseEndUs = Math.min(bar.leaseEndUs, next.grantUs);
   else if (bar.endUs <= bar.leaseEndUs) bar.endUs = Math.min(bar.endUs, next.grantUs);

@@ -83,10 +83,10 @@ function timelinePicture(server: ServerEntries, subject: Subject): Html | undefi
   const bars = chooseBars(withFindings(holdBars(server), subject));
   if (bars.length === 0) return undefined;
   const fromUs = Math.min(...bars.map(({ grantUs }) => grantUs));
-  const toUs = Math.max(...bars.map(reachOf), fromUs + 1);
+  const toUs = Math.max(...bars.map(barEndUs), fromUs + 1);
   const axis = new TimeAxis(fromUs / US_PER_MS, toUs / US_PER_MS);
   const xOf = (us: number) => axis.xOf(us / US_PER_MS);
-  const topOf = (row: number) => row * ROW + bars.slice(0, row).filter(beyondOf).length * NOTE;
+  const topOf = (row: number) => row * ROW + bars.slice(0, row).filter(timeWithoutLock).length * NOTE;
   const height = topOf(bars.length);
   const overlaps = server.timed.filter(({ entry }) => entry.kind === 'overlap');
   return html`<svg width="100%" height="${height + 20}" role="img" aria-label="${describe(bars, overlaps.length)}">
@@ -117,20 +117,20 @@ function withFindings(bars: readonly HoldBar[], { owner, finding, others = [] }:
 function chooseBars(all: readonly Bar[]): readonly Bar[] {
   const chosen = all.find(({ isChosen }) => isChosen);
   if (chosen === undefined) return all.slice(-MAX_HOLDS);
-  const marginUs = (reachOf(chosen) - chosen.grantUs) * MARGIN;
+  const marginUs = (barEndUs(chosen) - chosen.grantUs) * MARGIN;
   const near = all.filter(
-    (bar) => reachOf(bar) >= chosen.grantUs - marginUs && bar.grantUs <= reachOf(chosen) + marginUs,
+    (bar) => barEndUs(bar) >= chosen.grantUs - marginUs && bar.grantUs <= barEndUs(chosen) + marginUs,
   );
   const first = Math.max(0, near.indexOf(chosen) - HOLDS_BEFORE);
   return near.slice(first, first + MAX_HOLDS);
 }
 
-function reachOf(bar: Bar): number {
-  return Math.max(lastUsOf(bar), beyondOf(bar)?.untilUs ?? 0);
+function barEndUs(bar: Bar): number {
+  return Math.max(lastUsOf(bar), timeWithoutLock(bar)?.untilUs ?? 0);
 }
 
 /** The time after the end of the lock in which the holder is known to have been alive, and how that is known. */
-function beyondOf({ leaseEndUs, endUs, lateUs, alive }: Bar) {
+function timeWithoutLock({ leaseEndUs, endUs, lateUs, alive }: Bar) {
   const length = (untilUs: number) => measuredTime((untilUs - leaseEndUs) / US_PER_MS);
   if (endUs !== undefined)
     return endUs > leaseEndUs
@@ -146,7 +146,7 @@ function beyondOf({ leaseEndUs, endUs, lateUs, alive }: Bar) {
 
 function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {
   const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired } = bar;
-  const beyond = beyondOf(bar);
+  const beyond = timeWithoutLock(bar);
   const heldUs = Math.min(lastUsOf(bar), leaseEndUs);
   const details = [
     partyText(holder),

@@ -122,7 +122,7 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
-${rows.some(usesText) && OVERRULE}${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
+${rows.some(usesText) && WRONG_GUESS_NOTE}${sidecarNote(scene)}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 ${missing.length > 0 && html`<p class="note">Not measured: ${missing.map((text, at) => [at > 0 && '; ', text])}.</p>`}
 </section>`;
 }
@@ -136,7 +136,7 @@ function missingTexts(columns: readonly { title: string; gaps: readonly string[]
   );
 }
 
-const OVERRULE = html`<p class="note">If a guess (“seems”) is wrong, set <code>hold-limit</code> or <code>kind: mutex</code> for the resource.</p>`;
+const WRONG_GUESS_NOTE = html`<p class="note">If a guess (“seems”) is wrong, set <code>hold-limit</code> or <code>kind: mutex</code> for the resource.</p>`;
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
 /**

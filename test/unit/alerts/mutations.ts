@@ -1,4 +1,4 @@
-import { alertMemory, alertRules } from '../../../alerts/source/alert-rules.js';
+import { alertRecordingRules, alertRules } from '../../../alerts/source/alert-rules.js';
 import {
   type AlertRule,
   DEFAULT_OPTIONS,
@@ -79,7 +79,7 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   const touched = mixed.filter((rule, n) => JSON.stringify(rule) !== JSON.stringify(shipped[n]));
   // A policy's window shows where there is a policy; anything else in the rule that pages.
   const page = name.startsWith('policyWindow') ? 'either' : 'true';
-  const memory = alertMemory(thresholds, DEFAULT_OPTIONS);
+  const memory = alertRecordingRules(thresholds, DEFAULT_OPTIONS);
   const recorded = MEMORY.filter((rule, n) => rule.expr !== memory[n]?.expr);
   const alerts = new Set([
     ...touched.map(({ alert }) => alert),
@@ -91,7 +91,7 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   });
 }
 
-export const MEMORY = alertMemory(THRESHOLDS, DEFAULT_OPTIONS);
+export const MEMORY = alertRecordingRules(THRESHOLDS, DEFAULT_OPTIONS);
 
 /** The alerts that read a recording rule, those that name it themselves first. */
 function readersOf(rule: RecordingRule, shipped: readonly AlertRule[]): string[] {
