@@ -5,7 +5,7 @@
 # Alertmanager http://127.0.0.1:9093. Every port is published on loopback only.
 # Pages and tickets appear in Alertmanager, and notify nobody: the receivers in alerts/alertmanager.yml are placeholders,
 # so Alertmanager logs that it cannot reach them. Put your own there. The runbooks are in alerts/runbooks/.
-# On your own Redis the web UI shows digests. With REVEAL_KEYS=true it shows keys and holders in full.
+# On your own Redis the web UI shows hashes. With REVEAL_KEYS=true it shows keys and holders in full.
 # TRACE=auto sends all commands and values of that Redis to the exporter, so that lost locks page (docs/security.md).
 #
 # The empty profile is active when no other is given. So `--profile own-redis` starts nothing of the demo.

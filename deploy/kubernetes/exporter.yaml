@@ -1,4 +1,4 @@
-# One exporter for one Redis. All clients post to http://redis-lock-exporter:9723 with a token of the Secret; Prometheus
+# The central exporter. All clients post to http://redis-lock-exporter:9723 with a token of the Secret; Prometheus
 # scrapes port 9722. One replica: two would each see half of the events. The Helm chart in deploy/helm does the same, and
 # also installs alerts and dashboards.
 #   kubectl create secret generic redis-lock-exporter --from-file=tokens --from-file=redis-password

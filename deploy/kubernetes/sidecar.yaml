@@ -1,5 +1,5 @@
-# A sidecar for each pod of an application: it looks only at the locks that its own pod holds. The application posts to
-# unix:/run/redis-lock/locks.sock. Beside all of them runs one sweeping exporter for each Redis (exporter.yaml).
+# A sidecar for each pod of an application: it reads only the locks that its own pod holds. The application posts to
+# unix:/run/redis-lock/locks.sock. In addition, run one central exporter for each Redis (exporter.yaml).
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,7 +20,8 @@ spec:
         # redis-lock-exporter-namespace: data
     spec:
       automountServiceAccountToken: false
-      # The application ends first, then the exporter needs up to 55 s for its last scrape. Both share this time.
+      # The application ends first, then the sidecar waits for its last scrape. Both share this time
+      # (docs/reference/running.md#shutdown).
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true

@@ -28,7 +28,7 @@ discover: false
 # Tell a late holder from a dead one by the connections of Redis, so that a lost lock pages and a deploy does not.
 # Leave it off behind a proxy that shares its connections among applications.
 watchConnections: false
-# Show keys and holders in full, not as digests, to everybody who can open the web UI or run commands in the pod.
+# Show keys and holders in full, not as hashes, to everybody who can open the web UI or run commands in the pod.
 revealKeys: false
 
 clients:
@@ -56,7 +56,7 @@ settings: {}
 #     passwordSecret: { name: billing, key: redis-password }
 stores: []
 
-# Variables of the exporter, the shards and the sidecar, as in a container. They win over `settings`.
+# Variables of the central exporter, the shards and the sidecar, as in a container. They win over `settings`.
 #   - { name: REDIS_LOCK_REDIS_USER, valueFrom: { secretKeyRef: { name: redis, key: user } } }
 env: []
 #   - secretRef: { name: exporter-variables }
@@ -106,7 +106,7 @@ state:
   # A claim for each shard instead of an emptyDir. Kubernetes cannot change the claims of an existing StatefulSet.
   shardClaims: false
 
-# For the exporter and its shards, not for sidecars. The lists are those of a NetworkPolicy.
+# For the central exporter and the shards, not for sidecars. The lists are those of a NetworkPolicy.
 networkPolicy:
   enabled: false
   # Who may scrape port 9722. By default every pod of the cluster; []: nobody.
@@ -145,14 +145,14 @@ affinity: {}
 extraVolumes: []
 extraVolumeMounts: []
 
-# The exporter itself. Off, if you want only the rules, the dashboards or the sidecar.
+# The central exporter. Turn it off if you want only the rules, the dashboards or the sidecar.
 deployment:
   enabled: true
 service:
   enabled: true
 
 # Exporters that share the events of lock clients, when one process cannot take them all. They run as a StatefulSet
-# beside the exporter above, with its image, settings and resources, and need clients.tokenSecret. 0: none.
+# next to the central exporter, with its image, settings and resources, and need clients.tokenSecret. 0: none.
 shards: 0
 
 # The label `job` of all exporters in Prometheus. The alerts look for it.
@@ -163,7 +163,7 @@ job: redis-lock
 scrapeAnnotations:
   enabled: true
 
-# For the Prometheus Operator. Finds the exporter, its shards and its sidecars.
+# For the Prometheus Operator. Finds the central exporter, the shards and the sidecars.
 podMonitor:
   enabled: false
   # Labels by which your Prometheus selects monitors, such as release: kube-prometheus-stack.
@@ -218,7 +218,8 @@ sidecar:
   enabled: false
   # The container that takes the locks. It posts to unix:/run/redis-lock/locks.sock.
   container: app
-  # For the application and the exporter, which end one after the other: the application's own time plus 55.
+  # The application stops first, and then the sidecar. Add the application's shutdown time and the sidecar's, which is
+  # explained at shutdownGraceSeconds above and in docs/reference/running.md#shutdown.
   # 0: the pod keeps its own. The 30 of Kubernetes can be too short for the last scrape.
   terminationGracePeriodSeconds: 0
   # Replaces the list of the pod, so add the application's own groups. Group 2000 may use the socket, and is always

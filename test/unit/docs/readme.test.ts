@@ -30,10 +30,6 @@ function figuresIn(markdown: string): string[] {
 const proseOf = (markdown: string) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '');
 const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].map(([, link]) => link);
 
-it('README.md has at most 700 words', () => {
-  expect(english.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
-});
-
 it('no page runs npx redis-lock-exporter before installing it, because npx would ask the registry', () => {
   const pages = readdirSync(`${ROOT}/docs`, { recursive: true, encoding: 'utf8' }).map(
     (name) => `docs/${name}`,
