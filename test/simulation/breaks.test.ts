@@ -63,7 +63,7 @@ describe('the score gets worse if', () => {
 
   it('the verdict overlooks a hang', async () => {
     vi.spyOn(troubles, 'findTroubles').mockReturnValue([]);
-    expect(await newFailures('second-hang-control')).toContain('false Safe');
+    expect(await newFailures('second-hang-control')).toContain('false "No loss seen"');
   });
 
   it('the rule for failing calls counts callers that did not wait', async () => {

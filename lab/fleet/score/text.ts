@@ -13,7 +13,7 @@ export function scoreText(day: Day, score: Score): string {
     loss.key,
     LOCKS[loss.resource].library,
     loss.label || `not scripted: ${loss.outcome}`,
-    resultOf(loss) + (loss.wasCalledSafe ? '; **called Safe**' : ''),
+    resultOf(loss) + (loss.wasCalledSafe ? '; **shown as "No loss seen"**' : ''),
   ]);
   const alerts = score.alerts.map((alert) => [
     second(alert.atMs),
@@ -63,7 +63,7 @@ function totals(score: Score): string[][] {
     ['needless tickets', falseOf('ticket')],
     ['alerts for the leader, the job or the throttle', `${alerts.filter(namesHealthyUse).length}`],
     ['false findings that page or join a page', `${score.falseFindings.length}`],
-    ['false Safe', `${losses.filter(({ wasCalledSafe }) => wasCalledSafe).length}`],
+    ['false "No loss seen"', `${losses.filter(({ wasCalledSafe }) => wasCalledSafe).length}`],
     ['verdicts without a loss: Not known, Unsafe', `${share('unknown')}, ${share('unsafe')}`],
   ];
 }

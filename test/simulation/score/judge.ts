@@ -143,9 +143,13 @@ class Judge {
     for (const hold of app.truth.holds) {
       const wrong =
         (isLost(hold) && safeAfterLoss(hold, verdicts)) || (isHang(hold) && safeDuringHang(hold, verdicts));
-      if (wrong) add(this.#tally, wrong.isExcused ? 'excused Safe' : 'false Safe');
+      if (wrong) add(this.#tally, wrong.isExcused ? 'excused Safe' : 'false "No loss seen"');
       if (wrong && !wrong.isExcused)
-        this.#fail(app, 'false Safe', storyOf(app, hold, [[wrong.atMs, 'the verdict is "No loss seen"']]));
+        this.#fail(
+          app,
+          'false "No loss seen"',
+          storyOf(app, hold, [[wrong.atMs, 'the verdict is "No loss seen"']]),
+        );
     }
     const healthy = healthyVerdicts(app, this.#recording);
     add(this.#tally, 'healthy verdicts', healthy.length);

@@ -43,7 +43,10 @@ export function scoreText(tally: Tally): string {
     ...rest('losses'),
     ['hangs reported', `${of('hangs reported')} of all ${of('hangs')} true hangs`],
     ...rest('hangs'),
-    ...(['false pages', 'needless tickets', 'false Safe'] as const).map((count) => [count, of(count)]),
+    ...(['false pages', 'needless tickets', 'false "No loss seen"'] as const).map((count) => [
+      count,
+      of(count),
+    ]),
     ...ifAny('excused Safe', 'more named what they cannot see'),
     [
       'behind a proxy',
@@ -54,7 +57,7 @@ export function scoreText(tally: Tally): string {
       `${of('false Yes')} losses did not page after a "Usually" or "Yes" to "Would a loss page?"`,
     ],
     [
-      'not Safe',
+      'not "No loss seen"',
       healthy > 0
         ? `${percent(of('healthy verdicts not Safe'), healthy)} of the healthy time`
         : 'no healthy time',
@@ -64,7 +67,7 @@ export function scoreText(tally: Tally): string {
     ['cost for Redis', `${Math.round(of('commands') / (simulatedMs / SECOND))} commands a second`],
     ['', `${percent(of('MONITOR CPU ms'), simulatedMs)} of a core for MONITOR`],
   ];
-  return rows.map(([name = '', value]) => `${String(name).padEnd(19)}${value}\n`).join('');
+  return rows.map(([name = '', value]) => `${String(name).padEnd(22)}${value}\n`).join('');
 }
 
 /** Each kind of failure of each scenario once, with the story of its first case. */

@@ -14,7 +14,7 @@ export type Count =
   | 'false pages'
   | 'needless tickets'
   | 'alerts behind a proxy'
-  | 'false Safe'
+  | 'false "No loss seen"'
   | 'excused Safe'
   | 'false Yes'
   | 'data taken for locks'
