@@ -1,7 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { npm } from '../../package/install.js';
+import { makeTempDir } from '../../support/temp-dir.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
@@ -28,10 +30,14 @@ function anchorsOf(markdown: string): string[] {
   );
 }
 
+/** The targets of a page's relative links and pictures. */
+function linksIn(markdown: string): string[] {
+  return [...markdown.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
+}
+
 /** Links of a page to a file or heading that does not exist. */
 function deadLinks(page: string, markdown: string): string[] {
-  const links = [...markdown.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = '']) => link);
-  return links.filter((link) => {
+  return linksIn(markdown).filter((link) => {
     const [path = '', anchor] = link.split('#');
     const target = path === '' ? page : join(dirname(page), path);
     if (!existsSync(join(ROOT, target))) return true;
@@ -56,4 +62,34 @@ it('a link to a missing file or heading is found', () => {
   const text =
     '# A b\n[1](#a-b) [2](#c) [3](docs/none.md) [4](docs/deploy.md#install) [5](docs/deploy.md#none)';
   expect(deadLinks('README.md', text)).toEqual(['#c', 'docs/none.md', 'docs/deploy.md#none']);
+});
+
+/** Asks npm which of these files it packs. Packing empty copies is much faster than packing the build. */
+async function packedAmong(paths: readonly string[]): Promise<string[]> {
+  const folder = makeTempDir('packed');
+  onTestFinished(() => folder.remove());
+  for (const path of paths) {
+    mkdirSync(join(folder.path, dirname(path)), { recursive: true });
+    writeFileSync(join(folder.path, path), '');
+  }
+  const { name, version, files } = JSON.parse(read('package.json'));
+  writeFileSync(join(folder.path, 'package.json'), JSON.stringify({ name, version, files }));
+  const [packed] = JSON.parse(await npm(['pack', '--dry-run', '--json'], folder.path));
+  return packed.files.map(({ path }: { path: string }) => path);
+}
+
+it('every link and picture of the packed manual leads to a packed file or folder', async () => {
+  const others = [...product, ...filesIn('docs')].filter((path) => !/\.(md|ts)$/.test(path));
+  const packed = await packedAmong(['README.md', 'README.zh.md', 'LICENSE', ...pages, ...others]);
+  expect(packed).toContain('docs/client.md');
+
+  const isPacked = (target: string) => packed.some((path) => `${path}/`.startsWith(join(target, '/')));
+  const dead = packed
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((page) =>
+      linksIn(read(page))
+        .filter((link) => !isPacked(join(dirname(page), link.replace(/#.*/, ''))))
+        .map((link) => `${page}: ${link}`),
+    );
+  expect(dead).toEqual([]);
 });
