@@ -339,7 +339,10 @@ export class Findings {
    */
   #addOverlap(finding: Finding & { kind: 'overlap' }, wallMs: number): ShownFinding {
     const { lock, holder } = finding;
-    const lost = this.#find('lost', lock, holder.owner);
+    const endUs = finding.fromUs ?? 0;
+    const lost =
+      this.#find('lost', lock, holder.owner) ??
+      this.#unmatchedReport(lock, { sinceUs: holder.grantUs ?? endUs, endUs });
     const loss = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown.loss ?? null;
     const kept = this.#push(finding, wallMs, lost);
     kept.shown = { ...kept.shown, loss };

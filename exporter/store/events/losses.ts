@@ -129,7 +129,9 @@ export class Losses {
   addReport(report: ReportedLoss, known: ShownFinding | undefined): ShownFinding {
     const { clock, findings, findingLog, incidents } = this.#state;
     const finding = findings.addReport(report, known?.id);
-    if (this.#isCounted('report', undefined, known)) return finding;
+    // Only the owner of an overlap identifies a hold for certain, because it is a lock client, whose tokens are unique.
+    if (this.#isCounted('report', known?.kind === 'overlap' ? known.holder.owner : undefined, known))
+      return finding;
     this.#countFinding(finding, 'report');
     incidents.classify({ ...finding, leaseMs: report.facts.leaseMs });
     findingLog.write(finding, clock.monoMs());

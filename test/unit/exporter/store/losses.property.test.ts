@@ -37,3 +37,14 @@ it.each(EVIDENCE)(
     }
   },
 );
+
+it('an overlap joins the finding of its hold in every order, and adds no count', async () => {
+  for (const order of ordersOf(['overlap', 'post', 'note', 'report', 'trace'])) {
+    // The ledger, which this test goes around, drops what the trace shows of a hold after its overlap.
+    if (order.indexOf('trace') > order.indexOf('overlap')) continue;
+    const { play, counts, findings } = await bench();
+    await play(order.join(' '));
+    const seen = [Object.values(await counts()), findings().map(({ kind }) => kind)];
+    expect(seen, order.join()).toEqual([[1], ['overlap']]);
+  }
+});

@@ -53,6 +53,22 @@ export async function bench(options: TestStoreOptions = {}) {
           cause: 'unknown',
         },
       ]),
+    overlap: () =>
+      store.clientEvents.publish([
+        {
+          kind: 'overlap',
+          ...HOLD,
+          holder: { ...NOBODY, owner: HOLD.owner, grantUs: at(0) },
+          other: NOBODY,
+          others: [],
+          moreOthers: 0,
+          provenBy: 'release',
+          cause: 'unknown',
+          serverId: 's1',
+          fromUs: at(1020),
+          untilUs: undefined,
+        },
+      ]),
     maxHold: () => post({ ...LOSS, by: 'max_hold' }),
     outlivedPost: () => post({ ...LOSS, isAfterMaxHold: true }),
     outlivedNote: () => write(noteOf({ isAfterMaxHold: true })),
