@@ -8,7 +8,7 @@ import type { CloseOptions, LockClientOptions, LockKey } from './options/options
 
 /**
  * Acquires locks on one Redis and reports their events. Before the first lock it sends only one INFO, once the connection
- * is ready. Its timers do not keep the process alive, and it never closes the connection it was given.
+ * is ready. While it is idle, it does not keep the process alive. It never closes the connection it was given.
  */
 export class LockClient extends Locks implements AsyncDisposable {
   readonly #core: ClientCore;

@@ -63,7 +63,7 @@ export interface FailedResult extends FailureFacts {
   readonly outcome: 'error' | 'unknown';
 }
 
-/** Nothing was sent, because the hold was already lost or released. */
+/** The hold was lost or released before the call, or while its command was in flight. */
 export interface EndedResult {
   readonly outcome: 'ended';
 }

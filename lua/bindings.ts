@@ -32,6 +32,11 @@
 //
 // Fencing tokens are Redis's clock in µs, or the previous token + 1 if that is higher. If a token is ahead of the
 // clock, the key also stays until the clock has caught up, because without the key the next token would be lower.
+//
+// Times and fencing tokens are strings of 16 digits with leading zeros, so the scripts can compare them as strings. For
+// speed, acquire.lua defines no functions, parses the stored token only if it needs it, and avoids string.format, which
+// costs as much as a Redis call. It writes the fence key before the lock: if the second write fails, one token is
+// skipped and nobody holds the lock.
 
 import type { AcquireArgs, LockArgs, RenewArgs } from './arguments.js';
 import { decodeAcquire, decodeCheck, decodeRelease, decodeRenew } from './decode.js';

@@ -6,7 +6,7 @@ export interface SheddingOptions {
   startAt?: number;
   /**
    * Shedding ends when the average falls below this fraction. Keep it below `startAt`, so that shedding does not flap.
-   * Default 0.6.
+   * Default 0.6, or three quarters of `startAt` if that is less.
    */
   stopAt?: number;
   /** Holds seen before anything is refused, 1 to 1000. Default 10. */

@@ -1,7 +1,9 @@
--- Applies ../fence-life.lua to a fair or reentrant lock.
+-- Sets the TTL of the fence key of a fair or reentrant lock, by the rule in ../fence-life.lua. The key must stay long if
+-- any holder's lease has expired, and only briefly if all holders have released.
 --
--- Any caller removes the expired entries of a reentrant lock, so the set cannot show whether all were released. The sharers key
--- counts them: it outlives the fence key by ENTRY_MS for each entry that was granted and not released.
+-- The sorted set of a reentrant lock cannot show that, because any caller removes its expired entries. So the number of
+-- unreleased entries is encoded in two TTLs: the sharers key lives ENTRY_MS longer than the fence key for each of them.
+-- For example, TTLs of 3607 s and 3605 s mean two unreleased entries. form-scripts.ts has a whole example.
 --
 -- ARGV[8] fenceLife: as for renew.lua
 
@@ -10,7 +12,8 @@ local ENTRY_MS = 1000
 
 local function lock_left_ms() return math.max(0, call('PTTL', lock)) end
 
--- Call it before the lease changes. Returns nil if the life is fixed, by this client or by one that shares the hold.
+-- Decodes the number of unreleased entries and the inherited time from the TTLs, so call it before the lease changes.
+-- Returns nil if this client, or another that shares the hold, has set a fixed TTL for the fence key.
 local function read_fence_life()
   if fence_life ~= 'auto' and fence_life ~= 'last' then return nil end
   local left = call('PTTL', fence_key)
@@ -19,7 +22,7 @@ local function read_fence_life()
     if unreleased < 1 then return nil end
     return { unreleased = unreleased, inherited_ms = math.max(0, left - LONG_MS - lock_left_ms()) }
   end
-  -- The inherited life counts from the grant of the fence, which is in the past for an entry that joins.
+  -- If the caller joins an existing hold, add the time since that hold's grant, because the release subtracts it again.
   local held_ms = holder and math.max(0, now_us - (latest_grant_us or now_us)) / 1000 or 0
   return { unreleased = 0, inherited_ms = left > SHORT_MS and math.min(left, LONG_MS) + held_ms or 0 }
 end
@@ -35,11 +38,12 @@ local function hold_fence(life, unreleased)
 end
 
 local function release_fence(life)
-  -- A release with holdAtLeastMs may arrive twice.
+  -- Do nothing if all entries are released already. A release with holdAtLeastMs keeps the key, so it can succeed
+  -- twice.
   if life.unreleased == 0 then return end
   if life.unreleased > 1 then return hold_fence(life, life.unreleased - 1) end
   local life_ms = life_after_release(fence_key, life.inherited_ms, now_us)
-  -- Entries that were not counted may still need the fence.
+  -- If the set still has entries that the count does not include, keep the fence key until after their leases end.
   local has_others = SHARED[form] and call('ZCARD', lock) > (fence_life == 'last' and 1 or 0)
   expire_fence(has_others and math.max(life_ms, lock_left_ms() + SHORT_MS) or life_ms, 0)
 end

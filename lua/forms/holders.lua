@@ -26,7 +26,7 @@ local function form_of(a_token) return string.match(a_token, '^[%w_~-]+%.(%l+)')
 local function suffix_of(a_token) return string.match(a_token, '%..*') end
 local form = form_of(token)
 
--- tostring() would lose digits.
+-- Formats an integer in full, or as '-' if it is nil. tostring() would round a number with 16 digits.
 local function digits(number) return number and string.format('%.0f', number) or '-' end
 
 local function member_at(key, rank)
@@ -52,7 +52,7 @@ end
 local own_end_ms = lock_type == 'zset' and tonumber(call('ZSCORE', lock, token))
 local is_own = holder == token or own_end_ms
 
--- Rest of the caller's lease, or of the lock when it is another's; nil without an expiry.
+-- Returns the ms left of the caller's lease, or of the lock key if the caller does not hold it. Nil without an expiry.
 local function left_ms()
   if own_end_ms then return own_end_ms - now_ms end
   local left = call('PTTL', lock)
@@ -75,7 +75,8 @@ local function set_lease()
   end
 end
 
--- Holders who join later need the same fence.
+-- Extends the TTLs of a shared lock's fence and sharers keys, because holders who join later get the same fencing
+-- token.
 local function keep_shared_fence()
   if not SHARED[form] then return end
   keep(fence_key, lease_ms + fence_ttl_ms)
@@ -96,17 +97,18 @@ end
 local function next_fence() return math.max(now_us, (latest_fence or 0) + 1) end
 
 local function store_fence(fence)
-  -- A fence ahead of the clock must outlive the time in which the clock could grant a lower one.
+  -- If the fencing token is ahead of Redis's clock, keep its key until the clock has caught up. Without the key, the
+  -- next token would come from the clock, and be lower.
   local life_ms = digits(fence_ttl_ms + math.max(0, math.ceil((fence - now_us) / 1000)))
   call('SET', fence_key, string.format('%016.0f %016.0f', fence, now_us), 'PX', life_ms)
   if SHARED[form] then call('SET', sharers_key, digits(fence) .. suffix_of(token), 'PX', life_ms) end
 end
 
--- Holds that may work together get the same fence: all readers between two writers, and the entries of one owner.
--- So a higher fence always proves a grant that excludes the holder of the lower one.
+-- Returns the fencing token for a new grant. Holders that may work together share one: all readers between two writers,
+-- or the nested entries of one owner. So a higher token always proves that a conflicting holder got the lock.
 local function grant_fence()
   if fence_ttl_ms == 0 then return nil end
-  -- Only a proposal, until a majority of the masters has granted the lock.
+  -- A Redlock master only proposes a token. The client stores it with `confirm` once a majority has granted the lock.
   if form == 'redlock' then return next_fence() end
   local may_join = holder or form == 'read'
   if may_join and call('GET', sharers_key) == digits(latest_fence) .. suffix_of(token) then return latest_fence end

@@ -18,10 +18,10 @@ end
 
 local function holders() return SHARED[form] and call('ZCARD', lock) or 1 end
 
--- An earlier send of this command was granted.
+-- Builds the reply to a retried acquire whose first attempt was granted, although the client never got that reply.
 local function granted_before()
   if form == 'redlock' then return reply('granted', grant_fence(), 1) end
-  -- A shared fence is older than the grants of those who joined.
+  -- Derive the grant time of a shared holder from its own lease, because the fence key has only the first holder's.
   local grant_us = own_end_ms and math.max((own_end_ms - lease_ms) * 1000, latest_grant_us or 0) or latest_grant_us
   return reply('own', latest_fence, grant_us, left_ms(), holders())
 end

@@ -17,7 +17,8 @@ end
 
 local function remove_dead_waiters()
   for _, waiter in ipairs(call('ZRANGEBYSCORE', timeouts, '-inf', '(' .. digits(now_ms))) do leave_queue(waiter) end
-  -- One of the two keys was evicted or deleted. A dead waiter without a timeout would block the queue forever.
+  -- Reset the queue if its two keys disagree, as after an eviction. A dead waiter without a timeout would block it
+  -- forever.
   if call('ZCARD', queue) ~= call('ZCARD', timeouts) then call('DEL', queue, timeouts) end
 end
 
