@@ -4,24 +4,30 @@ import { overBudget, type Stopped } from './stopped.js';
 
 export interface AnswerTimesOptions {
   readonly clock: Clock;
-  /** Sends a cheap command. Resolves with whether Redis has answered. Never rejects. */
+  /** Sends a cheap command as a latency probe. Resolves with whether Redis has replied. Never rejects. */
   readonly ask: () => Promise<boolean>;
-  /** Returns the share of a core that the open stream adds; undefined while none is open. */
+  /** Returns the CPU load that the open MONITOR stream adds to Redis, in cores; undefined while none is open. */
   readonly openCost: () => number | undefined;
 }
 
 /** Time between probes. Neither is a multiple of 100 ms, the period in which Linux applies a CPU limit. */
 const PROBE_MS = { calm: 1030, alert: 230 };
-/** From this share of a core on, the stream may be the cause of slow answers, and probes are frequent. */
+/** A stream that adds at least this share of a core may be the cause of slow replies, so it is probed more often. */
 export const ALERT_COST = 0.01;
-/** An answer is slow if it takes `factor` times the usual time, and `ms` more. */
+/** A reply is slow if it takes longer than the usual latency times `factor`, plus `ms`. */
 const SLOW = { factor: 1.5, ms: 25 };
-/** The stream is closed when this many of the last probes were slow. A stall delays only one, however long it is. */
+/**
+ * The stream is closed when `slow` of the last `of` probes were slow. Probes are sent one at a time, so a single stall
+ * of Redis delays only one of them, however long it is.
+ */
 const EVIDENCE = { slow: 3, of: 4 };
-/** Probes after the stream was closed. Redis works off its backlog during the skipped ones. */
+/** Number of probes in a trial. The first `skipped` are ignored, because Redis is still working off its backlog. */
 const TRIAL = { skipped: 2, judged: 6 };
 const USUAL_ANSWERS = 16;
-/** The pause after a trial that blamed the stream. It grows each time, until none has for `forgetMs`. */
+/**
+ * How long MONITOR stays closed after a trial has shown that it slows Redis down. The pause grows by `factor` each
+ * time, and starts again at `firstMs` once `forgetMs` have passed since the last pause.
+ */
 const AWAY = { firstMs: 10_000, factor: 4, longestMs: 600_000, forgetMs: 3_600_000 };
 
 const SLOWER = overBudget(
@@ -29,17 +35,21 @@ const SLOWER = overBudget(
 );
 
 /**
- * Closes the stream of one server when its answers get slower, which is the only sign of a CPU limit. A trial without
- * the stream follows. If the answers are fast again, the stream was the cause, and stays away for a while. If not, the
- * slow answers count as usual, and the stream may open again at once.
+ * Measures the latency of one server, and stops its MONITOR stream when replies get slower, which is the only sign that
+ * Redis has hit a CPU limit. A trial follows: a few more probes, with the stream closed. If the replies are fast again,
+ * the stream was the cause, and stays closed for a while. If not, the higher latency becomes the usual one, and the
+ * stream may open again at once.
  */
 export class AnswerTimes {
   readonly #options: AnswerTimesOptions;
-  /** The latest answer times. None of an open stream is above `#untracedMs`, so that a slow rise is not learned. */
+  /**
+   * The latest latencies. Values measured while a stream is open are capped at `#untracedMs`, so that a gradual
+   * slowdown caused by the stream never becomes the usual latency.
+   */
   #answersMs: number[] = [];
-  /** The usual time when no stream was open. */
+  /** The usual latency while no stream was open. */
   #untracedMs = Number.POSITIVE_INFINITY;
-  /** Whether each of the latest probes beside the stream was slow. */
+  /** For each of the latest probes while the stream was open, whether it was slow. */
   #evidence: boolean[] = [];
   /** Undefined unless a trial is running. */
   #trial: { readonly limitMs: number; probes: number; slow: number } | undefined;
@@ -67,7 +77,7 @@ export class AnswerTimes {
 
   async #probe(): Promise<void> {
     const { clock, ask, openCost } = this.#options;
-    // A cheap stream is never blamed, so once the usual time is known an answer would decide nothing.
+    // Skip the probe if the usual latency is already known and the stream is too cheap to be blamed for slow replies.
     const isCheap = this.#trial === undefined && (openCost() ?? Infinity) < ALERT_COST;
     if (isCheap && this.#answersMs.length === USUAL_ANSWERS) {
       this.#evidence = [];
@@ -111,7 +121,10 @@ export class AnswerTimes {
     if (!isTraced || this.#untracedMs === Infinity) this.#untracedMs = this.#usualMs();
   }
 
-  /** The second slowest answer, which covers the jitter of a distant server but not one stall. */
+  /**
+   * Returns the usual latency: the second slowest of the latest replies. That includes the jitter of a distant server,
+   * but ignores a single stall.
+   */
   #usualMs(): number {
     const [slowest = Infinity, second = slowest] = this.#answersMs.toSorted((a, b) => b - a);
     return second;
@@ -119,8 +132,8 @@ export class AnswerTimes {
 }
 
 /**
- * Whether the answer is still missing after this time. The sockets are read once more before that is decided, so an
- * answer that only waits for this process is not late.
+ * Resolves with whether the reply is still missing after `limitMs`. The event loop polls the sockets once more first,
+ * so a reply that arrived while this process was busy does not count as late.
  */
 function isLate(answer: Promise<unknown>, limitMs: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {

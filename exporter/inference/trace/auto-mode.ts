@@ -3,22 +3,31 @@ import { coreText } from '../../text/plain.js';
 import { overBudget, type Stopped } from './stopped.js';
 import { MEAN_MS, RECENT_INTERVALS, type StreamCost } from './stream-cost.js';
 
-/** No larger stream stays open for good, however cheap it is for Redis, because traffic costs money. */
+/** Highest data rate of a continuous stream. It applies however little CPU Redis needs, because traffic costs money. */
 const MAX_LASTING_BYTES_PER_S = 5e6;
 /** A stream that stays open may use this share of `--trace-budget`, which leaves room for its peaks. */
 const LASTING_BUDGET_SHARE = 0.5;
-/** For this time after a lasting stream was too costly, it returns only if it is below this share of its limits. */
+/**
+ * After a continuous stream has become too costly, its cost must be below `share` of the limits for it to reopen within
+ * the next `ms`.
+ */
 const MARGIN = { ms: 600_000, share: 0.8 };
-/** An overload lasts this long after its last sign, so that windows do not open and close every second. */
+/**
+ * Redis counts as overloaded for this long after the last sample that showed it, so that windows do not open and close
+ * every second.
+ */
 const OVERLOAD_MS = 5000;
 
-/** Decides from the cost of a stream what `--trace auto` may do on one server. Times are monotonic. */
+/**
+ * Decides from the cost of MONITOR what `--trace auto` may do on one server: keep a continuous stream open, open
+ * MONITOR only in short windows around the expiry of a lock, or not open it at all. Times are monotonic.
+ */
 export class AutoMode {
-  /** False until the present connection has shown the load. */
+  /** False until enough samples of the server's load were taken over the current connection. */
   isMeasured = false;
   /** Whether the stream may stay open. */
   isCheap = false;
-  /** Whether it costs at most twice as much as that allows, and keeps to `--trace-budget`. */
+  /** Whether the stream costs at most twice the limit for `isCheap`, and stays within its share of `--trace-budget`. */
   isNearlyCheap = false;
   /** Why no window may be open; undefined if one may. */
   overload: Stopped | undefined;
@@ -31,11 +40,12 @@ export class AutoMode {
     this.#userBytesPerS = budgetBytesPerS * LASTING_BUDGET_SHARE;
   }
 
-  /** Call it after each sample. */
+  /** Updates the decision. Call it after each sample of the server's load. */
   judge(cost: StreamCost, nowMs: number): void {
     const overload = overloadOf(cost.recent());
     const isCheap = overload === undefined && this.#fits(cost, nowMs);
-    // At its start the exporter reads many keys itself, so one interval does not show a busy server.
+    // One interval is enough to call a stream cheap, but not to call it costly, because the exporter itself reads many
+    // keys when it starts.
     this.isMeasured ||= cost.intervals >= (isCheap ? 1 : RECENT_INTERVALS);
     if (!this.isMeasured) return;
     if (overload) this.#overloadMs = nowMs;
@@ -50,14 +60,15 @@ export class AutoMode {
     // A server that shows nothing of its traffic may be busy, so it gets only windows.
     if (!cost.knowsTraffic || awayMs < MEAN_MS) return false;
     const recent = cost.recent();
-    // An open stream may use a whole minute's budget, even in the first seconds. A closed one must also fit right now.
+    // An open stream is judged by its cost spread over a full minute, even if only seconds were measured. To open a
+    // closed stream, the cost of the last few seconds must be within the limits too.
     const costs = this.isCheap ? [cost.mean(MEAN_MS)] : [recent, cost.isYoung ? recent : cost.mean()];
     const use = Math.max(...costs.map(useOf), recent.bytesPerS / this.#userBytesPerS);
     return use <= (awayMs < MARGIN.ms ? MARGIN.share : 1);
   }
 }
 
-/** The cost against the limits of a stream that stays open; at most 1 if it fits. */
+/** Returns the cost as a fraction of the limits for a continuous stream. Above 1, a limit is exceeded. */
 function useOf({ share, bytesPerS }: TraceCost): number {
   return Math.max(share / MAX_CPU.mean, bytesPerS / MAX_LASTING_BYTES_PER_S);
 }

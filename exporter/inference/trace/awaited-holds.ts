@@ -1,3 +1,11 @@
+// Waits for the holders of expired locks. A holder that still sends its token afterwards has lost its lock. Terms:
+// - hold: one ownership of a lock, from grant to end. It lapses if it ends without a release, as by expiry.
+// - stream: the output of one MONITOR connection. A window is a stream that is open only while holders are awaited.
+// - tracer: the rules that turn a stream into events.
+// - watch: the source that observes locks through Redis's change notifications.
+// - reading: the result of querying a key for its current holders.
+// - store: the part of the exporter that receives the events and turns them into metrics.
+
 import type { Clock } from '../../../contract/clock.js';
 import { type ExpiredEvent, isSameExpiry, type ObservedEvent } from '../../model/events.js';
 import { FIRST_WAIT_MS, type WindowNeed } from './budget.js';
@@ -6,13 +14,21 @@ import type { KeyHolders } from './seeding.js';
 
 const MAX_HOLDS = 10_000;
 const MAX_WITHHELD_EACH = 8;
-/** The watch and the stream report the same end within this time of each other. A new stream gets as long to open. */
+/**
+ * Longest expected delay between the watch's and the stream's report that a hold has ended. Also the time that a new
+ * stream gets to open.
+ */
 const LAG_MS = 5000;
-/** A failover takes at most this long with Sentinel's defaults. Without a master, no holder can come back either. */
+/**
+ * How long the wait survives without a stream after a lost connection. A failover takes at most this long with
+ * Sentinel's defaults, and while there is no master, holders cannot send commands either.
+ */
 const FAILOVER_MS = 45_000;
-/** A holder that has shown up without a release keeps the window open for this long, because a release often follows. */
+/**
+ * After a late holder's renewal or check, the window stays open for up to this long, because its release often follows.
+ */
 const RELEASE_WAIT_MS = 5000;
-/** A stream is missing for these reasons, although one is allowed. */
+/** Reasons for a missing stream that mean only that it is being opened or reopened, and not that tracing is off. */
 const RECONNECTING: readonly UnfollowedReason[] = ['connection', 'starting', 'internal_error'];
 
 /** {@link AwaitedHolds} explains the states. Times are monotonic. */
@@ -23,29 +39,37 @@ interface Awaited {
   certainty: 'expected' | 'suspected' | 'confirmed' | 'expired';
   progress: 'unread' | 'following' | 'lapsed' | 'ended' | 'given_up';
   unreadSinceMs: number;
-  /** Undefined until a stream has shown it. */
+  /** How and when the hold lapsed. Undefined until a stream has shown the lapse. */
   lapse: Lapse | undefined;
-  /** The events of a hold that is not confirmed yet. */
+  /** Events that are held back until the hold is confirmed. */
   readonly withheld: Conclusion[];
-  /** The events that the store has had, because each new stream repeats them. `last` is the end of the wait. */
+  /**
+   * Events already sent to the store. Each new stream produces them again, and they must not be sent twice. `last` is
+   * whichever event ended the wait.
+   */
   readonly sent: Set<'lapsed' | 'lost' | 'last'>;
   /** Why no stream covered a part of the wait, in which the holder may have come back unseen. */
   gap: UnfollowedReason | undefined;
-  /** Its only gaps were changes of the connection or the master, and no longer than such a change takes. */
+  /**
+   * True if the only gaps came from a reconnection or a change of master, and lasted no longer than those normally do.
+   */
   isGapBrief?: boolean;
   /** For a part of the wait no stream was allowed, as on a Redis that is too busy. */
   wasTraceOff?: boolean;
-  /** It is not known to have expired under a holder, so its gap is not counted. */
+  /** The lock may not have expired while somebody held it, so a gap in the wait is not reported to `onUnfollowed`. */
   isOptional?: boolean;
-  /** Redis has evicted it, or may have. A later stream takes that for an expiry. */
+  /** Redis has evicted the key, or may have. It is remembered here, because a later stream would report an expiry. */
   isEvicted?: boolean;
-  /** It ended in a failover, so the short time until the new master is traced is no gap. */
+  /** The hold ended in a failover. The short time until MONITOR runs on the new master does not count as a gap. */
   awaitsNewMaster?: boolean;
-  /** A deposed master still has it, and may get its release. The store waits for no event, and gets only a token. */
+  /**
+   * After a failover, only the old master has the lock, and the holder may still release it there. The store expects no
+   * final event, and gets only the events in which the holder has sent its token.
+   */
   isStranded?: boolean;
-  /** The event with which the last stream gave it up. */
+  /** The `unfollowed` event from the end of the previous stream. It is sent if no later stream finishes the wait. */
   cutShort: Conclusion | undefined;
-  /** A holder that a reading found in its place. */
+  /** The next holder of the lock, if a reading has found one. */
   next: TracedHold | undefined;
   /** The hold needs a window until then, unless it is only suspected, has no claim or is done. */
   openUntilMs: number;
@@ -55,15 +79,15 @@ interface Awaited {
 /** The stream from which an event comes. */
 export interface StreamFacts {
   readonly sinceUs: number;
-  /** Why it follows the hold no further; undefined if it goes on. */
+  /** Why the stream stops tracking the hold, such as a lost connection; undefined if tracking goes on. */
   readonly endsBy: UnfollowedReason | undefined;
 }
 
 export interface AwaitedHoldsOptions {
   readonly clock: Clock;
-  /** After this time a holder counts as not seen. */
+  /** How long a holder is awaited before it is reported as not seen. */
   readonly windowMs: number;
-  /** For this time, which is at least `windowMs`, its token still proves a loss. */
+  /** How long a command with the holder's token still proves that it lost the lock. At least `windowMs`. */
   readonly waitForTokenMs: number;
   readonly emit: (event: Conclusion) => void;
   readonly onUnfollowed: (reason: UnfollowedReason, resource: string) => void;
@@ -71,23 +95,24 @@ export interface AwaitedHoldsOptions {
 }
 
 /**
- * The holds of one server whose leases end, and whose holders are looked for. It picks their events from a stream that
- * may have begun in the middle of other holds, and so may be wrong about those. A hold that has expired outlives its
- * stream: the next one looks for its token too, also on another master.
+ * Table of the holds on one server whose leases are ending or have ended, and whose holders are awaited. It picks their
+ * events out of the tracer's output, which may be wrong about other holds if the stream began in the middle of them. An
+ * expired hold stays in the table when its stream ends, so that the next stream looks for its token too, even on
+ * another master.
  *
- * `certainty` says whether the hold was real, and was not released or renewed before the stream. Its events are withheld
- * in the first two states:
+ * `certainty` says how sure it is that the hold existed, and was not released or renewed before the stream began. Its
+ * events are withheld in the first two states:
  * - `expected`: the watch knows the hold, and its lease is about to end.
  * - `suspected`: only a window has shown its lapse. It keeps no window open.
- * - `confirmed`: by a reading within the stream, by a grant that the stream has seen for sure, or, if it was suspected,
- *   by the watch's report of an unknown end.
- * - `expired`: the watch has reported the expiry, from any other state. The store waits for a last event.
+ * - `confirmed`: a reading during the stream has found the hold, or the stream has certainly seen its grant. A
+ *   suspected hold is also confirmed when the watch reports that it ended in an unknown way.
+ * - `expired`: the watch has reported the expiry, which can happen in any state. The store expects a final event.
  *
- * `progress` says how far the present stream has shown the hold. In the last two states the hold is done, and is kept only
- * until the watch has caught up:
- * - `unread`: its key has yet to be read within a stream.
- * - `following`: the tracer has the hold from that reading.
- * - `lapsed`: the stream has shown the lapse, from either state before.
+ * `progress` says how far the current stream has shown the hold. In the last two states the hold is done, and is kept
+ * only until the watch has caught up:
+ * - `unread`: its key has yet to be read while a stream is open.
+ * - `following`: the key was read, and the tracer tracks the hold.
+ * - `lapsed`: the stream has shown the lapse, which can happen in both earlier states.
  * - `ended`: its holder has released it, or cannot be recognised any more.
  * - `given_up`: the stream will show no lapse, because it has shown a renewal or a release.
  */
@@ -100,7 +125,7 @@ export class AwaitedHolds {
     this.#options = options;
   }
 
-  /** Undefined if no holder needs a window. */
+  /** The most urgent reason to have a window open; undefined if no holder needs one. */
   get need(): WindowNeed | undefined {
     const nowMs = this.#options.clock.monoMs();
     let need: WindowNeed | undefined;
@@ -119,7 +144,10 @@ export class AwaitedHolds {
     return [...this.#all].some((awaited) => awaited.isEvicted && isWaiting(awaited, nowMs));
   }
 
-  /** The keys that a new stream must read: at once for holders that are awaited, and in time for older expiries. */
+  /**
+   * Returns the keys that a new stream must read. `urgent` keys have a holder that needs a window now. `later` keys,
+   * such as those of older expiries, can be read gradually.
+   */
   unreadKeys(): { readonly urgent: string[]; readonly later: string[] } {
     const nowMs = this.#options.clock.monoMs();
     const keys = { urgent: [] as string[], later: [] as string[] };
@@ -129,7 +157,7 @@ export class AwaitedHolds {
     return keys;
   }
 
-  /** A lease is about to end. */
+  /** Adds a hold whose lease is about to end, unless it is in the table already. */
   expect(hold: KnownHold, claim: WindowClaim): void {
     if (this.#ofExpiry(hold.key, hold.owner, hold.expiresUs) === undefined) this.#add(hold, claim);
   }
@@ -146,7 +174,10 @@ export class AwaitedHolds {
     return true;
   }
 
-  /** Only a deposed master has the hold. It is awaited like an expired one, until {@link takeStranded}. */
+  /**
+   * Adds a hold that only the old master has after a failover. Its holder is awaited as if the lock had expired, until
+   * {@link takeStranded} is called.
+   */
   stranded(hold: KnownHold, claim: WindowClaim): void {
     if (this.#ofOwner(hold.key, hold.owner).some(({ isStranded }) => isStranded)) return;
     const awaited = this.#add(hold, claim);
@@ -155,9 +186,9 @@ export class AwaitedHolds {
     Object.assign(awaited, { certainty: 'expired', isStranded: true });
   }
 
-  /** Redis may have evicted the hold at its `expiresUs`, and no stream has shown whether it was released. */
+  /** Adds a hold that Redis may have evicted at `expiresUs`. No stream has shown whether it was released instead. */
   evicted(hold: KnownHold, claim: WindowClaim): void {
-    // Redis may have named the key.
+    // The hold is already awaited if Redis has reported the eviction of this key.
     if (this.#ofOwner(hold.key, hold.owner).some((one) => one.isEvicted && !isDone(one))) return;
     const awaited = this.#add(hold, claim);
     if (awaited === undefined) return;
@@ -181,16 +212,20 @@ export class AwaitedHolds {
   observed({ kind, key, owner, serverUs }: ObservedEvent): void {
     const isUnknown = kind === 'unwatched' || kind === 'dropped';
     for (const awaited of this.#ofOwner(key, owner)) {
-      // The watch knew this holder, so it is no guess of the stream. Only a seed could be outdated.
+      // The watch knew this holder too, which confirms a hold that the stream only suspected. An `expected` hold is not
+      // confirmed like this, because what the watch last read of it may be outdated.
       if (isUnknown && awaited.certainty === 'suspected') this.#confirm(awaited);
       else if (!isUnknown && !isReported(awaited)) this.#remove(awaited);
-      // The token has had the lock again between two streams, so its later commands refer to that hold.
+      // The same token has held the lock again while no stream was open. Its later commands refer to that newer hold,
+      // so stop waiting for the old one.
       else if (!isUnknown && awaited.progress === 'unread' && serverUs > (awaited.hold.expiresUs ?? 0))
         this.#giveUp(awaited);
     }
   }
 
-  /** Takes a reading from within the stream. Returns the awaited holds that it does not show. */
+  /**
+   * Applies a reading that was taken while the stream is open. Returns the awaited holds that the key no longer has.
+   */
   read(key: string, reading: KeyHolders | undefined): KnownHold[] {
     const over: KnownHold[] = [];
     for (const awaited of this.#byKey.get(key) ?? []) {
@@ -209,7 +244,9 @@ export class AwaitedHolds {
     return over;
   }
 
-  /** The holds that had certainly expired at this reading, and of which the stream has shown nothing so far. */
+  /**
+   * Returns the holds that had certainly expired by the time of this reading, but whose lapse the stream has not shown.
+   */
   expiredAt({ key, atUs }: KeyHolders): KnownHold[] {
     return (this.#byKey.get(key) ?? [])
       .filter((awaited) => awaited.progress === 'following' && hasExpired(awaited))
@@ -239,8 +276,9 @@ export class AwaitedHolds {
   }
 
   /**
-   * Takes a lapse that the watch has not reported so far. Returns false if the table is too full.
-   * @param certainty `suspected` keeps its events back, in case the watch reports it late
+   * Adds a hold whose lapse the stream has shown, but the watch has not reported. Returns false if the table is too
+   * full.
+   * @param certainty with `suspected`, the events are withheld until a later report of the watch confirms the hold
    */
   lapsed(
     event: Conclusion & { readonly kind: 'lapsed' },
@@ -272,14 +310,17 @@ export class AwaitedHolds {
       if (isLongUnread) awaited.isGapBrief = false;
       if (isLongUnread || (isUnread && !awaited.awaitsNewMaster))
         awaited.gap ??= whyNoStream ?? (isLongUnread ? 'starting' : undefined);
-      // The tracer normally ends the wait earlier, with `silent`.
+      // This timeout is a fallback. Normally the tracer ends the wait earlier, with a `silent` event.
       if (isLongUnread || nowMs >= awaited.sinceMs + windowMs + LAG_MS)
         this.#endWait(awaited, { isUntraced: awaited.awaitsNewMaster === true });
       if (nowMs >= awaited.keepUntilMs) this.#drop(awaited);
     }
   }
 
-  /** The stream has ended, or shows this key no more. Holds that have expired wait for the next one. */
+  /**
+   * Records that the stream has ended or, if `key` is given, no longer covers that key. Expired holds wait for the next
+   * stream, and other unfinished holds are dropped.
+   */
   interrupt(reason: UnfollowedReason, key?: string): void {
     for (const awaited of key === undefined ? this.#all : (this.#byKey.get(key) ?? [])) {
       if (isDone(awaited)) continue;
@@ -306,7 +347,7 @@ export class AwaitedHolds {
     }
   }
 
-  /** No stream will follow. */
+  /** Ends all waits and empties the table. Call it when no further stream will open. */
   end(): void {
     for (const awaited of this.#all) this.#drop(awaited);
   }
@@ -360,7 +401,8 @@ export class AwaitedHolds {
 
   #advance(awaited: Awaited, event: Conclusion, { sinceUs }: StreamFacts): void {
     awaited.isEvicted ||= awaited.lapse?.by === 'evicted';
-    // A watch that lags cannot confirm anything, but the stream alone is enough for a grant that it has seen for sure.
+    // Confirm the hold without the watch, which may lag, if the key was evicted or the stream has certainly seen the
+    // grant.
     if (event.kind === 'lapsed' && (awaited.isEvicted || isGrantSure(event.hold, sinceUs)))
       this.#confirm(awaited);
     awaited.progress = 'lapsed';
@@ -379,7 +421,7 @@ export class AwaitedHolds {
     if (event.kind === 'silent' || event.kind === 'unfollowed') {
       if (sent.has('last')) return;
       sent.add('last');
-      // A key that has moved must have been found on its new master.
+      // A brief gap is not counted. If the key has moved, that applies only once it was read on its new master.
       const isExcused =
         awaited.isOptional || (awaited.isGapBrief && (gap !== 'moved' || awaited.progress !== 'unread'));
       if (gap && !sent.has('lost') && !isExcused) onUnfollowed(gap, hold.resource);
@@ -400,7 +442,7 @@ export class AwaitedHolds {
     );
   }
 
-  /** Gives the store the last event that it waits for. A token that comes back later is still passed on. */
+  /** Sends the store the final event that it expects. If the holder sends its token later, that is still reported. */
   #endWait(awaited: Awaited, { isUntraced = false } = {}): void {
     if (isDone(awaited) || !isReported(awaited) || awaited.sent.has('last')) return;
     const { hold, cutShort, lapse = { by: 'expired', atUs: hold.expiresUs ?? 0 } } = awaited;
@@ -413,7 +455,7 @@ export class AwaitedHolds {
     awaited.keepUntilMs = this.#options.clock.monoMs() + LAG_MS;
   }
 
-  /** The stream will not show a last event for this hold. */
+  /** Ends the wait for a hold for which the stream will produce no final event. */
   #giveUp(awaited: Awaited): void {
     this.#endWait(awaited);
     this.#finish(awaited);
@@ -459,7 +501,9 @@ function isReported(awaited: Awaited): boolean {
   return awaited.certainty === 'expired' || (awaited.lapse !== undefined && isConfirmed(awaited));
 }
 
-/** Only an expiry or an eviction is certain enough to be carried into another stream. */
+/**
+ * Whether the hold was reported as expired or evicted. Other lapses are too uncertain to carry into the next stream.
+ */
 function hasExpired(awaited: Awaited): boolean {
   return isReported(awaited) && (awaited.isEvicted || (awaited.lapse?.by ?? 'expired') === 'expired');
 }
@@ -468,12 +512,18 @@ function asEviction(event: Conclusion): Conclusion {
   return 'lapse' in event && event.lapse ? { ...event, lapse: { ...event.lapse, by: 'evicted' } } : event;
 }
 
-/** Early in a stream, an attempt that was refused for an unseen holder looks like a grant. */
+/**
+ * Whether the stream had been open for a whole lease at the time of the grant. Before that, a holder from before the
+ * stream may still have the lock, and a refused attempt looks like a grant, because MONITOR shows no replies.
+ */
 function isGrantSure({ grantedUs = 0, leaseMs = Infinity }: TracedHold, streamSinceUs: number): boolean {
   return grantedUs - streamSinceUs >= leaseMs * 1000;
 }
 
-/** A reading may have found an earlier holder than the stream. Of the same one, only the stream has time and address. */
+/**
+ * Chooses the next holder of a lock. The reading wins if the two sources differ, because it may have found an earlier
+ * holder. If they agree, the stream wins, because only it has the grant time and the client's address.
+ */
 function nextHolderOf(
   read: TracedHold | undefined,
   streamed: TracedHold | undefined,

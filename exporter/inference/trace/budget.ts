@@ -1,21 +1,29 @@
+// Limits how much MONITOR may run in windows. A window is a period in which MONITOR is open around the expiry of a
+// lock, to see whether its holder still sends commands.
+
 /** A window opens only if it can last this long. */
 const MIN_WINDOW_MS = 2000;
-/** A window is closed at the next tick, which must still be within the budget. */
+/** The budget counts as spent when it pays for less than this time, because a window closes only at the next tick. */
 const CLOSING_MS = 200;
 const SAVING_MS = 3_600_000;
-/** The time that each expiry gets before any gets more: 30 s, and the lead with which a window opens. */
+/**
+ * The first wait: the window time that every expiry gets before any expiry gets more. It is 30 s, plus the time by
+ * which a window opens ahead of the expiry.
+ */
 export const FIRST_WAIT_MS = 31_000;
 
 /**
- * The most urgent reason for a window. `first`: an expiry has not had its first wait yet. `longer`: all awaited holders
- * have had theirs. `guess`: only keys are awaited that are probably meant to expire.
+ * The most urgent reason for a window:
+ * - `first`: an expiry has not had its first wait yet.
+ * - `longer`: all awaited holders have had their first wait.
+ * - `guess`: all awaited keys are probably meant to expire, and not to be released.
  */
 export type WindowNeed = 'first' | 'longer' | 'guess';
 
 /**
- * Budget of the trace, in ms of Redis's CPU time or of open windows. It grows by a share of all time, up to an hour's
- * share, and starts full. Half of it is reserved for first waits, so that dead holders, which never come back, cannot
- * use the time of late ones.
+ * A token bucket, in ms of Redis's CPU time or in ms of open windows. It gains `share` ms for each ms that passes,
+ * holds up to an hour's gain, and starts full. Half of it is reserved for first waits, so that long waits for crashed
+ * holders cannot use up the time needed to catch holders that are only late.
  */
 export class Budget {
   readonly #share: number;
@@ -33,7 +41,10 @@ export class Budget {
     this.#maxMs = this.#savedMs = Math.max(share * SAVING_MS, leastMs + MIN_WINDOW_MS);
   }
 
-  /** A window that was closed at the reserve does not open again for each moment that has been saved since. */
+  /**
+   * Whether the budget allows a new window. Unless the need is `first`, it must pay for all of `FIRST_WAIT_MS`.
+   * Otherwise a window that was closed to protect the reserve would reopen as soon as a little had been saved.
+   */
   allowsOpening(need: WindowNeed): boolean {
     return this.paysFor(need, need === 'first' ? MIN_WINDOW_MS : FIRST_WAIT_MS);
   }
@@ -48,7 +59,8 @@ export class Budget {
 
   pass(elapsedMs: number, spentMs: number): void {
     const savedMs = this.#savedMs + elapsedMs * this.#share - spentMs;
-    // The debt is bounded, because the streams of others can spend without end.
+    // The balance has a lower limit, because the MONITOR streams of other exporters are charged too, and may never
+    // close.
     this.#savedMs = Math.max(-MIN_WINDOW_MS, Math.min(this.#maxMs, savedMs));
   }
 }

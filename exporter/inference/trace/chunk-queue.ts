@@ -1,12 +1,15 @@
 import type { Clock } from '../../../contract/clock.js';
 
-/** After this much work on the stream, the event loop gets a turn for scrapes, clients' events and Redis's answers. */
+/**
+ * After this much work on the stream, the queue yields to the event loop for scrapes, clients' events and Redis's
+ * replies.
+ */
 const TURN_MS = 10;
-/** A piece ends with the line that exceeds this size. */
+/** Chunks are cut into pieces at the first line break after this many bytes. */
 const PIECE_BYTES = 8192;
 const LINE_FEED = 0x0a;
 
-/** The part of a stream that waits for this process, and for how long its oldest chunk has. */
+/** The bytes of a MONITOR stream that are received but not yet processed, and the age of the oldest of them. */
 export interface Backlog {
   readonly bytes: number;
   readonly lagMs: number;
@@ -19,7 +22,7 @@ export class ChunkQueue {
   readonly #clock: Pick<Clock, 'monoMs'>;
   readonly #onPiece: (piece: Buffer) => void;
   readonly #chunks: { rest: Buffer; readonly arrivedMs: number }[] = [];
-  /** Work since the last turn that was given away. */
+  /** Time spent on pieces since the queue last yielded to the event loop. */
   #workedMs = 0;
   #bytes = 0;
   #isWaiting = false;
@@ -43,13 +46,13 @@ export class ChunkQueue {
     if (!this.#isWaiting) this.#work();
   }
 
-  /** Passes on nothing more. */
+  /** Discards the queued chunks, and ignores all later ones. */
   drop(): void {
     this.#isDropped = true;
     this.#chunks.length = 0;
   }
 
-  /** Call it once, after the last chunk. */
+  /** Resolves when the queue is empty; undefined if it is empty already. Call it once, after the last chunk. */
   whenEmpty(): Promise<void> | undefined {
     if (this.#chunks.length === 0) return undefined;
     return new Promise((resolve) => {

@@ -15,9 +15,9 @@ import { connectionFailed, failureOf, internalError, kindOf, type Stopped } from
 export interface ConnectOptions {
   readonly node: SampledNode;
   readonly clock: Clock;
-  /** Most bytes of the stream in any second. */
+  /** Limit on the bytes that MONITOR may send within any one second. */
   readonly budgetBytesPerS: number;
-  /** Opens and reads the socket. Default: a worker thread does. */
+  /** Opens and reads the socket. By default, that happens in a worker thread. */
   readonly startDrain?: StartDrain | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface TraceConnection {
   readonly socket: MonitorSocket;
   /** The arguments of AUTH; empty if the server needs no login. */
   readonly login: Words;
-  /** Undefined unless Sentinels name the master. Closed with the socket. */
+  /** Asks the Sentinels for the current master; undefined without Sentinel. It is closed when the socket ends. */
   readonly sentinels: SentinelMaster | undefined;
 }
 
@@ -98,10 +98,10 @@ async function logIn(socket: MonitorSocket, node: SampledNode): Promise<Words | 
   const reply = user === undefined && password === undefined ? undefined : await socket.ask('AUTH', ...login);
   if (reply instanceof Error && ignoredPartOf(reply.message) === undefined) return failureOf('AUTH', reply);
   const info = await socket.ask('INFO', 'server');
-  // Without the login, the connection has only the permissions of the default user.
+  // The server has ignored AUTH, so this is the default user. If that user may not run INFO, report the failed login.
   if (reply instanceof Error && redisReasonOf(info) === 'no_permission') return failureOf('AUTH', reply);
   if (typeof info !== 'string') return info && failureOf('INFO', info);
-  // The guards use the node's connection, so both must reach the same server.
+  // This socket must reach the same server as the node's main connection, over which memory and load are checked.
   if (new Info(info).runId === (await node.readServerInfo()).id)
     return typeof reply === 'string' ? login : [];
   if (address.kind === 'sentinel') node.redis.reconnect();

@@ -8,7 +8,7 @@ let worker: Worker | undefined;
 /** Resolves when the latest worker has ended, with the error that has ended it. */
 let workerEnd: Promise<unknown> | undefined;
 
-/** The error of the worker that has closed a port without a reason. */
+/** Returns the error that ended the worker. Call it when a port has closed without a message that says why. */
 export async function workerError(): Promise<unknown> {
   return (await workerEnd) ?? new Error('the thread that reads the stream has ended');
 }
@@ -20,16 +20,16 @@ export const drainInWorker: StartDrain = (job) => {
   return port1;
 };
 
-/** Starts the thread unless it runs. Call it early, because the first window would otherwise open late. */
+/** Returns the worker, and starts it if needed. Call it early, so that its startup does not delay the first MONITOR. */
 export function readyWorker(): Worker {
   worker ??= startWorker();
   return worker;
 }
 
 function startWorker(): Worker {
-  // scripts/inline-worker.mjs finds the module by this form of the call.
+  // Keep this call as it is written, because scripts/inline-worker.mjs searches for it to find the worker's module.
   const started = new Worker(new URL('./drain-thread.js', import.meta.url), { execArgv: [] });
-  // The ports of a worker that fails are closed, which ends its monitors.
+  // If the worker fails, its ports close, which ends all MONITOR streams that it was reading.
   workerEnd = new Promise((resolve) => started.on('error', resolve).on('exit', () => resolve(undefined)));
   started.on('exit', () => {
     worker = undefined;

@@ -1,3 +1,7 @@
+// Reads a MONITOR socket in a worker thread, so that output does not pile up in Redis while the main thread is busy. A
+// leased stream is one that Redis ends unless the reader keeps sending steps. A step is a batch of commands that keeps
+// MONITOR on while one WAIT blocks (see lease.ts).
+
 import type * as Net from 'node:net';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
 import { type RedisTls, verifying } from '../../redis/certificate.js';
@@ -17,13 +21,15 @@ export interface DrainJob {
   readonly tls: RedisTls | undefined;
   readonly budgetBytesPerS: number;
   readonly maxBacklogBytes: number;
-  /** Shared counter of the bytes that are posted and not yet taken. */
+  /** Counter in shared memory of the bytes that the worker has posted and the main thread has not yet processed. */
   readonly backlog: Int32Array;
 }
 
 /**
- * `startsStream`: the reply to this text is the stream, to which the budget applies. `step`: the text to send whenever a
- * step of a leased stream was read. `finish`: like `close`, after the lines that have arrived.
+ * A message to the worker:
+ * - `text`: write it to the socket. With `startsStream` it contains MONITOR, and the byte limits apply from then on.
+ * - `step`: the text to write each time that a step of a leased stream has been read.
+ * - `close`: close the socket. `finish` does so after forwarding the lines that have already arrived.
  */
 export type ToWorker =
   | { readonly text: string; readonly startsStream: boolean }
@@ -39,7 +45,7 @@ export interface DrainEnd {
 
 export type FromWorker = Uint8Array | DrainEnd;
 
-/** The globals by which {@link drain} measures and waits. */
+/** The clock and the timers that {@link drain} uses. */
 export interface DrainTime {
   readonly performance: { now(): number };
   setTimeout(callback: () => void, delayMs: number): unknown;
@@ -48,7 +54,8 @@ export interface DrainTime {
 
 const PAUSE_MS = { quiet: 125, busy: 40 };
 const QUIET_BYTES_PER_S = 1e6;
-// A larger read may have emptied only the kernel's receive buffer, with more waiting behind it.
+// The socket is paused only after a read below this size. After a larger read, more data may be waiting behind the
+// kernel's receive buffer.
 const SMALL_READ_BYTES = 32 * 1024;
 const LAST_READ_MS = 2;
 const LINE_FEED = 0x0a;
@@ -81,10 +88,11 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
     for (let at = chunk.indexOf(`\n${first}`); at >= 0; at = chunk.indexOf(`\n${first}`, at + 1)) lines += 1;
     return lines;
   };
-  // Only reading renews the lease, because a timer would keep the stream of a slow reader open.
+  // Sends one new step for each step that ends in this chunk, and returns false if Redis replied with an error.
+  // Renewing by a timer would be wrong, because it would keep the stream open for a reader that has fallen behind.
   const renew = (chunk: Buffer) => {
     if (step === undefined) return true;
-    // Only WAIT answers with an integer.
+    // Each integer reply marks one finished step, because WAIT is the only command of a step that returns an integer.
     const [errors, stepsRead] = [countLines(chunk, '-'), countLines(chunk, ':')];
     isAtLineStart = chunk.at(-1) === LINE_FEED;
     if (errors === 0 && stepsRead > 0) socket?.write(step.repeat(stepsRead));
@@ -93,7 +101,7 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
   const forward = () => {
     if (pieces.length === 0) return;
     const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
-    // It has its own memory, because a pool that Buffers share cannot be transferred.
+    // Allocate outside Node's shared Buffer pool, because pooled memory cannot be transferred to another thread.
     const chunk = Buffer.allocUnsafeSlow(bytes);
     pieces.reduce((at, piece) => at + piece.copy(chunk, at), 0);
     pieces = [];
@@ -105,7 +113,7 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
     else if (waitingBytes > job.maxBacklogBytes) end('backlog');
     else if (!isRenewed) end('refused');
     else if (bytes < SMALL_READ_BYTES) {
-      // Lines gather in the kernel meanwhile. A read for each line would cost more than all the parsing.
+      // Pause, so that lines collect in the kernel's buffer. A read for each line would cost more than all the parsing.
       socket?.pause();
       time.setTimeout(
         () => socket?.resume(),

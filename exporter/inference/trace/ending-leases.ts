@@ -11,7 +11,7 @@ const LEAD = { ms: 500, leaseShare: 0.1 };
 const TIMER_MS = SLOW_TICK_MS + 150;
 const MAX_KEYS = 250_000;
 
-/** Reports each watched lock whose lease comes near its end. */
+/** Calls `onEnding` shortly before the lease of a lock runs out. */
 export class EndingLeases {
   readonly #view: Pick<KeyspaceView, 'find'>;
   readonly #clock: Clock;
@@ -26,7 +26,7 @@ export class EndingLeases {
     this.#queue = new ExpiryQueue(clock.monoMs());
   }
 
-  /** Follows the lease that the view has for this key now. Returns false if there are too many. */
+  /** Schedules the callback for the key's current lease. Returns false if too many keys are scheduled already. */
   update(name: string): boolean {
     this.delete(name);
     const leftMs = this.#msUntilDue(name);
@@ -47,7 +47,7 @@ export class EndingLeases {
     this.#timers.delete(name);
   }
 
-  /** Call it at least at each slow tick. */
+  /** Gives the keys that are nearly due their own timers. Call it at least every `SLOW_TICK_MS`. */
   tick(): void {
     for (const name of this.#queue.take(this.#clock.monoMs())) this.update(name);
   }
@@ -66,7 +66,7 @@ export class EndingLeases {
     else this.#onEnding(key);
   }
 
-  /** Undefined if the key cannot expire under its holder. */
+  /** Returns the time until `onEnding` is due; undefined if the key cannot expire while somebody holds it. */
   #msUntilDue(name: string): number | undefined {
     const key = this.#view.find(name);
     if (!key || key.hold?.state === 'released' || mayBeRelease(key) || hasCompanionExpiry(key))

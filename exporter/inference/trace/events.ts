@@ -1,3 +1,12 @@
+// Types of the trace, which infers what happens to locks from the output of MONITOR (the stream). Terms:
+// - hold: one ownership of a lock, from grant to end. It lapses if it ends without a release, as by expiry.
+// - late holder: a holder that sends a command for its lock after the lapse, which shows that it lost the lock.
+// - window: a stream that is open only around an expiry, to look for a late holder.
+// - sample, reading: the result of querying a key directly. To seed is to give the tracer a hold that was found so.
+// - watch: the source that observes locks through Redis's change notifications.
+// - selected key: a key that the exporter treats as a lock.
+// - store: one monitored Redis deployment.
+
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
 import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo } from '../../model/events.js';
 import type { TraceCost, TracedParties, TraceState, TraceStop } from '../../model/source-states.js';
@@ -9,34 +18,40 @@ import type { LargeValues } from './large-values.js';
 export interface Command {
   /** In lower case. */
   readonly name: string;
-  /** Without the name. Very long ones may be cut. */
+  /** The arguments after the command's name. Very long arguments may be truncated. */
   readonly args: readonly string[];
 }
 
 /** One command of a client, with the commands that it ran if it is a script. */
 export interface ClientCommand extends Command {
-  /** Redis's clock. */
+  /** When the command ran, by Redis's clock. */
   readonly atUs: number;
   readonly db: number;
   /** Address of the connection. */
   readonly client: string;
   readonly inner: readonly Command[];
-  /** A saved file may lack lines of this script, or the write after this SETNX or GET, so its absence shows nothing. Default false. */
+  /**
+   * The command is from a saved MONITOR log that may lack lines of this script, or the write that followed this SETNX
+   * or GET. A missing write then proves nothing. Default false.
+   */
   readonly isPartial?: boolean;
-  /** It is from a file without MONITOR's `OK`, which is probably cut out of the middle of other holds. Default false. */
+  /**
+   * The command is from a saved log that does not begin with MONITOR's `OK`. Such a log is probably an excerpt that
+   * starts while locks are already held. Default false.
+   */
   readonly isExcerpt?: boolean;
 }
 
-/** The client of a script whose call is missing from a saved file. */
+/** Placeholder for `client` when a saved log has the commands of a script, but not the line that called it. */
 export const NO_CLIENT = 'unknown';
 
 /** A lock's key on one server. */
 export interface TracedKey {
   readonly db: number;
-  /** One character for each byte. */
+  /** The name of the key, with one character for each byte. */
   readonly key: string;
   readonly resource: string;
-  /** Id of a library. */
+  /** Id of the lock library that wrote the key, if it is known. */
   readonly library: string | undefined;
 }
 
@@ -49,7 +64,7 @@ export interface TracedHold extends TracedKey, Marked {
   readonly client: string | undefined;
   /** Redis's clock at the grant; undefined if the grant came before the stream, at an unknown time. */
   readonly grantedUs: number | undefined;
-  /** Of the grant or the last renewal; undefined without expiry. */
+  /** The lease that the grant or the last renewal has set; undefined if the lock has no expiry. */
   readonly leaseMs: number | undefined;
   readonly renewals: number;
   /** Largest share of a lease that passed before the next renewal or this event. Above 1 for a late holder. */
@@ -59,15 +74,18 @@ export interface TracedHold extends TracedKey, Marked {
 }
 
 export interface Marked {
-  /** The token is that of a lock client with an emitter. Default false. */
+  /**
+   * The token has the mark of our own lock client, which shows that the client reports its events itself. Default
+   * false.
+   */
   readonly isMarked?: true | undefined;
 }
 
-/** The end of a hold that was no release. */
+/** The end of a hold other than by its holder's release. */
 export interface Lapse {
   /**
-   * `replaced`: overwritten by a grant. `deleted`: by another client. `vanished`: gone early, for an unseen reason.
-   * `evicted`: the same, while Redis was evicting keys.
+   * `replaced`: another grant overwrote the key. `deleted`: another client deleted it. `vanished`: it was gone before
+   * its expiry, and the stream does not show why. `evicted`: it vanished while Redis was evicting keys.
    */
   readonly by: 'expired' | 'replaced' | 'deleted' | 'vanished' | 'evicted';
   readonly atUs: number;
@@ -77,17 +95,17 @@ export interface Lapse {
 export interface Comeback {
   readonly hold: TracedHold;
   readonly lapse: Lapse;
-  /** `connection`: the command has no token that identifies the holder. */
+  /** How the holder was recognised: by its token or, if no token identifies it, only by its connection. */
   readonly proof: 'token' | 'connection';
-  /** It came on the connection of the grant, where nothing else explains it. Default false. */
+  /** The command came on the connection that acquired the lock, and no other caller can have sent it. Default false. */
   readonly isOnlySender?: boolean;
-  /** It is a DEL that compared nothing. Default false. */
+  /** The command is a DEL without a check of the token. Default false. */
   readonly isPlainDelete?: boolean;
-  /** The first hold that was granted to another since the lapse. */
+  /** The first hold that was granted to another caller since the lapse. */
   readonly next: TracedHold | undefined;
-  /** Another holds the lock now. Default false. */
+  /** Another caller holds the lock now. Default false. */
   readonly isTaken?: boolean;
-  /** Only a deposed master has the lock, and the watch has not reported its end. Default false. */
+  /** After a failover, only the old master has the lock, and the watch has not reported its end. Default false. */
   readonly isStranded?: boolean;
 }
 
@@ -116,31 +134,35 @@ export type Mistake =
 export type BlindSpot = 'unknown_command' | 'partial_script' | 'shared_address';
 
 /**
- * A conclusion from the stream, at `atUs` by Redis's clock. An event is final, so one that is in doubt comes a little
- * later. A hold begins with `granted`, unless it began before the stream, and has exactly one last event: `released`,
- * `late_release`, `silent` or `unfollowed`. Only with `waitForTokenMs` can a holder still come back after `silent`,
- * or after an unusual delete that was taken for its release.
- * Locks of our own client give no events unless the tracer is asked for them.
+ * An event that the tracer infers from the stream, at `atUs` by Redis's clock. Events are never taken back, so an
+ * uncertain event is delayed a little.
+ *
+ * A hold begins with `granted`, unless it began before the stream, and has exactly one last event: `released`,
+ * `late_release`, `silent` or `unfollowed`. There is one exception: with `waitForTokenMs`, a late holder can still be
+ * reported after `silent`, or after an unusual delete that was counted as its release.
+ *
+ * Locks of our own client give events that are flagged with `isMarked`, and no `mistake` or `blind_spot`, unless
+ * `includesOwnClient` is set.
  */
 export type Conclusion = { readonly atUs: number } & (
   | { readonly kind: 'granted'; readonly hold: TracedHold; readonly call: Call | undefined }
   | { readonly kind: 'renewed'; readonly hold: TracedHold; readonly leftMs: number | undefined }
-  // `isKnownByConnection`: a late holder of this resource would be recognised without a random token.
-  // `hasToken`: its holders release with such a token.
+  // `isKnownByConnection`: a late holder of this resource would be recognised by its connection alone.
+  // `hasToken`: the holders of this resource send a random token when they release.
   | {
       readonly kind: 'released';
       readonly hold: TracedHold;
       readonly isKnownByConnection?: boolean;
       readonly hasToken?: boolean;
     }
-  // A release freed nothing, and is no late holder's. `owner`: the hold that it was probably meant for.
+  // A release freed nothing, and did not come from a late holder. `owner`: the hold that it was probably meant for.
   | (TracedKey & {
       readonly kind: 'unmatched_release';
       readonly cause: UnmatchedCause;
       readonly isPlainDelete?: boolean;
       readonly owner: string | undefined;
     })
-  // The token of a hold that was `released` has come back while another has the lock. At most once for each hold.
+  // A holder has used its token again after its own release, while another caller has the lock. At most once per hold.
   | (TracedKey & {
       readonly kind: 'early_release';
       readonly by: 'release' | 'renew';
@@ -149,30 +171,33 @@ export type Conclusion = { readonly atUs: number } & (
       readonly next: TracedHold;
     })
   | { readonly kind: 'lapsed'; readonly hold: TracedHold; readonly lapse: Lapse }
-  // Once for each hold, at the first sign of life after the lapse. `check`: any command but a release or a renewal.
+  // The holder's first command after the lapse, once per hold. `check`: any command but a release or a renewal.
   | (Comeback & { readonly kind: 'lost'; readonly by: 'release' | 'renew' | 'check' })
   // These two follow `lost`, each at most once. A late release is "unlock returned 0".
   | (Comeback & { readonly kind: 'late_renewal' })
   | (Comeback & { readonly kind: 'late_release' })
-  // A lapsed hold was not released within the time limit. It may have been `lost` before.
+  // The holder of a lapsed hold sent no release within `waitForHolderMs`. A `lost` event may have come before.
   | { readonly kind: 'silent'; readonly hold: TracedHold; readonly lapse: Lapse }
-  // The stream ended or had a gap, the hold was evicted, or a blind spot hides the rest of it.
+  // The hold is no longer tracked: the stream ended or had a gap, a full table evicted the hold, or a blind spot hides
+  // it.
   | {
       readonly kind: 'unfollowed';
       readonly hold: TracedHold;
       readonly lapse: Lapse | undefined;
       readonly hiddenBy?: BlindSpot;
-      /** It ended in a failover, and no stream came to be on the new master. */
+      /** The hold ended in a failover, and MONITOR did not start on the new master in time. */
       readonly isUntraced?: boolean;
-      /** For a part of the wait no stream was allowed. */
+      /** Tracing was off during a part of the wait for the holder. */
       readonly wasTraceOff?: boolean;
     }
-  // `command`: the name of the command that caused it.
+  // The stream does not show what happened to the lock. `command` is the name of the command whose effect is unknown.
   | (TracedKey & { readonly kind: 'blind_spot'; readonly cause: BlindSpot; readonly command: string })
   | (TracedKey & Marked & { readonly kind: 'failed_call'; readonly call: Call; readonly client: string })
-  // Failed calls of this resource cannot be told from retries. Its earlier calls are void. Repeated while calls are left out.
+  // Failed calls of this resource cannot be distinguished from retries, so the calls reported earlier are invalid too.
+  // The event is repeated for as long as calls go unreported.
   | (TracedKey & { readonly kind: 'calls_unknown' })
-  // `detail`: a few words for people, such as "every 100 ms". It has no value of any key.
+  // The application uses the lock in a risky way. `detail` is a short text such as "every 100 ms", and never contains
+  // the value of a key.
   | (TracedKey & {
       readonly kind: 'mistake';
       readonly mistake: Mistake;
@@ -185,27 +210,33 @@ export type Conclusion = { readonly atUs: number } & (
 export interface KnownHold extends TracedKey, Marked {
   /** Digest of the token. */
   readonly owner: string;
-  /** If the key could still be read. Without it, the holder is recognised only by an argument with that digest. */
+  /**
+   * The token, if the key could still be read. Otherwise the holder is recognised by an argument whose digest is
+   * `owner`.
+   */
   readonly token: string | undefined;
   readonly ownerInfo: OwnerInfo | undefined;
   readonly grantedUs: number | undefined;
   readonly leaseMs: number | undefined;
   readonly renewals: number;
-  /** Redis's clock; may be in the past. Undefined without expiry. */
+  /** When the lease ends, by Redis's clock; may be in the past. Undefined without expiry. */
   readonly expiresUs: number | undefined;
 }
 
-/** A conditional grant, whose token was compared by a release or by a late renewal. */
+/**
+ * A hold that proves its key to be a lock: the key was written conditionally, as by SET NX, and a release or a late
+ * renewal has compared its token.
+ */
 export interface ProvenHold {
   readonly key: string;
   readonly token: string;
   readonly leaseMs: number | undefined;
   readonly grantedUs: number;
-  /** Set if the holder came too late. */
+  /** When the lease ended. Set only if the holder's command came after that. */
   readonly expiredUs: number | undefined;
 }
 
-/** A conditional grant with an expiry, which was deleted in time by a command without a token. */
+/** A key that was written conditionally with an expiry, and deleted before it expired by a command without a token. */
 export interface DeletedHold {
   readonly key: string;
   /** Digest of the value. */
@@ -219,17 +250,17 @@ export interface DeletedHold {
 
 export type KeyWrite = 'if_missing' | 'unconditionally';
 
-/** Is told how the keys of one database are used, also those that are not selected. */
+/** Receives reports of how the keys of one database are used, selected or not, so that locks can be discovered. */
 export interface KeyUses {
-  /** A key was written only if it is missing, or a script has given it an expiry. */
+  /** Called when a command writes a key on condition that it is missing, or a script gives a key an expiry. */
   mayBeLock?(key: string): void;
   readonly db: number;
   /** Whether keys like this one were proven to be locks a moment ago. Default never. */
   isProven?(key: string): boolean;
-  /** Not called for an attempt on a key that is known to be held. */
+  /** Reports a write to a key. Not called for an attempt to acquire a key that is known to be held. */
   written(key: string, how: KeyWrite): void;
   deleted(hold: DeletedHold): void;
-  /** The key of a late holder must be selected when this returns, or that loss is missed. */
+  /** Reports that a key is a lock. If its holder was late, the loss is detected only if this call selects the key. */
   proven(hold: ProvenHold): void;
 }
 
@@ -241,17 +272,22 @@ export interface TraceSelection {
   readonly locksOf: readonly string[];
   /** Replaces `locksOf` where the libraries may change while the trace runs. */
   readonly recognizer?: KeyRecognizer;
-  /** With `--discover`. */
+  /** Receives reports of how keys are used. Set only with `--discover`. */
   readonly uses?: KeyUses | undefined;
 }
 
 export interface TracerOptions {
-  /** Undefined: locks are found by how they are used, and named as `discover` would name them. */
+  /**
+   * Which keys are locks. If undefined, locks are found by how they are used, and named as `discover` would name them.
+   */
   readonly selection: TraceSelection | undefined;
   readonly emit: (event: Conclusion) => void;
-  /** How long a lapsed hold waits for its holder. */
+  /** How long the tracer waits for the holder after a lapse, before it emits `silent`. */
   readonly waitForHolderMs: number;
-  /** How long after its expiry a hold is still recognised by its token, although it was `silent`. Default: no longer. */
+  /**
+   * How long after the expiry a holder is still recognised by its token, even after `silent`. By default, that ends
+   * with `waitForHolderMs`.
+   */
   readonly waitForTokenMs?: number;
   /** Treats the marked tokens of our lock client like any others. Default false. */
   readonly includesOwnClient?: boolean;
@@ -261,7 +297,7 @@ export interface TracerOptions {
   readonly onRefused?: (lock: TracedKey & Marked, atUs: number) => void;
 }
 
-/** The rules, for the stream of one server. */
+/** Turns the commands in the stream of one server into {@link Conclusion} events. */
 export interface Tracer {
   apply(command: ClientCommand): void;
   /**
@@ -272,8 +308,8 @@ export interface Tracer {
   /** Adds a hold that is known to have expired, also if the stream has shown its key since. */
   seedExpired(hold: KnownHold): void;
   /**
-   * The key of a hold was gone at its `expiresUs`, while Redis was evicting keys. Call it when the stream has reached
-   * that time. If the stream has shown no end of the hold, it was evicted.
+   * Reports that the key of a hold was found missing at `expiresUs`, while Redis was evicting keys. Call it when the
+   * stream has reached that time. If the stream has shown no end of the hold, the hold counts as evicted.
    */
   vanished(hold: KnownHold): void;
   /** The holds that have not ended, without their tokens. */
@@ -284,9 +320,12 @@ export interface Tracer {
   unseed(hold: KnownHold): void;
   /** A reading has shown that a hold did not lapse. Follows it again, without an event. */
   reinstate(hold: KnownHold): void;
-  /** Undefined for a lock that is not followed. */
+  /** Returns the holders and the waiters of a lock; undefined if the lock is not tracked. */
   partiesOf(lock: Pick<TracedKey, 'db' | 'key'>): TracedParties | undefined;
-  /** Concludes what follows from time alone. Every command before `untilUs` must have been applied. */
+  /**
+   * Advances the clock, and emits the expiries and timeouts that are due. All commands before `untilUs` must be
+   * applied.
+   */
   tick(untilUs: number): void;
   /**
    * The stream has ended, or has a gap. Emits the events that are pending and certain, and forgets all holds and calls.
@@ -297,7 +336,7 @@ export interface Tracer {
 
 /**
  * Why the holder of an expired lock is not waited for. `moved`: the slot of its key has gone to another master.
- * `short_wait`: it has had the 30 s that `auto` promises on a costly server.
+ * `short_wait`: the wait ended after 30 s, which is all that `--trace auto` promises where MONITOR is costly.
  */
 export type UnfollowedReason = TraceStop | 'time_share' | 'short_wait' | 'moved' | 'starting';
 
@@ -313,22 +352,28 @@ export function isSpent(reach: WindowReach | undefined): boolean {
   return reach === 'no_cpu' || reach === 'no_time';
 }
 
-/** The right of one expiry to a window. `guess`: its key is probably meant to expire, so it gets only spare budget. */
+/**
+ * Whether an expiry may open a window. `lock`: it may. `guess`: only with spare budget, because the key is probably
+ * meant to expire. `none`: it may not.
+ */
 export type WindowClaim = 'lock' | 'guess' | 'none';
 
 /** Receives the results of tracing one store. */
 export interface TracePort {
   readonly largeValues: LargeValues;
-  /** A window gives only blind spots, the events of watched holds from their end on, and releases where Redis evicts. */
+  /**
+   * Receives each event. A window emits only blind spots, the events from the lapse on of holds that the watch knows,
+   * and, on a server that may evict keys, releases.
+   */
   emit(event: TracedEvent): void;
   traceChanged(state: TraceState): void;
-  /** A stream that stayed open has emitted its last event, and the state says so. */
+  /** Called when a continuous stream has ended, after its last event and after `traceChanged` has the new state. */
   streamEnded?(): void;
   /** Adds to the time for which MONITOR was open on any master, and to the bytes that it sent. */
   countStream(openMs: number, bytes: number): void;
   /** Adds to the CPU time that the streams have cost Redis. */
   countCpu(ms: number): void;
-  /** An expiry got no window, or its window was closed early. */
+  /** Counts an expiry that got no window, or whose window was closed early. */
   countUnfollowed(reason: UnfollowedReason, resource: string): void;
   countEvicted(): void;
   /** Whether an expiry of this resource is by design. */
@@ -342,20 +387,26 @@ export interface TracePort {
 /** Traces one store, on each of its masters. */
 export interface Tracing {
   state(): TraceState;
-  /** Of the master on which a stream costs most. Undefined while that is not known. */
+  /** Returns the cost of a stream on the master where it is highest; undefined while that is not known. */
   cost(): TraceCost | undefined;
-  /** Of the stream that is furthest behind. */
+  /** Returns the backlog of the stream that is furthest behind. */
   backlog(): Backlog;
-  /** Of the master with the least budget. */
+  /** Returns how long a holder could be awaited on the master that has the least budget left. */
   reach(): WindowReach;
-  /** Takes each event of the watch and the sweep whose hold no client reports. Emits nothing while it runs. */
+  /**
+   * Takes each event from the watch or a key scan, unless a lock client reports that hold itself. Events that result
+   * from the call are returned, and not emitted.
+   */
   observed(event: ObservedEvent): TraceAnswer;
   /** Looks for the holder of a lock whose expiry the watch has not seen. */
   awaitHolder(expiry: ExpiredEvent): void;
-  /** Looks on the new master for the holder of a lock that only a deposed one has, until {@link observed} gets its end. */
+  /**
+   * Looks on the new master for the holder of a lock that only the old master has after a failover. The search stops
+   * when {@link observed} gets the end of that hold.
+   */
   awaitStranded(hold: Observation): void;
   /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
   tracedSinceUs(key: string): number | undefined;
-  /** Undefined unless all commands for the key are traced. */
+  /** Returns the holders and the waiters of a lock; undefined unless all commands for the key are traced. */
   partiesOf(key: string): TracedParties | undefined;
 }

@@ -1,3 +1,8 @@
+// Safety checks for the trace, which reads the output of MONITOR (the stream). Redis buffers what the exporter (the
+// reader) has not read yet, and that buffer can make it evict keys. The room is the memory that the buffer may safely
+// use, and a large value is a request whose MONITOR line may not fit into it. A stream with a lease is one that Redis
+// ends by itself within `LEASE_MS` if the reader stops reading.
+
 import type { Clock } from '../../../contract/clock.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
 import type { BatchCommand } from '../../redis/connection.js';
@@ -23,27 +28,41 @@ import {
 export interface GuardOptions {
   readonly node: SampledNode;
   readonly clock: Clock;
-  /** Most bytes of the stream in any second. */
+  /** Limit on the bytes that MONITOR may send within any one second. */
   readonly budgetBytesPerS: number;
   /** The protection of Redis from a reader that freezes: the lease of the stream, a limit on the server, or nothing. */
   readonly protection: 'lease' | 'server_limit' | 'none';
-  /** Without it, a large value counts only for the seconds in which Redis shows it. */
+  /**
+   * Remembers large values for hours. Without it, a value is considered only for the few seconds in which INFO shows
+   * it.
+   */
   readonly largeValues?: LargeValues | undefined;
-  /** Only a further large value stops this stream. Default false. */
+  /**
+   * This is the one stream that may still open after a large value, to find the holders of evicted locks. It ignores
+   * the large values that are known already, and stops at a new one. Default false.
+   */
   readonly isLastWindow?: boolean | undefined;
 }
 
-/** Most bytes that may wait in Redis for the reader. With a lease, one check may find more, as after a large value. */
+/**
+ * Limit on the reader's output buffer in Redis. A stream with a lease stops only if two checks in a row exceed it,
+ * because one big request can fill the buffer for a moment.
+ */
 const MAX_OUTPUT_BYTES = 4 * MB;
-/** With less input between two checks, and no larger output buffer, too little waits for the reader to matter. */
+/**
+ * A server is quiet if its input between two checks and its largest output buffer are both below this size. The
+ * reader's buffer is then too small to matter, and CLIENT LIST is skipped.
+ */
 const QUIET_BYTES = 64_000;
-/** After a longer time without a reading, the input says nothing about one value. */
+/**
+ * Longest time between two readings for which the growth of Redis's input can still be attributed to one large value.
+ */
 export const MAX_UNREAD_MS = 15_000;
-/** Redis shows its rates as means of this time. */
+/** The `instantaneous_*` rates of INFO are averages over this many seconds. */
 const RATE_S = 1.6;
 /** MONITOR makes compressed data about this many times as large. */
 const USUAL_EXPANSION = 3;
-/** A large request counts for this many checks, because it raises Redis's rate of traffic for as long. */
+/** A large request is remembered for this many checks, because it inflates Redis's traffic rate for that long. */
 const RECENT_CHECKS = 5;
 
 const NO_MEMORY_INFO: Stopped = {
@@ -62,11 +81,11 @@ interface Reading {
   readonly atMs: number;
   readonly serverId: string | null;
   readonly room: Room;
-  /** The size that the stream would have. */
+  /** Estimated data rate of a stream at the current traffic. */
   readonly bytesPerS: number;
   /** The largest request that Redis has noticed in the last seconds. It misses many. */
   readonly noticedBytes: number;
-  /** Total of all requests; undefined if INFO does not show it. */
+  /** Bytes that Redis has received since its start; undefined if INFO does not show them. */
   readonly inputBytes: number | undefined;
   /** Output that waits in Redis for the trace; undefined without CLIENT LIST. */
   readonly ownOutputBytes: number | undefined;
@@ -84,16 +103,22 @@ export class Guards {
   #canListClients = true;
   #isQuiet = false;
   #wasBehind = false;
-  /** A check has stopped the stream for lack of memory, and would have seen a large value. */
+  /**
+   * The last check has stopped the stream for lack of memory. It would have noticed a large value, so {@link afterEnd}
+   * does not infer one from the growth of the input.
+   */
   #hasStopped = false;
-  /** The end of the last pause of this process that outlasted a lease. Redis took its input meanwhile without a stream. */
+  /**
+   * When this process last resumed after a pause longer than the lease. Redis had ended the stream during the pause, so
+   * the input of that time is no sign that a large value ended it.
+   */
   #resumedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: GuardOptions) {
     this.#options = options;
   }
 
-  /** At the last check; undefined if Redis evicts nothing. */
+  /** The server's `maxmemory-policy` at the last check; undefined if Redis evicts nothing. */
   get evictionPolicy(): string | undefined {
     return this.#readings.at(-1)?.room.evictionPolicy;
   }
@@ -109,15 +134,16 @@ export class Guards {
   }
 
   /**
-   * Without CLIENT ID or CLIENT LIST, the largest output buffer of any client stands for the reader's. That may stop a
-   * trace needlessly, but never misses a buffer that grows.
+   * Checks an open stream, and returns the reason if it must stop. Without CLIENT ID or CLIENT LIST, the largest output
+   * buffer of any client is assumed to be the reader's. That may stop a trace needlessly, but never misses a buffer
+   * that grows.
    * @param takeLargest returns the largest request that the stream has shown since the last call
    */
   async whileOpen(clientId: string | undefined, takeLargest: () => number): Promise<Stopped | undefined> {
     const reading = await this.#read(this.#canListClients ? clientId : undefined);
     if ('reason' in reading) return reading;
     const { ownOutputBytes, largestOutputBytes } = reading;
-    // The rest of a large value may still wait in Redis.
+    // Add the output that still waits in Redis, because it may be the rest of a large value that was read only in part.
     const stop = this.#judge(reading, takeLargest() + (ownOutputBytes ?? 0) / USUAL_EXPANSION);
     this.#hasStopped = stop !== undefined;
     const waitingBytes = ownOutputBytes ?? largestOutputBytes;
@@ -134,8 +160,8 @@ export class Guards {
   }
 
   /**
-   * Finds out whether a value that is too large for the room has ended the stream. It can hit a limit of the reader, or
-   * stall Redis, before any check sees it. All input above the earlier rate then stands for it.
+   * Finds out whether a large value has ended the stream. The value can hit a limit of the reader, or stall Redis,
+   * before any check sees it. Its size is then estimated as all the input that Redis received beyond its earlier rate.
    * @param shownBytes the largest request that the stream has shown since the last check
    */
   async afterEnd(shownBytes: number): Promise<Stopped | undefined> {
@@ -177,7 +203,10 @@ export class Guards {
     return reading ?? NO_MEMORY_INFO;
   }
 
-  /** On a quiet server, the reading that the other sources share is enough. Undefined if it shows more traffic. */
+  /**
+   * Returns the INFO reply that other parts of the exporter share, which is recent enough for a quiet server. Undefined
+   * if that reply shows that the server is no longer quiet.
+   */
   async #readIfQuiet(): Promise<InfoReading | undefined> {
     const reading = await this.#options.node.info.read(SAME_TICK_MS);
     return reading.info === undefined || this.#showsQuiet(reading.info) ? reading : undefined;
@@ -192,7 +221,8 @@ export class Guards {
 
   #judge(reading: Reading, shownBytes: number): Stopped | undefined {
     const { bytesPerS, noticedBytes, limits } = reading;
-    // Redis may have evicted keys for a value, which leaves more room than the value had.
+    // Use the smallest room of the recent readings. Redis may have evicted keys because of a large value, so that there
+    // is more room now than when the value arrived.
     const { room } = this.#readings.reduce(
       (least, one) => (one.room.bytes < least.room.bytes ? one : least),
       reading,
@@ -202,7 +232,8 @@ export class Guards {
     const recentBytes = Math.max(noticedBytes, ...this.#shown);
     this.#remember(room, recentBytes, bytesPerS);
     const knownBytes = Math.max(recentBytes, largeValues?.expectedBytes ?? 0);
-    // The largest request is judged by itself. The one before a last window may be known only in part.
+    // The largest request is checked separately, so subtract it from the traffic rate. In the first checks with
+    // `isLastWindow`, ignore the rate altogether, because it includes a large value whose full size may be unknown.
     const followsValue = isLastWindow && this.#readings.length < RECENT_CHECKS;
     const apartBytes = followsValue ? Infinity : recentBytes;
     const steadyBytesPerS = Math.max(0, bytesPerS - apartBytes / RATE_S);
@@ -213,7 +244,10 @@ export class Guards {
     });
   }
 
-  /** Without a stream, a large value often shows only as a burst of traffic. A burst of its size counts as a repeat. */
+  /**
+   * Records the request in `largeValues` if it is too large. While no stream is open, a large value often shows only as
+   * a burst of traffic, so a burst as big as the remembered value counts as a repeat of that value.
+   */
   #remember(room: Room, requestBytes: number, bytesPerS: number): void {
     const { largeValues } = this.#options;
     const bytes = Math.max(requestBytes, Math.min(largeValues?.expectedBytes ?? 0, bytesPerS * RATE_S));

@@ -3,8 +3,8 @@ import type { Clock } from '../../../contract/clock.js';
 
 const HOUR_MS = 3_600_000;
 /**
- * A value is expected again for twice the longest gap between two, within these limits. They let the first value cover
- * an hourly job, and the second a nightly one.
+ * Limits on how long a large value is expected to recur. Within them, the time is twice the longest gap seen between
+ * two values. So one value is remembered long enough for an hourly job, and after two, a nightly job is covered too.
  */
 const EXPECTED_MS = { least: 2 * HOUR_MS, most: 48 * HOUR_MS };
 
@@ -12,9 +12,12 @@ const amount = z.number().finite().min(0);
 /** `lastAtMs` is wall time, because it must survive a restart. */
 export const savedLargeValueSchema = z.object({ bytes: amount, lastAtMs: amount, expectedForMs: amount });
 
-/** Remembers the values that were too large for a stream's room in one store, for as long as they may come again. */
+/**
+ * Remembers that a Redis deployment received values so large that their MONITOR output might not fit into its spare
+ * memory. They are remembered for as long as they are likely to recur.
+ */
 export class LargeValues {
-  /** All that is remembered, as the state file has it. */
+  /** The whole state of this class, in the format of the state file. */
   saved: z.infer<typeof savedLargeValueSchema> | undefined;
   readonly #clock: Pick<Clock, 'wallMs'>;
 

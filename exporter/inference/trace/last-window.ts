@@ -9,23 +9,26 @@ export interface LastWindowOptions {
   readonly clock: Pick<Clock, 'monoMs'>;
   readonly windowMs: number;
   readonly read: (keys: readonly string[]) => Promise<readonly KeyHolders[]>;
-  /** Called for each hold that is gone within its lease. Its `expiresUs` is when that was read. */
+  /**
+   * Called for each lock that was gone before the end of its lease. `expiresUs` is the time at which it was found gone.
+   */
   readonly onVanished: (hold: KnownHold) => void;
 }
 
 interface BrokenStream {
   readonly monitor: Pick<Monitor, 'findLargeValue'>;
-  /** The holds that it has shown no end of. */
+  /** The locks that were still held, as far as the stream showed, when it broke. */
   readonly holds: readonly KnownHold[];
 }
 
 /**
- * The one window that follows a value which was too large for the room. The buffer of the stream may have made Redis
- * evict locks, and the stream ends before it can show which were only released. So the holders of all locks that are
- * gone afterwards are awaited, and only their tokens prove anything.
+ * Allows one last period of MONITOR (a window) before tracing is turned off because of a value that is too large for
+ * Redis's spare memory. The output buffer for that value may have made Redis evict locks, and the stream broke before
+ * it could show which locks were simply released. So the last window waits for the holders of all locks that are gone.
+ * Only a later command with a holder's token proves that it lost its lock.
  */
 export class LastWindow {
-  /** Why the trace will be off afterwards. Undefined unless the window is due or open. */
+  /** Why tracing will be off after the last window. Undefined unless that window is due or open. */
   stop: Stopped | undefined;
   readonly #options: LastWindowOptions;
   #broken: BrokenStream | undefined;
@@ -44,14 +47,14 @@ export class LastWindow {
     return this.#ageMs() >= this.#options.windowMs;
   }
 
-  /** A stream has ended at a limit, or with its connection. */
+  /** Records a stream that has hit a limit or lost its connection, so that {@link examine} can find the cause. */
   streamBroke(stream: BrokenStream): void {
     if (this.stop) return;
     this.#broken = stream;
     this.#brokenMs = this.#options.clock.monoMs();
   }
 
-  /** Sets `stop` if a large value has broken the stream. The question stays open while Redis does not answer. */
+  /** Sets `stop` if a large value has broken the stream. If Redis does not reply, the examination stays due. */
   async examine(): Promise<void> {
     const { read, onVanished } = this.#options;
     const { monitor, holds = [] } = this.#broken ?? {};

@@ -1,3 +1,6 @@
+// Tests whether a server supports a leased MONITOR stream, which Redis ends by itself when the exporter stops reading.
+// The stream is a series of steps, each of which runs MONITOR, blocks in WAIT, and ends with RESET (see lease.ts).
+
 import { isTransient, redisReasonOf } from '../../redis/errors.js';
 import { COMMANDS } from '../../redis/rights.js';
 import { type ConnectOptions, connectForTrace, type TraceConnection } from './connect.js';
@@ -20,24 +23,24 @@ export type Leasing = { readonly lease: Lease } | { readonly lease?: undefined; 
 const BLOCK_MS = 50;
 /** Each refusal enters the server's ACL LOG, so the pause before the next probe doubles. */
 const RETRY_MS = { first: 30_000, longest: 300_000 };
-/** Two for each of two steps, and two after them. */
+/** How often a probe reads Redis's command counter: twice in each of its two steps, and twice after them. */
 const COUNTS = 6;
 const NOT_ENDED: Leasing = { whyNot: 'This server, or a proxy before it, does not end MONITOR by itself.' };
 
 /**
- * Finds out whether one server ends a stream by itself, and remembers the answer for the node's connection. Nothing else
- * may rely on a lease, because a stream whose RESET is refused never ends.
+ * Probes one server, and remembers the result until the node reconnects. A lease must not be used without a successful
+ * probe, because a stream whose RESET is refused never ends.
  */
 export class LeaseProbe {
   #known: { readonly leasing: Leasing; readonly connection: number; readonly atMs: number } | undefined;
   #retryMs = RETRY_MS.first;
 
-  /** Undefined if a probe is due. */
+  /** Returns the remembered result; undefined if a probe is due. */
   known({ node }: ConnectOptions): Leasing | undefined {
     return this.#known?.connection === node.redis.connections() ? this.#known.leasing : undefined;
   }
 
-  /** Opens MONITOR for a moment, whatever the budget. Never rejects. */
+  /** Runs the probe, which opens MONITOR for a moment and ignores the traffic budget. Never rejects. */
   async run(options: ConnectOptions): Promise<Leasing | Stopped> {
     const connection = options.node.redis.connections();
     const leasing = await connectForTrace({ ...options, budgetBytesPerS: Infinity }, async (opened) => {
@@ -49,12 +52,14 @@ export class LeaseProbe {
     return leasing;
   }
 
-  /** The server has refused a step. */
+  /** Discards the result, so that the server is probed again. Call it when the server has refused a step. */
   forget(): void {
     this.#known = undefined;
   }
 
-  /** The trace cannot run without a lease, so ask again from time to time. */
+  /**
+   * Discards the result once the retry pause is over. Call it while tracing is off because the server allows no lease.
+   */
   forgetIfOld({ clock }: ConnectOptions): void {
     if (clock.monoMs() < (this.#known?.atMs ?? Infinity) + this.#retryMs) return;
     this.#known = undefined;
@@ -90,12 +95,15 @@ function refused(command: string, error: Error): Leasing | Stopped {
   };
 }
 
-/** An error before the first count is that of the login or of MONITOR itself. */
+/** Interprets an error reply in the steps. Before the command counter was first read, it comes from AUTH or MONITOR. */
 function judgeError(error: Error, counts: number): Leasing | Stopped {
   return counts > 0 && isRefusal(error) ? NOT_ENDED : failureOf('MONITOR', error);
 }
 
-/** Plays two short steps. Their seam must be whole, and MONITOR must not show the commands that follow them. */
+/**
+ * Runs two short steps. The probe succeeds if no other client's command ran between the two, and MONITOR is off after
+ * the second.
+ */
 function playSteps({ socket, login }: TraceConnection, lease: Lease): Promise<Leasing | Stopped | undefined> {
   const step = stepOf(lease, login, 1);
   const counts: number[] = [];

@@ -11,10 +11,13 @@ import { connectionFailed, type Stopped } from './stopped.js';
  * step's MONITOR with nothing between them, which the two INFO around that seam prove.
  */
 export interface Lease {
-  /** RESET also ends the login and the name, so each step sets them again. */
+  /** Whether each step repeats AUTH and, for `setsName`, CLIENT SETNAME. RESET clears both the login and the name. */
   readonly logsIn: boolean;
   readonly setsName: boolean;
-  /** Redis closes a connection without a login whose reply needs a new buffer, which that of RESET sometimes does. */
+  /**
+   * Whether CLIENT REPLY SKIP suppresses the reply to RESET. RESET logs the connection out, and Redis closes a
+   * logged-out connection if a reply needs a new output buffer, as this reply sometimes does.
+   */
   readonly skipsReply: boolean;
 }
 
@@ -23,7 +26,7 @@ export type Words = readonly string[];
 /** Shown by CLIENT LIST. */
 export const TRACE_NAME = `${CONNECTION_NAME}-trace`;
 export const STEP_MS = 1000;
-/** The reader may stall for all steps but one without a gap. */
+/** Number of steps that are sent ahead. The reader can stall for all but one of them without a gap in the stream. */
 export const QUEUED_STEPS = 3;
 /** The longest time for which Redis writes to a frozen reader. */
 export const LEASE_MS = QUEUED_STEPS * STEP_MS;
@@ -36,7 +39,10 @@ export function blockFor(ms: number): Words {
   return ['WAIT', '1000000', String(ms)];
 }
 
-/** The commands of a step up to MONITOR. Each is answered by one line. @param login the arguments of AUTH */
+/**
+ * Returns the commands of a step up to MONITOR. Each has a reply of one line.
+ * @param login the arguments of AUTH
+ */
 export function openingOf({ logsIn, setsName }: Lease, login: Words): Words[] {
   return [
     ...(logsIn ? [['AUTH', ...login]] : []),
@@ -49,7 +55,7 @@ export function stepOf(lease: Lease, login: Words, stepMs = STEP_MS): Words[] {
   return [...openingOf(lease, login), READ_COUNT, blockFor(stepMs), ...closingOf(lease)];
 }
 
-/** How much Redis's count of commands rises across a seam at which nobody else ran one. */
+/** Returns how much Redis's command counter rises between two steps if no other client runs a command there. */
 export function commandsAtSeam(lease: Lease): number {
   return closingOf(lease).length + openingOf(lease, []).length;
 }
@@ -58,22 +64,28 @@ function closingOf({ skipsReply }: Lease): Words[] {
   return [READ_COUNT, ...(skipsReply ? [['CLIENT', 'REPLY', 'SKIP']] : []), ['RESET']];
 }
 
-/** Whether MONITOR printed this line. No reply to a step begins like that, and no value can begin a line. */
+/**
+ * Whether MONITOR printed this line, which then begins with `+` and a digit. No reply to a step begins like that, and a
+ * stored value never begins a line.
+ */
 export function isMonitorLine(line: string): boolean {
   const second = line.charCodeAt(1);
   return line.charCodeAt(0) === PLUS && second >= ZERO && second <= NINE;
 }
 
-/** Redis's count of commands; undefined for any other line. */
+/** Parses the `total_commands_processed` line of INFO; undefined for any other line. */
 export function countIn(line: string): number | undefined {
   return line.startsWith(COUNT_FIELD) ? Number(line.slice(COUNT_FIELD.length)) : undefined;
 }
 
-/** Takes the replies to the steps out of a leased stream, and checks each seam. After a gap it takes every line. */
+/**
+ * Filters the replies to the steps out of a leased stream. It also checks that no command was missed at a seam, the
+ * moment between two steps in which MONITOR is off. Once a command was missed, it filters out every line.
+ */
 export class Seams {
   readonly #ownCommands: number;
   readonly #onStop: (stop: Stopped, cause: 'gap' | 'error') => void;
-  /** The count before RESET; undefined outside a seam. */
+  /** Redis's command counter just before RESET; undefined outside a seam. */
   #countBefore: number | undefined;
   #isWithinStep = false;
   #isStopped = false;
@@ -83,7 +95,10 @@ export class Seams {
     this.#onStop = onStop;
   }
 
-  /** Returns false for a line that is a part of the stream. The lines within a whole seam are those of our own commands. */
+  /**
+   * Returns true for a line to filter out, and false for MONITOR output to parse. MONITOR lines within a seam are
+   * filtered out too, because they show the steps' own commands.
+   */
   take(line: string): boolean {
     if (this.#isStopped) return true;
     if (isMonitorLine(line)) return this.#countBefore !== undefined;

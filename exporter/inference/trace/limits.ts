@@ -1,3 +1,7 @@
+// The trace reads the output of MONITOR (the stream). The stream is either continuous (mode `always`), or open only in
+// windows (mode `after-expiry`), which wait to see whether the holder of an expired lock still sends commands. Mode
+// `auto` chooses between the two by the load of the server.
+
 import type { Clock } from '../../../contract/clock.js';
 import { MAX_CPU, type TraceCost } from '../../model/source-states.js';
 import type { StreamMode } from '../../model/traced-events.js';
@@ -15,23 +19,29 @@ import { StreamCost, type StreamUse } from './stream-cost.js';
 export interface TraceLimitsOptions {
   readonly mode: StreamMode | 'auto';
   readonly budgetBytesPerS: number;
-  /** `auto` keeps only to a budget that the user has set. */
+  /** Whether the user has set `--trace-budget`. If not, `auto` may exceed the default budget. */
   readonly isBudgetSet: boolean;
   readonly windowMs: number;
-  /** Of all time, for windows. Undefined with `auto`, unless the user has set it. */
+  /** The share of time for which windows may be open. Undefined with `auto`, unless the user has set it. */
   readonly share: number | undefined;
   readonly server: { readonly readTotals: typeof readTotals };
   readonly port: Pick<TracePort, 'countCpu'>;
   readonly clock: Clock;
 }
 
-/** Why a budget allows no window. `short_wait`: the CPU budget pays only for first waits now, which is no fault. */
+/**
+ * Why a budget allows no window. `short_wait` is part of normal operation: the CPU budget now pays only for the first
+ * 30 s after each expiry.
+ */
 export type Shortage = 'time_share' | 'over_budget' | 'short_wait';
 
 const SAMPLE_MS = 1000;
-/** A holder may come back right after a restart or a failover, so the server is then measured sooner. */
+/**
+ * Sampling interval while the load is unknown and a holder is awaited. It is short, because no stream opens before the
+ * load is known, and a holder may come back right after a restart or a failover.
+ */
 const URGENT_SAMPLE_MS = 100;
-/** The part of the CPU budget that keys may use which are probably meant to expire. */
+/** The share of the CPU budget that is available for windows on keys that are probably meant to expire. */
 const GUESS_SHARE = 0.1;
 
 /** Measures what the trace costs one server, and says which streams its load and its budgets allow. */
@@ -40,7 +50,7 @@ export class TraceLimits {
   readonly #options: TraceLimitsOptions;
   readonly #cost = new StreamCost();
   readonly #time: Budget | undefined;
-  /** Undefined in the other modes. */
+  /** The state of mode `auto`; undefined in the other modes. */
   readonly #auto: { mode: AutoMode; answers: AnswerTimes; cpu: Budget; guesses: Budget } | undefined;
   #use: StreamUse = { bytes: 0, openMs: 0, closedMs: 0 };
   /** The share of a core that an open stream adds now. */
@@ -67,7 +77,7 @@ export class TraceLimits {
     return this.#auto?.mode.isMeasured ?? true;
   }
 
-  /** Whether an open stream costs Redis enough that it must close promptly when it may not stay. */
+  /** Whether a stream costs Redis so much CPU that it must be closed promptly once it exceeds a limit. */
   get isCostly(): boolean {
     return this.#price >= ALERT_COST;
   }
@@ -78,8 +88,8 @@ export class TraceLimits {
   }
 
   /**
-   * Whether a lasting stream that has become a little too costly may stay for the holders that it awaits. A window for
-   * them would cost the same, and begin with a gap.
+   * Whether a continuous stream that has become slightly too costly may stay open while holders are awaited. Replacing
+   * it with a window would cost the same, and would miss the commands in between.
    */
   mayLinger(need: WindowNeed | undefined): boolean {
     const auto = this.#auto;
@@ -96,7 +106,7 @@ export class TraceLimits {
     return this.#auto?.mode.overload ?? this.#auto?.answers.stop;
   }
 
-  /** Undefined while the traffic is not known. */
+  /** The mean cost of a stream over the last minute; undefined while the server's traffic is not known. */
   get cost(): TraceCost | undefined {
     return this.#cost.intervals > 0 && this.#cost.knowsTraffic ? this.#cost.mean() : undefined;
   }
@@ -110,7 +120,10 @@ export class TraceLimits {
     return windowMs > FIRST_WAIT_MS && lacks('longer', windowMs) ? 'first' : 'whole';
   }
 
-  /** Without Redis's CPU time, only the size of a window keeps it from a server that is near a full core. */
+  /**
+   * Whether a stream may exceed the default traffic budget, which only `auto` allows. A window may do so only if Redis
+   * shows its CPU time. Otherwise that budget is the only protection of a server that is near a full core.
+   */
   mayExceedBudget(mode: StreamMode): boolean {
     return (
       this.#auto !== undefined && !this.#options.isBudgetSet && (mode === 'always' || this.#cost.knowsCpu)
@@ -125,7 +138,10 @@ export class TraceLimits {
     return this.#shortage(need, (budget, as) => budget.isSpent(as));
   }
 
-  /** @param stream the one that was open meanwhile, with the bytes that it sent */
+  /**
+   * Accounts for elapsed time in the budgets.
+   * @param stream the stream that was open during that time, if any, with the bytes that it sent
+   */
   pass(elapsedMs: number, stream?: { mode: StreamMode; bytes: number; need: WindowNeed | undefined }): void {
     const windowMs = stream?.mode === 'after-expiry' ? elapsedMs : 0;
     this.#use[stream ? 'openMs' : 'closedMs'] += elapsedMs;
@@ -155,7 +171,7 @@ export class TraceLimits {
     port.countCpu(ownMs);
   }
 
-  /** The connection may now lead to another server. */
+  /** Starts measuring the load again. Call it after a reconnection, which may lead to another server. */
   restart(): void {
     this.#cost.restart();
     if (this.#auto) this.#auto.mode.isMeasured = false;

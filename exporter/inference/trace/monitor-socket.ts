@@ -10,7 +10,10 @@ export const MAX_BACKLOG_BYTES = 32 * MB;
 const MAX_REPLY_BYTES = 64 * 1024;
 const NO_TIME = { monoMs: () => 0 };
 
-/** A connection whose socket is read by the worker thread. It answers a few commands, and then carries the stream. */
+/**
+ * A connection to Redis whose socket is read by the worker thread. It is used for a few setup commands, and then
+ * carries the output of MONITOR (the stream).
+ */
 export class MonitorSocket {
   /** Resolves after the last chunk; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
@@ -63,18 +66,24 @@ export class MonitorSocket {
     }
   }
 
-  /** Sends commands in one write. Within the stream, their replies are further lines. */
+  /** Sends commands in one write. Once the stream has begun, their replies arrive as lines of the stream. */
   send(...commands: readonly Words[]): void {
     const startsStream = commands.some(([name]) => name === 'MONITOR');
     this.#port.postMessage({ text: encode(commands), startsStream } satisfies ToWorker);
   }
 
-  /** From now on, the worker sends these commands whenever it has read a step, and closes the connection at any error. */
+  /**
+   * Sets the batch of commands that keeps MONITOR running for one more period (see lease.ts). From now on, the worker
+   * sends a new batch whenever it has read the end of an earlier one, and closes the connection at any error reply.
+   */
   renewWith(step: readonly Words[]): void {
     this.#port.postMessage({ step: encode(step) } satisfies ToWorker);
   }
 
-  /** Delivers everything after the last reply. @param clock with it, a backlog leaves turns to other work */
+  /**
+   * Passes all bytes after the last reply that was read to `onChunk`.
+   * @param clock if given, work on a backlog regularly yields to the event loop
+   */
   stream(onChunk: (chunk: Buffer) => void, clock: Pick<Clock, 'monoMs'> = NO_TIME): void {
     this.#queue = new ChunkQueue(clock, (chunk) => {
       Atomics.sub(this.#postedBytes, 0, chunk.length);
@@ -98,7 +107,10 @@ export class MonitorSocket {
     this.close();
   }
 
-  /** Safe to repeat. @param stop the result of `ended`, unless an earlier call gave one */
+  /**
+   * Closes the connection. Safe to repeat.
+   * @param stop the result of `ended`, unless an earlier call gave one
+   */
   close(stop?: Stopped): void {
     this.#stop ??= stop;
     this.#port.postMessage('close' satisfies ToWorker);

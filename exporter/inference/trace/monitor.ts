@@ -13,54 +13,65 @@ import { CommandReader, type CommandReaderOptions } from './parser.js';
 import { connectionFailed, failureOf, internalError, type Stopped } from './stopped.js';
 
 export interface ServerOptions extends ConnectOptions, Pick<GuardOptions, 'largeValues' | 'isLastWindow'> {
-  /** The one of this node. */
+  /** The node's own probe, which tests whether the server can end MONITOR by itself if the exporter stops reading. */
   readonly leaseProbe: LeaseProbe;
-  /** Whether a server that does not end the stream by itself must disconnect a reader that stalls. */
+  /**
+   * Whether a server that cannot end MONITOR by itself must have an output buffer limit, to disconnect a stalled
+   * reader.
+   */
   readonly needsServerLimit: boolean;
-  /** The budget does not apply where the server ends the stream by itself. Default false. */
+  /** If true, `budgetBytesPerS` is ignored on a server that can end MONITOR by itself. Default false. */
   readonly mayExceedBudget?: boolean;
 }
 
 export interface MonitorOptions
   extends ServerOptions,
     Pick<CommandReaderOptions, 'onCommand' | 'mustContain'> {
-  /** Every command before this time of Redis's clock was delivered. Comes at least twice a second, also on a silent server. */
+  /**
+   * Reports that every command before this time of Redis's clock was delivered. Called at least twice a second, even on
+   * an idle server.
+   */
   readonly onProgress: (untilUs: number) => void;
 }
 
-/** A stream without a gap. It never reconnects, and keeps the process alive until it has ended. */
+/** A MONITOR stream without a gap. It never reconnects, and keeps the process alive until it has ended. */
 export interface Monitor {
-  /** Redis's clock. Every command since then is delivered, and maybe a few earlier ones. */
+  /** Start of the stream, by Redis's clock. Every command since then is delivered, and maybe a few earlier ones. */
   readonly sinceUs: number;
   /** Whether the policy of the server lets it evict locks. Default false. */
   readonly mayEvict?: boolean;
   /** Resolves after the last callback; with undefined after `close()`. */
   readonly ended: Promise<Stopped | undefined>;
   readonly counts: { readonly bytes: number; readonly lines: number };
-  /** See {@link Guards.afterEnd}. */
+  /** After the stream has ended, finds out whether an oversized value was the cause. See {@link Guards.afterEnd}. */
   findLargeValue(): Promise<Stopped | undefined>;
-  /** Default none. */
+  /** Output that is received but not yet processed. Default none. */
   readonly backlog?: Backlog;
   /**
-   * Safe to repeat. Commands that were read before may be delivered until it resolves.
-   * @param how `finishes`: so are all that Redis has sent by now
+   * Closes the stream. Safe to repeat. Commands that were already read may be delivered until it resolves.
+   * @param how with `finishes`, all commands that Redis has sent by now are delivered first
    */
   close(how?: { readonly finishes: boolean }): Promise<void>;
 }
 
 /** How a server that has passed the checks is traced. */
 interface Terms extends GuardOptions {
-  /** Undefined if the server does not end the stream by itself. */
+  /** How to make the server end MONITOR if the exporter stops reading; undefined if the server cannot do that. */
   readonly lease: Lease | undefined;
   readonly guards: Guards;
 }
 
 const READY_TIMEOUT_MS = 2000;
 const CHECK_EVERY_MS = { leased: 500, other: 200 };
-/** The commands of each check appear in the stream, so it is dead after checks for this long without a byte. */
+/**
+ * A stream that sends nothing for this long is dead, because it should at least show the commands of our own checks.
+ */
 const MAX_SILENT_MS = 5000;
 
-/** Runs the checks that come before a trace. Only the first on a connection opens MONITOR, for a moment. Never rejects. */
+/**
+ * Checks whether MONITOR could safely run on the server. Only the first check on a connection opens MONITOR, for a
+ * moment. Never rejects.
+ */
 export async function checkServer(options: ServerOptions): Promise<Stopped | undefined> {
   const terms = await termsOf(options);
   return 'reason' in terms ? terms : undefined;
@@ -195,7 +206,7 @@ class OpenMonitor implements Monitor {
       everyMs,
       async () => (await guards.whileOpen(started.clientId, takeLargest)) ?? this.#checkSilence(everyMs),
     );
-    // Apart from the guards, which must not wait for a Sentinel that hangs.
+    // This check has its own timer, so that a Sentinel that hangs cannot delay the memory checks above.
     if (sentinels !== undefined) this.#repeat(CHECK_EVERY_MS.other, () => this.#checkMaster(sentinels));
   }
 

@@ -1,18 +1,19 @@
 /** With more keys than this, searching each line for them costs more than it saves. */
 const MAX_KEYS = 500;
-/** An empty list would let every line pass. Nearly no line has this text. */
+/** A filter that matches practically no line. An empty list cannot be used, because it turns the filter off. */
 const NO_LINE = ['\0\0\0\0'];
 
 /**
- * The keys that a window follows while the exporter is short of CPU: only those of its awaited holders. A key stays for as
- * long as the window is open, because the rules must not miss a command of a key that they know.
+ * Filters a temporary MONITOR stream (a window) while the exporter is short of CPU. Only the lines are parsed that name
+ * an expiring lock whose holder is awaited. Keys are never removed from the filter, because the tracer must see every
+ * command on a key that it tracks.
  */
 export class NarrowWindow {
   readonly #keys = new Set<string>();
-  /** Each line that is read has one of these. Undefined once there are too many keys. */
+  /** A line is parsed only if it contains one of these texts. Undefined once there are too many keys. */
   parts: readonly string[] | undefined = NO_LINE;
 
-  /** Call it before the keys are read, so that each later command on them passes. */
+  /** Adds keys to the filter. Call it before querying their holders, so that no command after the query is missed. */
   add(keys: readonly string[]): void {
     const { size } = this.#keys;
     for (const key of keys) this.#keys.add(key);

@@ -1,3 +1,10 @@
+// Runs the trace on one server: it reads the output of MONITOR (the stream) to find holders that lost a lock. Terms:
+// - hold: one ownership of a lock. After an expiry, its holder is awaited: the stream is searched for its commands.
+// - continuous stream: a stream that stays open. A window is a stream that is open only while holders are awaited.
+// - seeding: reading a key, to give the tracer a hold that began before the stream.
+// - watch: the source that observes locks through Redis's change notifications.
+// - store: the part of the exporter that receives the events and turns them into metrics.
+
 import type { ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
 import type { GivenUp, TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
 import type { StreamMode } from '../../model/traced-events.js';
@@ -46,19 +53,21 @@ export interface NodeTracingOptions
   readonly port: Omit<TracePort, 'countStream' | 'emit' | 'streamEnded'>;
   readonly emit: TracePort['emit'];
   readonly countStream: TracePort['countStream'];
-  /** Called when a stream that stayed open has emitted its last event. It may be within a call of the store. */
+  /**
+   * Called when a continuous stream has emitted its last event. That can happen while the store is calling this class.
+   */
   readonly onStreamEnd: () => void;
   /** Whether the exporter gives up this work now, for lack of CPU. Default never. */
   readonly givesUp?: (work: GivenUp) => boolean;
   readonly onInternalError: (error: unknown) => void;
 }
 
-/** A state, and the line that explains it. */
+/** The state of the trace, with a message that explains it to the operator. */
 export interface NodeState extends TraceState {
   readonly message?: string;
 }
 
-/** A stop, and the monotonic time of the next attempt. */
+/** Why tracing has stopped, and the monotonic time of the next attempt. */
 interface Pause extends Stopped {
   readonly untilMs: number;
 }
@@ -68,17 +77,17 @@ interface Stream {
   readonly monitor: Monitor;
   readonly seeded: SeededStream;
   readonly openedMs: number;
-  /** Keys from before the stream that it has yet to read; the next to expire comes last. */
+  /** Keys that still have to be seeded. They are taken from the end, where the next to expire is. */
   readonly unseeded: string[];
   seededMs: number;
   countedBytes: number;
-  /** Set for a window that was opened while the exporter is short of CPU. */
+  /** A filter for the awaited keys. Set only for a window that was opened while the exporter is short of CPU. */
   readonly narrow: NarrowWindow | undefined;
-  /** Since when its socket is closed, and its last commands are still being applied. */
+  /** When the stream began to close. Set while its last commands are still being applied. */
   finishingMs?: number;
   /** Why a window was kept open at the last tick. */
   need?: WindowNeed | undefined;
-  /** Since when a window delays the stream that stays open. */
+  /** Since when a continuous stream has been due, but has had to wait for this window to close. */
   delaysSinceMs?: number | undefined;
 }
 
@@ -91,16 +100,22 @@ const RETRY_MS = {
 };
 /** The pause after an overload doubles each time, until a stream has lasted as long as the longest pause. */
 const BACKOFF_MS = { first: 10_000, longest: 600_000 };
-/** Between its windows, `auto` checks this often that one could open, so that its state is true. */
+/** Between windows, `auto` checks this often whether MONITOR could open, so that the reported state stays current. */
 const RECHECK_MS = 5000;
-/** A stream that is open anyway can wait this long for a token at no cost to Redis. */
+/**
+ * How long the token of an expired lock is looked for, except in mode `after-expiry`. The long wait costs Redis
+ * nothing, because it uses only streams that are open anyway.
+ */
 const WAIT_FOR_TOKEN_MS = 3_600_000;
-/** Readings appear in the stream, so they may take only a quarter of its budget, at about 300 bytes for a key. */
+/**
+ * Each second, one key is seeded for this many bytes of the traffic budget. Reading a key adds about 300 bytes to the
+ * stream, so seeding uses at most a quarter of the budget.
+ */
 const BUDGET_BYTES_PER_SEED = 1200;
 const SEED_EVERY_MS = 1000;
 /** An exporter that is short of CPU drops the backlog of a closed stream after this time, or it would never catch up. */
 const FINISH_MS = 400;
-/** A large value can end a stream for any of these reasons. */
+/** If a stream ends for one of these reasons, an oversized value may be the cause, and `LastWindow` checks for that. */
 const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'overloaded', 'connection'];
 /** A master gets this command for each key that a cluster moves to it. */
 const MOVE_IN = 'restore-asking';
@@ -134,9 +149,9 @@ export class NodeTracing {
   #alwaysPause: Pause | undefined;
   /** Why the stream is being ended. Undefined at all other times. */
   #endsBy: UnfollowedReason | undefined;
-  /** Undefined until a check has passed. */
+  /** When the server last passed the safety checks for MONITOR; undefined until it has. */
   #checkedMs: number | undefined;
-  /** Windows were chosen, and no stream has stayed open since. */
+  /** True from the decision to trace in windows until a continuous stream opens. */
   #hasWindows = false;
   #isCluster = false;
   #connection: number;
@@ -173,7 +188,8 @@ export class NodeTracing {
       waitForTokenMs,
       onEvicted,
       emit: (event) => this.#emit(event),
-      // A restart or a reload is no fault of the trace. The finding still says that the wait was cut short.
+      // Waits that end because the exporter restarts or reloads are not counted as failures of the trace. The report on
+      // the expired lock still says that its wait was cut short.
       onUnfollowed: (reason, resource) => {
         if (!this.#isClosed || reason !== 'starting') port.countUnfollowed(reason, resource);
       },
@@ -223,7 +239,7 @@ export class NodeTracing {
     return this.#stream?.monitor.backlog ?? NO_BACKLOG;
   }
 
-  /** Whether anything may be due before the next slow tick. */
+  /** Whether {@link tick} should be called at the fast rate, because something may soon be due. */
   get isWaiting(): boolean {
     if (this.awaitsHolder) return true;
     if (this.#stream) return this.#stream.mode !== 'always' || this.#limits.isCostly;
@@ -238,22 +254,28 @@ export class NodeTracing {
     return this.#stream?.mode === 'always' ? 'whole' : this.#limits.reach;
   }
 
-  /** Redis's clock since which all events are passed on. */
+  /** Start of the continuous stream, by Redis's clock; undefined if none is open. */
   get tracedSinceUs(): number | undefined {
     return this.#stream?.mode === 'always' ? this.#stream.monitor.sinceUs : undefined;
   }
 
-  /** A window is too short to show who waits. */
+  /**
+   * Returns the holders and waiters of a lock. It needs a continuous stream, because a window is too short to show
+   * waiters.
+   */
   partiesOf(key: string): TracedParties | undefined {
     return this.#stream?.mode === 'always' ? this.#tracer.partiesOf({ db: this.node.db, key }) : undefined;
   }
 
-  /** False for a deposed master, whose changes the stream does not show. */
+  /**
+   * Whether this is the id of the traced server, or either id is unknown. False for the old master after a failover,
+   * whose commands the stream does not show.
+   */
   isOn(serverId: string | undefined): boolean {
     return serverId === undefined || serverId === (this.#serverId ?? serverId);
   }
 
-  /** Whether a holder is awaited, whose slot may move meanwhile. */
+  /** Whether any holder is awaited. In a cluster, its key may move to another master during the wait. */
   get awaitsHolder(): boolean {
     return this.#awaited.need !== undefined;
   }
@@ -275,7 +297,10 @@ export class NodeTracing {
     this.#seedOrOpen(hold.key);
   }
 
-  /** Also a stream that stays open may not know the hold, as when its key came from another master. */
+  /**
+   * Starts to await the holder of an expired lock. This is needed even with a continuous stream, which may not know the
+   * hold, as when the key came from another master.
+   */
   expired(expiry: ExpiredEvent): void {
     const { port } = this.#options;
     this.#checkConnection();
@@ -287,36 +312,45 @@ export class NodeTracing {
       this.#awaited.expired(expiry);
       this.#seedOrOpen(hold.key);
     }
-    // Without the right to read a lock, its token is not known.
+    // Count the expiry as not followed. The reason is `refused` if the token is unknown, as it is without the ACL
+    // permission to read the lock.
     else if (!this.follows(expiry) && !expiry.isUnseen && !expiry.disturbedBy)
       port.countUnfollowed(hold ? 'time_share' : 'refused', expiry.resource);
   }
 
-  /** A key was gone within its lease at `goneUs`, while Redis was evicting keys. The stream shows whether it was released. */
+  /**
+   * Handles a key that was found gone at `goneUs`, before its expiry, while Redis was evicting keys. It counts as
+   * evicted unless the stream shows another end up to that time.
+   */
   mayBeEvicted(end: ObservedEvent, goneUs: number): void {
     const hold = holdOfEnd({ ...end, serverUs: goneUs }, this.node.db);
     if (hold && this.isOn(end.serverId))
       this.#stream?.seeded.after(goneUs, () => this.#tracer.vanished(hold));
   }
 
-  /** Only a deposed master has this hold, so for this server it is over. */
+  /**
+   * Awaits the holder of a lock that only the old master has after a failover. On the new master, that lock is gone.
+   */
   stranded(seen: Observation): void {
     const hold = holdOfStranded(seen, this.node.db);
     const claim = hold ? this.#options.port.claimWindow(hold.resource) : 'none';
     if (hold === undefined || claim === 'none') return;
-    // The stream may still be that of the old master, where a release succeeds.
+    // First close the stream if it still comes from the old master, where the holder's release would succeed.
     this.#checkConnection();
     this.#awaited.stranded(hold, claim);
     this.#seedOrOpen(hold.key);
   }
 
-  /** Takes the end of any hold. A release that the old master got may be repeated on this one, and proves nothing. */
+  /**
+   * Stops the wait that {@link stranded} began, if any, because the hold has ended. A client may repeat on the new
+   * master a release that succeeded on the old one, and that must not count as a lost lock.
+   */
   endStranded({ key, owner }: Observation): void {
     const hold = this.#awaited.takeStranded(key, owner);
     if (hold) this.#tracer.unseed(hold);
   }
 
-  /** Takes a renewal, or an end that is no expiry. */
+  /** Takes the watch's report of a renewal, or of a hold that has ended other than by expiry. */
   observed(event: ObservedEvent): void {
     this.#awaited.observed(event);
   }
@@ -344,7 +378,10 @@ export class NodeTracing {
     this.#startIfDue();
   }
 
-  /** Never rejects. @param reason why the awaited holders are given up */
+  /**
+   * Stops tracing this server. Never rejects.
+   * @param reason why the awaited holders are given up
+   */
   async close(reason: UnfollowedReason): Promise<void> {
     this.#isClosed = true;
     this.#limits.close();
@@ -354,7 +391,7 @@ export class NodeTracing {
     await Promise.all(this.#closing);
   }
 
-  /** A new connection may lead to another server, with other settings. */
+  /** Ends the stream and measures again if the node has reconnected, because it may now reach another server. */
   #checkConnection(): void {
     const [before, now] = [this.#connection, this.node.redis.connections()];
     this.#connection = now;
@@ -365,7 +402,7 @@ export class NodeTracing {
     this.#pause = { reason: 'connection', message: 'The connection to Redis was lost.', untilMs: -Infinity };
   }
 
-  /** Undefined unless the exporter's own lack of CPU is why no stream stays open. */
+  /** Returns `OVERLOADED` if a continuous stream is wanted, but the exporter itself lacks the CPU for it. */
   #ownOverload(): Stopped | undefined {
     return this.#limits.wantsAlways && this.#options.givesUp?.('stream') ? OVERLOADED : undefined;
   }
@@ -385,7 +422,10 @@ export class NodeTracing {
     else if (mayAwait) this.#awaited.lapsed(event, 'suspected', claim, stream);
   }
 
-  /** The watch has counted a hold that ended before the stream, so the stream adds to it only what a window would. */
+  /**
+   * Emits an event with the mode of its stream. A lock that ended before the continuous stream began is reported with
+   * `after-expiry`, as from a window, because the watch has counted that hold already.
+   */
   #emit(event: Conclusion): void {
     const sinceUs = this.tracedSinceUs;
     const isWhole = sinceUs !== undefined && (event.kind !== 'lapsed' || event.atUs >= sinceUs);
@@ -393,7 +433,7 @@ export class NodeTracing {
     emitTraced(event, { streamMode, serverId: this.#serverId }, this.#options.emit);
   }
 
-  /** Undefined if a stream is open, or could open now for a new expiry. */
+  /** Returns why no stream can be open; undefined if one is open, or could open now for a new expiry. */
   #whyNoStream(): UnfollowedReason | undefined {
     if (this.#stream) return undefined;
     const stop = this.#pause ?? this.#limits.overload;
@@ -436,7 +476,9 @@ export class NodeTracing {
       this.#finish(stream, 'over_budget');
   }
 
-  /** Ends a stream without dropping a command that Redis has sent, because one may be a late holder's. */
+  /**
+   * Ends a stream after applying all commands that Redis has sent, because any of them may come from an awaited holder.
+   */
   #finish(stream: Stream, reason: UnfollowedReason): void {
     stream.finishingMs = this.#options.clock.monoMs();
     void stream.monitor
@@ -445,7 +487,10 @@ export class NodeTracing {
       .catch(this.#options.onInternalError);
   }
 
-  /** A change of the mode is a gap, so the awaited holders get one more window's time before it. */
+  /**
+   * Closes a window that is no longer needed, or is out of budget. A switch to a continuous stream leaves a gap, so it
+   * is put off for up to `windowMs` while holders are awaited.
+   */
   #endWindowIfDue(stream: Stream): void {
     const { clock, windowMs } = this.#options;
     const nowMs = clock.monoMs();
@@ -466,16 +511,17 @@ export class NodeTracing {
       });
   }
 
-  /** Undefined if none is due. */
+  /** Starts the check or opens the stream that is due next. Returns undefined if nothing is due. */
   #nextAttempt(): Promise<void> | undefined {
     const { mode, clock } = this.#options;
     const nowMs = clock.monoMs();
     if (this.#lastWindow.isInQuestion) return this.#examineEnd();
     if (this.#pause && nowMs < this.#pause.untilMs) return undefined;
-    // Even a check may open MONITOR for a moment.
+    // While the load is unknown or too high, do not even check the server, because a check may open MONITOR briefly.
     if (!this.#limits.isMeasured || this.#limits.overload) return undefined;
     const { need } = this.#awaited;
-    // Only MONITOR itself shows that it is allowed again. Without an awaited hold, the next tick closes it.
+    // After Redis has refused MONITOR, open a window even if none is needed, because only trying shows whether it is
+    // allowed again. If no holder is awaited, the next tick closes the window.
     const needsWindow = (need && !this.#limits.whyNotOpen(need)) || this.#pause?.reason === 'refused';
     const isCheckDue =
       this.#checkedMs === undefined || (mode === 'auto' && nowMs >= this.#checkedMs + RECHECK_MS);
@@ -511,7 +557,8 @@ export class NodeTracing {
     const { server, clock, mustContain, selection, givesUp, onInternalError } = this.#options;
     const narrow = mode === 'after-expiry' && givesUp?.('stream') ? new NarrowWindow() : undefined;
     const seeded = this.#seededStream(mode, narrow);
-    // A window is for a busy server, and has no time for other keys.
+    // Only a continuous stream searches all keys for undiscovered locks. Windows serve busy servers, where that is too
+    // slow.
     const isSearching = () => mode === 'always' && selection.uses !== undefined && !givesUp?.('search');
     const { id, isCluster } = await this.node.readServerInfo();
     const terms = this.#serverOptions(mode);
@@ -525,11 +572,12 @@ export class NodeTracing {
       onProgress: (untilUs) => seeded.progress(untilUs),
     });
     if ('reason' in monitor) return this.#fail(monitor, mode);
-    // The last window may have ended while it was being opened.
+    // Close the new stream if tracing has stopped meanwhile, or if it was opened for a `LastWindow` that is over by
+    // now.
     if (this.#isClosed || (terms.isLastWindow && !this.#lastWindow.stop)) return monitor.close();
     this.#count();
     const { urgent, later } = this.#awaited.unreadKeys();
-    // To notice an eviction, a window too must know the locks that are held.
+    // Seed all held locks for a continuous stream. A window needs them only to notice evictions.
     const held = mode === 'always' || monitor.mayEvict ? this.#knownKeys() : [];
     const unseeded = mode === 'always' ? [...later, ...held] : held;
     const openedMs = clock.monoMs();
@@ -571,7 +619,7 @@ export class NodeTracing {
       },
       onOverflow: () =>
         this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
-      // The commands that waited for the reading are lost, which is a gap.
+      // End the stream, because the commands that were queued during the failed seeding are lost.
       onInternalError: (error) => this.#fail(internalError(error), mode),
     });
   }
@@ -584,7 +632,7 @@ export class NodeTracing {
       .map(({ name }) => name);
   }
 
-  /** A lock was found whose grant the stream may not have shown. */
+  /** Queues a newly found lock for seeding, because the continuous stream may not have shown its grant. */
   found(key: string): void {
     const stream = this.#stream;
     if (stream?.mode === 'always' && stream.unseeded.length < this.#options.view.size)

@@ -1,22 +1,24 @@
+// Converts the tracer's conclusions from a MONITOR stream into the events from which the exporter makes its metrics.
+
 import { US_PER_MS } from '../../model/basics.js';
 import type { Observation, ObservedEnd, ObservedGrant } from '../../model/events.js';
 import type { StreamMode, TracedEvent } from '../../model/traced-events.js';
 import type { Call, Comeback, Conclusion, Lapse, Marked, Mistake, TracedHold, TracedKey } from './events.js';
 
-/** With these, no token identifies a late holder. */
+/** Mistakes that hide lost locks, because the holder's release carries no token that identifies it. */
 const TOKENLESS: ReadonlySet<Mistake> = new Set(['plain_del', 'get_then_del', 'constant_token']);
 
 export interface StreamOrigin {
   readonly streamMode: StreamMode;
-  /** As in the events of the watch. */
+  /** Id of the Redis server, the same as in the events that come from change notifications. */
   readonly serverId: string | undefined;
 }
 
 type FromStream<T> = T & Pick<StreamOrigin, 'streamMode'>;
 
 /**
- * Emits a conclusion of the tracer as the events that a store takes. The frequent ones add their fields to a new
- * observation, because a spread would copy all of its fields. The trace bench shows the difference.
+ * Emits the events for one conclusion. Frequent events are built with `Object.assign` on a new observation, because a
+ * spread would copy all of its fields again. The trace benchmark shows the difference.
  */
 export function emitTraced(
   event: Conclusion,
@@ -115,12 +117,14 @@ export function emitTraced(
   }
 }
 
-/** One refused attempt that the open stream has shown. */
+/** Builds the event for one refused attempt to acquire a lock, as seen in a continuous stream. */
 export function refusalOf(lock: TracedKey & Marked, atUs: number, serverId: string | undefined): TracedEvent {
   return Object.assign(lockOf(lock, atUs, { streamMode: 'always', serverId }), { kind: 'refused' } as const);
 }
 
-/** The token of this lock does not identify its holder. */
+/**
+ * Builds the event which says that losses of this lock cannot be seen, because its token does not identify the holder.
+ */
 export function blindSpotOf(lock: TracedKey, atUs: number): TracedEvent {
   const origin = { streamMode: 'after-expiry', serverId: undefined } as const;
   return { kind: 'blind_spot', hides: 'losses', ...lockOf(lock, atUs, origin) };
@@ -166,7 +170,10 @@ function grantOf(hold: TracedHold, atUs: number, origin: StreamOrigin): FromStre
   return Object.assign(observationOf(hold, atUs, origin), grant);
 }
 
-/** A refused call counts as contended if it gave up after one attempt. */
+/**
+ * Builds the event for a call to acquire a lock. A failed call is `contended` after one attempt, and `timeout` after
+ * more.
+ */
 function callOf(
   { waitMs, refusedAttempts }: Call,
   result: 'granted' | 'refused',
@@ -191,7 +198,8 @@ function measure(hold: TracedHold, untilUs: number, origin: StreamOrigin): FromS
 }
 
 function afterEnd(hold: TracedHold, lapse: Lapse, atUs: number, origin: StreamOrigin) {
-  // At its end, a hold had used at most the whole lease.
+  // `peakUse` exceeds 1 for a holder that outlived its lease. Cap it for `end`, which covers only the time until the
+  // lock ended.
   const peakUse = hold.peakUse && Math.min(1, hold.peakUse);
   return {
     endedBy: lapse.by === 'expired' ? 'expired' : 'removed',

@@ -1,9 +1,13 @@
-// Recognises the exporter's sampling scripts in the stream, where they print two or more lines for each lock.
-// They are known by their text and not by their connection, whose address applications share behind a proxy or a unix socket.
+// Recognises the exporter's own sampling scripts in the output of MONITOR, where they cause two or more lines for each
+// lock. They are recognised by their text or SHA. The client address would not do, because behind a proxy or on a unix
+// socket, applications have the same address as the exporter.
 import { nameScript } from '../../../lua/connection.js';
 import { TEXTS } from '../../../lua/texts.js';
 
-/** These only read. The script of the `release` command is not among them, because it ends a hold. */
+/**
+ * The exporter's read-only scripts. The script of the `release` command is left out, because its effect on a lock must
+ * be seen.
+ */
 const SCRIPTS = [TEXTS['exporter/step'], TEXTS['exporter/query']].map((text) =>
   nameScript(TEXTS['exporter/readings'] + text),
 );

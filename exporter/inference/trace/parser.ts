@@ -7,7 +7,7 @@ export const MAX_ARGUMENT = 128 * 1024;
 export const MAX_LINE = 512 * 1024;
 
 const [LF, QUOTE, BACKSLASH, X] = [0x0a, 0x22, 0x5c, 0x78];
-/** Stands for the length of an escape sequence until its second character is known. */
+/** Value of `#escapeLeft` right after a backslash, while the length of the escape sequence is not known yet. */
 const AFTER_BACKSLASH = -1;
 
 /**
@@ -15,7 +15,10 @@ const AFTER_BACKSLASH = -1;
  * arguments after it are kept, because `SET key VALUE NX` and `EVAL SCRIPT 1 key` have their meaning at the end.
  */
 export class LineSplitter {
-  /** Bytes of the longest line before MONITOR escaped them, of those that came in parts or were shortened. */
+  /**
+   * Size of the longest line, without MONITOR's escapes. Only lines that spanned several chunks or were very long are
+   * measured.
+   */
   largestBytes = 0;
   readonly #onLine: (line: string) => void;
   #lineBytes = 0;
@@ -67,7 +70,7 @@ export class LineSplitter {
     this.largestBytes = Math.max(this.largestBytes, this.#lineBytes);
   }
 
-  /** Advances by one byte. An escape sequence is kept or dropped as a whole. */
+  /** Consumes one byte, and returns whether to keep it. An escape sequence is kept or dropped as a whole. */
   #keeps(byte: number): boolean {
     if (this.#argumentAt === undefined) {
       if (byte === QUOTE) this.#argumentAt = this.#length + 1;
@@ -107,7 +110,7 @@ const HEADER = /^\+?(\d{1,10})\.(\d{1,9}) \[(\d{1,10}) (.{1,300}?)\] "/;
 const LETTERS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 const ESCAPES = new Map(Object.entries(LETTERS).map(([letter, character]) => [character, letter]));
 
-/** Undefined for a line that MONITOR did not print. */
+/** Parses the time, database and client of a line. Undefined for a line that MONITOR did not print. */
 export function readHeader(text: string): MonitorLine | undefined {
   const match = HEADER.exec(text);
   if (match === null) return undefined;
@@ -116,7 +119,7 @@ export function readHeader(text: string): MonitorLine | undefined {
   return { text, atUs: Number(seconds) * 1e6 + us, db: Number(db), client, commandAt: header.length - 1 };
 }
 
-/** Undefined if the quoting is broken. */
+/** Parses the name and the arguments of a line's command. Undefined if the quoting is broken. */
 export function readCommand({ text, commandAt }: MonitorLine): Command | undefined {
   const end = text.trimEnd().length;
   const words: string[] = [];
@@ -155,16 +158,19 @@ function closingQuote(text: string, open: number): number {
 }
 
 export interface CommandReaderOptions {
-  /** A text of a command may be a slice that keeps its whole line in memory. */
+  /**
+   * Receives each command. Its strings may be slices that keep the whole line in memory, so copy any that you store.
+   */
   readonly onCommand: (unit: ClientCommand) => void;
   /**
-   * Returns parts of keys, one character for each byte, and the same list as long as they stay the same. A command
-   * without any of them is skipped, unless it affects locks without naming one. Absent or empty: no filter.
+   * Returns the filter: substrings of lock keys, with one character for each byte. It should return the same array
+   * until the filter changes. A command that contains none of them is skipped, unless it affects locks without naming a
+   * key, as FLUSHALL does. Absent or empty: no filter.
    */
   readonly mustContain?: (() => readonly string[]) | undefined;
   /** The input begins right after the reply to MONITOR, and so not within a script. Default false. */
   readonly isAtStart?: boolean;
-  /** Sees each line first, and returns true for one that is no part of the stream. */
+  /** Sees each line first. A line for which `take` returns true is not parsed. */
   readonly intercept?: { take(line: string): boolean } | undefined;
 }
 
@@ -176,7 +182,10 @@ const IN_SCRIPT = 'lua';
 const SCRIPT_CALL = /"(?:eval|evalsha|fcall)(?:_ro)?"/iy;
 /** Commands that affect locks without naming their keys. SCRIPT LOAD shows the purpose of a script. */
 const KEYLESS = /\] "(?:multi|exec|discard|flushall|flushdb|s?(?:un)?subscribe|blpop|script)"/i;
-/** Lines that cannot be skipped by their keys alone. It is tried at the end of the header. */
+/**
+ * Matches lines that may matter even if they name no lock: script calls, commands within scripts, and `KEYLESS`
+ * commands. It is applied at the end of the line's header.
+ */
 const SCRIPT_OR_KEYLESS = new RegExp(`(?<=lua)|\\] "(?:eval|fcall)|${KEYLESS.source}`, 'iy');
 /** The reply to MONITOR itself. */
 const START = /^\+?OK\r?$/;
@@ -214,7 +223,9 @@ export class CommandReader {
   #needles: RegExp | undefined;
   readonly #splitter = new LineSplitter((text) => this.#onLine(text));
   #order: 'before' | 'after' | undefined;
-  /** The last line of a client, if it calls a script. With the order `after` it has been delivered. */
+  /**
+   * The last line from a client, if it called a script. With the order `after`, that call has already been delivered.
+   */
   #call: MonitorLine | undefined;
   #inner: MonitorLine[] = [];
   #innerCharacters = 0;
@@ -222,7 +233,7 @@ export class CommandReader {
   #hasBoundary: boolean;
   /** The last line, if it was skipped without reading its time. */
   #skipped: string | undefined;
-  /** Every line since the call of a sampling script was one of its reads. */
+  /** True while the lines are the reads of an exporter's own sampling script, which are skipped. */
   #isInOwnScript = false;
 
   constructor({ onCommand, mustContain, intercept, isAtStart = false }: CommandReaderOptions) {
@@ -273,7 +284,10 @@ export class CommandReader {
     else this.#onClient(line);
   }
 
-  /** Most lines of a server have nothing to do with locks. The trace bench needs this shortcut for them. */
+  /**
+   * Whether a line can be skipped without parsing it. Most lines have nothing to do with locks, and the trace benchmark
+   * fails without this shortcut.
+   */
   #isOfNoInterest(text: string): boolean {
     if (this.#needles === undefined || this.#call !== undefined || this.#inner.length > 0) return false;
     const headerEnd = text.indexOf('] "');
@@ -309,16 +323,21 @@ export class CommandReader {
       this.#endScript(wasAfter ? undefined : this.#call);
     this.#hasBoundary = true;
     if (!isCall) this.#deliver(line, []);
-    // With any other order, the next lines may be those of an application's script.
+    // Skip the lines after the exporter's own call only if calls are known to be printed first. Otherwise those lines
+    // may belong to an application's script.
     else if (this.#order === 'before' && isOwnCall(line)) this.#isInOwnScript = true;
     else this.#call = line;
   }
 
-  /** @param next the call that follows the script's commands, if any */
+  /**
+   * Learns whether this server prints the call of a script before or after its commands.
+   * @param next the call that follows the script's commands, if any
+   */
   #learnOrder(next: MonitorLine | undefined): void {
     if (this.#call !== undefined && next === undefined) this.#order = 'before';
     if (this.#call !== undefined || next === undefined || !this.#hasBoundary) return;
-    // After a hidden FCALL any call may follow, so the call must also name a key of the commands.
+    // The commands may belong to a hidden FCALL, followed by an unrelated call. So conclude `after` only if the call
+    // names a key that the commands used.
     const names = new Set(readCommand(next)?.args);
     if (this.#inner.some((line) => names.has(readCommand(line)?.args[0] as string))) this.#order ??= 'after';
   }
@@ -328,7 +347,7 @@ export class CommandReader {
     const isWhole = call !== undefined || this.#hasBoundary;
     this.#clearScript();
     if (call !== undefined && isOwnCall(call)) {
-      // Other commands are those of a hidden FCALL.
+      // Commands that the sampling script never runs must belong to a hidden FCALL, so deliver them without a call.
       const otherAt = inner.findIndex(({ text }) => !OWN_READ.test(text));
       if (otherAt >= 0) this.#deliver(undefined, inner.slice(otherAt));
     } else if (isWhole) this.#deliver(call, inner);
@@ -340,7 +359,10 @@ export class CommandReader {
     this.#innerCharacters = 0;
   }
 
-  /** Drops a command with a broken line, because a script that seems to write nothing counts as a failed one. */
+  /**
+   * Parses a command with the lines of its script, and delivers it if it passes the filter. If any line is unreadable,
+   * the whole command is dropped, because a script whose write is missing would be taken for a failed one.
+   */
   #deliver(call: MonitorLine | undefined, lines: readonly MonitorLine[]): void {
     const first = call ?? lines[0];
     if (first === undefined) return;

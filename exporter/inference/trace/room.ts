@@ -1,12 +1,16 @@
+// Decides whether Redis has enough memory for MONITOR. If the exporter (the reader) freezes, Redis buffers the output
+// (the stream), and may evict locks to do so. A stream with a lease is one that Redis ends by itself a few seconds
+// after the reader has stopped, which bounds that buffer.
+
 import type { Info } from '../../redis/info.js';
 import { sizeText } from '../../text/plain.js';
 import { MB, type Stopped } from './stopped.js';
 
 /** The memory that the buffer of a stream may take on one server. */
 export interface Room {
-  /** Infinity if the server shows neither `maxmemory` nor the memory of its host. */
+  /** Free memory. Infinity if the server shows neither `maxmemory` nor the memory of its host. */
   readonly freeBytes: number;
-  /** The free memory, or what a full cache may evict for the buffer. */
+  /** The free memory or, if that is more, the amount of old data that a full cache may evict for the buffer. */
   readonly bytes: number;
   /** `maxmemory`; 0 without one. */
   readonly maxBytes: number;
@@ -18,25 +22,31 @@ export interface Room {
 const OLDEST_FIRST = /^(allkeys|volatile)-lr[um]$/;
 /** The share of `maxmemory` that a full cache may evict for a reader that freezes. */
 const EVICTABLE_SHARE = 0.1;
-/** With a lease the room is at least for the exporter's own scans. Without one it must also outlast two checks. */
+/**
+ * Least memory that a stream needs. With a lease, it covers the output that the exporter's own key scans cause. Without
+ * a lease, it must also hold the output of two intervals between memory checks.
+ */
 const MIN_ROOM_BYTES = { leased: MB, other: 8 * MB };
-/** MONITOR prints a binary byte as four. */
+/** MONITOR output is up to this many times as large as the request, because a binary byte is printed as `\xNN`. */
 const MAX_EXPANSION = 4;
-/** A limit must leave a margin, because Redis allocates more for a buffer than it counts. */
+/** An output buffer limit may be at most this share of the free memory, because Redis allocates more than it counts. */
 const MAX_LIMIT_SHARE = 0.8;
-/** As large as it can be, because it also binds the applications. The rest up to `MAX_LIMIT_SHARE` lets the data grow. */
+/**
+ * The output buffer limit that we recommend, as a share of the free memory. It is high, because the limit applies to
+ * the applications too. It is below `MAX_LIMIT_SHARE`, so that it stays acceptable when the data grows.
+ */
 const ADVISED_LIMIT_SHARE = 0.7;
-/** For a server that shows neither `maxmemory` nor the memory of its host. */
+/** Free memory that the recommendation assumes if the server shows neither `maxmemory` nor the memory of its host. */
 const ASSUMED_FREE_BYTES = 1024 * MB;
-/** Goes with the advice to set a limit. */
+/** Warning that is appended to the advice to set an output buffer limit. */
 const LIMIT_RISK =
   "The limit also applies to the applications' connections, and counts all replies that wait for one of them. " +
   'So keep it above what the largest pipeline reads: Redis closes a connection that exceeds it, and logs "output buffer limits".';
 
 /**
- * Undefined if the server does not show its used memory.
+ * Computes the memory available to the buffer. Undefined if the server does not show its used memory.
  * @param info the sections memory, stats and keyspace
- * @param bufferBytes the part of the room that the stream uses now
+ * @param bufferBytes the current size of the stream's buffer, which counts as available
  */
 export function roomOf(info: Info, bufferBytes = 0): Room | undefined {
   const usedBytes = info.number('used_memory');
@@ -58,13 +68,16 @@ function evictsOldData(info: Info): boolean {
   return OLDEST_FIRST.test(policy) && (policy.startsWith('allkeys-') || info.expiringShare() > 0.5);
 }
 
-/** A server without any room is short of memory, whatever its values are. */
+/**
+ * Whether the MONITOR output of one request may exceed the available memory. A small request never counts as too large,
+ * so that a full server is reported as short of memory, and its values are not blamed.
+ */
 export function isTooLarge(requestBytes: number, room: Room): boolean {
   return MAX_EXPANSION * requestBytes > Math.max(room.bytes, MIN_ROOM_BYTES.leased);
 }
 
 interface MemoryNeeds {
-  /** The traffic of one lease, which Redis buffers for a frozen reader. Absent without a lease. */
+  /** The traffic that Redis buffers for a frozen reader until the lease ends. Absent without a lease. */
   readonly leaseBytes?: number;
   /** The largest request that is expected. Default 0. */
   readonly requestBytes?: number;
@@ -76,7 +89,8 @@ export function judgeMemory(
   room: Room,
   { leaseBytes, requestBytes = 0, limits }: MemoryNeeds,
 ): Stopped | undefined {
-  // Only a lease bounds what a full cache would evict.
+  // Evictable data counts as available only with a lease. Without one, nothing limits how much a full cache would
+  // evict.
   const [hasBytes, neededBytes] =
     leaseBytes === undefined
       ? [room.freeBytes, MIN_ROOM_BYTES.other]
@@ -94,7 +108,10 @@ export function judgeMemory(
   return { reason: 'low_memory', message };
 }
 
-/** Only a hard limit counts, because a buffer grows freely during the seconds of a soft one. */
+/**
+ * Checks that Redis has a limit on client buffers that fits into its free memory. Only a hard limit counts, because a
+ * buffer can grow freely during the grace period of a soft limit.
+ */
 function judgeLimits(replies: readonly unknown[], maxBytes: number, freeBytes: number): Stopped | undefined {
   const [buffers, clients = ''] = replies.map((reply) =>
     Array.isArray(reply) ? String(reply[1] ?? '') : '',

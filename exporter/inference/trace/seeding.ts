@@ -1,3 +1,7 @@
+// The output of MONITOR (the stream) does not show who got a lock before it began. So the exporter queries the key (a
+// reading), and gives its holds to the tracer, which interprets the stream. That is called seeding. A hold is one
+// ownership of a lock, from grant to end.
+
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { currentHolders, type KeyRecognizer } from '../../libraries/recognizer.js';
 import { US_PER_MS } from '../../model/basics.js';
@@ -14,7 +18,7 @@ export interface KeyHolders {
   readonly key: string;
   readonly atUs: number;
   readonly holds: readonly KnownHold[];
-  /** Another master has its slot. Default false. */
+  /** The key's cluster slot belongs to another master. Default false. */
   readonly isElsewhere?: boolean;
 }
 
@@ -23,15 +27,17 @@ export interface HoldSources {
   readonly recognizer: KeyRecognizer;
 }
 
-/** Most commands that wait for a reading. */
+/** Limit on the commands that are queued while a reading is in flight. */
 const MAX_WAITING = 100_000;
 
 export interface SeededStreamOptions {
   readonly tracer: Tracer;
   readonly read: (keys: readonly string[]) => Promise<readonly KeyHolders[]>;
-  /** Returns the holds that the reading cannot show, because they are over. They are seeded first. */
+  /**
+   * Called when a reading arrives. Returns known holds that the key no longer has, which are seeded before the reading.
+   */
   readonly onRead: (key: string, holders: KeyHolders | undefined) => readonly KnownHold[];
-  /** Called when the stream has reached the time of a reading, or at once if that has failed. */
+  /** Called when the stream has reached the time of a reading, or at once if the reading has failed. */
   readonly onReached: (key: string, holders: KeyHolders | undefined) => void;
   readonly onOverflow: () => void;
   readonly onInternalError: (error: unknown) => void;
@@ -47,7 +53,7 @@ export class SeededStream {
   /** Readings that the stream has not reached yet, oldest first. */
   #ahead: KeyHolders[] = [];
   readonly #due: { readonly atUs: number; readonly act: () => void }[] = [];
-  /** Undefined unless a reading is in flight. */
+  /** Commands that are queued until the reading arrives. Undefined unless a reading is in flight. */
   #waiting: ClientCommand[] | undefined;
   #untilUs = 0;
   #isReading = false;
@@ -57,7 +63,9 @@ export class SeededStream {
     this.#options = options;
   }
 
-  /** The tracer trusts only those seeds that come after its stream has begun. */
+  /**
+   * Gives the tracer the start time of the stream. Call it before seeding, because the tracer trusts only later seeds.
+   */
   begin(sinceUs: number): void {
     this.#options.tracer.tick(sinceUs);
   }
@@ -136,7 +144,10 @@ export class SeededStream {
   }
 }
 
-/** Reads keys again, because the view keeps no tokens and may be outdated. Leaves out the keys of a failed query. */
+/**
+ * Queries the current holders of keys. The cached `view` would not do, because it keeps no tokens and may be outdated.
+ * If a query fails, its keys and all later ones are missing from the result.
+ */
 export async function readHolders(
   node: SampledNode,
   keys: readonly string[],
@@ -146,7 +157,7 @@ export async function readHolders(
   for (let from = 0; from < keys.length; from += KEYS_PER_QUERY) {
     const some = keys.slice(from, from + KEYS_PER_QUERY);
     const reply = await node.query(some.map((key) => Buffer.from(key, 'latin1'))).catch(ignoreFailure);
-    // Without a server id the time is this machine's, which cannot be compared with the stream's.
+    // A reply without a server id has this machine's time, which cannot be compared with Redis's times in the stream.
     if (reply === undefined || reply.serverId === null) break;
     const atUs = reply.serverUs;
     for (const [index, key] of some.entries()) {
@@ -214,7 +225,7 @@ export function holdOfEnd(end: ObservedEvent, db: number): KnownHold | undefined
   };
 }
 
-/** A hold that only a deposed master has, as if it had expired when it was last seen. */
+/** Describes a hold that only the old master has after a failover, as if it had expired when it was last seen. */
 export function holdOfStranded(
   seen: Observation & { readonly sinceUs?: number },
   db: number,

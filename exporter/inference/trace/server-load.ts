@@ -8,15 +8,18 @@ export interface Traffic {
   readonly inputBytes: number;
 }
 
-/** Totals of a server since its start. One that INFO does not show is undefined. */
+/** Counters of a server since its start. A field is undefined if INFO does not show it. */
 export interface ServerTotals {
-  /** Monotonic time of the answer. Default: now. */
+  /** Monotonic time of the INFO reply. Default: now. */
   readonly readMs?: number;
   readonly traffic: Traffic | undefined;
-  /** The present rate, which serves where the total is missing. */
+  /** The current traffic per second, which is used if INFO does not show the totals for `traffic`. */
   readonly trafficPerS?: Traffic | undefined;
   readonly cpuMs: number | undefined;
-  /** Rises every second while any exporter has a stream open. */
+  /**
+   * Number of MONITOR calls. It rises while any exporter traces this server, because exporters repeat MONITOR every
+   * second.
+   */
   readonly monitorCalls?: number | undefined;
   /** CPU time that MONITOR takes on this server to print one byte of text. */
   readonly textUs: number;
@@ -24,16 +27,21 @@ export interface ServerTotals {
 
 /** A line of MONITOR is about this much longer than the request, because of its time and address. */
 const LINE_OVERHEAD_BYTES = 25;
-/** For a server that shows its commands, but not their size. */
+/**
+ * Assumed size of a request, for a server whose INFO shows the number of commands but not their bytes, or the reverse.
+ */
 const ASSUMED_REQUEST_BYTES = 100;
-/** Newer servers print text faster. The first row that fits applies. */
+/**
+ * CPU time in µs that MONITOR takes to print one byte of text. Newer servers are faster. The first matching row
+ * applies.
+ */
 const TEXT_US = [
   { field: 'valkey_version', from: 9, us: 0.005 },
   { field: 'redis_version', from: 7.2, us: 0.013 },
 ];
 const SLOWEST_TEXT_US = 0.049;
 
-/** Undefined if Redis does not answer. Never rejects. */
+/** Reads the server's counters from INFO. Undefined if Redis does not reply. Never rejects. */
 export async function readTotals(
   node: Pick<SampledNode, 'info'>,
   maxAgeMs?: number,
@@ -53,21 +61,26 @@ export async function readTotals(
   };
 }
 
-/** The time that the main thread has worked. It formats the stream, and other threads have cores of their own. */
+/**
+ * Returns how long Redis's main thread has worked. Only that thread matters, because it formats the output of MONITOR,
+ * and the other threads have cores of their own.
+ */
 function workMsOf(info: Info): number | undefined {
   const [system, user] = ['sys', 'user'].map(
     (part) => info.number(`used_cpu_${part}_main_thread`) ?? info.number(`used_cpu_${part}`),
   );
   const cpuS = system === undefined || user === undefined ? undefined : system + user;
   const activeS = info.number('used_active_time_main_thread');
-  // Each can exceed the work: CPU time by busy waiting, and active time by waiting for a core.
+  // Take the smaller value, because both can be too high: CPU time includes busy waiting, and active time includes
+  // waiting for a core.
   if (activeS !== undefined) return Math.min(activeS, cpuS ?? activeS) * 1000;
   return cpuS === undefined || hasBusyWaited(info) ? undefined : cpuS * 1000;
 }
 
 /**
- * From Valkey 8 on, the main thread waits in a busy loop while I/O threads are active, so its CPU time is not its load.
- * The threads start and stop between two readings, so their totals count too.
+ * Whether the main thread's CPU time may include busy waiting, and so does not show its load. From Valkey 8 on, it
+ * spins while I/O threads are active. Their counters are checked too, because they can start and stop between two
+ * readings.
  */
 function hasBusyWaited(info: Info): boolean {
   const fields = ['io_threads_active', 'io_threaded_reads_processed', 'io_threaded_writes_processed'];
@@ -79,7 +92,7 @@ export function trafficRateOf(stats: Info | undefined): Traffic | undefined {
   const [commands, kilobytes] = ['ops_per_sec', 'input_kbps'].map((name) =>
     stats?.number(`instantaneous_${name}`),
   );
-  // Azure Cache has its own name for the input.
+  // Azure Cache reports the input rate as `bytes_received_per_sec`.
   const bytes = kilobytes === undefined ? stats?.number('bytes_received_per_sec') : kilobytes * 1024;
   if (commands === undefined) return bytes === undefined ? undefined : trafficOfBytes(bytes);
   return { commands, inputBytes: bytes ?? commands * ASSUMED_REQUEST_BYTES };
@@ -89,7 +102,7 @@ export function trafficOfBytes(inputBytes: number): Traffic {
   return { commands: inputBytes / ASSUMED_REQUEST_BYTES, inputBytes };
 }
 
-/** Estimates what MONITOR would send for this traffic. Binary values and scripts make more. */
+/** Estimates the bytes that MONITOR would send for this traffic. With binary values or scripts, it sends more. */
 export function streamBytesOf({ commands, inputBytes }: Traffic): number {
   return inputBytes + commands * LINE_OVERHEAD_BYTES;
 }

@@ -8,7 +8,10 @@ import type { NodeState } from './node-tracing.js';
 const REPEAT_LOG_MS = 600_000;
 const WITH_RUN_ID = LIBRARIES.filter(({ hasRunId }) => hasRunId).map(({ id }) => id);
 
-/** Logs each state once in a while, each change of the mode, and the return to normal after each warning. */
+/**
+ * Returns a function that logs the state of MONITOR tracing. It logs each change of the mode, a rate-limited warning
+ * for each problem, and the return to normal after each warning.
+ */
 export function logTracing(
   { watchConnections }: Pick<Settings, 'watchConnections'>,
   { log, clock }: { readonly log: Log; readonly clock: Clock },
@@ -18,7 +21,7 @@ export function logTracing(
   const lost = `Until then, a holder that outlives its lock does not page, unless its library names its process (${WITH_RUN_ID.join(', ')})${unless}.`;
   let workingMode: NodeState['mode'] | undefined;
   return ({ mode, reason, message }) => {
-    // The overload has its own lines.
+    // Log nothing during startup. A fallback because the exporter is short of CPU is logged elsewhere.
     if (reason === 'starting' || (reason === 'overloaded' && mode !== 'off')) return;
     if (reason === 'ok') {
       if (mode !== workingMode) log.info(MESSAGES.tracing, { mode });

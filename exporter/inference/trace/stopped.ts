@@ -2,12 +2,12 @@ import type { TraceStop } from '../../model/source-states.js';
 import { isTransient, redisReasonOf } from '../../redis/errors.js';
 import { sizeText } from '../../text/plain.js';
 
-/** Why a trace did not start, or has ended. */
+/** Why a trace, which reads the MONITOR stream of a server, did not start or has ended. */
 export interface Stopped {
   readonly reason: TraceStop;
   /** One line with the cause and the fix. It has no secret, and nothing from the stream. */
   readonly message: string;
-  /** With `low_memory`: one value is too large for the room. Default false. */
+  /** With `low_memory`: the MONITOR output of a single value may not fit into Redis's spare memory. Default false. */
   readonly isLargeValue?: boolean;
   /** With `internal_error`: what was thrown. */
   readonly error?: unknown;
@@ -39,7 +39,7 @@ export function tooMuchTraffic(traffic: string, budgetBytesPerS: number): Stoppe
   return overBudget(`${traffic} ${budget}. Trace at a quieter time, or raise --trace-budget`);
 }
 
-/** Whether the server would give the same error again. */
+/** Whether the reply is a permanent error, such as a missing ACL permission, which a retry would get again. */
 export function isRefusal(reply: unknown): boolean {
   return reply instanceof Error && !isTransient(redisReasonOf(reply));
 }

@@ -2,14 +2,14 @@ import { MS_PER_SECOND, sumBy, US_PER_MS } from '../../model/basics.js';
 import type { TraceCost } from '../../model/source-states.js';
 import { type ServerTotals, streamBytesOf, type Traffic, trafficOfBytes } from './server-load.js';
 
-/** This trace's use of one server between two samples. */
+/** This exporter's MONITOR stream between two samples: the bytes received, and the time that it was open and closed. */
 export interface StreamUse {
   bytes: number;
   openMs: number;
   closedMs: number;
 }
 
-/** CPU time and size of a stream. */
+/** The CPU time that a stream costs Redis, and the bytes that it sends. */
 interface Amount {
   readonly cpuMs: number;
   readonly bytes: number;
@@ -19,31 +19,42 @@ interface Amount {
 interface Interval extends Traffic {
   readonly endMs: number;
   readonly ms: number;
-  /** All CPU time of Redis; undefined if INFO does not show it. */
+  /** All CPU time that Redis used in the interval; undefined if INFO does not show it. */
   readonly cpuMs: number | undefined;
-  /** The part of it in which a stream was open, from 0 to 1. */
+  /** The share of the interval in which a stream was open, from 0 to 1. */
   readonly open: number;
-  /** From the traffic alone. */
+  /** The cost of a stream, as predicted from the traffic alone. */
   readonly predicted: Amount;
-  /** Set if this trace's stream was open throughout. */
+  /** The measured cost. Set only if this exporter's stream was open for the whole interval. */
   measured?: Amount;
 }
 
 export const MEAN_MS = 60_000;
-/** The median of this many intervals follows a change within two seconds, and ignores one large value. */
+/**
+ * The recent cost is the median of this many intervals. It follows a change within two seconds, and ignores one spike.
+ */
 export const RECENT_INTERVALS = 3;
 /**
- * Cost of printing one command with a request of `bytes`. A pipelined command needs no system call and costs far less,
- * so the commands of an interval are taken to add at most `ofOwnTime` of Redis's own CPU time.
+ * MONITOR takes `us` µs to print one command whose request has `bytes` bytes. A pipelined command needs no system call
+ * and costs far less, so the sum for an interval is capped at `ofOwnTime` times Redis's CPU time without MONITOR.
  */
 const COMMAND = { us: 5, bytes: 30, ofOwnTime: 0.6 };
 /** Cost of printing one byte of compressed data, and the bytes by which its escapes lengthen the stream. */
 const BINARY = { us: 0.06, extraBytes: 1.86 };
-/** A measurement is believed up to this factor from the table of costs. Beyond it, Redis's other work has changed. */
+/**
+ * A measured cost may differ by at most this factor from what the constants above predict. A larger difference is put
+ * down to a change in Redis's other work.
+ */
 const MAX_ERROR = 2;
-/** Weight of the uncorrected prediction, so that the noise of a nearly idle server corrects nothing. */
+/**
+ * Added to both sides of the ratio of measured to predicted cost. It keeps that correction near 1 on a nearly idle
+ * server, whose measurements are mostly noise.
+ */
 const PRIOR: Amount = { cpuMs: 50, bytes: 1e6 };
-/** Measurements are forgotten after this time, because a correction that keeps the stream closed would otherwise stay. */
+/**
+ * Measurements are forgotten after this time. Otherwise a high one could keep the stream closed forever, because only
+ * an open stream gives new measurements.
+ */
 const FORGET_MS = 3_600_000;
 
 /**
@@ -67,7 +78,7 @@ export class StreamCost {
     return this.#last?.cpuMs !== undefined;
   }
 
-  /** Whether so few intervals are known that the exporter's own start would decide their mean. */
+  /** Whether there are so few intervals that the exporter's own startup traffic would dominate their mean. */
   get isYoung(): boolean {
     return this.#all.length <= RECENT_INTERVALS;
   }
@@ -76,7 +87,10 @@ export class StreamCost {
     return (this.#last?.traffic ?? this.#last?.trafficPerS) !== undefined;
   }
 
-  /** The load of the last seconds. `total`: Redis's whole share of a core with an open stream, as far as it is known. */
+  /**
+   * Returns the cost of a stream in the last seconds. `total` is the share of a core that Redis would use in all with a
+   * stream open, as far as that is known.
+   */
   recent(): TraceCost & { readonly total: number } {
     const recent = this.#all.slice(-RECENT_INTERVALS);
     const rateOf = (of: (amount: Amount, interval: Interval) => number) =>
@@ -88,14 +102,20 @@ export class StreamCost {
     };
   }
 
-  /** The mean of the last minute. @param leastMs a shorter history counts as this long */
+  /**
+   * Returns the mean cost of a stream over the last minute.
+   * @param leastMs the cost is spread over at least this time, even if less was measured
+   */
   mean(leastMs = 1): TraceCost {
     const ms = Math.max(leastMs, lengthOf(this.#all));
     const { cpuMs, bytes } = totalOf(this.#all.map((one) => this.#amountOf(one)));
     return { share: cpuMs / ms, bytesPerS: (bytes * MS_PER_SECOND) / ms };
   }
 
-  /** The connection may now lead to another server, with other totals. The applications' traffic will follow it. */
+  /**
+   * Forgets the server's counters after a reconnection, which may lead to another server. The history of costs is kept,
+   * because the applications' traffic moves to that server too.
+   */
   restart(): void {
     this.#last = undefined;
     this.#untraced = [];
@@ -115,7 +135,8 @@ export class StreamCost {
       return { ownMs: 0, allMs: 0 };
     const ms = atMs - before.atMs;
     const ownOpen = use.openMs && use.openMs / (use.openMs + use.closedMs);
-    // An interval can fall between two calls of another stream.
+    // A rising count of MONITOR calls shows another exporter's stream. That stream counts as open for one more
+    // interval, because an interval can fall between two of its calls.
     const hasOtherStream = ownOpen === 0 && totals.monitorCalls !== before.monitorCalls;
     const open = ownOpen || Number(hasOtherStream || this.#hadOtherStream);
     this.#hadOtherStream = hasOtherStream;
@@ -147,7 +168,10 @@ export class StreamCost {
     return measured ?? { cpuMs: predicted.cpuMs * cpuMs, bytes: predicted.bytes * bytes };
   }
 
-  /** @param bytes the size of the stream, which shows how much of the traffic is binary */
+  /**
+   * Measures what the stream cost in an interval in which it was open.
+   * @param bytes the size of the stream. What exceeds the prediction is taken for the escapes of binary values.
+   */
   #measure(interval: Interval, bytes: number, textUs: number): Amount {
     const { predicted, cpuMs, commands, inputBytes } = interval;
     const binaryBytes = clamp((bytes - predicted.bytes) / BINARY.extraBytes, 0, inputBytes);
@@ -160,8 +184,9 @@ export class StreamCost {
   }
 
   /**
-   * Bounds the CPU time that Redis would have used without a stream. Since it last had none, that time has stayed the
-   * same, or has changed in step with its commands, or something in between.
+   * Returns bounds for the CPU time that Redis would have used in this interval without a stream. They come from the
+   * last intervals without a stream: one bound assumes the same CPU time per second, and the other the same per
+   * command.
    */
   #ownWork({ ms, commands }: Interval): { readonly leastMs: number; readonly mostMs: number } {
     const before = this.#untraced;
@@ -173,7 +198,10 @@ export class StreamCost {
   }
 }
 
-/** Takes all values for text, because only an open stream shows otherwise. */
+/**
+ * Predicts the cost of a stream from the traffic. It assumes that all values are text, because only an open stream
+ * reveals binary ones.
+ */
 function predict(interval: Omit<Interval, 'predicted'>, textUs: number): Amount {
   const { commands, inputBytes, cpuMs = Infinity, open } = interval;
   const ownMs = cpuMs / (1 + open * COMMAND.ofOwnTime);

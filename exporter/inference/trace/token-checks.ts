@@ -5,13 +5,14 @@ import { isRandom } from './rules/tokens.js';
 import type { KeyHolders } from './seeding.js';
 
 const CHECK_EVERY_MS = 600_000;
-/** A short hold may be over before it is read. */
+/** Time until the next try if a check gave no result, as when the lock was released before it could be read. */
 const RETRY_MS = 5000;
 const MAX_RESOURCES = 10_000;
 
 /**
- * Reads a token of each resource now and then. A token that is not random, such as a constant, proves no loss. Without
- * these readings, only a window would show that, and until one opens the resource would seem to have no losses.
+ * Reads a lock token of each resource now and then, and calls `onUnfit` if it is not random. A token such as a constant
+ * does not identify its holder, so it cannot prove that the holder lost the lock. Without these checks, that would be
+ * noticed only once MONITOR is open, and until then the resource would seem to have no losses.
  */
 export class TokenChecks {
   readonly #clock: Clock;
@@ -34,7 +35,7 @@ export class TokenChecks {
     const [hold] = reading?.holds ?? [];
     if (reading === undefined || hold?.token === undefined) return;
     const isFit = isRandom(hold.token);
-    // A random token looks like a name now and then, so the next one decides.
+    // A random token sometimes looks like a name by chance. So if the previous token was random, wait for one more.
     if (!isFit && this.#fit.delete(resource)) return;
     this.#dueMs.set(resource, nowMs + CHECK_EVERY_MS);
     if (isFit) this.#fit.set(resource, true);

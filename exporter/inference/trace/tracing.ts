@@ -1,3 +1,7 @@
+// Entry point of the trace, which reads the output of MONITOR (the stream) to find holders that lost a lock. It learns
+// of locks from key scans and from the watch, the source that uses Redis's change notifications. A store is one
+// monitored Redis deployment, and `port` leads to the exporter's state for it.
+
 import type { Timer } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
@@ -40,15 +44,23 @@ export interface StoreTracingOptions
 
 const STARTING: TraceState = { mode: 'off', reason: 'starting' };
 
-/** Traces one store: passes each ending lease to the master of its key, and reports the lowest state of all masters. */
+/**
+ * Traces one store. It passes each lease that is about to end to the `NodeTracing` of the key's master, and reports the
+ * state of the master on which tracing works least well.
+ */
 export class StoreTracing implements Tracing {
   readonly #options: StoreTracingOptions & NodeTracingOptions;
   readonly #leases: EndingLeases;
   readonly #tokens: TokenChecks;
   readonly #nodes = new PerMaster<NodeTracing>();
-  /** Events for the answer of {@link observed}, which keeps them so that the store is not entered twice at once. */
+  /**
+   * Events that arise during {@link observed}. They are returned and not emitted, to avoid a reentrant call to the
+   * store.
+   */
   readonly #confirmed: TracedEvent[] = [];
-  /** Expiries from before the start, until their masters are known. */
+  /**
+   * Expiries whose master is not known yet, as at startup. They are passed on after the next refresh of the masters.
+   */
   readonly #unplaced: ExpiredEvent[] = [];
   #isAnswering = false;
   #hasStreamEnded = false;
@@ -60,7 +72,7 @@ export class StoreTracing implements Tracing {
 
   constructor(options: StoreTracingOptions) {
     const { port, clock } = options;
-    // Streams of several masters overlap, and count once.
+    // Time in which several masters have a stream open is counted only once.
     const countStream = (openMs: number, bytes: number) => {
       const nowMs = clock.monoMs();
       port.countStream(Math.min(openMs, nowMs - this.#countedMs), bytes);
@@ -190,13 +202,13 @@ export class StoreTracing implements Tracing {
     this.#hurry();
   }
 
-  /** The store is notified at the next tick, because this may be within one of its calls. */
+  /** Records the end of a stream. The store is notified at the next tick, because a call now could be reentrant. */
   #streamEnded(): void {
     this.#hasStreamEnded = true;
     this.#hurry();
   }
 
-  /** Brings a slow tick forward. */
+  /** Reschedules the next tick to the fast interval, if it was planned for the slow one. */
   #hurry(): void {
     if (this.#timer && this.#tickMs === SLOW_TICK_MS) this.#tickAfter(FAST_TICK_MS);
   }
@@ -228,7 +240,8 @@ export class StoreTracing implements Tracing {
   async #refresh(): Promise<void> {
     const { clock, deployment } = this.#options;
     this.#refreshMs = clock.monoMs() + MASTERS_REFRESH_MS;
-    // An expired lock has no key whose move the watch could notice.
+    // While the holder of an expired lock is awaited, ask Redis for the masters. The key no longer exists, so the watch
+    // would not notice that its slot has moved.
     const awaitsHolder = [...this.#nodes.values()].some((node) => node.awaitsHolder);
     const set = await (awaitsHolder ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
@@ -254,7 +267,10 @@ export class StoreTracing implements Tracing {
   }
 }
 
-/** The end of a hold that its holder's token may yet prove to be a loss, although the watch saw no expiry. */
+/**
+ * Returns an expiry event for a lock that may have ended without a release although the watch saw no expiry, as in a
+ * failover or an eviction. A later command with the holder's token can still prove that the lock was lost.
+ */
 function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
   if (event.kind === 'unwatched') return event.lapse?.expiry;
   if (event.kind !== 'dropped' || event.rival) return undefined;
@@ -328,7 +344,10 @@ export function makeTracing(
   });
 }
 
-/** Each selected key contains the longest literal part of one of the patterns. */
+/**
+ * Returns a function that gives the longest literal part of each key pattern. Every lock key contains one of those
+ * parts, so they serve as a quick filter for the stream.
+ */
 function longestParts(patternsNow: TracingContext['patterns']): () => readonly string[] {
   let patterns: readonly KeyPattern[] | undefined;
   let parts: readonly string[] = [];

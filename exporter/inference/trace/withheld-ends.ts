@@ -3,7 +3,7 @@ import type { KeyHolders } from './seeding.js';
 
 export interface WithheldEndsOptions {
   readonly pass: (event: Conclusion) => void;
-  /** Asks for a reading within the stream. */
+  /** Asks for the key's current holders to be read. The result arrives through `reached`. */
   readonly read: (key: string) => void;
   readonly reinstate: (hold: KnownHold) => void;
   /** Whether keys can move to another master. */
@@ -15,15 +15,19 @@ export interface WithheldEndsOptions {
 type HoldEvent = Conclusion & { readonly hold: TracedHold };
 
 /**
- * Withholds these conclusions from absent commands until the key was read:
+ * Holds back two kinds of events until a read of the key has verified them, because the tracer infers them only from
+ * commands that are absent from the MONITOR stream:
  *
- * - A lock `vanished` within its lease, because a script of its holder wrote nothing. MONITOR also leaves out a write
- *   that Redis refuses, as with `min-replicas-to-write`, and the holder then still has the lock.
- * - In a cluster, a lock expired or its holder was `silent`. The slot may have moved, and the holder with it.
+ * - A lock `vanished` before its expiry, inferred from a script of its holder that wrote nothing. But MONITOR also
+ *   leaves out a write that Redis refuses, as with `min-replicas-to-write`, and the holder then still has the lock.
+ * - In a cluster, a lock expired, or its holder sent no release afterwards (`silent`). But the slot may have moved, so
+ *   that the holder's commands go to another master.
  */
 export class WithheldEnds {
   readonly #options: WithheldEndsOptions;
-  /** By key, then by owner. The first event is the one in doubt. */
+  /**
+   * The withheld events by key, then by owner. The first of each list needs verifying, and the others wait behind it.
+   */
   readonly #withheld = new Map<string, Map<string, HoldEvent[]>>();
 
   constructor(options: WithheldEndsOptions) {
@@ -35,7 +39,10 @@ export class WithheldEnds {
     if (!('hold' in event && this.#withhold(event))) this.#options.pass(event);
   }
 
-  /** The stream has reached a reading of the key. @param reading undefined if it has failed */
+  /**
+   * Passes on or discards the withheld events of a key, once the stream has reached the time at which it was read.
+   * @param reading undefined if the read has failed
+   */
   reached(key: string, reading: KeyHolders | undefined): void {
     const { pass, reinstate, onMoved } = this.#options;
     const ofKey = this.#withheld.get(key);
@@ -47,7 +54,8 @@ export class WithheldEnds {
       const lapse = first.kind === 'silent' ? first.lapse : undefined;
       const last = { kind: 'unfollowed', atUs: first.atUs, hold: first.hold, lapse } as const;
       if (!hasVanished(first)) {
-        // This server has run the late command, so it still had the slot then.
+        // The events are valid if the slot has not moved. They are also valid after `lost`, because this server ran the
+        // holder's late command, and so still had the slot then.
         if (!reading?.isElsewhere || events.some(({ kind }) => kind === 'lost')) events.forEach(pass);
         else onMoved(last);
       } else if (held) reinstate(held);
@@ -57,7 +65,7 @@ export class WithheldEnds {
     }
   }
 
-  /** The stream has ended, so no reading will come. */
+  /** Treats all outstanding reads as failed. Call it when the stream has ended. */
   end(): void {
     for (const key of [...this.#withheld.keys()]) this.reached(key, undefined);
   }
@@ -72,7 +80,8 @@ export class WithheldEnds {
       return true;
     }
     ofKey?.delete(owner);
-    // A renewal or release that succeeds disproves the loss. A new grant shows that the lock was free.
+    // A successful renewal or release shows that the lock was still held, so the withheld events are discarded. They
+    // are passed on after a new grant, which shows that the lock was free, or if they begin with `silent`.
     if (event.kind === 'granted' || withheld?.[0]?.kind === 'silent') withheld?.forEach(pass);
     const isByTime = event.kind === 'silent' || (event.kind === 'lapsed' && event.lapse.by === 'expired');
     if (!hasVanished(event) && !(isByTime && isCluster())) return false;

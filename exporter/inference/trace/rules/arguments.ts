@@ -2,16 +2,17 @@ import { digestOf, isRandom, MAX_TOKEN_BYTES, packedTokensOf } from './tokens.js
 
 const NUMBER = /^\d+(?:\.\d+)?$/;
 const TOKEN_GOES_ON = /[\w:]/;
-/** No byte has this code, so no token reaches from one argument into the next. */
+/** Joins the arguments for a search. No byte has this code, so a match can never span two arguments. */
 const SEPARATOR = '\u0100';
-/** An index of packed tokens costs about as much as this many searches without one. */
+/** An index is built only after this many plain searches, because building it costs about as much as they do. */
 const SEARCHES_BEFORE_INDEX = 64;
 /** No further index is built beyond this many entries in all. */
 const MAX_INDEXED = 250_000;
 
 /**
- * Searches the arguments of one command. The rules ask once for each key of a script, so every answer comes from an
- * index that is built on first use. Otherwise a script with many keys would cost quadratic time.
+ * Searches the arguments of one command for lock tokens. A token is either a whole argument, or packed: embedded in a
+ * longer argument. A search runs once for each key of a script, so it uses indexes that are built on first use.
+ * Otherwise a script with many keys would cost quadratic time.
  */
 export class Arguments {
   readonly #all: readonly string[];
@@ -25,7 +26,7 @@ export class Arguments {
     this.#all = all;
   }
 
-  /** The different arguments that may be random tokens. */
+  /** The arguments that look like random tokens, without duplicates. */
   get random(): readonly string[] {
     this.#random ??= [...new Set(this.#all)].filter(isRandom);
     return this.#random;
@@ -37,7 +38,7 @@ export class Arguments {
     return this.#lastNumberAt;
   }
 
-  /** Index of the first such argument, or -1. */
+  /** Returns the index of the first argument that equals this text, or -1. */
   indexOf(argument: string): number {
     if (this.#all.length === 1) return this.#all.indexOf(argument);
     this.#indexes ??= new Map(this.#all.map((one, at) => [one, at] as const).reverse());

@@ -1,3 +1,7 @@
+// Reconstructs calls from the output of MONITOR (the stream). A call is one request of the application for a lock, and
+// consists of one or more attempts, such as SET NX. Redis never sees a caller give up, so that is inferred from
+// silence. A caller is listening if it waits for a message, by SUBSCRIBE or BLPOP, instead of polling.
+
 import { REPORTING_MARK } from '../../../../contract/token-mark.js';
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
@@ -22,7 +26,10 @@ import {
 } from './state.js';
 import { BARE_UUID, isRandom } from './tokens.js';
 
-/** A call has failed after this much silence. Before its first retry, the caller's pace is not known. */
+/**
+ * A call counts as failed after this time without an attempt. The time depends on the caller's retry interval, between
+ * `least` and `most`. `beforeRetry` applies while that interval is not known yet.
+ */
 const QUIET_US = {
   least: 1_500_000,
   beforeRetry: 5_000_000,
@@ -30,12 +37,18 @@ const QUIET_US = {
   listening: 600_000_000,
 } as const;
 const GAPS_UNTIL_FAILED = 3;
-/** This many attempts of one connection, each with a new token, look like retries. */
+/**
+ * This many attempts on one connection, less than `gapUs` apart, may be retries of one call although their tokens
+ * differ.
+ */
 const SUSPECT_RUN = { attempts: 4, gapUs: 1_000_000 } as const;
 const NO_JITTER = { gaps: 4, share: 0.03, leastUs: 5000 } as const;
-/** A caller that sleeps until the end of a lease asks again within this time of it. */
+/** A caller that sleeps until the holder's lease ends makes its next attempt within this time of that end. */
 const WAKE_US = 1_000_000;
-/** `calls_unknown` is repeated at most this often, so that a store keeps ignoring the calls on other masters. */
+/**
+ * `calls_unknown` is emitted at most this often. It is repeated so that the exporter keeps ignoring the resource's
+ * calls, also those seen on other masters.
+ */
 const REPEAT_US = 60_000_000;
 const MAX_SLEEPERS_EACH = 32;
 const MAX_CALLS_EACH = 1000;
@@ -49,13 +62,13 @@ export interface Attempt extends Sighting {
 
 type Caller = Pick<OpenCall, 'library' | 'token'>;
 
-/** Joins refused attempts to calls, and finds out where that is impossible. */
+/** Groups attempts into calls, and detects the resources for which that is impossible. */
 export class Calls {
-  /** Of the tokens that have made no attempt since. */
+  /** Recent releases by token. A token is removed when it makes a new attempt. */
   readonly releases = new RecentReleases();
   readonly #groups: KeyGroups;
   readonly #options: TracerOptions;
-  /** The process behind each subscribed connection, as the start of its tokens. */
+  /** The process behind each subscribed connection, identified by the part of its tokens before the first colon. */
   readonly #processes = new BoundedMap<string, string>(MAX_CONNECTIONS);
   /** Connections that have recently tried to take a lock. */
   readonly #takers = new BoundedMap<string, true>(MAX_CONNECTIONS);
@@ -94,7 +107,9 @@ export class Calls {
     this.#options.onRefused?.({ ...keyOf(lock, call.library), isMarked }, atUs);
   }
 
-  /** Puts a call among the open ones, also one whose grant turned out to be wrong. */
+  /**
+   * Adds a call to the lock's open calls. Also used for a call that seemed to be granted, but was refused after all.
+   */
   reopen(lock: Lock, call: OpenCall): void {
     lock.calls ??= new Map();
     const id = callerOf(call);
@@ -102,7 +117,7 @@ export class Calls {
     else if (!lock.group.withheld) this.#options.onEvicted?.();
   }
 
-  /** Ends the call that this attempt belongs to. Undefined if it was the first attempt. */
+  /** Ends and returns the call that this granted attempt belongs to. Undefined if no refused attempt came before. */
   succeed(lock: Lock, attempt: Attempt): OpenCall | undefined {
     const call = this.#take(lock, attempt);
     lock.wakeUs?.delete(attempt.token);
@@ -116,7 +131,10 @@ export class Calls {
     return call;
   }
 
-  /** The call of a grant; undefined where calls are not known. */
+  /**
+   * Returns the wait time and the refusals that led to a grant; undefined if the resource's calls cannot be
+   * reconstructed.
+   */
   ofGrant(lock: Lock, { call, library, token = '' }: InferredHold, grantedUs: number): Call | undefined {
     if (library?.trace?.hidesCalls) this.#giveUp(lock, { library, token }, grantedUs);
     if (call) this.#judge(lock, call, call.refusedAttempts + 1);
@@ -145,7 +163,10 @@ export class Calls {
       this.#giveUp(lock, newest, atUs);
   }
 
-  /** A process leaves a channel when its last waiter has the lock or has given up. */
+  /**
+   * Fails the open calls of the waiter or process that unsubscribes. A process leaves a channel only when its last
+   * waiter has the lock or has given up.
+   */
   unsubscribe(lock: Lock, channel: string, { client, atUs }: Sighting): void {
     lock.listeners?.delete(client);
     const calls = [...(lock.calls?.values() ?? [])];
@@ -159,7 +180,7 @@ export class Calls {
     }
   }
 
-  /** The last refused caller blocks on a list until the lock is released. */
+  /** Handles a BLPOP that waits for the release of the lock. It is attributed to the caller that was refused last. */
   block({ refusal }: Lock, atUs: number, timeoutS: number): void {
     if (refusal === undefined) return;
     refusal.call.isListening = true;
@@ -194,9 +215,10 @@ export class Calls {
     const byClient = calls.get(client);
     const call = calls.get(token) ?? calls.get('') ?? (byClient && !isRandom(token) ? byClient : undefined);
     if (call === undefined) return undefined;
-    // A spin lock retries quickly, and a waiter whose process subscribed before the stream retries at once.
+    // Longest gap at which an attempt without a subscription still counts as a retry. A spin lock retries quickly.
+    // Where releases are published, a waiter whose process subscribed before the stream began retries at once.
     const retryUs = group.announcesReleases ? REACTION_US : FOLLOW_UP_US;
-    // Where waiters subscribe, a caller that has not subscribed does not wait.
+    // If waiters of this lock normally subscribe, a refused caller that did not has given up, and this is a new call.
     const wouldSubscribe = group.hasChannel || (canSubscribe(call) && atUs - call.lastUs > retryUs);
     const isOver = call.endsUs < atUs || (wouldSubscribe && !call.isListening && !listeners?.size);
     if (isOver) this.#fail(lock, call, call.lastUs);
@@ -227,14 +249,18 @@ export class Calls {
     };
   }
 
-  /** Notes a token that begins a call after an earlier one of its own has ended. */
+  /**
+   * Learns from a token that begins a new call after its earlier call or hold has ended: tokens may be reused or
+   * shared.
+   */
   #noteReturn(lock: Lock, { token, client, atUs }: Attempt): void {
     const { group } = lock;
     const ended = group.endedTokens.get(token);
     if (ended === undefined) return;
     if (hostOf(ended.client) !== hostOf(client)) group.sharedToken = copyOf(token);
     if (ended.call === undefined) learn(group, 'reusesTokens', true, atUs);
-    // These may be the retries of one slow call. A call that had quick retries before was only paused.
+    // The token had a single refused attempt, so this may be a slow retry and no new call: stop reporting calls. That
+    // is not done if the earlier call had quick retries, because its caller was then only paused.
     else if (
       ended.call.refusedAttempts === 1 &&
       ended.call.isRandom &&
@@ -245,7 +271,10 @@ export class Calls {
       this.#giveUp(lock, ended.call, atUs);
   }
 
-  /** Recognises a caller that has subscribed before the stream began: it asks again just when the lease would have ended. */
+  /**
+   * Detects a listening caller whose SUBSCRIBE came before the stream began. Such a caller retries just when the lease
+   * that it was waiting for would have ended.
+   */
   #noteWake(lock: Lock, call: OpenCall): void {
     const { token, lastUs } = call;
     const hasWoken = Math.abs(lastUs - (lock.wakeUs?.get(token) ?? Infinity)) < WAKE_US;
@@ -264,7 +293,7 @@ export class Calls {
     call.evenGaps = isEven ? call.evenGaps + 1 : Math.min(0, call.evenGaps);
     call.lastGapUs = gapUs;
     if (call.evenGaps !== NO_JITTER.gaps - 1 || call.isListening || this.isMarked(call.token)) return;
-    // Once for each call.
+    // Report the missing jitter only once for each call.
     call.evenGaps = -Infinity;
     const detail = `every ${Number((gapUs / US_PER_MS).toPrecision(2))} ms`;
     const { client, library } = call;
@@ -303,7 +332,10 @@ export class Calls {
     });
   }
 
-  /** Attempts make up a call only if a token lasts for exactly one call, or if a channel shows where a call ends. */
+  /**
+   * Stops reporting the resource's calls if this call may be grouped wrongly. Grouping is reliable only if each call
+   * has exactly one token of its own, or if subscriptions show where a call ends.
+   */
   #judge(lock: Lock, call: OpenCall, attempts: number): void {
     const { group } = lock;
     if (group.hasChannel || call.library?.trace?.triesOnce) return;
@@ -319,7 +351,10 @@ export class Calls {
     this.#reportUnknown(lock, caller, atUs);
   }
 
-  /** Returns whether a call that has ended may be reported. Each call ages the evidence that calls are unknown. */
+  /**
+   * Returns whether a finished call may be reported, which it may not while `unknownCalls` is set. Each suppressed call
+   * counts towards the expiry of `unknownCalls`.
+   */
   #admit(lock: Lock, caller: Caller, atUs: number): boolean {
     const { group } = lock;
     if (group.unknownCalls && isOutdated(group.unknownCalls, atUs)) group.unknownCalls = undefined;
@@ -341,14 +376,17 @@ function canSubscribe({ library, ownerInfo }: OpenCall): boolean {
   return library?.channelsOf !== undefined && ownerInfo?.thread !== undefined;
 }
 
-/** Whether its library is known to retry with the same token. A bare UUID does not identify a library. */
+/** Whether the caller's library is known to retry with the same token. A bare UUID does not identify a library. */
 function keepsToken({ library, token, isRandom }: OpenCall): boolean {
   if (!isRandom || BARE_UUID.test(token) || library?.readsAnything) return false;
   const known = library ?? LIBRARIES.find(({ discover }) => discover?.ownToken?.test(token));
   return known?.traced?.failedCalls === 'yes' && !known.trace?.hasTokenPerAttempt;
 }
 
-/** Where refused callers release too, one that has not done so yet may do it at any later time. */
+/**
+ * Records a failed call on the holds of the same connection, if refused callers of this resource also send a release.
+ * That release may come at any later time, and must not be mistaken for the holder's.
+ */
 function expectCleanUp({ group, live, lapsed }: Lock, call: OpenCall): void {
   if (!group.cleansUp) return;
   for (const hold of [...live, ...lapsed])
@@ -356,7 +394,10 @@ function expectCleanUp({ group, live, lapsed }: Lock, call: OpenCall): void {
       hold.failedCalls = [...(hold.failedCalls ?? []), call].filter(owesCleanUp).slice(0, MAX_SLEEPERS_EACH);
 }
 
-/** A killed process does not unsubscribe. If the lock stayed free before this grant, nobody was listening. */
+/**
+ * Clears the subscribers of a lock that stayed free for a while before this grant, because a live subscriber would have
+ * taken it. They are left over from killed processes, which do not unsubscribe.
+ */
 function forgetDeadListeners(
   { listeners, isKnown, live, lapsed, seenUs = Infinity }: Lock,
   grantedUs: number,

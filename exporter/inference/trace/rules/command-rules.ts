@@ -1,3 +1,10 @@
+// Rules for plain commands, which are those outside scripts. The output of MONITOR (the stream) has no replies, so each
+// result is inferred from our copy of the lock's state. Terms:
+// - hold: one ownership of a lock. It is live until it is released or lapses, which is any other end, such as an
+//   expiry.
+// - late holder: a holder that sends a command after its hold has lapsed.
+// - excerpt: a saved MONITOR log whose beginning is missing, and which may have been filtered.
+
 import { US_PER_MS } from '../../../model/basics.js';
 import { copyOf } from '../../../model/cached.js';
 import type { Mistake } from '../events.js';
@@ -40,11 +47,14 @@ import {
 import { digestOf, isRandom } from './tokens.js';
 import { applyUnmatched, emitUnmatched } from './unmatched-releases.js';
 
-/** Commands that are closer together were sent in one transaction, whose MULTI a filter may have removed. */
+/** Commands at most this far apart count as one transaction, even if a filtered log lacks their MULTI. */
 const ATOMIC_US = 30;
 /** On a busy host, the commands of one transaction are now and then this far apart. */
 const SLOW_ATOMIC_US = 2000;
-/** Cuts explain only a few deletes without a GET. More come from a pool of connections. */
+/**
+ * Up to this many deletes without a GET are excused, because the excerpt may have cut the GET off. If there are more,
+ * they are taken for plain deletes that come through a connection pool.
+ */
 const MAX_DOUBTED_DELETES = 4;
 const COUNT = /^\d{1,3}$/;
 
@@ -84,7 +94,7 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
       setExpiry(step, operation.leaseMs);
       return;
     case 'delete':
-      // One-time tokens are consumed like this.
+      // GETDEL is the usual way to consume a one-time token, so it suggests that these keys are data and not locks.
       lock.group.holdsData ||= operation.name === 'getdel';
       deleteKey(step, 'command');
       return;
@@ -131,25 +141,30 @@ function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' |
   else grant(step, { token, leaseMs, isConditional: isGuarded });
 }
 
-/** The hold that a write under WATCH continues: that of its connection, or a placeholder that any caller may complete. */
+/**
+ * Returns the live hold whose value this write only updates, after a GET under WATCH or in a transaction. That is the
+ * hold of the same connection, or a placeholder: a new key without an expiry or a random token, which any caller may
+ * complete.
+ */
 function rewrittenBy({ lock, client, atUs, isInTransaction }: CommandStep): InferredHold | undefined {
   const { holder, isWatched } = lock.reads?.findLast((read) => read.client === client) ?? {};
   if (holder === undefined || holder !== lock.live[0] || !(isWatched || isInTransaction)) return undefined;
   const isOwn = holder.client === client && !lock.group.swapsConnections;
-  // If holders release by their token, the old token will show whether its holder has lost the lock.
+  // If holders release by token, treat the write as a new hold. A later command with the old token then shows whether
+  // the old holder has lost the lock.
   if (holder.isRandom) return isOwn && lock.group.releasesBy !== 'token' ? holder : undefined;
   const isPlaceholder = holder.leaseMs === undefined && atUs - (holder.grantedUs ?? 0) < SET_UP_US;
   return isOwn || isPlaceholder ? holder : undefined;
 }
 
-/** The value counts the holders, and is changed in a transaction. */
+/** Applies a write to a semaphore whose value is the number of its holders, and is changed in a transaction. */
 function setCount(step: Step, count: number, leaseMs: number | undefined): void {
   const { lock, holds, client, atUs } = step;
   const own = lock.live.findLast((hold) => hold.client === client) ?? lock.live[0];
   learn(lock.group, 'isCounter', true, atUs);
   learn(lock.group, 'releasesBy', 'get', atUs);
   if (follows(lock.refusal, step) && count > lock.live.length) {
-    // Its SET NX only found that the counter exists.
+    // Undo the refusal of the caller's SET NX, which failed only because the counter already existed.
     lock.refusal.call.refusedAttempts -= 1;
     lock.refusal = undefined;
     grant(step, { token: '1', leaseMs, isShared: count > 1 });
@@ -173,7 +188,7 @@ function rewrite(step: Step, operation: OperationOf<'take' | 'write' | 'rewrite'
   }
 }
 
-/** DELEX, DELIFEQ, HDEL, ZREM and SET IFEQ act only for the holder of the token. */
+/** Applies a command that takes effect only if the lock has the given token: DELEX, DELIFEQ, HDEL, ZREM or SET IFEQ. */
 function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
   const { lock, holds } = step;
   const hold = named(lock.live, operation.token);
@@ -222,7 +237,10 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
     );
 }
 
-/** SETNX and its EXPIRE, without a MULTI around them. An excerpt may lack the MULTI, so one quick pair proves nothing. */
+/**
+ * Reports SETNX and EXPIRE without a MULTI around them as the mistake `separate_expire`. An excerpt may only lack the
+ * MULTI line, so there the first pair is excused if its commands are close together.
+ */
 function judgePair(step: Step, holder: InferredHold, gapUs: number): void {
   const { lock, holds } = step;
   const { group } = lock;
@@ -233,7 +251,10 @@ function judgePair(step: Step, holder: InferredHold, gapUs: number): void {
   group.hasSlowPair = true;
 }
 
-/** A guessed SETNX that no EXPIRE followed was refused, and the one that this EXPIRE follows was granted. */
+/**
+ * Corrects a wrong guess when an EXPIRE arrives. An earlier SETNX that we took for granted got no EXPIRE, so it was
+ * refused. The SETNX just before this EXPIRE, which we took for refused, got the lock.
+ */
 function correctSetNx(step: Step): void {
   const { lock, holds, atUs } = step;
   const {
@@ -247,12 +268,16 @@ function correctSetNx(step: Step): void {
   grant({ ...step, atUs: refusal.atUs }, { token: refusal.call.token, basis: 'guessed' });
 }
 
-/** A delete without a token. Only the connection tells whose it is. */
+/**
+ * Applies a delete without a token. Only its connection indicates whether it is the holder's release, a late holder's
+ * release, or somebody else's delete.
+ */
 export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const { lock, holds, client } = step;
   const { group, watch } = lock;
   const [holder] = lock.live;
-  // Where the grant is in doubt, so is the refusal.
+  // If the supposed holder may not have got the lock, the caller that we took for refused may have. Forget that
+  // refusal.
   if (holder && mayBeRefused(holder)) lock.refusal = undefined;
   const command = bareCommandOf(step, 'del');
   const isGuarded = followsRead(step, holder);
@@ -262,7 +287,8 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   const isRoutine = (group.doubtedDeletes ?? 0) > MAX_DOUBTED_DELETES && group.releasesBy !== 'get';
   const unsafe = isGuarded || group.releasesBy === 'get' ? 'get_then_del' : 'plain_del';
   const mistake = isSafe || (mayLackGuard && !isRoutine) ? undefined : unsafe;
-  // On a shared connection, a refusal shortly before is usually that of another thread.
+  // Decide whether a refused caller sent this delete. On a shared connection the delete must follow the refusal at
+  // once, because an older refusal usually belongs to another thread.
   const wasRefused =
     holder?.client === client || group.swapsConnections
       ? isAfterRefusal(lock, step)
@@ -274,7 +300,8 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     loseSight(step, [...lock.lapsed, ...lock.live], 'shared_address', 'del');
     return;
   }
-  // If this is a refused caller's, the release of the live holder will look like that of a late one.
+  // If a refused caller sent this delete, the live holder's release is still to come, and would be mistaken for a late
+  // holder's. So mark the lapsed holds of this connection as ambiguous.
   if (!isGuarded && mayBeOfRefused(group, command))
     for (const hold of lock.lapsed) hold.isAmbiguous ||= hold.client === client;
   const isOfHolder = isGuarded || (holder?.client === client && !(wasRefused && holder.isRandom));
@@ -290,7 +317,8 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
     releaseByDelete(step, holder, mistake);
     return;
   }
-  // The holder may be a caller that our copy has refused, or one whose GET came before the excerpt.
+  // The delete may still be a normal release: our copy may have wrongly refused its sender, or the sender's GET may
+  // have come before the excerpt began.
   const late = wasRefused ? undefined : lateHolderOf(step);
   if (holder && !late && (mayBeRefused(holder) || mayLackGuard) && mayReleaseByDelete(lock, holder)) {
     releaseByDelete(step, holder, group.releasesBy === 'get' ? undefined : mistake);
@@ -308,7 +336,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
       releaseByDelete(step, hold, mistake);
       continue;
     }
-    // This may be its own release through a pool.
+    // The holder itself may have sent this delete, on another connection of its pool.
     if (takeRead(lock, step, hold) || (mayBeRelease && command.isFromTaker)) hold.isAmbiguous = true;
     holds.lapse(lock, hold, 'deleted', step.atUs);
     hold.isDeletedByScript = source === 'script';
@@ -317,7 +345,10 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   }
 }
 
-/** Whether a GET has prepared this delete. Spring sends the GET of a transaction on the connection of the grant. */
+/**
+ * Whether a GET checked the value before this delete. The GET may also be on the connection that acquired the lock,
+ * because Spring sends the GET of a transaction there.
+ */
 function followsRead({ lock, client }: Step, holder: InferredHold | undefined): boolean {
   const { group, get, reads = [] } = lock;
   if (isUsual(group, 'read')) return reads.some((read) => read.client === client || read.holder === holder);
@@ -343,7 +374,7 @@ function isUnusual(
   return !isFromTaker && holder.client !== undefined && keepsConnections(group);
 }
 
-/** A DEL that belongs to no hold. */
+/** Handles a DEL that no holder explains: learns from it, and reports it if it looks like an unlock of a free lock. */
 function applySurplus(step: Step, command: BareCommand): void {
   const { group, live, lapsed } = step.lock;
   if (lapsed.some(({ client }) => client === undefined)) return;
@@ -374,7 +405,10 @@ function isDeletedByLibrary({ key }: Lock, { library }: InferredHold): boolean {
   return library?.trace?.releasesByDelete ?? library?.trace?.deletedKeys?.test(key) ?? false;
 }
 
-/** With a pool of connections, a delete that finds no holder comes from the last one that lapsed. */
+/**
+ * Returns the lapsed hold whose holder probably sent this delete, preferably one of the same connection. Otherwise, if
+ * the lock is free, it is the hold that lapsed last, because a pool may use any connection.
+ */
 function lateHolderOf({ lock, calls, client }: Step): InferredHold | undefined {
   const { group, live, lapsed } = lock;
   if (live.length > 0 && group.swapsConnections) return undefined;
@@ -383,7 +417,8 @@ function lateHolderOf({ lock, calls, client }: Step): InferredHold | undefined {
     (hold) => mayReleaseByDelete(lock, hold) && !mayHideSuccessor(hold) && wasGranted(lock, hold, client),
   );
   const awaited = waiting.filter(({ deletedBy, isSilent }) => deletedBy === undefined && !isSilent);
-  // A deleter that has taken a lock since was only a new connection of a pool.
+  // Holds whose key was deleted, or whose wait is over, can match too. Leave out a hold whose deleting connection has
+  // tried to take a lock since, because that was only the holder on a new connection of its pool.
   const others = isBound ? waiting.filter(({ deletedBy = '' }) => !calls.isTaker(deletedBy)) : [];
   return (
     [...awaited, ...others].find((hold) => hold.client === client) ??
@@ -403,7 +438,7 @@ function read(step: Step, { name, token }: OperationOf<'read'>): void {
     if (late) comeBackUnseen(step, late, 'check');
   } else if (name === 'get') {
     lock.get = undefined;
-    // The holder's DEL may be cut off.
+    // Ignore this GET, because the saved log may lack the DEL that the holder sent after it.
     if (step.isPartial && lock.live.length > 0) return;
     lock.get = { client: copyOf(client), atUs, isWatched: follows(lock.watch, step) };
     addRead(step);

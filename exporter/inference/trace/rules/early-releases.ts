@@ -8,13 +8,17 @@ import type { Step } from './step.js';
 /** Within this time, a second release is only a repeat, and a renewal may have been in flight. */
 const REPEAT_US = 1_000_000;
 
-/** Applies a release or renewal whose token no hold has. Returns whether that token has recently released this lock. */
+/**
+ * Handles a release or renewal whose token belongs to no tracked holder, and may emit `early_release`. Returns whether
+ * that token has recently released this lock.
+ */
 export function applyAfterRelease(step: Step, token: string, by: 'release' | 'renew'): boolean {
   const { lock, calls, groups, atUs } = step;
   const { group } = lock;
   const release = calls.releases.get(token);
   if (release?.hold.key !== lock.key || release.hold.db !== lock.db) return false;
-  // A process with one token for all its holds may try it at any time, as at its shutdown. A few releases show that.
+  // A process that uses one token for all its locks may send it at any time, as at shutdown, which proves nothing. So
+  // wait until a few releases were seen, which would have revealed reused tokens.
   const isTokenUnique = isUsual(group, 'script') && !group.reusesTokens;
   const next = lock.live.find(({ isShared, grantedUs = 0 }) => !isShared && grantedUs >= release.atUs);
   if (!isTokenUnique || next === undefined || atUs - release.atUs <= REPEAT_US) return true;

@@ -1,3 +1,11 @@
+// Tracks holds in our copy of each lock's state. The copy is inferred from the output of MONITOR (the stream), which
+// has no replies, so the result of a SET NX can be a guess. Terms:
+// - hold: one ownership of a lock. It is live until it is released or lapses, which is any other end, such as an
+//   expiry.
+// - silent hold: a lapsed hold whose last event was emitted. It is kept in case its holder still sends a command.
+// - sampled hold: a hold that is known from reading the key, because its grant came before the stream.
+// - excerpt: a saved MONITOR log whose beginning is missing.
+
 import { hasMinimumHold } from '../../../../contract/token-mark.js';
 import { LIBRARIES } from '../../../libraries/all.js';
 import { US_PER_MS } from '../../../model/basics.js';
@@ -29,15 +37,21 @@ import { digestOf, isRandom } from './tokens.js';
 
 const MAX_LIVE_EACH = 1000;
 const MAX_LAPSED_EACH = 32;
-/** Far below the size of the table, so that holds which have had their last event evict no others. */
+/** Limit on silent holds. It is far below the capacity of the lock table, so that they do not evict active holds. */
 const MAX_SILENT = 10_000;
 /** A guessed grant is reported after this time, unless a retry of its caller has disproved it. */
 const GUESS_US = 5_000_000;
-/** Time for a second command to set the expiry of a new lock. */
+/** A lock that was created without an expiry gets this long for a second command, such as EXPIRE, to set one. */
 export const SET_UP_US = 1_000_000;
-/** Time for an excerpt to show that a `SET … NX` without an expiry was refused, or is usually followed by EXPIRE. */
+/**
+ * Replaces `SET_UP_US` for an uncertain `SET … NX` in an excerpt. The longer time lets the log show that the command
+ * was refused, or that an EXPIRE usually follows it.
+ */
 const DOUBTED_SET_UP_US = 30_000_000;
-/** Longest wait for a holder whose key another connection has deleted, before that counts as its release. */
+/**
+ * After another connection has deleted a lock, its holder gets at most this long to send a command. If it sends none,
+ * the delete counts as its release.
+ */
 const DELETED_US = 30_000_000;
 
 const TIMESTAMP = /^\d{10,}/;
@@ -51,7 +65,7 @@ export interface NewHold
   extends Attempt,
     Identity,
     Pick<InferredHold, 'type' | 'basis' | 'isShared' | 'isConditional'> {
-  /** The grant is reported only after a while. */
+  /** The attempt may have been refused, so its `granted` event is delayed. */
   readonly isInDoubt: boolean;
 }
 
@@ -60,9 +74,9 @@ export class InferredHolds {
   readonly #groups: KeyGroups;
   readonly #calls: Calls;
   readonly #options: TracerOptions;
-  /** The oldest first. */
+  /** The silent holds with their locks, oldest first. */
   readonly #silent = new Map<InferredHold, Lock>();
-  /** Some holders read their lock before they release it, so all reads of locks matter. */
+  /** Set once any holder was seen to GET its lock before releasing it. From then on, every GET of a lock is tracked. */
   followsReads = false;
 
   constructor(groups: KeyGroups, calls: Calls, options: TracerOptions) {
@@ -117,7 +131,9 @@ export class InferredHolds {
     return hold;
   }
 
-  /** The token tries to acquire again, so its later commands no longer refer to its lapsed hold. */
+  /**
+   * Drops the lapsed holds of a token that tries to acquire again, because its later commands refer to the new attempt.
+   */
   supersede(lock: Lock, token: string, atUs: number): void {
     for (const old of lock.lapsed) if (old.token === token && old.isRandom) this.drop(lock, old, atUs);
   }
@@ -139,7 +155,10 @@ export class InferredHolds {
       this.blame(lock, hold, 'constant_token', { client, atUs: grantedUs });
   }
 
-  /** A script has written for this hold, so it is live whatever our copy said. */
+  /**
+   * Marks a hold as certainly live, whatever our copy said, because a script has found its token and written to the
+   * key.
+   */
   confirm(lock: Lock, hold: InferredHold, atUs: number): void {
     if (hold.lapse) {
       this.forget(lock, hold);
@@ -159,7 +178,7 @@ export class InferredHolds {
     lock.isKnown = true;
   }
 
-  /** The SET NX of this hold was refused after all. */
+  /** Takes back a hold whose SET NX turns out to have been refused. */
   retract(lock: Lock, hold: InferredHold, atUs: number): void {
     const { token = '', client = '', grantedUs = atUs, leaseMs } = hold;
     lock.isKnown = false;
@@ -187,7 +206,8 @@ export class InferredHolds {
     noteUse(hold, atUs);
     takeRead(lock, now, hold);
     hold.renewals += 1;
-    // Sessions and caches are prolonged without a token too.
+    // A renewal is evidence that the key is a lock only if it has a token, or the key's name suggests a lock. Sessions
+    // and cache entries also get their expiry extended, without a token.
     if (by === 'token' || lock.group.nameSays === 'lock') this.#groups.noteUse(lock, hold, by, client);
     if (hold.client !== client) hold.client = copyOf(client);
     this.setLease(hold, leaseMs, atUs);
@@ -214,7 +234,7 @@ export class InferredHolds {
   }
 
   lapse(lock: Lock, hold: InferredHold, by: Lapse['by'], atUs: number): void {
-    // A sampled hold that is gone before its time was probably released before the stream.
+    // A sampled hold that is gone before its expiry was probably released before the stream began, so report no lapse.
     if (hold.basis === 'sampled' && by !== 'expired' && by !== 'deleted' && atUs < hold.expiresUs - EDGE_US) {
       this.drop(lock, hold, atUs);
       return;
@@ -227,14 +247,16 @@ export class InferredHolds {
     if (lock.lapsed.length > MAX_LAPSED_EACH) this.#evict(lock, lock.lapsed[0], atUs);
   }
 
-  /** The watch has read the hold, so its grant is no guess any more. */
+  /**
+   * Ends a hold whose key Redis has evicted. The exporter had read this holder from the key, so the grant is certain.
+   */
   evictedByRedis(lock: Lock, hold: InferredHold, atUs: number): void {
     hold.basis = 'written';
     this.lapse(lock, hold, 'evicted', atUs);
     this.#reportLapse(lock, hold);
   }
 
-  /** The holder of a lapsed hold has sent a command. */
+  /** Handles a command from the holder of a lapsed hold, and reports that the holder has lost the lock. */
   comeBack(
     lock: Lock,
     hold: InferredHold,
@@ -249,11 +271,12 @@ export class InferredHolds {
     by: Proof,
   ): void {
     const { lapse } = hold;
-    // A token with the id of a run is that of one process, also if it comes through several proxies.
+    // A token that was seen from several addresses identifies no holder. The exception is a token that contains the run
+    // id of a process, which may just be connecting through several proxies.
     const isShared = hold.token === lock.group.sharedToken && !hold.library?.hasRunId;
     const proof = hold.isRandom && !isShared ? by : 'connection';
     if (lapse === undefined || (hold.isSilent && proof !== 'token' && !isOnlySender)) return;
-    // A grant that is still in doubt counts too: if it was refused, then another had the lock.
+    // An uncertain grant also counts as the next holder. Even if that attempt was refused, somebody else had the lock.
     const doubted = lock.live.find(
       (other) => other.announceUs !== undefined && (other.grantedUs ?? 0) >= lapse.atUs,
     );
@@ -275,7 +298,8 @@ export class InferredHolds {
     };
     if (!hold.isLost) this.#emit(lock, hold, { ...comeback, kind: 'lost', by: lateCommand });
     hold.isLost = true;
-    // A former leader stands by with the same script, so its further calls are no renewals.
+    // Report only the first late renewal. A former leader keeps running the same script while it is on standby, and
+    // those runs are not renewals.
     if (lateCommand === 'renew' && !hold.hasFailedRenewal) {
       hold.hasFailedRenewal = true;
       this.#emit(lock, hold, { ...comeback, kind: 'late_renewal' });
@@ -322,14 +346,14 @@ export class InferredHolds {
     });
   }
 
-  /** Lets the leases end that Redis has ended by this time. */
+  /** Lapses the live holds that Redis has expired by `nowUs`. */
   expire(lock: Lock, nowUs: number): void {
     const startOfMs = Math.floor(nowUs / US_PER_MS) * US_PER_MS;
     for (const hold of lock.live)
       if (hold.expiresUs < startOfMs) this.lapse(lock, hold, 'expired', hold.expiresUs);
   }
 
-  /** Concludes what follows from time alone. Returns the time of the next conclusion. */
+  /** Applies the expiries, timeouts and delayed events that are due at `nowUs`. Returns when the next one is due. */
   advance(lock: Lock, nowUs: number): number {
     let nextUs = Infinity;
     const isDue = (atUs: number) => {
@@ -375,7 +399,10 @@ export class InferredHolds {
     });
   }
 
-  /** The delete counts as the release. Where it was no usual one, the holder can still prove that wrong. */
+  /**
+   * Counts an unusual delete as the release, because the holder has sent nothing since. If the holder could be
+   * recognised by its token or connection, the hold is kept as silent, so that a later command can still prove a loss.
+   */
   #endDoubt(lock: Lock, hold: InferredHold): void {
     const { client } = hold;
     this.#settleDeleted(lock, hold);
@@ -434,7 +461,8 @@ export class InferredHolds {
     const { deletedBy: client, lapse } = hold;
     if (client === undefined || lapse === undefined) return false;
     lock.group.releasesBy ??= 'del';
-    // Where holders release by their token, another's delete does not hide their losses.
+    // Do not report `plain_del` if holders release by token and another connection sent the delete. That mistake would
+    // mean that lost locks cannot be detected, but here they still can.
     const isOfHolder = client === hold.client || lock.group.releasesBy !== 'token';
     if (!hold.isDeletedByScript && isOfHolder)
       this.blame(lock, hold, 'plain_del', { client, atUs: lapse.atUs });
@@ -481,34 +509,41 @@ export function isUnproven({ basis }: InferredHold): boolean {
   return basis === 'guessed' || basis === 'inferred';
 }
 
-/** Whether another may have got the lock between the hold's sample and the stream. */
+/** Whether another caller may have got the lock unseen, after the hold was sampled and before the stream began. */
 export function mayHideSuccessor({ basis, isSampleCurrent }: InferredHold): boolean {
   return basis === 'sampled' && !isSampleCurrent;
 }
 
-/** Whether an excerpt leaves it open that the hold's SET NX was refused. */
+/** Whether the hold comes from an excerpt that does not show if its SET NX succeeded. */
 export function isGrantInDoubt({ basis, wasInDoubt = false }: InferredHold): boolean {
   return basis === 'guessed' && wasInDoubt;
 }
 
-/** A SET NX that was in doubt may have been refused, and a later one granted in its place. */
+/** Whether the hold's uncertain SET NX may have been refused, with a later attempt getting the lock instead. */
 export function mayBeRefused(hold: InferredHold): boolean {
   return isGrantInDoubt(hold) && hold.wasContended === true;
 }
 
-/** Whether a release by this connection can be that of the hold. A refused caller does not release after a whole lease. */
+/**
+ * Whether the hold can be taken as really granted, now that `client` sends a late release. An uncertain grant qualifies
+ * if the release comes on its own connection, which is not pooled and has not tried again. A refused caller would not
+ * release a whole lease later.
+ */
 export function wasGranted({ group }: Lock, hold: InferredHold, client: string): boolean {
   return !mayBeRefused(hold) || (hold.client === client && !hold.hasTriedAgain && !group.isPooled);
 }
 
-/** When a hold without a lease counts as a mistake. A refused SETNX has no EXPIRE either, so time alone proves nothing. */
+/**
+ * Returns when a hold without an expiry is reported as the mistake `no_expiry`. For an uncertain SETNX that is never,
+ * because a refused SETNX is not followed by EXPIRE either.
+ */
 function expiryDueUsOf(hold: InferredHold): number {
   const { grantedUs = 0, isBySetNx } = hold;
   if (!isGrantInDoubt(hold)) return grantedUs + SET_UP_US;
   return isBySetNx ? Infinity : grantedUs + DOUBTED_SET_UP_US;
 }
 
-/** Makes a new list, so that a loop over the old one may end holds. */
+/** Returns the list without this hold. It is a copy, so that holds can be removed during a loop over the original. */
 function without(holds: readonly InferredHold[], hold: InferredHold): InferredHold[] {
   return holds.filter((other) => other !== hold);
 }

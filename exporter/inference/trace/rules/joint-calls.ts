@@ -6,15 +6,15 @@ import type { Script } from './operations.js';
 
 const ACQUIRE = nameScript(BINDINGS.acquire.source).sha;
 const RELEASE = nameScript(BINDINGS.release.source).sha;
-/** The script of this version, and those of released clients, which take the same arguments. */
+/** SHAs of the batch script in this version and in earlier releases of the client. All take the same arguments. */
 const JOINT_SHAS: ReadonlySet<unknown> = new Set([
   JOINT_SCRIPT.sha,
   'a95a72dd4db21e70bf71dc63dcdfa9b92204bac0',
 ]);
 
 /**
- * Splits a command in which our lock client has joined several calls into the scripts that it would have sent one by
- * one. Undefined for any other script. `lua/joint-script.ts` describes the arguments.
+ * Splits a batched command of our lock client into the acquire and release scripts that it would have sent one by one.
+ * Undefined for any other script. `lua/joint-script.ts` describes the arguments.
  */
 export function splitJointCalls(command: ClientCommand, script: Script): ClientCommand[] | undefined {
   if (!JOINT_SHAS.has(script.id) || command.isPartial || command.inner.length === 0) return undefined;
@@ -40,7 +40,7 @@ export function splitJointCalls(command: ClientCommand, script: Script): ClientC
   return calls;
 }
 
-/** The commands on each key, divided by call. Every call begins with a GET of its lock. */
+/** Groups the commands that the script ran by key, and then by call. Every call begins with a GET of its lock. */
 function runsByKey({ inner }: ClientCommand) {
   const byKey = new Map<string | undefined, (typeof inner)[number][][]>();
   for (const one of inner) {

@@ -18,7 +18,10 @@ const MAX_GROUPS = 5000;
 const MAX_WITHHELD_EACH = 2000;
 const MAX_WITHHELD = 50_000;
 const MAX_KEY_BYTES = 1024;
-/** Without a token in its release, a key with a longer lease or value is more likely data. */
+/**
+ * A key that is deleted without a token is more likely data than a lock if its TTL is longer than this, or if its value
+ * does not match `PLAIN_VALUE`.
+ */
 const MAX_PLAIN_LEASE_MS = 3_600_000;
 const PLAIN_VALUE = /^(?![[{]|[a-zA-Z]:\d+:)[ -~]{1,100}$/;
 
@@ -34,7 +37,11 @@ const UNDER_DEFAULT_PREFIX = createLockClassifier({
   resources: [],
 });
 
-/** Decides which keys are locks, names them, and passes on their events. */
+/**
+ * Groups the keys that MONITOR shows, decides which groups are locks, and passes on their events. With a `selection` of
+ * lock keys, each resource is a group. Without one, keys are grouped by shape, which is the key with its ids replaced
+ * by `*`, and a group's events are withheld until its usage proves that its keys are locks.
+ */
 export class KeyGroups {
   readonly #options: TracerOptions;
   readonly #recognizer: KeyRecognizer;
@@ -52,7 +59,10 @@ export class KeyGroups {
     return this.#options.selection !== undefined;
   }
 
-  /** Undefined for a key that is not selected, or that only supports a lock. */
+  /**
+   * Returns the group of a key. Undefined if the key is not selected, or is a helper key such as a fencing token
+   * counter.
+   */
   of(db: number, key: string): KeyGroup | undefined {
     const { selection } = this.#options;
     if (key.length > MAX_KEY_BYTES || key.includes(FENCE_MARKER)) return undefined;
@@ -66,7 +76,10 @@ export class KeyGroups {
     return this.#proven.get(resource) ?? this.#keep(this.#proven, resource, newGroup(resource));
   }
 
-  /** Reads a holder as a sample would. Undefined if such content is not a lock. */
+  /**
+   * Derives the library and the holder from a written value, in the same way as when a key is read from Redis.
+   * Undefined if a key with this content is not a lock.
+   */
   identify(key: string, type: InferredHold['type'], token: string, value = '1'): Identity | undefined {
     const bytes = Buffer.from(token, 'latin1');
     const members = type === 'set' ? [bytes] : [bytes, Buffer.from(value, 'latin1')];
@@ -85,12 +98,15 @@ export class KeyGroups {
     }
   }
 
-  /** Notes a grant, which is proof enough if only a lock library writes such a key. */
+  /** Takes a grant as proof that the group's keys are locks, if only a lock library would write this key. */
   noteGrant({ group }: Lock, { library, isConditional }: InferredHold): void {
     if (library?.isDistinct || (library?.hasUniqueNames && isConditional)) this.#prove(group);
   }
 
-  /** Notes a release or renewal. Caches, sessions and one-time tokens are also added and then deleted or prolonged. */
+  /**
+   * Decides whether a release or renewal proves that the group's keys are locks. It needs further signs, because cache
+   * entries, sessions and one-time tokens are also added and then deleted or extended.
+   */
   noteUse({ group }: Lock, hold: InferredHold, by: 'token' | 'connection', client: string): void {
     if (group.withheld === undefined || !hold.isConditional) return;
     const isHeld = hold.client === client || hold.wasContended === true;
@@ -144,7 +160,10 @@ export class KeyGroups {
   }
 }
 
-/** The application's name for the lock with this key, where they differ. The key of that name is no lock. */
+/**
+ * Returns the application's name for a lock that its library stores under a different key; otherwise undefined. A Redis
+ * key that equals the returned name is not itself a lock.
+ */
 export function nameOf(key: string): string | undefined {
   for (const alias of ALIASES) {
     const name = alias(key);

@@ -8,17 +8,20 @@ import { type KeyOperations, type Operation, roleOfShape, type Script } from './
 import { digestOf, isRandom } from './tokens.js';
 
 const MAX_KEYS = 20_000;
-/** A refused attempt looks like a grant, so a key has the tokens of its holder and of its latest waiters. */
+/**
+ * Attempts that are kept for each key: the probable holder's and the latest others. MONITOR shows no replies, so any of
+ * them may be the one that got the lock.
+ */
 const MAX_ATTEMPTS = 4;
 const MAX_BYTES = 256;
-/** A holder that compares the value deletes the key within this time of reading it. */
+/** A GET or WATCH at most this long before a delete counts as the holder's check of its token. */
 const COMPARE_US = 1_000_000;
-/** A one-time code is also read and then deleted. */
+/** Matches values that look like one-time codes. Those are also read and then deleted, but are not locks. */
 const CODE = /^[A-Za-z0-9]{4,8}$/;
 
 /** A conditional write, which may have been refused. */
 interface Attempt {
-  /** Digest of the value, which may be a secret and no lock's token. */
+  /** Digest of the value. The value itself is not kept, because the key may hold a secret and not be a lock at all. */
   readonly owner: string;
   readonly bytes: number;
   readonly atUs: number;
@@ -36,7 +39,9 @@ interface OwnAttempt {
 interface Grant {
   readonly attempt: Attempt;
   readonly client: string;
-  /** Each caller may read a lock once. A key that is read more often is a cache entry. */
+  /**
+   * How many more reads are plausible for a lock: one for each attempt. A key that is read more often is a cache entry.
+   */
   readsLeft: number;
   readUs: number;
   isChanged: boolean;
@@ -44,26 +49,30 @@ interface Grant {
 }
 
 /**
- * Finds out from the stream which keys are locks, whatever selects them: those that are written only if they are
- * missing, and given back by a command that compares the token. Also reports those that are simply deleted.
+ * Discovers locks among all keys in the output of MONITOR, whether or not they are configured as locks. A key is proven
+ * to be a lock if it is written only when missing, and then released by a command that compares the token. Keys that
+ * are written like that and deleted without a token are reported too, through `uses.deleted`.
  */
 export class LockProofs {
   readonly #uses: KeyUses;
   readonly #needsNoProof: (key: string) => boolean;
   readonly #keys = new BoundedMap<string, { readonly attempts: Attempt[]; readonly grant: Grant }>(MAX_KEYS);
 
-  /** @param isSelected whether the rules follow a key already */
+  /** @param isSelected whether a key is already tracked as a lock */
   constructor(uses: KeyUses, isSelected: (key: string) => boolean) {
     this.#uses = uses;
     this.#needsNoProof = (key) => uses.isProven?.(key) === true && isSelected(key);
   }
 
-  /** A renewal or a release may be missed from now on. */
+  /** Forgets all attempts. Call it when MONITOR stops, because renewals and releases may be missed from then on. */
   interrupt(): void {
     this.#keys.clear();
   }
 
-  /** Returns the hold that this operation of a plain command proves to be a lock. */
+  /**
+   * Applies an operation of a command outside a script. Returns the hold if the operation proves that its key is a
+   * lock.
+   */
   applyCommand(operation: Operation, command: ClientCommand): ProvenHold | undefined {
     const { key, name } = operation;
     const { db, atUs } = command;
@@ -79,7 +88,7 @@ export class LockProofs {
     return undefined;
   }
 
-  /** Returns the hold that a script proves to be a lock by its operations on one key. */
+  /** Applies the operations of a script on one key. Returns the hold if they prove that the key is a lock. */
   applyScript(
     { db, key, operations }: KeyOperations,
     script: Script,
@@ -168,7 +177,7 @@ export class LockProofs {
   #delete({ key, name }: Operation, { atUs, client }: ClientCommand): void {
     const grant = this.#keys.get(key)?.grant;
     this.#keys.delete(key);
-    // GETDEL uses up a one-time token.
+    // Ignore keys that are used like data: changed, read often, or consumed by GETDEL as one-time tokens are.
     if (grant === undefined || grant.isChanged || grant.readsLeft < 0 || name === 'getdel') return;
     const { owner, leaseMs, expiresUs } = grant.attempt;
     if (leaseMs === undefined || atUs > expiresUs) return;
@@ -194,7 +203,8 @@ export class LockProofs {
     if (own === undefined) return undefined;
     this.#keys.delete(key);
     const { leaseMs, atUs: grantedUs, expiresUs } = own.attempt;
-    // A script also reads a counter before it deletes it, and any of its arguments may equal the count.
+    // A key with neither an expiry nor a random value may be a counter. Scripts also read and then delete counters, and
+    // an argument can equal the count by chance.
     if (leaseMs === undefined && !isRandom(own.token)) return undefined;
     const expiredUs = !wasHeld && atUs > expiresUs ? expiresUs : undefined;
     return { key: copyOf(key), token: copyOf(own.token), leaseMs, grantedUs, expiredUs };

@@ -1,9 +1,12 @@
 import type { KeyGroup, Lock } from './state.js';
 
 const SLOT_US = 100_000;
-/** Each lock is visited at least this often, which bounds the number of slots. */
+/** Each lock is visited at least this often, which bounds the number of time slots. */
 export const MAX_SLEEP_US = 10_000_000;
-/** Keys, holds and calls together. Keys that may not be locks have a limit of their own, so that they evict no lock. */
+/**
+ * Limit on the total number of keys, holders and callers. It applies separately to proven locks and to keys that may
+ * not be locks, so that the latter never evict a lock.
+ */
 const MAX_WEIGHT = 100_000;
 const EVICTED_SHARE = 0.1;
 
@@ -12,7 +15,10 @@ interface Part {
   weight: number;
 }
 
-/** The locks that are followed, each with the time of its next visit. */
+/**
+ * The locks that the tracer tracks. Each has a time for its next visit, at which the tracer checks its expiries and
+ * timeouts. Visits are grouped into time slots of `SLOT_US`.
+ */
 export class LockTable {
   readonly #locks = new Map<string, Lock>();
   readonly #slots = new Map<number, Set<Lock>>();
@@ -53,7 +59,7 @@ export class LockTable {
     this.#unweigh(lock);
   }
 
-  /** Asks for a visit at this time or before. */
+  /** Schedules a visit in the first time slot after `atUs`, unless an earlier visit is scheduled. */
   wake(lock: Lock, atUs: number): void {
     const slot = Math.max(Math.floor(atUs / SLOT_US), this.#takenSlot) + 1;
     if (lock.slot !== undefined && lock.slot <= slot) return;
@@ -62,7 +68,7 @@ export class LockTable {
     this.#slots.set(slot, (this.#slots.get(slot) ?? new Set()).add(lock));
   }
 
-  /** Returns the locks whose visit is due. Each must be woken again or deleted. */
+  /** Returns the locks whose visit is due. The caller must pass each of them to `wake` or `delete`. */
   takeDue(nowUs: number): readonly Lock[] {
     const last = Math.floor(nowUs / SLOT_US);
     if (last === this.#takenSlot) return [];
@@ -73,7 +79,10 @@ export class LockTable {
     return due;
   }
 
-  /** Notes the size of a lock after a change. Returns the least recently changed locks if the table is too full. */
+  /**
+   * Updates the size of a lock after a change. If the table is too full, returns the least recently changed locks to
+   * evict.
+   */
   weigh(lock: Lock): readonly Lock[] {
     const part = lock.group.withheld ? this.#candidates : this.#proven;
     this.#unweigh(lock);

@@ -1,4 +1,6 @@
-// Where holders read the value before they release, a GET with nothing after it has found the lock gone.
+// Detects lost locks in applications that release with a GET, followed by a DEL if the value is still theirs. There, a
+// GET without a DEL in the output of MONITOR (the stream) suggests that the holder found its lock gone. A hold is one
+// ownership of a lock. It is live while the holder has the lock, and lapsed if it ended without a release.
 
 import { copyOf } from '../../../model/cached.js';
 import { wasGranted } from './holds.js';
@@ -36,7 +38,10 @@ export function addRead(step: Step): void {
   if (oldest) noteSurplus(lock.group, oldest);
 }
 
-/** A GET just before an attempt has asked whether the lock is free, unless such a GET is known to be a release. */
+/**
+ * Discards a GET that came just before an attempt to acquire on the same connection, because it only checked whether
+ * the lock is free. The GET is kept if these locks are known to be read only for a release.
+ */
 export function dropQuestion(step: Step): void {
   const { group, reads } = step.lock;
   const last = reads?.at(-1);
@@ -45,7 +50,10 @@ export function dropQuestion(step: Step): void {
   noteSurplus(group, last);
 }
 
-/** A token that asks again ends its lapsed hold, so the reads that may be of that hold cannot wait any longer. */
+/**
+ * Judges at once a pending GET that may come from the lapsed hold of this token. The token is trying to acquire again,
+ * which removes that hold.
+ */
 export function judgeReadsOfToken(judge: Judge, token: string): void {
   const { lock } = judge;
   const late = lock.lapsed.find((hold) => hold.isRandom && hold.token === token);
@@ -61,7 +69,7 @@ function mayBeOfLiveHolder({ group, live }: Lock, { holder, client }: OpenRead):
   return holder.client === client || !isUsual(group, 'same_reader');
 }
 
-/** Judges the reads that nothing has followed. Returns the time at which the next is due. */
+/** Judges the GETs whose DEL has not come in time. Returns the time at which the next GET is due. */
 export function judgeReads(judge: Judge, nowUs: number): number {
   const { lock } = judge;
   for (let read = lock.reads?.[0]; read; read = lock.reads?.[0]) {
@@ -73,7 +81,10 @@ export function judgeReads(judge: Judge, nowUs: number): number {
   return Infinity;
 }
 
-/** At the end of the stream, the DEL after a holder's own GET may be just beyond it. */
+/**
+ * Judges the pending GETs when the stream ends. A live holder's GET is skipped, because its DEL may come just
+ * afterwards.
+ */
 export function judgeLastReads(judge: Judge, nowUs: number): void {
   const { lock } = judge;
   for (const read of lock.reads?.splice(0) ?? []) {
@@ -87,7 +98,8 @@ function judgeRead({ lock, holds }: Judge, read: OpenRead): void {
   const isCleanUp = read.sinceRefusalUs < (group.cleansUp ? FOLLOW_UP_US : REACTION_US);
   const late = isCleanUp ? undefined : readerOf(lock, read);
   if (late === undefined) {
-    // The connection of a hold from a sample is not known.
+    // Count the GET as sent by a non-holder, unless it may belong to a lapsed hold whose connection is unknown, because
+    // its grant came before the stream.
     if (!lock.lapsed.some(({ client, isSilent }) => client === undefined && !isSilent))
       noteSurplus(group, read);
     return;
@@ -107,7 +119,10 @@ function judgeRead({ lock, holds }: Judge, read: OpenRead): void {
     );
 }
 
-/** With a pool, the GET may come on any connection of the holder's host. */
+/**
+ * Returns the lapsed hold whose holder probably sent this GET. It is matched by connection or, where connections are
+ * pooled, by host.
+ */
 function readerOf(lock: Lock, { client, atUs }: OpenRead): InferredHold | undefined {
   const { group, lapsed } = lock;
   const earlier = lapsed.filter((hold) => (hold.lapse?.atUs ?? 0) <= atUs && wasGranted(lock, hold, client));

@@ -1,3 +1,6 @@
+// Translates the commands that MONITOR shows (the stream) into operations on keys, and finds the role of each script:
+// whether it acquires, renews, releases or only checks a lock.
+
 import { createHash } from 'node:crypto';
 import { LIBRARIES } from '../../../libraries/all.js';
 import type { ScriptCall, ScriptRole } from '../../../libraries/library.js';
@@ -8,7 +11,10 @@ import type { ClientCommand, Command } from '../events.js';
 import { Arguments } from './arguments.js';
 import { isRandom } from './tokens.js';
 
-/** `take`: if the key is missing. `rewrite`: if it exists. `renewIf`: if it has this token. */
+/**
+ * A write of a string value. `does` gives its condition: `take` if the key is missing (NX), `rewrite` if it exists
+ * (XX), `renewIf` if it has this token (IFEQ), and none for `write`.
+ */
 interface ValueWrite<Does> {
   readonly does: Does;
   readonly token: string;
@@ -54,7 +60,7 @@ const parseSet: Parse = ({ name, args }, nowMs) => {
     else if (flag === 'xx') does = 'rewrite';
     else if (flag !== 'get' && flag !== 'keepttl') return [{ key, name, does: 'unknown' }];
   }
-  // Redis refuses such an expiry, but MONITOR shows the command all the same.
+  // Ignore a SET with an invalid expiry, such as 0. Redis rejects it, but MONITOR still shows it.
   if (leaseMs !== undefined && !isLease(leaseMs)) return [];
   return [{ key, name, does: expected === undefined ? does : 'renewIf', token: expected ?? token, leaseMs }];
 };
@@ -154,7 +160,10 @@ const HARMLESS =
   /^(?:strlen|substr|pfcount|bitcount|getbit|[lx]len|lrange|lindex|x(?:rev)?range|dump|digest|touch|h?p?expiretime|hp?ttl|hkeys|hvals|hstrlen|[hsz]?scan|[hsz]rand\w+|smembers|smismember|zmscore|zlexcount|z(?:rev)?range(?:by\w+)?|zrevrank|keys|echo|ping|s?publish|p(?:un)?subscribe)$/;
 const UNKNOWN = firstKey('unknown');
 
-/** A command that is neither listed nor harmless may have changed its key in any way. */
+/**
+ * Returns the operations of a command. One that is in neither `COMMANDS` nor `HARMLESS` gives `unknown`, because it may
+ * have changed its key in any way.
+ */
 export function operationsOf(command: Command, nowMs: number): readonly Operation[] {
   const parse = PARSERS.get(command.name) ?? (HARMLESS.test(command.name) ? undefined : UNKNOWN);
   return parse?.(command, nowMs) ?? [];
@@ -176,7 +185,8 @@ export function operationsByKey(command: ClientCommand): KeyOperations[] {
     for (const operation of operationsOf(inner, command.atUs / US_PER_MS)) {
       const id = `${db} ${operation.key}`;
       const entry = byKey.get(id);
-      // TYPE says nothing about the purpose of a script, unless it has found no key and the script stops there.
+      // Replace a leading TYPE with the next operation. TYPE says nothing about a script's role, unless the script
+      // stops there because the key is missing.
       if (entry?.operations[0]?.name === 'type') entry.operations[0] = operation;
       else if (entry) entry.operations.push(operation);
       else byKey.set(id, { id, db, key: operation.key, operations: [operation] });
@@ -192,7 +202,7 @@ const MAX_SCRIPTS = 2000;
 const MAX_TEXTS = 200;
 const MAX_ID_LENGTH = 200;
 export const RUNS_SCRIPT = /^(?:eval(?:sha)?|fcall)(?:_ro)?$/;
-/** One script may have several purposes, of which its first argument selects one. */
+/** Matches a first argument that selects the action, in a script that has several roles. */
 const VERB = /^(?:acquire|renew|extend|release|check|lock|unlock)$/;
 export const COUNTS_HOLDERS = /^(?:[zs]card|zcount|hlen)$/;
 const LIBRARY_ROLES = LIBRARIES.flatMap(({ trace }) => trace?.roleOf ?? []);
@@ -200,34 +210,45 @@ const LIBRARY_ROLES = LIBRARIES.flatMap(({ trace }) => trace?.roleOf ?? []);
 /** One run of a script or function. */
 export interface Script extends ScriptCall {
   readonly id: string;
-  /** A rule that runs for each key searches these, and never `keys` or `args`. */
+  /** Indexed versions of `keys` and `args`. Code that runs once per key must search these, to avoid quadratic time. */
   readonly inKeys: Arguments;
   readonly inArgs: Arguments;
-  /** Its role by its library or its text, for a script that was never seen to succeed. */
+  /** The role according to the script's library or source text. It is used until the script is seen to succeed. */
   readonly knownRole: ScriptRole | undefined;
 }
 
 /** Facts from the runs in which a script wrote to a lock. */
 export interface Learnt {
   role?: ScriptRole;
-  /** The role came from a write that may as well have renewed a hold from before the stream. */
+  /**
+   * The role is uncertain: the write that looked like an acquire may have renewed a lock taken before the stream began.
+   */
   isTentative?: boolean;
   /** Index of the token among the arguments. */
   tokenAt?: number;
-  /** Its SETNX was seen with and without a following expiry. Together they show that the expiry means success. */
+  /**
+   * Whether the script's SETNX was seen with a following expiry and, for `skipsExpiry`, without one. If both are true,
+   * the script sets the expiry only when SETNX succeeds.
+   */
   setsExpiry?: boolean;
   skipsExpiry?: boolean;
 }
 
-/** The purposes of scripts. A script that writes nothing has failed at what it does when it succeeds. */
+/**
+ * Remembers the role of each script. MONITOR shows no results, so the role is what explains a run that wrote nothing:
+ * if the script normally releases a lock, that run was a failed release.
+ */
 export class Scripts {
   readonly #learnt = new BoundedMap<string, Learnt>(MAX_SCRIPTS);
   readonly #textRoles = new BoundedMap<string, ScriptRole | undefined>(MAX_SCRIPTS);
   readonly #idOfText = new BoundedMap<string, string>(MAX_TEXTS);
-  /** The last EVALSHA that ran nothing. Its client sends the text next, which a saved file may have cut. */
+  /**
+   * The last EVALSHA that ran no commands, probably because of NOSCRIPT. The EVAL that repeats it gets the same SHA as
+   * its id, because a saved log may have truncated the script's text.
+   */
   #missed: ClientCommand | undefined;
 
-  /** Undefined for a plain command. */
+  /** Parses the call of a script or function. Undefined for any other command. */
   read(command: ClientCommand): Script | undefined {
     const { name, args, inner } = command;
     if (name === 'script' && args[0]?.toLowerCase() === 'load') this.#readText(args[1] ?? '');
@@ -242,7 +263,10 @@ export class Scripts {
     return { id, keys, args: rest, inKeys: new Arguments(keys), inArgs: new Arguments(rest), knownRole };
   }
 
-  /** One script may release one key and grant another, so its first command on the key is part of its identity. */
+  /**
+   * Returns the mutable record of what is known about a script. There is a separate record for each first command on a
+   * key, because one script may release one key and acquire another.
+   */
   learntOf({ id, args }: Script, [first]: readonly Operation[]): Learnt {
     const verb = VERB.test(args[0] ?? '') ? args[0] : '';
     const name = `${id} ${args.length} ${first?.name} ${verb}`;
@@ -286,7 +310,7 @@ function roleOfText(text: string): ScriptRole | undefined {
   );
   const calls = (...names: string[]) => names.some((name) => called.has(name));
   const deletes = calls('del', 'unlink', 'hdel', 'zrem', 'srem');
-  // The same writes serve to acquire and to renew, so the shape of the call has to decide.
+  // These writes can acquire as well as renew, so the text does not show the role. `roleOfShape` has to guess it.
   if (calls('set', 'setex', 'psetex', 'setnx', 'msetnx', 'hset', 'hmset', 'zadd', 'sadd')) return undefined;
   if (deletes) return 'release';
   if (calls('hincrby')) return 'acquire';
@@ -295,8 +319,8 @@ function roleOfText(text: string): ScriptRole | undefined {
 }
 
 /**
- * Guesses the role of a script that wrote nothing from its reads and arguments. An acquire asks whether the lock is
- * free, the others ask who holds it, and only a release needs no lease.
+ * Guesses the role of a script that wrote nothing, from its reads and arguments. An acquire checks whether the lock is
+ * free, whereas a renewal or a release checks who holds it. Only a release has no lease among its arguments.
  */
 export function roleOfShape(
   { args, inArgs }: Script,
@@ -307,14 +331,17 @@ export function roleOfShape(
   const hasNumber = inArgs.lastNumberAt >= 0;
   if (hasNumber && (names[0] === 'exists' || names.some((name) => COUNTS_HOLDERS.test(name))))
     return 'acquire';
-  // A refused caller asks how long it has to wait.
+  // A final PTTL indicates a refused acquire, which returns how long the caller has to wait.
   if (hasNumber && names.length > 1 && names.at(-1) === 'pttl') return 'acquire';
   if (names.length > 1 || !inArgs.has(token)) return undefined;
   if (names[0] === 'hexists' ? hasNumber : inArgs.lastNumberAt > inArgs.indexOf(token)) return 'renew';
   return args.at(-1) === token ? 'release' : undefined;
 }
 
-/** The token of a holder that the stream has not shown before; undefined if the arguments leave a choice. */
+/**
+ * Picks the caller's token out of a script run, for a caller that is not known yet. Undefined if no single argument
+ * fits.
+ */
 export function tokenOf(
   script: Script,
   { tokenAt }: Learnt,

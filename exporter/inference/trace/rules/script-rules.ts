@@ -1,3 +1,10 @@
+// Rules for Lua scripts and functions. The output of MONITOR (the stream) has the commands that a script ran, but no
+// results. The rules infer the result, and update our copy of the lock's state. Terms:
+// - hold: one ownership of a lock. It is live until it is released or lapses, which is any other end, such as an
+//   expiry.
+// - late holder: a holder that sends a command after its hold has lapsed.
+// - role: whether a script acquires, renews, releases or only checks a lock.
+
 import type { ScriptRole } from '../../../libraries/library.js';
 import { US_PER_MS } from '../../../model/basics.js';
 import { NO_CLIENT } from '../events.js';
@@ -32,9 +39,12 @@ import {
 import { BARE_UUID, isRandom } from './tokens.js';
 import { applyUnmatched, emitUnmatched, holderOfWrapped } from './unmatched-releases.js';
 
-/** A score further ahead is the end of the hold, and not its start by a fast clock. */
+/**
+ * A sorted set score more than this far in the future is the member's expiry. A nearer score may be the time of the
+ * grant, from a client whose clock is fast.
+ */
 const MIN_SCORE_LEASE_MS = 50;
-/** Reads by which no script compares a token. */
+/** Read commands that scripts do not use to compare a token. */
 const BLIND_READS = /^(?:type|p?ttl|exists|getrange)$/;
 
 /** One run of a script, with its commands on one lock. */
@@ -70,7 +80,8 @@ export function applyScript(step: ScriptStep): void {
   if (outcome === undefined) return;
   const { role, token, isTentative = false } = outcome;
   if (role === 'acquire' && token !== undefined && named(lock.live, token)) step.granted.add(token);
-  // A script that acquires or releases may also prolong the lease, as for a reentry.
+  // A renewal does not replace a role that is already known, because a script that acquires or releases may also extend
+  // the lease, as for a reentrant lock. It can only correct a tentative role.
   const isCorrection = learnt.isTentative && operations.some(({ does }) => does === 'write');
   if (role === 'renew' && learnt.role !== undefined && !isCorrection) return;
   if (isTentative && learnt.role !== undefined) return;
@@ -78,7 +89,10 @@ export function applyScript(step: ScriptStep): void {
   Object.assign(learnt, { role, isTentative }, tokenAt >= 0 && { tokenAt });
 }
 
-/** A script whose commands or whose call a saved file lacks. Only a release within the lease has a certain result. */
+/**
+ * Applies a script whose commands or whose call are missing from a saved log. A release before the expiry has certainly
+ * succeeded. In any other case the result is unknown, and the hold is no longer tracked.
+ */
 export function applyUnseenScript(step: Step, args: Arguments, role: ScriptRole | undefined): void {
   const { lock, holds, groups, client } = step;
   const hold = named(lock.live, args) ?? named(lock.lapsed, args);
@@ -111,7 +125,7 @@ function applyTake(step: ScriptStep, take: OperationOf<'take'>): Outcome {
   const leaseMs = leaseOf(step);
   const [holder] = lock.live;
   const isSurelyHeld = holder !== undefined && lock.isKnown && holder.expiresUs - atUs > EDGE_US;
-  // A guess without a lease was refused, if a grant sets one.
+  // This script sets a lease when it gets the lock. So a guessed holder that has no lease was in fact refused.
   const wasRefused = holder?.basis === 'guessed' && holder.leaseMs === undefined;
   if (leaseMs !== undefined && holder?.token === token && holder.isRandom && !wasRefused)
     holds.renew(lock, holder, leaseMs, step, 'token');
@@ -151,7 +165,7 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   )
     return { role: 'renew', token };
   if (renews || write.does === 'rewrite') return applyRenewal(step, leaseMs, token);
-  // Counters and flags beside a lock are written like this too.
+  // Ignore a write with neither an expiry nor a random value, because it may be a counter or a flag next to the lock.
   if (leaseMs === undefined && !isRandom(token)) return undefined;
   const isTentative = first === 'get' && (!lock.isKnown || named(lock.lapsed, token) !== undefined);
   const isConditional =
@@ -161,7 +175,10 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   return grant(step, { token, leaseMs, isConditional }) && { role: 'acquire', token, isTentative };
 }
 
-/** Some renewals set a missing key again and report success, so their holder never learns that it lost the lock. */
+/**
+ * Detects a renewal that recreates a missing key, and records it as a loss and a new grant. Some libraries renew like
+ * this and report success, so the holder never learns that it lost the lock. Returns whether this was such a renewal.
+ */
 function applyRetake(
   step: ScriptStep,
   token: string,
@@ -172,7 +189,8 @@ function applyRetake(
   const late = named(lock.lapsed, token);
   if (!late?.isRandom || late.lapse?.by === 'vanished' || atUs - (late.lapse?.atUs ?? atUs) < EDGE_US)
     return false;
-  // A hold that a plain command granted is not acquired again by a script.
+  // If the hold came from a plain SET NX (`isUnproven`), this script is not how the caller acquires, so it is a
+  // renewal.
   const isRenewal = role === 'renew' || isUnproven(late) || late.library?.trace?.retakesOnRenewal;
   if (!isRenewal || late.library?.isTokenReused || lock.group.reusesTokens) return false;
   comeBackUnseen(step, late, 'renew');
@@ -188,7 +206,8 @@ function applyField(step: ScriptStep, field: OperationOf<'field'>): Outcome | un
   const token = isNamedByValue ? field.value : field.token;
   const leaseMs = leaseOf(step);
   const isLeaving = field.name === 'hincrby' && Number(field.value) < 0;
-  // A script that counts the holders has not found its token among them.
+  // HEXISTS on the token indicates a reentry, unless the script also counts the holders, which it does only for a new
+  // one.
   const isReentry =
     !countsHolders(step) &&
     operations.some((one) => one.name === 'hexists' && 'token' in one && one.token === token);
@@ -222,7 +241,7 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
   lock.keyExpiresUs = atUs + (leaseOf(step) ?? Infinity) * US_PER_MS;
   if (member.mustExist && !named(lock.live, token)) {
     const late = named(lock.lapsed, token);
-    // An expired member is renewed as long as nobody has removed it.
+    // ZADD XX succeeds even after the member's lease has ended, as long as the member is still in the set.
     if (late && !late.isPurged && !wasKeyGone) holds.confirm(lock, late, atUs);
     else {
       if (late) comeBackUnseen(step, late, 'renew');
@@ -239,7 +258,7 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
   const isConditional =
     counts || type === 'set' || (isGuarded(step) && isLibraryLock(step, type, token, value));
   if (lock.group.withheld && !isConditional) return undefined;
-  // A second member that is no token marks the lock as exclusive.
+  // The lock is exclusive if the script adds a second member beside the token, as a marker.
   const isShared = !operations.some((one) => one.does === 'member' && one.token !== token);
   const sharedMs = type === 'set' ? lock.live[0]?.leaseMs : undefined;
   if (!grant(step, { token, value, leaseMs: leaseMs ?? sharedMs, type, isShared, isConditional }))
@@ -248,7 +267,7 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
   return { role: 'acquire', token };
 }
 
-/** The fields of a hash and the members of a set end with their key. */
+/** Sets the lease of all holders in a hash or a set, because they expire together with the key. */
 function shareLease({ lock, holds, atUs }: ScriptStep, leaseMs: number | undefined): void {
   for (const hold of lock.live)
     if (hold.type === 'hash' || hold.type === 'set') holds.setLease(hold, leaseMs, atUs);
@@ -258,17 +277,20 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   const { lock, holds, script, atUs } = step;
   const args = removed ?? script.inArgs;
   const late = named(lock.live, args) ? undefined : named(lock.lapsed, args);
-  // An expired member stays in its set until somebody removes it.
+  // The write does not prove that the lock was still held if expired members stay in their set until they are removed,
+  // or if the script checked nothing first. So this is a late release.
   if (late?.library?.endsWithHolders || (late && !isGuarded(step))) {
     holds.comeBack(lock, late, 'release', step, 'token');
     return { role: 'release', token: late.token };
   }
   const hold = findWriter(step, removed);
   if (hold === undefined) {
-    // The script has found a token that our copy does not have, so a SET NX since the start of the stream was refused.
+    // The script has matched a token that our copy does not know. An unknown holder therefore had the lock, and any SET
+    // NX that we only assumed to be granted was refused.
     const hasToken = isGuarded(step) && script.inArgs.random.length > 0;
     if (hasToken) for (const guess of lock.live) if (isUnproven(guess)) holds.retract(lock, guess, atUs);
-    // Without a live hold, the grant of the deleted lock is missing, and no late holder has come back.
+    // Treat it as a delete without a token. Skip that if our copy has no holder and the script matched a token or is
+    // incomplete: we have then only missed the grant, and the delete must not be attributed to a late holder.
     if (removed === undefined && (lock.live.length > 0 || !(hasToken || step.isPartial)))
       deleteKey(step, 'script');
     return undefined;
@@ -283,7 +305,10 @@ function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | 
   return { role: 'release', token: hold.token };
 }
 
-/** With a token that all callers share, a late release succeeds, and frees the next holder's lock. */
+/**
+ * Detects a late release where all callers use the same token. The comparison of the token then succeeds, and the
+ * script deletes the next holder's lock. Returns whether this was such a release.
+ */
 function applyLateConstant(step: ScriptStep, holder: InferredHold): boolean {
   const { lock, holds, client, atUs } = step;
   const late = holder.client === client ? undefined : lapsedOf(step, holder.token ?? '');
@@ -294,7 +319,7 @@ function applyLateConstant(step: ScriptStep, holder: InferredHold): boolean {
   return true;
 }
 
-/** Of several lapsed holds with one token, that of this connection. */
+/** Returns the lapsed hold whose token is in the arguments. If several match, one of this connection is preferred. */
 function lapsedOf(
   { lock: { lapsed }, client }: ScriptStep,
   args: Arguments | string,
@@ -320,14 +345,17 @@ function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: str
   return writer && { role: 'renew', token: writer.token };
 }
 
-/** The hold for which a script wrote: a live one, or one that our copy has as lapsed, refused or not at all. */
+/**
+ * Returns the hold on whose behalf the script wrote. Normally it is live. If our copy was wrong, it is a lapsed hold,
+ * or is created now for a caller that we took for refused or never saw.
+ */
 function findWriter(step: ScriptStep, written: string | undefined): InferredHold | undefined {
   const { lock, holds, script, learnt, operations } = step;
   const args = written === undefined ? namesOf(step) : new Arguments([written]);
   const live = named(lock.live, args);
   if (live || !isGuarded(step)) return live;
   const late = named(lock.lapsed, args);
-  // A loss that was reported is final.
+  // Do not revive a hold that was already reported as lost, because events cannot be taken back.
   if (late?.isLost) holds.drop(lock, late, step.atUs);
   else if (late) return late;
   const type = typeOf(step);
@@ -341,7 +369,8 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
     for (const wrong of lock.live)
       if (isUnproven(wrong) && (wrong.grantedUs ?? 0) > lastUs) holds.retract(lock, wrong, step.atUs);
     const hold = grant({ ...step, client, atUs: lastUs }, { token, leaseMs });
-    // The EXPIRE after its SETNX found no holder in our copy.
+    // Do not report a missing expiry. The caller's EXPIRE was not applied to this hold, which our copy did not have
+    // then.
     if (hold) hold.isExpiryJudged = true;
     return hold;
   }
@@ -349,7 +378,7 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
   if (token === undefined || !isRandom(token) || lock.group.withheld) return undefined;
   const isShared = type !== 'string';
   const [holder] = lock.live;
-  // The script may have been given the token in another form.
+  // Keep a holder that is certain, although the token differs. The script may have got that token in another encoding.
   if (holder && !isShared && holder.basis === 'written') return holder;
   const value = type === 'zset' ? String(Math.ceil(step.atUs / US_PER_MS)) : '1';
   const described = describeGrant(step, { token, type, value, isShared, isConditional: false });
@@ -357,7 +386,7 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
   return described && holds.adopt(lock, described);
 }
 
-/** A script that wrote nothing has failed at its purpose, or is a check. */
+/** Applies a script that wrote nothing. It is a failed acquire, renewal or release, or only a check of the lock. */
 function applyFailure(step: ScriptStep): void {
   const { lock, holds, script, learnt, operations, atUs } = step;
   const args = namesOf(step);
@@ -371,10 +400,12 @@ function applyFailure(step: ScriptStep): void {
   if (token === undefined) return;
   const role = knownRole ?? roleOfShape(script, operations, token);
   if (role === 'acquire') {
-    // Until a script was seen to acquire, one with the holder's own token is rather a guarded write to another key.
+    // This is no refusal if the sender already holds the lock, and the script was never seen to acquire. More likely it
+    // checks the lock before it writes to another key.
     const isHeldBySender = live?.token === token && live.isRandom && !mayHideSuccessor(live);
     if (isHeldBySender && learnt.role !== 'acquire') return;
-    // A lock of several keys reads one to write another, and a writer that counts the readers is refused only once.
+    // Some locks have several keys. Count no refusal if this run was granted another key, and only read this one. Also
+    // count no second refusal when a refused writer counts the readers with SCARD.
     if (step.granted.has(token) || (operations[0]?.name === 'scard' && step.refused.has(token))) return;
     step.refused.add(token);
     if (live?.basis === 'sampled') holds.drop(lock, live, atUs);
@@ -384,13 +415,14 @@ function applyFailure(step: ScriptStep): void {
     return;
   }
   if (hold === undefined && role === 'renew') applyAfterRelease(step, token, role);
-  // Any script may have an argument such as "1", also the exporter's own.
+  // A token that is not random, such as "1", can be an argument of any script by chance, even of the exporter's own. So
+  // it counts only if the script ran a read that can compare a token.
   const mayCompare = hold?.isRandom || operations.some(({ name }) => !BLIND_READS.test(name));
   if (hold && mayCompare)
     applyHoldersFailure(step, hold, role, knownRole === undefined ? 'guessed' : 'known');
 }
 
-/** Returns whether the script was a release that compared a token which no hold has. */
+/** Handles a release whose token matches no hold. Returns whether the script was such a release. */
 function applyIfUnmatched(
   step: ScriptStep,
   hold: InferredHold | undefined,
@@ -407,7 +439,8 @@ function applyIfUnmatched(
     return false;
   const token =
     tokenOf(script, learnt, operations) ?? (script.args.length === 1 ? script.args[0] : undefined);
-  // A release that never succeeds is known only by its shape, which a check of the owner has too.
+  // A release script that never succeeds can only be guessed from its reads and arguments, and an ownership check looks
+  // the same. So guess only while no other way of releasing these locks is known.
   const isRelease = (token: string) =>
     lock.group.releasesBy === undefined && roleOfShape(script, operations, token) === 'release';
   if (token === undefined || !(knownRole || isRelease(token))) return false;
@@ -424,7 +457,7 @@ function applyHoldersFailure(
   roleIs: 'known' | 'guessed',
 ): void {
   const { lock, holds, operations, atUs } = step;
-  // A renewal that reads on has found its token, and saw no need to write.
+  // A renewal that went on to read the TTL has not failed: it found its token, and saw no need to extend the lease.
   const hasFailed = role === 'release' || (role === 'renew' && operations.every(asksForHolder));
   if (hold.lapse === undefined && step.isPartial) {
     loseSight(step, [hold], 'partial_script', 'eval');
@@ -432,14 +465,16 @@ function applyHoldersFailure(
   }
   if (hold.lapse === undefined) {
     if (!hasFailed) return;
-    // Many libraries release after a refusal, in case the attempt has succeeded unseen.
+    // If the grant was only assumed, this failure suggests that it was refused. Many libraries send a release after a
+    // refusal, in case the attempt succeeded without their knowledge.
     const isFresh = atUs - (hold.grantedUs ?? 0) < FOLLOW_UP_US;
     const isCleanUp = isUnproven(hold) && (hold.basis === 'guessed' || isFresh);
     if (isCleanUp && (roleIs === 'known' || hold.announceUs !== undefined)) holds.retract(lock, hold, atUs);
     else if (roleIs === 'known') holds.lapse(lock, hold, 'vanished', atUs);
     if (!lock.lapsed.includes(hold)) return;
   }
-  // With a token that is used again, this may be a refused acquire after a release that came before the stream.
+  // If tokens are reused, this may be no late holder. The holder may have released before the stream began, and now be
+  // refused in a new attempt with the same token.
   const mayBeReused =
     hold.library?.isTokenReused || lock.group.reusesTokens || BARE_UUID.test(hold.token ?? '');
   const mayBeAcquire = roleIs === 'guessed' && role !== 'release' && operations[0]?.name !== 'hexists';
@@ -475,7 +510,10 @@ function asksForHolder({ name }: Operation): boolean {
   return !/ttl$/.test(name);
 }
 
-/** The tokens that the script used on this key. One that serves many keys has the tokens of all as arguments. */
+/**
+ * Returns the candidates for the caller's token: the first random token in the commands on this key, or else all
+ * arguments. The commands are preferred, because a script for many keys has the tokens of all of them as arguments.
+ */
 function namesOf({ operations, script }: ScriptStep): Arguments {
   const asked = operations.flatMap((one) =>
     'token' in one && one.token && isRandom(one.token) ? one.token : [],

@@ -1,3 +1,7 @@
+// Helpers shared by the rules for plain commands and for scripts. The output of MONITOR (the stream) has no replies, so
+// results are inferred from our copy of each lock's state. A hold is one ownership of a lock, and it lapses if it ends
+// without a release, as by expiry. An excerpt is a saved MONITOR log whose beginning is missing.
+
 import { US_PER_MS } from '../../../model/basics.js';
 import { copyOf } from '../../../model/cached.js';
 import { KEPT_EXPIRY_SHARE } from '../../../sources/keys/expired-or-released.js';
@@ -20,13 +24,13 @@ export interface Step extends Sighting {
   /** Time since the first command of this stream. */
   readonly streamAgeUs: number;
   readonly isExcerpt: boolean;
-  /** Lines of this script may be missing, or the command that follows this SETNX or GET. */
+  /** The saved log may lack lines of this script, or the command that followed this SETNX or GET. */
   readonly isPartial: boolean;
 }
 
 type Traits = Partial<NewHold> & Pick<NewHold, 'token'> & { readonly value?: string };
 
-/** The hold whose token is in this argument, or among these. */
+/** Returns the hold whose token is in `sent`. If that hold was known only by its digest, it also gets its token. */
 export function named(holds: readonly InferredHold[], sent: Arguments | string): InferredHold | undefined {
   const args = typeof sent === 'string' ? new Arguments([sent]) : sent;
   for (const hold of holds) {
@@ -38,7 +42,7 @@ export function named(holds: readonly InferredHold[], sent: Arguments | string):
   return holds.find(({ token = '', isRandom }) => isRandom && args.hasPacked(token));
 }
 
-/** Undefined if such content is not a lock. */
+/** Builds the description of a new hold. Undefined if a key with this content is not a lock. */
 export function describeGrant({ lock, groups, client, atUs }: Step, traits: Traits): NewHold | undefined {
   const { token, type = 'string', value, leaseMs, basis = 'written' } = traits;
   const { isShared = false, isConditional = true, isInDoubt = false } = traits;
@@ -60,7 +64,7 @@ export function describeGrant({ lock, groups, client, atUs }: Step, traits: Trai
   };
 }
 
-/** Grants the lock. Exclusive holders that our copy still has are gone. */
+/** Records a grant. If it is exclusive, it ends all holds that our copy still has as live. */
 export function grant(step: Step, traits: Traits): InferredHold | undefined {
   const { lock, holds, atUs } = step;
   const described = describeGrant(step, traits);
@@ -92,7 +96,7 @@ export function refuse(
   calls.refuse(lock, { token, leaseMs, client, atUs }, () => groups.identify(lock.key, type, token, value));
 }
 
-/** SET NX shows no result: it is granted if our copy is free. Returns the new hold. */
+/** Applies a SET NX, which counts as granted if the lock is free in our copy. Returns the new hold, if any. */
 export function attempt(
   step: Step,
   { token, leaseMs, name }: OperationOf<'take'>,
@@ -105,8 +109,9 @@ export function attempt(
   if (holder === undefined && lock.staysUntilUs < atUs) {
     const isAtEdge = atUs - (lock.lapsed.at(-1)?.expiresUs ?? 0) < EDGE_US;
     const isKnown = lock.isKnown && !isAtEdge;
-    // Once the stream is older than a lease, it would have shown the grant or a renewal of another holder. An excerpt
-    // may begin later for this key, and after a wrong guess any attempt within the last lease may be the real grant.
+    // The grant is in doubt while an unseen holder may have the lock. Once the stream is older than a lease, it would
+    // have shown that holder's grant or renewal. In an excerpt, the key must have had no command for a whole lease: the
+    // log may begin later for this key, and after a wrong guess, any attempt in that time may have been the real grant.
     const quietUs = step.isExcerpt ? atUs - (lock.seenUs ?? atUs) : streamAgeUs;
     const isInDoubt = isAtEdge || (!isKnown && quietUs < (leaseMs ?? Infinity) * US_PER_MS);
     lock.isKnown = isKnown;
@@ -121,7 +126,8 @@ export function attempt(
   }
   const isAtEdge = holder !== undefined && holder.expiresUs - atUs < EDGE_US;
   if (isAtEdge) lock.isKnown = false;
-  // The attempt may have been granted after all.
+  // This attempt may in fact have got the lock. Its release could then be mistaken for that of an earlier holder, so
+  // mark those holds as ambiguous.
   if (isAtEdge || holder?.isDoubtful)
     for (const hold of [holder, ...lock.lapsed])
       hold.isAmbiguous ||= hold.client === client || !keepsConnections(lock.group);
@@ -129,7 +135,11 @@ export function attempt(
   return undefined;
 }
 
-/** Some libraries release by writing the time for which the key keeps others out, which may be the rest of the lease. */
+/**
+ * Applies a new expiry as a renewal or as a release. Some libraries (`staysAfterRelease`) release by setting the time
+ * for which the key still keeps others out, which may be the rest of the lease. For them, only a clearly later expiry
+ * is a renewal.
+ */
 export function renewOrLeave(
   step: Step,
   hold: InferredHold,
@@ -146,17 +156,18 @@ export function renewOrLeave(
   }
 }
 
-/** A command with the token of a lapsed hold, whose result the stream does not show. */
+/** Handles a command with the token of a lapsed hold, when the stream does not show whether the command succeeded. */
 export function comeBackUnseen(step: Step, hold: InferredHold, lateCommand: LateCommandKind): void {
   const { lock, holds, atUs, streamAgeUs } = step;
-  // A renewal before the stream has run out once the stream is a lease old, or once another was seen to get the lock.
+  // A hold that was read before the stream began may have been renewed unseen, and so may not have lapsed. That is
+  // ruled out once the stream is older than a lease, or once another caller was seen to get the lock.
   const wasOver = hold.expiresUs <= atUs - streamAgeUs;
   const isLapseCertain = wasOver || lock.isKnown || streamAgeUs > (hold.leaseMs ?? Infinity) * US_PER_MS;
   if (hold.basis === 'sampled' && !hold.isSampleCurrent && !hold.isLost && !isLapseCertain) {
     if (lateCommand === 'release') holds.drop(lock, hold, atUs);
     return;
   }
-  // So near to the expiry, the command may have succeeded.
+  // A command this close to the expiry may still have succeeded, so it gets only the weaker proof `connection`.
   const isAtEdge = hold.lapse?.by === 'expired' && atUs - hold.lapse.atUs < EDGE_US;
   holds.comeBack(lock, hold, lateCommand, step, isAtEdge ? 'connection' : 'token');
 }

@@ -4,7 +4,7 @@ import { copyOf } from '../../../model/cached.js';
 import { unwrapped } from '../../../model/serialized.js';
 import { hasRandomPart } from './random-parts.js';
 
-/** A longer value is data. */
+/** Longest lock token. A key with a longer value is taken for application data. */
 export const MAX_TOKEN_BYTES = 1024;
 export const BARE_UUID = new RegExp(`^${UUID}$`);
 const MIN_RANDOM_BYTES = 10;
@@ -13,9 +13,14 @@ const RANDOM_PART = new RegExp(
   `${UUID}|(?=\\d{0,31}[a-f])[0-9a-f]{16}|0\\.\\d{12}|[0-9a-f]{14}\\.\\d{8}`,
   'i',
 );
-/** Times and counters, and serialized values, which have padding or punctuation. */
+/**
+ * Matches values that may look random but are not: timestamps, counters, and serialized data, which is recognised by
+ * its padding or punctuation.
+ */
 const GUESSABLE = /^[\d\s.:TZ+-]*$|^[0-9a-f]*$|\0\0|^[[{][ -~]*$|^[a-zA-Z]:\d+[:;]|java\.lang\./;
-/** A token may have a readable suffix, or the mark of our client before it. */
+/**
+ * Extracts the 24-character core of a token that has a readable suffix after it, or our lock client's mark before it.
+ */
 const BEFORE_SUFFIX = /(?<=^|~)[\w-]{24}(?=[.:]|$(?<=~.*))/;
 const PADDED_BASE_64 = /^[\w+/-]{20,}=+$/;
 const PACKED_TOKEN = new RegExp(`(?:${UUID}|[0-9a-f]{32})(?::\\d+)?`, 'g');
@@ -33,7 +38,9 @@ export function isRandom(stored: string): boolean {
   return isWhollyRandom || hasRandomPart(token);
 }
 
-/** The same digest as a sample gives. */
+/**
+ * Returns the digest of a token from MONITOR. It equals the digest that the exporter computes when it reads the key.
+ */
 export function digestOf(token: string): string {
   return copyOf(ownerDigest(NOT_ASCII.test(token) ? Buffer.from(token, 'latin1') : token));
 }

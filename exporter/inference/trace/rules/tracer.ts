@@ -25,7 +25,7 @@ const MAX_DATABASES = 64;
 const LOCKS_OF_CHANNEL = LIBRARIES.flatMap(({ trace }) => trace?.locksOfChannel ?? []);
 const WAITS = /^(?:s?(?:un)?subscribe|blpop)$/;
 
-/** Creates the rules that turn the stream of one server into events. */
+/** Creates a tracer, which turns the MONITOR stream of one server into lock events. */
 export function createTracer(options: TracerOptions): Tracer {
   return new StreamTracer(options);
 }
@@ -95,7 +95,7 @@ class StreamTracer implements Tracer {
   vanished({ db, key, owner, expiresUs: goneUs = 0 }: KnownHold): void {
     const lock = this.#table.get(`${db} ${key}`);
     const hold = lock?.live.find((one) => one.owner === owner && (one.grantedUs ?? 0) < goneUs);
-    // A seed without its token may have been released before the stream.
+    // Skip a hold whose token is unknown. It was read before the stream began, and may have been released unseen.
     if (lock === undefined || hold?.token === undefined) return;
     this.#holds.evictedByRedis(lock, hold, goneUs);
     this.#table.wake(lock, this.#nowUs);
@@ -158,7 +158,10 @@ class StreamTracer implements Tracer {
     this.#startUs = undefined;
   }
 
-  /** A lock whose first use is a loss is selected by its holder's late command, which then proves that loss. */
+  /**
+   * Reports a key that a command has just proven to be a lock. If the key was not tracked so far, and the command came
+   * after its expiry, the expired hold is added now, so that the same command is then reported as a lost lock.
+   */
   #proven(db: number, hold: ProvenHold | undefined): void {
     if (hold === undefined) return;
     const { selection } = this.#options;
@@ -241,7 +244,7 @@ class StreamTracer implements Tracer {
     const { name, args, db, atUs } = command;
     for (const channel of args) {
       const keys = LOCKS_OF_CHANNEL.flatMap((locksOf) => locksOf(channel));
-      // Channels belong to no database, and a subscriber need not select one.
+      // Look for the lock in every database, because channels belong to none, and a subscriber need not run SELECT.
       const ids = keys.flatMap((key) => [
         `${db} ${key}`,
         ...[...this.#databases].map((one) => `${one} ${key}`),

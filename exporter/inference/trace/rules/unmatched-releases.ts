@@ -1,4 +1,5 @@
-// Releases that return 0 although no lock was lost. They are bugs of the application.
+// Detects releases that free nothing although no lock was lost, such as a release with the wrong token, or by a caller
+// that never got the lock. They are bugs of the application.
 import { LIBRARIES } from '../../../libraries/all.js';
 import { LockRecognizer } from '../../../libraries/recognizer.js';
 import { copyOf } from '../../../model/cached.js';
@@ -10,18 +11,27 @@ import { hostOf, type InferredHold, keyOf, type OpenCall } from './state.js';
 import type { Step } from './step.js';
 import { isRandom } from './tokens.js';
 
-/** A serializer adds at most this many bytes to a token, unlike a packed list of arguments. */
+/**
+ * Most bytes that a serializer adds around a token. A longer value that contains the token may be a packed argument
+ * list.
+ */
 const MAX_WRAPPING = 16;
 /** A library that releases after a refusal tries again within this time. */
 const RETRY_US = 1_000_000;
-/** Knows these libraries by their tokens, also before discovery has guessed them. */
+/**
+ * Recognises the libraries that send a release after each refusal. It goes by their tokens, so it works before
+ * discovery has identified the library.
+ */
 const CLEANING = new LockRecognizer(
   LIBRARIES.filter(({ trace, keys }) => trace?.cleansUp && keys.length === 0).map(({ id }) => id),
 );
 
 type Judge = Pick<Step, 'lock' | 'holds' | 'groups'>;
 
-/** The holder whose token this is, but for the wrapping of a serializer on one side. */
+/**
+ * Returns the holder whose stored token differs from `sent` only by a serializer's wrapping of either one, such as JSON
+ * quotes.
+ */
 export function holderOfWrapped({ lock }: Step, sent: string): InferredHold | undefined {
   return lock.live.find(({ token = sent, type }) => {
     const [inner, outer] = token.length < sent.length ? [token, sent] : [sent, token];
@@ -30,14 +40,15 @@ export function holderOfWrapped({ lock }: Step, sent: string): InferredHold | un
   });
 }
 
-/** Applies a release that compared this token, which no hold has, and freed nothing. */
+/** Handles a release that freed nothing, because its token belongs to no tracked holder. */
 export function applyUnmatched(step: Step, token: string): void {
   const { lock, calls, client } = step;
   const { group, live } = lock;
   const command = bareCommandOf(step, 'script');
   const ended = group.endedTokens.get(token);
   const refused = lock.calls?.get(isRandom(token) ? token : client) ?? ended?.call;
-  // Some libraries repeat a late release. BullMQ packs its token into one argument with others.
+  // Ignore the repeat of a release that came too late, which some libraries send. The token is searched as a substring,
+  // because BullMQ packs it into one argument with other values.
   const isRepeat = ended?.wasLate || (lock.lateToken !== undefined && token.includes(lock.lateToken));
   if (calls.isMarked(token) || (isRepeat && !refused)) return;
   if (!isRandom(token)) noteSurplus(group, command);
@@ -45,7 +56,8 @@ export function applyUnmatched(step: Step, token: string): void {
     if (!isCleanUp(step, refused)) addPendingUnlock(step);
   } else if (applyAfterRelease(step, token, 'release') || ended) emitUnmatched(step, 'not_holder');
   else if (command.isSettled && !lock.lapsed.some(({ token }) => token === undefined)) {
-    // The holder's own release shows that this was another's, so it is suspected only until then.
+    // Suspect a holder on the same host of sending the wrong token. If that holder releases properly later, this
+    // release was somebody else's, and the suspicion ends.
     const holder = live.find((hold) => !hold.isShared && hostOf(hold.client ?? '') === hostOf(client));
     emitUnmatched(step, holder ? 'wrong_token' : 'not_holder', { holder });
   }
@@ -58,7 +70,9 @@ function addPendingUnlock({ lock, client, atUs }: Step): void {
   else lock.pendingUnlocks.set(copyOf(client), { atUs, count: 1 });
 }
 
-/** Counts the releases of refused callers that have not asked again. Returns the time at which the next is due. */
+/**
+ * Reports the releases of refused callers that have not retried within `RETRY_US`. Returns when the next one is due.
+ */
 export function judgePendingUnlocks(judge: Judge, nowUs: number): number {
   const { pendingUnlocks } = judge.lock;
   for (const [client, { atUs, count }] of pendingUnlocks ?? []) {
@@ -91,7 +105,10 @@ export function emitUnmatched(
   });
 }
 
-/** Libraries of the Redlock algorithm release after each refusal, in case some of their servers have granted the lock. */
+/**
+ * Whether a refused caller's release is its library's normal cleanup. Redlock libraries release after each refusal, in
+ * case some of their servers have granted the lock.
+ */
 function isCleanUp({ lock, atUs }: Step, call: OpenCall): boolean {
   if (
     call.cleanedUpUs !== undefined &&

@@ -3,9 +3,11 @@ import type { TracedParties, TracedWaiter } from '../../../model/source-states.j
 import type { Lock, OpenCall } from './state.js';
 import { digestOf } from './tokens.js';
 
-/** A caller that sleeps until the end of the lease asks again at most this much later. */
+/** A waiter that sleeps until the holder's lease ends retries at most this long after that end. */
 const LATE_US = 5_000_000;
-/** A listening caller asks again right after it has subscribed. */
+/**
+ * Two attempts less than this far apart count as an immediate retry, such as a waiter makes right after it subscribes.
+ */
 const AT_ONCE_US = 1_000_000;
 /** A caller that only polls counts as blocked after this time. */
 const POLLING_MS = 10_000;
@@ -40,8 +42,9 @@ export function partiesOf(lock: Lock, nowUs: number): TracedParties {
 }
 
 /**
- * A thread that tries a lock now and then, and works in between, looks like a listener while another listens. A real
- * listener asks twice at once, and then sleeps for most of a lease.
+ * Whether a caller is really blocked on the lock, and is not just trying it now and then between other work.
+ * `isListening` alone does not show that, because another thread's subscription sets it too. A real subscriber tries
+ * twice in quick succession, and then sleeps for most of a lease.
  */
 function isBlocked({ isListening, lastGapUs, waitMs }: OpenCall, leaseUs: number): boolean {
   if (!isListening) return lastGapUs < AT_ONCE_US && waitMs >= POLLING_MS;
