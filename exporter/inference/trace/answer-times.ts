@@ -23,12 +23,12 @@ const SLOW = { factor: 1.5, ms: 25 };
 const EVIDENCE = { slow: 3, of: 4 };
 /** Number of probes in a trial. The first `skipped` are ignored, because Redis is still working off its backlog. */
 const TRIAL = { skipped: 2, judged: 6 };
-const USUAL_ANSWERS = 16;
+const KEPT_LATENCIES = 16;
 /**
  * How long MONITOR stays closed after a trial has shown that it slows Redis down. The pause grows by `factor` each
  * time, and starts again at `firstMs` once `forgetMs` have passed since the last pause.
  */
-const AWAY = { firstMs: 10_000, factor: 4, longestMs: 600_000, forgetMs: 3_600_000 };
+const BACKOFF = { firstMs: 10_000, factor: 4, longestMs: 600_000, forgetMs: 3_600_000 };
 
 const SLOWER = overBudget(
   'its answers got slower while MONITOR was open, as they do under a CPU limit. Give Redis more CPU',
@@ -46,14 +46,14 @@ export class AnswerTimes {
    * The latest latencies. Values measured while a stream is open are capped at `#untracedMs`, so that a gradual
    * slowdown caused by the stream never becomes the usual latency.
    */
-  #answersMs: number[] = [];
+  #latenciesMs: number[] = [];
   /** The usual latency while no stream was open. */
   #untracedMs = Number.POSITIVE_INFINITY;
   /** For each of the latest probes while the stream was open, whether it was slow. */
   #evidence: boolean[] = [];
   /** Undefined unless a trial is running. */
   #trial: { readonly limitMs: number; probes: number; slow: number } | undefined;
-  #away = { forMs: 0, untilMs: Number.NEGATIVE_INFINITY };
+  #backoff = { forMs: 0, untilMs: Number.NEGATIVE_INFINITY };
   #timer: Timer | undefined;
 
   constructor(options: AnswerTimesOptions) {
@@ -63,7 +63,7 @@ export class AnswerTimes {
 
   /** Why no stream may be open; undefined if one may. */
   get stop(): Stopped | undefined {
-    return this.#trial || this.#options.clock.monoMs() < this.#away.untilMs ? SLOWER : undefined;
+    return this.#trial || this.#options.clock.monoMs() < this.#backoff.untilMs ? SLOWER : undefined;
   }
 
   close(): void {
@@ -79,7 +79,7 @@ export class AnswerTimes {
     const { clock, ask, openCost } = this.#options;
     // Skip the probe if the usual latency is already known and the stream is too cheap to be blamed for slow replies.
     const isCheap = this.#trial === undefined && (openCost() ?? Infinity) < ALERT_COST;
-    if (isCheap && this.#answersMs.length === USUAL_ANSWERS) {
+    if (isCheap && this.#latenciesMs.length === KEPT_LATENCIES) {
       this.#evidence = [];
       return this.#probeAfter(msToMultiple(clock.monoMs(), 2 * SLOW_TICK_MS));
     }
@@ -104,20 +104,22 @@ export class AnswerTimes {
     trial.probes += 1;
     if (isSlow && trial.probes > TRIAL.skipped) trial.slow += 1;
     if (trial.slow > 1) this.#trial = undefined;
-    else if (trial.probes === TRIAL.skipped + TRIAL.judged) this.#stayAway();
+    else if (trial.probes === TRIAL.skipped + TRIAL.judged) this.#backOff();
   }
 
-  #stayAway(): void {
+  #backOff(): void {
     const nowMs = this.#options.clock.monoMs();
-    const isRepeated = nowMs - this.#away.untilMs < AWAY.forgetMs;
-    const forMs = isRepeated ? Math.min(AWAY.longestMs, this.#away.forMs * AWAY.factor) : AWAY.firstMs;
-    this.#away = { forMs, untilMs: nowMs + forMs };
+    const isRepeated = nowMs - this.#backoff.untilMs < BACKOFF.forgetMs;
+    const forMs = isRepeated
+      ? Math.min(BACKOFF.longestMs, this.#backoff.forMs * BACKOFF.factor)
+      : BACKOFF.firstMs;
+    this.#backoff = { forMs, untilMs: nowMs + forMs };
     this.#trial = undefined;
   }
 
   #learn(tookMs: number, { isTraced }: { readonly isTraced: boolean }): void {
     const learnedMs = isTraced ? Math.min(tookMs, this.#untracedMs) : tookMs;
-    this.#answersMs = [...this.#answersMs, learnedMs].slice(-USUAL_ANSWERS);
+    this.#latenciesMs = [...this.#latenciesMs, learnedMs].slice(-KEPT_LATENCIES);
     if (!isTraced || this.#untracedMs === Infinity) this.#untracedMs = this.#usualMs();
   }
 
@@ -126,7 +128,7 @@ export class AnswerTimes {
    * but ignores a single stall.
    */
   #usualMs(): number {
-    const [slowest = Infinity, second = slowest] = this.#answersMs.toSorted((a, b) => b - a);
+    const [slowest = Infinity, second = slowest] = this.#latenciesMs.toSorted((a, b) => b - a);
     return second;
   }
 }

@@ -4,14 +4,14 @@ import { overBudget, type Stopped } from './stopped.js';
 import { MEAN_MS, RECENT_INTERVALS, type StreamCost } from './stream-cost.js';
 
 /** Highest data rate of a continuous stream. It applies however little CPU Redis needs, because traffic costs money. */
-const MAX_LASTING_BYTES_PER_S = 5e6;
+const MAX_CONTINUOUS_BYTES_PER_S = 5e6;
 /** A stream that stays open may use this share of `--trace-budget`, which leaves room for its peaks. */
-const LASTING_BUDGET_SHARE = 0.5;
+const CONTINUOUS_BUDGET_SHARE = 0.5;
 /**
  * After a continuous stream has become too costly, its cost must be below `share` of the limits for it to reopen within
  * the next `ms`.
  */
-const MARGIN = { ms: 600_000, share: 0.8 };
+const HYSTERESIS = { ms: 600_000, share: 0.8 };
 /**
  * Redis counts as overloaded for this long after the last sample that showed it, so that windows do not open and close
  * every second.
@@ -37,7 +37,7 @@ export class AutoMode {
 
   /** @param budgetBytesPerS `--trace-budget`, if the user has set it */
   constructor(budgetBytesPerS = Number.POSITIVE_INFINITY) {
-    this.#userBytesPerS = budgetBytesPerS * LASTING_BUDGET_SHARE;
+    this.#userBytesPerS = budgetBytesPerS * CONTINUOUS_BUDGET_SHARE;
   }
 
   /** Updates the decision. Call it after each sample of the server's load. */
@@ -52,7 +52,7 @@ export class AutoMode {
     this.overload = nowMs - this.#overloadMs < OVERLOAD_MS ? (overload ?? this.overload) : undefined;
     if (this.isCheap && !isCheap) this.#costlyMs = nowMs;
     this.isCheap = isCheap;
-    this.isNearlyCheap = useOf(cost.mean()) <= 2 && cost.recent().bytesPerS <= this.#userBytesPerS;
+    this.isNearlyCheap = shareOfLimits(cost.mean()) <= 2 && cost.recent().bytesPerS <= this.#userBytesPerS;
   }
 
   #fits(cost: StreamCost, nowMs: number): boolean {
@@ -63,14 +63,14 @@ export class AutoMode {
     // An open stream is judged by its cost spread over a full minute, even if only seconds were measured. To open a
     // closed stream, the cost of the last few seconds must be within the limits too.
     const costs = this.isCheap ? [cost.mean(MEAN_MS)] : [recent, cost.isYoung ? recent : cost.mean()];
-    const use = Math.max(...costs.map(useOf), recent.bytesPerS / this.#userBytesPerS);
-    return use <= (awayMs < MARGIN.ms ? MARGIN.share : 1);
+    const use = Math.max(...costs.map(shareOfLimits), recent.bytesPerS / this.#userBytesPerS);
+    return use <= (awayMs < HYSTERESIS.ms ? HYSTERESIS.share : 1);
   }
 }
 
 /** Returns the cost as a fraction of the limits for a continuous stream. Above 1, a limit is exceeded. */
-function useOf({ share, bytesPerS }: TraceCost): number {
-  return Math.max(share / MAX_CPU.mean, bytesPerS / MAX_LASTING_BYTES_PER_S);
+function shareOfLimits({ share, bytesPerS }: TraceCost): number {
+  return Math.max(share / MAX_CPU.mean, bytesPerS / MAX_CONTINUOUS_BYTES_PER_S);
 }
 
 function overloadOf({ share, total }: ReturnType<StreamCost['recent']>): Stopped | undefined {

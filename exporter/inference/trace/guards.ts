@@ -99,7 +99,7 @@ export class Guards {
   readonly #options: GuardOptions;
   /** The latest readings, and the largest request that the stream has shown before each of the latest checks. */
   #readings: Reading[] = [];
-  #shown: number[] = [];
+  #largestRequests: number[] = [];
   #canListClients = true;
   #isQuiet = false;
   #wasBehind = false;
@@ -228,8 +228,8 @@ export class Guards {
       reading,
     );
     const { protection, largeValues, isLastWindow } = this.#options;
-    this.#shown = [...this.#shown, shownBytes].slice(-RECENT_CHECKS);
-    const recentBytes = Math.max(noticedBytes, ...this.#shown);
+    this.#largestRequests = [...this.#largestRequests, shownBytes].slice(-RECENT_CHECKS);
+    const recentBytes = Math.max(noticedBytes, ...this.#largestRequests);
     this.#remember(room, recentBytes, bytesPerS);
     const knownBytes = Math.max(recentBytes, largeValues?.expectedBytes ?? 0);
     // The largest request is checked separately, so subtract it from the traffic rate. In the first checks with

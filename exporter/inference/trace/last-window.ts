@@ -39,7 +39,7 @@ export class LastWindow {
   }
 
   /** Whether {@link examine} must come before the next stream. */
-  get isInQuestion(): boolean {
+  get needsExamination(): boolean {
     return this.#broken !== undefined && this.#ageMs() < MAX_UNREAD_MS;
   }
 

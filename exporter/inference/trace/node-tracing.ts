@@ -33,7 +33,7 @@ import {
   type HoldSources,
   holdOfEnd,
   holdOfKey,
-  holdOfStranded,
+  holdOnOldMaster,
   readHolders,
   SeededStream,
 } from './seeding.js';
@@ -116,9 +116,14 @@ const SEED_EVERY_MS = 1000;
 /** An exporter that is short of CPU drops the backlog of a closed stream after this time, or it would never catch up. */
 const FINISH_MS = 400;
 /** If a stream ends for one of these reasons, an oversized value may be the cause, and `LastWindow` checks for that. */
-const BREAKS: readonly UnfollowedReason[] = ['low_memory', 'over_budget', 'overloaded', 'connection'];
+const LARGE_VALUE_SYMPTOMS: readonly UnfollowedReason[] = [
+  'low_memory',
+  'over_budget',
+  'overloaded',
+  'connection',
+];
 /** A master gets this command for each key that a cluster moves to it. */
-const MOVE_IN = 'restore-asking';
+const KEY_IMPORT_COMMAND = 'restore-asking';
 const NO_FILTER: readonly string[] = [];
 
 /**
@@ -136,7 +141,7 @@ export class NodeTracing {
   readonly #isOwnKey: (key: string) => boolean;
   readonly #tracer: Tracer;
   readonly #awaited: AwaitedHolds;
-  readonly #doubted: WithheldEnds;
+  readonly #withheldEnds: WithheldEnds;
   readonly #limits: TraceLimits;
   readonly #lastWindow: LastWindow;
   readonly #leaseProbe = new LeaseProbe();
@@ -194,7 +199,7 @@ export class NodeTracing {
         if (!this.#isClosed || reason !== 'starting') port.countUnfollowed(reason, resource);
       },
     });
-    this.#doubted = new WithheldEnds({
+    this.#withheldEnds = new WithheldEnds({
       pass: (event) => this.#route(event, this.#endsBy),
       read: (key) => this.#stream?.seeded.seed([key]),
       reinstate: (hold) => this.#tracer.reinstate(hold),
@@ -205,7 +210,7 @@ export class NodeTracing {
         this.#awaited.interrupt('moved', event.hold.key);
       },
     });
-    const emit = (event: Conclusion) => this.#doubted.take(event);
+    const emit = (event: Conclusion) => this.#withheldEnds.take(event);
     const onRefused = (lock: TracedKey, atUs: number) => {
       if (this.#stream?.mode === 'always') options.emit(refusalOf(lock, atUs, this.#serverId));
     };
@@ -332,7 +337,7 @@ export class NodeTracing {
    * Awaits the holder of a lock that only the old master has after a failover. On the new master, that lock is gone.
    */
   stranded(seen: Observation): void {
-    const hold = holdOfStranded(seen, this.node.db);
+    const hold = holdOnOldMaster(seen, this.node.db);
     const claim = hold ? this.#options.port.claimWindow(hold.resource) : 'none';
     if (hold === undefined || claim === 'none') return;
     // First close the stream if it still comes from the old master, where the holder's release would succeed.
@@ -515,7 +520,7 @@ export class NodeTracing {
   #nextAttempt(): Promise<void> | undefined {
     const { mode, clock } = this.#options;
     const nowMs = clock.monoMs();
-    if (this.#lastWindow.isInQuestion) return this.#examineEnd();
+    if (this.#lastWindow.needsExamination) return this.#examineEnd();
     if (this.#pause && nowMs < this.#pause.untilMs) return undefined;
     // While the load is unknown or too high, do not even check the server, because a check may open MONITOR briefly.
     if (!this.#limits.isMeasured || this.#limits.overload) return undefined;
@@ -566,7 +571,7 @@ export class NodeTracing {
       ...terms,
       mustContain: () => narrow?.parts ?? (isSearching() ? undefined : mustContain?.()) ?? NO_FILTER,
       onCommand: (command) => {
-        if (command.name === MOVE_IN) this.found(command.args[0] ?? '');
+        if (command.name === KEY_IMPORT_COMMAND) this.found(command.args[0] ?? '');
         seeded.apply(command);
       },
       onProgress: (untilUs) => seeded.progress(untilUs),
@@ -614,7 +619,7 @@ export class NodeTracing {
       },
       onRead: (key, holders) => this.#awaited.read(key, holders),
       onReached: (key, holders) => {
-        this.#doubted.reached(key, holders);
+        this.#withheldEnds.reached(key, holders);
         for (const hold of holders ? this.#awaited.expiredAt(holders) : []) this.#tracer.seedExpired(hold);
       },
       onOverflow: () =>
@@ -655,12 +660,12 @@ export class NodeTracing {
     const { reason } = stop;
     if (reason === 'internal_error') this.#options.onInternalError(stop.error);
     const nowMs = this.#options.clock.monoMs();
-    const wasLasting = this.#stream?.mode === 'always';
+    const wasContinuous = this.#stream?.mode === 'always';
     this.#end(reason);
     if (reason === 'low_memory') this.#lastWindow.stop = undefined;
     const isTooMuch = reason === 'over_budget' || reason === 'overloaded';
     if (!isTooMuch) this.#pause = { ...stop, untilMs: nowMs + RETRY_MS[reason] };
-    if (!isTooMuch && !(reason === 'low_memory' && wasLasting)) return;
+    if (!isTooMuch && !(reason === 'low_memory' && wasContinuous)) return;
     // After-expiry backs off less, because its next attempt is only a check.
     const longestMs = mode === 'always' ? BACKOFF_MS.longest : BACKOFF_MS.longest / 10;
     const pause = {
@@ -676,13 +681,13 @@ export class NodeTracing {
     const { clock } = this.#options;
     const stream = this.#stream;
     this.#count();
-    if (stream && BREAKS.includes(reason)) {
+    if (stream && LARGE_VALUE_SYMPTOMS.includes(reason)) {
       const { monitor } = stream;
       this.#lastWindow.streamBroke({ monitor, holds: monitor.mayEvict ? this.#tracer.liveHolds() : [] });
     }
     this.#endsBy = reason;
     stream?.seeded.end();
-    this.#doubted.end();
+    this.#withheldEnds.end();
     this.#endsBy = undefined;
     this.#stream = undefined;
     this.#awaited.interrupt(reason);

@@ -226,7 +226,7 @@ export function holdOfEnd(end: ObservedEvent, db: number): KnownHold | undefined
 }
 
 /** Describes a hold that only the old master has after a failover, as if it had expired when it was last seen. */
-export function holdOfStranded(
+export function holdOnOldMaster(
   seen: Observation & { readonly sinceUs?: number },
   db: number,
 ): KnownHold | undefined {

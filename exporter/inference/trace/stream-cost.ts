@@ -177,10 +177,10 @@ export class StreamCost {
     const binaryBytes = clamp((bytes - predicted.bytes) / BINARY.extraBytes, 0, inputBytes);
     const expectedMs = predicted.cpuMs + (binaryBytes * (BINARY.us - textUs)) / US_PER_MS;
     if (cpuMs === undefined) return { cpuMs: expectedMs, bytes };
-    const dearestMs = (commands * COMMAND.us + Math.max(inputBytes, bytes) * BINARY.us) / US_PER_MS;
-    const own = this.#ownWork(interval);
+    const worstCaseMs = (commands * COMMAND.us + Math.max(inputBytes, bytes) * BINARY.us) / US_PER_MS;
+    const own = this.#cpuWithoutStream(interval);
     const addedMs = clamp(expectedMs, cpuMs - own.mostMs, cpuMs - own.leastMs);
-    return { cpuMs: Math.min(cpuMs, clamp(addedMs, expectedMs / MAX_ERROR, dearestMs * MAX_ERROR)), bytes };
+    return { cpuMs: Math.min(cpuMs, clamp(addedMs, expectedMs / MAX_ERROR, worstCaseMs * MAX_ERROR)), bytes };
   }
 
   /**
@@ -188,7 +188,7 @@ export class StreamCost {
    * last intervals without a stream: one bound assumes the same CPU time per second, and the other the same per
    * command.
    */
-  #ownWork({ ms, commands }: Interval): { readonly leastMs: number; readonly mostMs: number } {
+  #cpuWithoutStream({ ms, commands }: Interval): { readonly leastMs: number; readonly mostMs: number } {
     const before = this.#untraced;
     if (lengthOf(before) < MS_PER_SECOND) return { leastMs: 0, mostMs: Infinity };
     const cpuMs = sumBy(before, (one) => one.cpuMs ?? 0);

@@ -61,7 +61,7 @@ export class StoreTracing implements Tracing {
   /**
    * Expiries whose master is not known yet, as at startup. They are passed on after the next refresh of the masters.
    */
-  readonly #unplaced: ExpiredEvent[] = [];
+  readonly #expiriesWithoutMaster: ExpiredEvent[] = [];
   #isAnswering = false;
   #hasStreamEnded = false;
   #tickMs = SLOW_TICK_MS;
@@ -128,7 +128,7 @@ export class StoreTracing implements Tracing {
     } finally {
       this.#isAnswering = false;
     }
-    if (event.kind !== 'acquire' && event.kind !== 'release' && event.kind !== 'renew') this.#hurry();
+    if (event.kind !== 'acquire' && event.kind !== 'release' && event.kind !== 'renew') this.#tickSoon();
     const tracedSinceUs = node?.isOn(event.serverId) ? node.tracedSinceUs : undefined;
     const expiry = event.kind === 'expired' ? event : unseenExpiryOf(event);
     const mayBeUnplaced = event.kind !== 'dropped' && expiry?.isUnseen === true;
@@ -162,12 +162,12 @@ export class StoreTracing implements Tracing {
   awaitHolder(expiry: ExpiredEvent): void {
     const node = this.#nodes.of(expiry.key);
     if (node) node.expired(expiry);
-    else this.#unplaced.push(expiry);
+    else this.#expiriesWithoutMaster.push(expiry);
   }
 
   awaitStranded(hold: Observation): void {
     if (!this.#options.port.needsNoWindow(hold.resource)) this.#nodes.of(hold.key)?.stranded(hold);
-    this.#hurry();
+    this.#tickSoon();
   }
 
   #follow(event: ObservedEvent, node: NodeTracing | undefined): void {
@@ -199,17 +199,17 @@ export class StoreTracing implements Tracing {
     const { watches, port } = this.#options;
     if (mayBeKept(key) || (key.owner !== null && port.isExplained?.(key.owner))) return;
     if (watches(key.name) && !port.needsNoWindow(key.resource)) this.#nodes.of(key.name)?.leaseEnds(key);
-    this.#hurry();
+    this.#tickSoon();
   }
 
   /** Records the end of a stream. The store is notified at the next tick, because a call now could be reentrant. */
   #streamEnded(): void {
     this.#hasStreamEnded = true;
-    this.#hurry();
+    this.#tickSoon();
   }
 
   /** Reschedules the next tick to the fast interval, if it was planned for the slow one. */
-  #hurry(): void {
+  #tickSoon(): void {
     if (this.#timer && this.#tickMs === SLOW_TICK_MS) this.#tickAfter(FAST_TICK_MS);
   }
 
@@ -231,7 +231,7 @@ export class StoreTracing implements Tracing {
       if (this.#hasStreamEnded) port.streamEnded?.();
       this.#hasStreamEnded = false;
       const nodes = [...this.#nodes.values()];
-      if (nodes.length === 0 || nodes.some(({ isWaiting }) => isWaiting)) this.#hurry();
+      if (nodes.length === 0 || nodes.some(({ isWaiting }) => isWaiting)) this.#tickSoon();
     } catch (error) {
       onInternalError(error);
     }
@@ -252,7 +252,7 @@ export class StoreTracing implements Tracing {
     );
     for (const node of [...replaced, ...this.#nodes.values()]) node.handOver((key) => this.#nodes.of(key));
     for (const node of replaced) void node.close('connection');
-    for (const expiry of this.#unplaced.splice(0)) this.#nodes.of(expiry.key)?.expired(expiry);
+    for (const expiry of this.#expiriesWithoutMaster.splice(0)) this.#nodes.of(expiry.key)?.expired(expiry);
   }
 
   #publish(): void {

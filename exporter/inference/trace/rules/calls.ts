@@ -122,7 +122,7 @@ export class Calls {
     const call = this.#take(lock, attempt);
     lock.wakeUs?.delete(attempt.token);
     if (call === undefined) {
-      this.#noteReturn(lock, attempt);
+      this.#noteReusedToken(lock, attempt);
       forgetDeadListeners(lock, attempt.atUs);
       return undefined;
     }
@@ -136,8 +136,8 @@ export class Calls {
    * reconstructed.
    */
   ofGrant(lock: Lock, { call, library, token = '' }: InferredHold, grantedUs: number): Call | undefined {
-    if (library?.trace?.hidesCalls) this.#giveUp(lock, { library, token }, grantedUs);
-    if (call) this.#judge(lock, call, call.refusedAttempts + 1);
+    if (library?.trace?.hidesCalls) this.#markCallsUnknown(lock, { library, token }, grantedUs);
+    if (call) this.#checkGrouping(lock, call, call.refusedAttempts + 1);
     if (!this.#admit(lock, { library, token }, grantedUs)) return undefined;
     const waitMs = call ? (grantedUs - call.firstUs) / US_PER_MS : 0;
     return { waitMs, refusedAttempts: call?.refusedAttempts ?? 0 };
@@ -160,7 +160,7 @@ export class Calls {
     newest.hasBegunToWait = true;
     newest.endsUs = atUs + QUIET_US.listening;
     if (newest.library?.trace?.hasTokenPerAttempt && lock.listeners.size > 1)
-      this.#giveUp(lock, newest, atUs);
+      this.#markCallsUnknown(lock, newest, atUs);
   }
 
   /**
@@ -230,7 +230,7 @@ export class Calls {
     const { atUs, client, token } = attempt;
     const { refusal } = lock;
     const isInRun = refusal?.client === client && atUs - refusal.atUs < SUSPECT_RUN.gapUs;
-    this.#noteReturn(lock, attempt);
+    this.#noteReusedToken(lock, attempt);
     return {
       token: copyOf(token),
       isRandom: isRandom(token),
@@ -245,7 +245,7 @@ export class Calls {
       leaseMs: undefined,
       lastGapUs: 0,
       evenGaps: 0,
-      forerunners: isInRun ? refusal.call.forerunners + 1 : 0,
+      precedingAttempts: isInRun ? refusal.call.precedingAttempts + 1 : 0,
     };
   }
 
@@ -253,7 +253,7 @@ export class Calls {
    * Learns from a token that begins a new call after its earlier call or hold has ended: tokens may be reused or
    * shared.
    */
-  #noteReturn(lock: Lock, { token, client, atUs }: Attempt): void {
+  #noteReusedToken(lock: Lock, { token, client, atUs }: Attempt): void {
     const { group } = lock;
     const ended = group.endedTokens.get(token);
     if (ended === undefined) return;
@@ -268,7 +268,7 @@ export class Calls {
       !group.hasChannel &&
       !canSubscribe(ended.call)
     )
-      this.#giveUp(lock, ended.call, atUs);
+      this.#markCallsUnknown(lock, ended.call, atUs);
   }
 
   /**
@@ -317,7 +317,7 @@ export class Calls {
   #fail(lock: Lock, call: OpenCall, atUs: number): void {
     const { token, client, library, waitMs, refusedAttempts } = call;
     lock.calls?.delete(callerOf(call));
-    this.#judge(lock, call, refusedAttempts);
+    this.#checkGrouping(lock, call, refusedAttempts);
     this.noteEnded(lock, token, { client, call });
     lock.group.failedCalls += 1;
     expectCleanUp(lock, call);
@@ -336,16 +336,17 @@ export class Calls {
    * Stops reporting the resource's calls if this call may be grouped wrongly. Grouping is reliable only if each call
    * has exactly one token of its own, or if subscriptions show where a call ends.
    */
-  #judge(lock: Lock, call: OpenCall, attempts: number): void {
+  #checkGrouping(lock: Lock, call: OpenCall, attempts: number): void {
     const { group } = lock;
     if (group.hasChannel || call.library?.trace?.triesOnce) return;
     const mayBeManyCalls = attempts > 1 && (!call.isRandom || group.reusesTokens);
-    const mayBeRetry = !group.hasRetries && call.forerunners + 1 >= SUSPECT_RUN.attempts && !keepsToken(call);
+    const mayBeRetry =
+      !group.hasRetries && call.precedingAttempts + 1 >= SUSPECT_RUN.attempts && !keepsToken(call);
     if (mayBeManyCalls || mayBeRetry || call.library?.trace?.hidesCalls)
-      this.#giveUp(lock, call, call.lastUs);
+      this.#markCallsUnknown(lock, call, call.lastUs);
   }
 
-  #giveUp(lock: Lock, caller: Caller, atUs: number): void {
+  #markCallsUnknown(lock: Lock, caller: Caller, atUs: number): void {
     if (this.isMarked(caller.token)) return;
     lock.group.unknownCalls = { atUs, usesSince: 0 };
     this.#reportUnknown(lock, caller, atUs);

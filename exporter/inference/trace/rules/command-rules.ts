@@ -11,7 +11,7 @@ import type { Mistake } from '../events.js';
 import { applyAfterRelease } from './early-releases.js';
 import { learn } from './habits.js';
 import { isGrantInDoubt, mayBeRefused, mayHideSuccessor, SET_UP_US, wasGranted } from './holds.js';
-import { addRead, dropQuestion, judgeReadsOfToken } from './lone-reads.js';
+import { addRead, dropReadBeforeAttempt, judgeReadsOfToken } from './lone-reads.js';
 import type { Operation, OperationOf } from './operations.js';
 import {
   bareCommandOf,
@@ -20,7 +20,7 @@ import {
   isUsual,
   keepsConnections,
   mayBeOfRefused,
-  noteSurplus,
+  noteUnexplained,
   takeRead,
   UNIX_SOCKET,
 } from './release-styles.js';
@@ -35,14 +35,14 @@ import {
   type Sighting,
 } from './state.js';
 import {
+  applyLateCommand,
   applyUnknown,
   attempt,
-  comeBackUnseen,
+  findByToken,
   grant,
-  loseSight,
-  named,
-  renewOrLeave,
+  renewOrRelease,
   type Step,
+  stopTracking,
 } from './step.js';
 import { digestOf, isRandom } from './tokens.js';
 import { applyUnmatched, emitUnmatched } from './unmatched-releases.js';
@@ -69,7 +69,7 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
   switch (operation.does) {
     case 'take':
       if (follows(lock.get, step)) lock.get = undefined;
-      dropQuestion(step);
+      dropReadBeforeAttempt(step);
       judgeReadsOfToken(step, operation.token);
       attempt(step, operation);
       return;
@@ -81,7 +81,7 @@ export function applyCommand(step: CommandStep, operation: Operation): void {
       return;
     case 'renewIf':
     case 'remove':
-      ifOwn(step, operation);
+      applyIfTokenMatches(step, operation);
       return;
     case 'field':
       if (operation.name === 'hsetnx')
@@ -125,14 +125,14 @@ function write(step: CommandStep, { token, leaseMs, name }: OperationOf<'take' |
     setCount(step, Number(token), leaseMs);
     return;
   }
-  const hasSameToken = named(lock.live, token)?.isRandom;
+  const hasSameToken = findByToken(lock.live, token)?.isRandom;
   if (rewritten && !hasSameToken) {
     const value = { token: copyOf(token), owner: digestOf(token), isRandom: isRandom(token) };
     Object.assign(rewritten, value, step.groups.identify(lock.key, 'string', token));
   }
-  const own = named(lock.live, token);
+  const own = findByToken(lock.live, token);
   if (own && (hasSameToken || rewritten)) {
-    renewOrLeave(step, own, leaseMs, isGuarded && hasSameToken ? 'token' : 'connection');
+    renewOrRelease(step, own, leaseMs, isGuarded && hasSameToken ? 'token' : 'connection');
     return;
   }
   const isConditional = isGuarded || name === 'getset';
@@ -177,10 +177,10 @@ function rewrite(step: Step, operation: OperationOf<'take' | 'write' | 'rewrite'
   const { lock, holds, client } = step;
   const { token, leaseMs } = operation;
   const [holder] = lock.live;
-  const late = named(lock.lapsed, token);
-  if (late?.isRandom && holder?.token !== token) comeBackUnseen(step, late, 'renew');
+  const late = findByToken(lock.lapsed, token);
+  if (late?.isRandom && holder?.token !== token) applyLateCommand(step, late, 'renew');
   else if (holder?.token === token || holder?.library?.staysAfterRelease)
-    renewOrLeave(step, holder, leaseMs, 'connection');
+    renewOrRelease(step, holder, leaseMs, 'connection');
   else if (holder) lock.group.holdsData = true;
   else {
     const last = lock.lapsed.findLast((hold) => hold.client === client && hold.library?.staysAfterRelease);
@@ -189,11 +189,11 @@ function rewrite(step: Step, operation: OperationOf<'take' | 'write' | 'rewrite'
 }
 
 /** Applies a command that takes effect only if the lock has the given token: DELEX, DELIFEQ, HDEL, ZREM or SET IFEQ. */
-function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
+function applyIfTokenMatches(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
   const { lock, holds } = step;
-  const hold = named(lock.live, operation.token);
-  const late = hold ? undefined : named(lock.lapsed, operation.token);
-  if (late) comeBackUnseen(step, late, operation.does === 'remove' ? 'release' : 'renew');
+  const hold = findByToken(lock.live, operation.token);
+  const late = hold ? undefined : findByToken(lock.lapsed, operation.token);
+  if (late) applyLateCommand(step, late, operation.does === 'remove' ? 'release' : 'renew');
   else if (hold && operation.does === 'renewIf') holds.renew(lock, hold, operation.leaseMs, step, 'token');
   else if (hold) holds.release(lock, hold, step, 'token');
   else if (operation.does === 'renewIf') applyAfterRelease(step, operation.token, 'renew');
@@ -202,7 +202,7 @@ function ifOwn(step: Step, operation: OperationOf<'renewIf' | 'remove'>): void {
 
 function addMember(step: Step, { token, mustExist }: OperationOf<'member'>): void {
   const { lock, holds } = step;
-  const own = named(lock.live, token);
+  const own = findByToken(lock.live, token);
   if (own) holds.renew(lock, own, own.leaseMs, step, 'connection');
   else if (isRandom(token) && !mustExist && !lock.group.withheld)
     grant(step, { token, type: 'zset', isShared: true, isConditional: false });
@@ -223,13 +223,13 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
   if (holder.leaseMs === undefined && holder.basis !== 'sampled' && holder.renewals === 0) {
     holds.setLease(holder, leaseMs, atUs);
     learn(lock.group, 'setsExpiryApart', true, atUs);
-    if (!step.isInTransaction && ageUs < SET_UP_US) judgePair(step, holder, ageUs);
+    if (!step.isInTransaction && ageUs < SET_UP_US) checkSeparateExpire(step, holder, ageUs);
   } else if (follows(lock.refusal, step) && (holder.client !== client || isAfterRefusal(lock, step))) {
     holder.expiresUs = atUs + leaseMs * US_PER_MS;
     holds.blame(lock, holder, 'refusal_prolongs', step);
   } else if (ageUs < EDGE_US) holds.setLease(holder, leaseMs, atUs);
   else
-    renewOrLeave(
+    renewOrRelease(
       step,
       holder,
       leaseMs,
@@ -241,7 +241,7 @@ function setExpiry(step: CommandStep, leaseMs: number): void {
  * Reports SETNX and EXPIRE without a MULTI around them as the mistake `separate_expire`. An excerpt may only lack the
  * MULTI line, so there the first pair is excused if its commands are close together.
  */
-function judgePair(step: Step, holder: InferredHold, gapUs: number): void {
+function checkSeparateExpire(step: Step, holder: InferredHold, gapUs: number): void {
   const { lock, holds } = step;
   const { group } = lock;
   if (gapUs <= ATOMIC_US) learn(group, 'setsExpiryAtOnce', true, step.atUs);
@@ -297,7 +297,7 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   if (holder && client.startsWith(UNIX_SOCKET) && (wasRefused || lateHolderOf(step))) {
     if (mistake) holds.blame(lock, holder, mistake, step);
     step.groups.noteUse(lock, holder, 'connection', client);
-    loseSight(step, [...lock.lapsed, ...lock.live], 'shared_address', 'del');
+    stopTracking(step, [...lock.lapsed, ...lock.live], 'shared_address', 'del');
     return;
   }
   // If a refused caller sent this delete, the live holder's release is still to come, and would be mistaken for a late
@@ -329,7 +329,8 @@ export function deleteKey(step: Step, source: 'command' | 'script'): void {
   if (late) {
     const facts = { isOnlySender: isOnlyFrom(lock, late, command), isPlainDelete: mistake === 'plain_del' };
     holds.comeBack(lock, late, 'release', { ...command, ...facts }, 'connection');
-  } else if (source === 'command' && (holder === undefined || wasRefused)) applySurplus(step, command);
+  } else if (source === 'command' && (holder === undefined || wasRefused))
+    applyUnexplainedDelete(step, command);
   for (const hold of lock.live) {
     const mayBeRelease = !late && !wasRefused && mayReleaseByDelete(lock, hold);
     if (mayBeRelease && (group.releasesBy || !hold.isRandom || isDeletedByLibrary(lock, hold))) {
@@ -375,10 +376,10 @@ function isUnusual(
 }
 
 /** Handles a DEL that no holder explains: learns from it, and reports it if it looks like an unlock of a free lock. */
-function applySurplus(step: Step, command: BareCommand): void {
+function applyUnexplainedDelete(step: Step, command: BareCommand): void {
   const { group, live, lapsed } = step.lock;
   if (lapsed.some(({ client }) => client === undefined)) return;
-  noteSurplus(group, command);
+  noteUnexplained(group, command);
   const isUnlock =
     command.isSettled && command.isFromTaker && isUsual(group, 'del') && !group.isDeletedByLibrary;
   if (isUnlock && live.length === 0) emitUnmatched(step, 'not_holder', { isPlainDelete: true });
@@ -434,8 +435,8 @@ function isAfterRefusal({ refusal }: Lock, { client, atUs }: Sighting): boolean 
 function read(step: Step, { name, token }: OperationOf<'read'>): void {
   const { lock, client, atUs } = step;
   if (token !== undefined) {
-    const late = named(lock.live, token) ? undefined : named(lock.lapsed, token);
-    if (late) comeBackUnseen(step, late, 'check');
+    const late = findByToken(lock.live, token) ? undefined : findByToken(lock.lapsed, token);
+    if (late) applyLateCommand(step, late, 'check');
   } else if (name === 'get') {
     lock.get = undefined;
     // Ignore this GET, because the saved log may lack the DEL that the holder sent after it.

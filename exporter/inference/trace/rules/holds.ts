@@ -310,7 +310,7 @@ export class InferredHolds {
   /** Stops following a hold. */
   drop(lock: Lock, hold: InferredHold, atUs: number, hiddenBy?: BlindSpot): void {
     if (hold.isSilent) this.forget(lock, hold);
-    if (hold.isSilent || this.#settleDeleted(lock, hold)) return;
+    if (hold.isSilent || this.#countDeleteAsRelease(lock, hold)) return;
     this.announce(lock, hold);
     if (hold.basis !== 'sampled') this.#reportLapse(lock, hold);
     this.#end(lock, hold, {
@@ -405,7 +405,7 @@ export class InferredHolds {
    */
   #endDoubt(lock: Lock, hold: InferredHold): void {
     const { client } = hold;
-    this.#settleDeleted(lock, hold);
+    this.#countDeleteAsRelease(lock, hold);
     Object.assign(hold, { client, isLapseReported: true });
     if (isUsual(lock.group, 'script') || knowsConnections(lock.group)) this.#awaitProof(lock, hold);
   }
@@ -457,7 +457,7 @@ export class InferredHolds {
     return hold;
   }
 
-  #settleDeleted(lock: Lock, hold: InferredHold): boolean {
+  #countDeleteAsRelease(lock: Lock, hold: InferredHold): boolean {
     const { deletedBy: client, lapse } = hold;
     if (client === undefined || lapse === undefined) return false;
     lock.group.releasesBy ??= 'del';

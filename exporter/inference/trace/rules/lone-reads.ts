@@ -10,7 +10,7 @@ import {
   isTrusted,
   isUsual,
   keepsConnections,
-  noteSurplus,
+  noteUnexplained,
 } from './release-styles.js';
 import {
   FOLLOW_UP_US,
@@ -27,7 +27,7 @@ const MAX_READS_EACH = 32;
 /** Longest wait for the DEL after a GET that may be the live holder's, because its process may pause in between. */
 const PAUSE_US = 5_000_000;
 
-type Judge = Pick<Step, 'lock' | 'holds'>;
+type LockContext = Pick<Step, 'lock' | 'holds'>;
 
 export function addRead(step: Step): void {
   const { lock } = step;
@@ -35,33 +35,33 @@ export function addRead(step: Step): void {
   lock.reads ??= [];
   lock.reads.push(Object.assign(bareCommandOf(step, 'read'), facts));
   const oldest = lock.reads.length > MAX_READS_EACH ? lock.reads.shift() : undefined;
-  if (oldest) noteSurplus(lock.group, oldest);
+  if (oldest) noteUnexplained(lock.group, oldest);
 }
 
 /**
  * Discards a GET that came just before an attempt to acquire on the same connection, because it only checked whether
  * the lock is free. The GET is kept if these locks are known to be read only for a release.
  */
-export function dropQuestion(step: Step): void {
+export function dropReadBeforeAttempt(step: Step): void {
   const { group, reads } = step.lock;
   const last = reads?.at(-1);
   if (isTrusted(group, 'read') || !follows(last, step)) return;
   reads?.pop();
-  noteSurplus(group, last);
+  noteUnexplained(group, last);
 }
 
 /**
  * Judges at once a pending GET that may come from the lapsed hold of this token. The token is trying to acquire again,
  * which removes that hold.
  */
-export function judgeReadsOfToken(judge: Judge, token: string): void {
-  const { lock } = judge;
+export function judgeReadsOfToken(context: LockContext, token: string): void {
+  const { lock } = context;
   const late = lock.lapsed.find((hold) => hold.isRandom && hold.token === token);
   if (late === undefined) return;
   const read = lock.reads?.find((one) => readerOf(lock, one) === late && !mayBeOfLiveHolder(lock, one));
   if (read === undefined) return;
   lock.reads?.splice(lock.reads.indexOf(read), 1);
-  judgeRead(judge, read);
+  judgeRead(context, read);
 }
 
 function mayBeOfLiveHolder({ group, live }: Lock, { holder, client }: OpenRead): boolean {
@@ -70,13 +70,13 @@ function mayBeOfLiveHolder({ group, live }: Lock, { holder, client }: OpenRead):
 }
 
 /** Judges the GETs whose DEL has not come in time. Returns the time at which the next GET is due. */
-export function judgeReads(judge: Judge, nowUs: number): number {
-  const { lock } = judge;
+export function judgeReads(context: LockContext, nowUs: number): number {
+  const { lock } = context;
   for (let read = lock.reads?.[0]; read; read = lock.reads?.[0]) {
     const dueUs = read.atUs + (read.holder && lock.live.includes(read.holder) ? PAUSE_US : FOLLOW_UP_US);
     if (dueUs > nowUs) return dueUs;
     lock.reads?.shift();
-    judgeRead(judge, read);
+    judgeRead(context, read);
   }
   return Infinity;
 }
@@ -85,15 +85,15 @@ export function judgeReads(judge: Judge, nowUs: number): number {
  * Judges the pending GETs when the stream ends. A live holder's GET is skipped, because its DEL may come just
  * afterwards.
  */
-export function judgeLastReads(judge: Judge, nowUs: number): void {
-  const { lock } = judge;
+export function judgeLastReads(context: LockContext, nowUs: number): void {
+  const { lock } = context;
   for (const read of lock.reads?.splice(0) ?? []) {
     const isHolders = lock.live.some(({ client }) => client === read.client);
-    if (!isHolders && (read.isWatched || nowUs - read.atUs >= FOLLOW_UP_US)) judgeRead(judge, read);
+    if (!isHolders && (read.isWatched || nowUs - read.atUs >= FOLLOW_UP_US)) judgeRead(context, read);
   }
 }
 
-function judgeRead({ lock, holds }: Judge, read: OpenRead): void {
+function judgeRead({ lock, holds }: LockContext, read: OpenRead): void {
   const { group } = lock;
   const isCleanUp = read.sinceRefusalUs < (group.cleansUp ? FOLLOW_UP_US : REACTION_US);
   const late = isCleanUp ? undefined : readerOf(lock, read);
@@ -101,7 +101,7 @@ function judgeRead({ lock, holds }: Judge, read: OpenRead): void {
     // Count the GET as sent by a non-holder, unless it may belong to a lapsed hold whose connection is unknown, because
     // its grant came before the stream.
     if (!lock.lapsed.some(({ client, isSilent }) => client === undefined && !isSilent))
-      noteSurplus(group, read);
+      noteUnexplained(group, read);
     return;
   }
   const isOnlySender = isOnlyFrom(lock, late, read);

@@ -28,7 +28,7 @@ import {
 const SCORE = { usual: 5, most: 20 } as const;
 const STYLES: readonly ReleaseStyle[] = ['read', 'del', 'script', 'same_connection', 'same_reader'];
 /** Number of events from which they count as a pattern. Fewer may be commands typed by hand, or chance. */
-const FEW = 3;
+const MIN_PATTERN_EVENTS = 3;
 /** If refused callers normally send no release, a command is attributed to one only within this time of its refusal. */
 const PROMPT_US = 25_000;
 /**
@@ -102,7 +102,7 @@ export function knowsConnections(group: KeyGroup): boolean {
  */
 export function mayBeOfRefused(group: KeyGroup, { refused, sinceRefusalUs }: BareCommand): boolean {
   if (group.cleansUp && owesCleanUp(refused)) return true;
-  if (group.failedCalls < FEW) return sinceRefusalUs < Infinity;
+  if (group.failedCalls < MIN_PATTERN_EVENTS) return sinceRefusalUs < Infinity;
   return sinceRefusalUs < (group.cleansUp ? FOLLOW_UP_US : PROMPT_US);
 }
 
@@ -125,13 +125,13 @@ export function isOnlyFrom({ group, live }: Lock, hold: InferredHold, command: B
  * Learns from a read or release that no holder explains. Either refused callers send releases (`cleansUp`), or other
  * code uses these keys.
  */
-export function noteSurplus(group: KeyGroup, command: BareCommand): void {
+export function noteUnexplained(group: KeyGroup, command: BareCommand): void {
   const { style, atUs, refused, sinceRefusalUs, isSettled, isFromTaker } = command;
   const hasRetried = (refused?.lastUs ?? 0) > atUs && refused?.isRandom;
   if (refused && sinceRefusalUs < FOLLOW_UP_US && !hasRetried) {
     refused.cleanedUpUs = atUs;
     learn(group, 'cleansUp', true, atUs);
-  } else if (isSettled && (isFromTaker || ++group.foreignCommands % FEW === 0))
+  } else if (isSettled && (isFromTaker || ++group.foreignCommands % MIN_PATTERN_EVENTS === 0))
     learn(group, style === 'read' ? 'hasOtherReads' : 'hasOtherReleases', true, atUs);
 }
 

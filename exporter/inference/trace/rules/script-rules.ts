@@ -25,16 +25,16 @@ import {
 import { bareCommandOf, isOnlyFrom, keepsConnections, takeRead } from './release-styles.js';
 import { EDGE_US, FOLLOW_UP_US, type InferredHold } from './state.js';
 import {
+  applyLateCommand,
   applyUnknown,
   attempt,
-  comeBackUnseen,
   describeGrant,
+  findByToken,
   grant,
-  loseSight,
-  named,
   refuse,
-  renewOrLeave,
+  renewOrRelease,
   type Step,
+  stopTracking,
 } from './step.js';
 import { BARE_UUID, isRandom } from './tokens.js';
 import { applyUnmatched, emitUnmatched, holderOfWrapped } from './unmatched-releases.js';
@@ -72,14 +72,14 @@ export function applyScript(step: ScriptStep): void {
   if (operations.every(({ does }) => does === 'read' || does === 'unknown')) {
     const unknown = find(step, 'unknown');
     if (unknown) applyUnknown(step, unknown);
-    else if (step.client === NO_CLIENT) applyUnseenScript(step, namesOf(step), 'check');
+    else if (step.client === NO_CLIENT) applyUnseenScript(step, tokenCandidatesOf(step), 'check');
     else applyFailure(step);
     return;
   }
   const outcome = applyWrites(step);
   if (outcome === undefined) return;
   const { role, token, isTentative = false } = outcome;
-  if (role === 'acquire' && token !== undefined && named(lock.live, token)) step.granted.add(token);
+  if (role === 'acquire' && token !== undefined && findByToken(lock.live, token)) step.granted.add(token);
   // A renewal does not replace a role that is already known, because a script that acquires or releases may also extend
   // the lease, as for a reentrant lock. It can only correct a tentative role.
   const isCorrection = learnt.isTentative && operations.some(({ does }) => does === 'write');
@@ -95,11 +95,11 @@ export function applyScript(step: ScriptStep): void {
  */
 export function applyUnseenScript(step: Step, args: Arguments, role: ScriptRole | undefined): void {
   const { lock, holds, groups, client } = step;
-  const hold = named(lock.live, args) ?? named(lock.lapsed, args);
+  const hold = findByToken(lock.live, args) ?? findByToken(lock.lapsed, args);
   if (hold === undefined) return;
   groups.noteUse(lock, hold, 'token', client);
   if (role === 'release' && hold.lapse === undefined) holds.release(lock, hold, step, 'token');
-  else loseSight(step, [hold], 'partial_script', 'eval');
+  else stopTracking(step, [hold], 'partial_script', 'eval');
 }
 
 function applyWrites(step: ScriptStep): Outcome | undefined {
@@ -154,7 +154,7 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   const { token } = write;
   const leaseMs = write.leaseMs ?? leaseOf(step);
   const first = operations[0]?.name;
-  const own = named(lock.live, token);
+  const own = findByToken(lock.live, token);
   const renews = (learnt.role ?? script.knownRole) === 'renew' && first === 'get';
   if (own && first !== 'exists' && (own.isRandom || isGuarded(step)))
     return applyRenewal(step, leaseMs, token);
@@ -167,7 +167,7 @@ function applyWrite(step: ScriptStep, write: OperationOf<'take' | 'write' | 'rew
   if (renews || write.does === 'rewrite') return applyRenewal(step, leaseMs, token);
   // Ignore a write with neither an expiry nor a random value, because it may be a counter or a flag next to the lock.
   if (leaseMs === undefined && !isRandom(token)) return undefined;
-  const isTentative = first === 'get' && (!lock.isKnown || named(lock.lapsed, token) !== undefined);
+  const isTentative = first === 'get' && (!lock.isKnown || findByToken(lock.lapsed, token) !== undefined);
   const isConditional =
     isGuarded(step) || step.groups.identify(lock.key, 'string', token)?.library !== undefined;
   if (lock.group.withheld && !(isConditional && (isRandom(token) || lock.group.nameSays === 'lock')))
@@ -186,14 +186,14 @@ function applyRetake(
   role: ScriptRole | undefined,
 ): boolean {
   const { lock, holds, atUs } = step;
-  const late = named(lock.lapsed, token);
+  const late = findByToken(lock.lapsed, token);
   if (!late?.isRandom || late.lapse?.by === 'vanished' || atUs - (late.lapse?.atUs ?? atUs) < EDGE_US)
     return false;
   // If the hold came from a plain SET NX (`isUnproven`), this script is not how the caller acquires, so it is a
   // renewal.
   const isRenewal = role === 'renew' || isUnproven(late) || late.library?.trace?.retakesOnRenewal;
   if (!isRenewal || late.library?.isTokenReused || lock.group.reusesTokens) return false;
-  comeBackUnseen(step, late, 'renew');
+  applyLateCommand(step, late, 'renew');
   if (!late.isLost) return false;
   holds.drop(lock, late, atUs);
   grant(step, { token, leaseMs });
@@ -211,7 +211,7 @@ function applyField(step: ScriptStep, field: OperationOf<'field'>): Outcome | un
   const isReentry =
     !countsHolders(step) &&
     operations.some((one) => one.name === 'hexists' && 'token' in one && one.token === token);
-  const own = named(lock.live, token) ?? (isLeaving || isReentry ? findWriter(step, token) : undefined);
+  const own = findByToken(lock.live, token) ?? (isLeaving || isReentry ? findWriter(step, token) : undefined);
   const isShared =
     operations[0]?.name !== 'exists' &&
     !operations.some((one) => one.does === 'field' && one.value === 'write');
@@ -239,17 +239,17 @@ function applyMember(step: ScriptStep, member: OperationOf<'member'>): Outcome |
   const asksForOwn = operations.some(({ name }) => name === 'zscore' || name === 'sismember');
   const wasKeyGone = atUs > (lock.keyExpiresUs ?? Infinity) + EDGE_US;
   lock.keyExpiresUs = atUs + (leaseOf(step) ?? Infinity) * US_PER_MS;
-  if (member.mustExist && !named(lock.live, token)) {
-    const late = named(lock.lapsed, token);
+  if (member.mustExist && !findByToken(lock.live, token)) {
+    const late = findByToken(lock.lapsed, token);
     // ZADD XX succeeds even after the member's lease has ended, as long as the member is still in the set.
     if (late && !late.isPurged && !wasKeyGone) holds.confirm(lock, late, atUs);
     else {
-      if (late) comeBackUnseen(step, late, 'renew');
+      if (late) applyLateCommand(step, late, 'renew');
       return { role: 'renew', token };
     }
   }
   if (
-    named(lock.live, token) ||
+    findByToken(lock.live, token) ||
     (asksForOwn && !counts && leaseMs !== undefined && step.learnt.role !== 'acquire')
   )
     return applyRenewal(step, leaseMs, token);
@@ -276,7 +276,7 @@ function shareLease({ lock, holds, atUs }: ScriptStep, leaseMs: number | undefin
 function applyRelease(step: ScriptStep, removed: string | undefined): Outcome | undefined {
   const { lock, holds, script, atUs } = step;
   const args = removed ?? script.inArgs;
-  const late = named(lock.live, args) ? undefined : named(lock.lapsed, args);
+  const late = findByToken(lock.live, args) ? undefined : findByToken(lock.lapsed, args);
   // The write does not prove that the lock was still held if expired members stay in their set until they are removed,
   // or if the script checked nothing first. So this is a late release.
   if (late?.library?.endsWithHolders || (late && !isGuarded(step))) {
@@ -324,7 +324,9 @@ function lapsedOf(
   { lock: { lapsed }, client }: ScriptStep,
   args: Arguments | string,
 ): InferredHold | undefined {
-  return named(lapsed.filter((hold) => hold.client === client).reverse(), args) ?? named(lapsed, args);
+  return (
+    findByToken(lapsed.filter((hold) => hold.client === client).reverse(), args) ?? findByToken(lapsed, args)
+  );
 }
 
 function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: string): Outcome | undefined {
@@ -340,7 +342,7 @@ function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: str
   ) {
     hold.isLeaseFinal = true;
     holds.setLease(hold, leaseMs, atUs);
-  } else renewOrLeave(step, hold, leaseMs, writer?.isRandom ? 'token' : 'connection');
+  } else renewOrRelease(step, hold, leaseMs, writer?.isRandom ? 'token' : 'connection');
   shareLease(step, leaseMs);
   return writer && { role: 'renew', token: writer.token };
 }
@@ -351,10 +353,10 @@ function applyRenewal(step: ScriptStep, leaseMs: number | undefined, token?: str
  */
 function findWriter(step: ScriptStep, written: string | undefined): InferredHold | undefined {
   const { lock, holds, script, learnt, operations } = step;
-  const args = written === undefined ? namesOf(step) : new Arguments([written]);
-  const live = named(lock.live, args);
+  const args = written === undefined ? tokenCandidatesOf(step) : new Arguments([written]);
+  const live = findByToken(lock.live, args);
   if (live || !isGuarded(step)) return live;
-  const late = named(lock.lapsed, args);
+  const late = findByToken(lock.lapsed, args);
   // Do not revive a hold that was already reported as lost, because events cannot be taken back.
   if (late?.isLost) holds.drop(lock, late, step.atUs);
   else if (late) return late;
@@ -389,8 +391,8 @@ function findWriter(step: ScriptStep, written: string | undefined): InferredHold
 /** Applies a script that wrote nothing. It is a failed acquire, renewal or release, or only a check of the lock. */
 function applyFailure(step: ScriptStep): void {
   const { lock, holds, script, learnt, operations, atUs } = step;
-  const args = namesOf(step);
-  const live = named(lock.live, args);
+  const args = tokenCandidatesOf(step);
+  const live = findByToken(lock.live, args);
   const hold = live ?? lapsedOf(step, args);
   const knownRole = learnt.role ?? script.knownRole;
   if (applyIfUnmatched(step, hold, knownRole)) return;
@@ -460,7 +462,7 @@ function applyHoldersFailure(
   // A renewal that went on to read the TTL has not failed: it found its token, and saw no need to extend the lease.
   const hasFailed = role === 'release' || (role === 'renew' && operations.every(asksForHolder));
   if (hold.lapse === undefined && step.isPartial) {
-    loseSight(step, [hold], 'partial_script', 'eval');
+    stopTracking(step, [hold], 'partial_script', 'eval');
     return;
   }
   if (hold.lapse === undefined) {
@@ -490,7 +492,7 @@ function applyHoldersFailure(
       { ...command, isOnlySender },
       'token',
     );
-  else comeBackUnseen(step, hold, 'check');
+  else applyLateCommand(step, hold, 'check');
 }
 
 function countsHolders({ operations }: ScriptStep): boolean {
@@ -514,7 +516,7 @@ function asksForHolder({ name }: Operation): boolean {
  * Returns the candidates for the caller's token: the first random token in the commands on this key, or else all
  * arguments. The commands are preferred, because a script for many keys has the tokens of all of them as arguments.
  */
-function namesOf({ operations, script }: ScriptStep): Arguments {
+function tokenCandidatesOf({ operations, script }: ScriptStep): Arguments {
   const asked = operations.flatMap((one) =>
     'token' in one && one.token && isRandom(one.token) ? one.token : [],
   );

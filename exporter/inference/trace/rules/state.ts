@@ -242,7 +242,7 @@ export interface OpenCall extends Call, Identity {
   /** Number of successive retry intervals of the same length, which reveals retries without jitter. */
   evenGaps: number;
   /** Number of attempts with other tokens that the connection made in quick succession just before this call. */
-  readonly forerunners: number;
+  readonly precedingAttempts: number;
   /** The caller waits for a message, and does not poll. */
   isListening?: boolean;
   /**

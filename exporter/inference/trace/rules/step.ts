@@ -31,7 +31,10 @@ export interface Step extends Sighting {
 type Traits = Partial<NewHold> & Pick<NewHold, 'token'> & { readonly value?: string };
 
 /** Returns the hold whose token is in `sent`. If that hold was known only by its digest, it also gets its token. */
-export function named(holds: readonly InferredHold[], sent: Arguments | string): InferredHold | undefined {
+export function findByToken(
+  holds: readonly InferredHold[],
+  sent: Arguments | string,
+): InferredHold | undefined {
   const args = typeof sent === 'string' ? new Arguments([sent]) : sent;
   for (const hold of holds) {
     const token = hold.token ?? args.withDigest(hold.owner);
@@ -69,7 +72,7 @@ export function grant(step: Step, traits: Traits): InferredHold | undefined {
   const { lock, holds, atUs } = step;
   const described = describeGrant(step, traits);
   if (described === undefined) return undefined;
-  named(lock.lapsed, described.token);
+  findByToken(lock.lapsed, described.token);
   for (const old of described.isShared ? [] : lock.live) {
     if (old.basis === 'guessed' && old.announceUs !== undefined && described.isConditional)
       holds.retract(lock, old, atUs);
@@ -88,7 +91,7 @@ export function refuse(
   type: InferredHold['type'] = 'string',
 ): void {
   const { lock, holds, calls, groups, client, atUs } = step;
-  named(lock.lapsed, token);
+  findByToken(lock.lapsed, token);
   holds.supersede(lock, token, atUs);
   const holder = lock.live.find((hold) => hold.token === token && !hold.isShared);
   if (holder?.client !== undefined && holder.client !== client) lock.group.sharedToken = holder.token ?? '';
@@ -140,7 +143,7 @@ export function attempt(
  * for which the key still keeps others out, which may be the rest of the lease. For them, only a clearly later expiry
  * is a renewal.
  */
-export function renewOrLeave(
+export function renewOrRelease(
   step: Step,
   hold: InferredHold,
   leaseMs: number | undefined,
@@ -157,7 +160,7 @@ export function renewOrLeave(
 }
 
 /** Handles a command with the token of a lapsed hold, when the stream does not show whether the command succeeded. */
-export function comeBackUnseen(step: Step, hold: InferredHold, lateCommand: LateCommandKind): void {
+export function applyLateCommand(step: Step, hold: InferredHold, lateCommand: LateCommandKind): void {
   const { lock, holds, atUs, streamAgeUs } = step;
   // A hold that was read before the stream began may have been renewed unseen, and so may not have lapsed. That is
   // ruled out once the stream is older than a lease, or once another caller was seen to get the lock.
@@ -173,7 +176,7 @@ export function comeBackUnseen(step: Step, hold: InferredHold, lateCommand: Late
 }
 
 /** Stops following holds on which a command had an unknown effect, because any conclusion would be a guess. */
-export function loseSight(
+export function stopTracking(
   { lock, holds, atUs }: Step,
   hidden: readonly InferredHold[],
   cause: BlindSpot,
@@ -184,5 +187,5 @@ export function loseSight(
 }
 
 export function applyUnknown(step: Step, { name }: Operation): void {
-  loseSight(step, [...step.lock.lapsed, ...step.lock.live], 'unknown_command', name);
+  stopTracking(step, [...step.lock.lapsed, ...step.lock.live], 'unknown_command', name);
 }

@@ -6,7 +6,7 @@ import { copyOf } from '../../../model/cached.js';
 import type { UnmatchedCause } from '../../../model/traced-events.js';
 import { applyAfterRelease } from './early-releases.js';
 import { learn } from './habits.js';
-import { bareCommandOf, noteSurplus } from './release-styles.js';
+import { bareCommandOf, noteUnexplained } from './release-styles.js';
 import { hostOf, type InferredHold, keyOf, type OpenCall } from './state.js';
 import type { Step } from './step.js';
 import { isRandom } from './tokens.js';
@@ -22,11 +22,11 @@ const RETRY_US = 1_000_000;
  * Recognises the libraries that send a release after each refusal. It goes by their tokens, so it works before
  * discovery has identified the library.
  */
-const CLEANING = new LockRecognizer(
+const CLEAN_UP_RECOGNIZER = new LockRecognizer(
   LIBRARIES.filter(({ trace, keys }) => trace?.cleansUp && keys.length === 0).map(({ id }) => id),
 );
 
-type Judge = Pick<Step, 'lock' | 'holds' | 'groups'>;
+type LockContext = Pick<Step, 'lock' | 'holds' | 'groups'>;
 
 /**
  * Returns the holder whose stored token differs from `sent` only by a serializer's wrapping of either one, such as JSON
@@ -51,7 +51,7 @@ export function applyUnmatched(step: Step, token: string): void {
   // because BullMQ packs it into one argument with other values.
   const isRepeat = ended?.wasLate || (lock.lateToken !== undefined && token.includes(lock.lateToken));
   if (calls.isMarked(token) || (isRepeat && !refused)) return;
-  if (!isRandom(token)) noteSurplus(group, command);
+  if (!isRandom(token)) noteUnexplained(group, command);
   if (refused) {
     if (!isCleanUp(step, refused)) addPendingUnlock(step);
   } else if (applyAfterRelease(step, token, 'release') || ended) emitUnmatched(step, 'not_holder');
@@ -73,19 +73,19 @@ function addPendingUnlock({ lock, client, atUs }: Step): void {
 /**
  * Reports the releases of refused callers that have not retried within `RETRY_US`. Returns when the next one is due.
  */
-export function judgePendingUnlocks(judge: Judge, nowUs: number): number {
-  const { pendingUnlocks } = judge.lock;
+export function judgePendingUnlocks(context: LockContext, nowUs: number): number {
+  const { pendingUnlocks } = context.lock;
   for (const [client, { atUs, count }] of pendingUnlocks ?? []) {
     if (atUs + RETRY_US > nowUs) return atUs + RETRY_US;
     pendingUnlocks?.delete(client);
-    for (let left = count; left > 0; left -= 1) emitUnmatched({ ...judge, atUs }, 'not_holder');
+    for (let left = count; left > 0; left -= 1) emitUnmatched({ ...context, atUs }, 'not_holder');
   }
   return Infinity;
 }
 
 /** @param holder the hold that the release was probably meant for */
 export function emitUnmatched(
-  step: Judge & Pick<Step, 'atUs'>,
+  step: LockContext & Pick<Step, 'atUs'>,
   cause: UnmatchedCause,
   {
     holder,
@@ -120,5 +120,7 @@ function isCleanUp({ lock, atUs }: Step, call: OpenCall): boolean {
   call.cleanedUpUs = atUs;
   if (lock.group.retriesAfterCleanUp || call.isLikeRedlock) return true;
   const content = { type: 'string', reply: Buffer.from(call.token, 'latin1') };
-  return (call.library ?? CLEANING.recognise(lock.key, content)?.library)?.trace?.cleansUp === true;
+  return (
+    (call.library ?? CLEAN_UP_RECOGNIZER.recognise(lock.key, content)?.library)?.trace?.cleansUp === true
+  );
 }
