@@ -1,4 +1,5 @@
-// The entry of the inference. `main.ts` loads it when the settings need it.
+// Entry point of the inference: the part of the exporter that works out what happens to locks from Redis's change
+// notifications, MONITOR and CLIENT LIST. `main.ts` loads it only when the settings need it.
 
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import type { GivenUp } from '../model/source-states.js';
@@ -12,7 +13,10 @@ import { StoreInference } from './store-inference.js';
 import { SharedStreams } from './watch/shared-streams.js';
 
 export interface InferenceSurroundings extends Surroundings, Pick<SourceTools, 'startDrain'> {
-  /** Returns the time for which the event loop has been busy. Default 0, so that no work is ever given up. */
+  /**
+   * Returns the total time for which the event loop has been busy, which is used to detect overload. Default 0, so that
+   * the exporter never sheds load.
+   */
   readonly busyMs?: () => number;
 }
 

@@ -6,8 +6,9 @@ import type { InferenceSources } from './sources.js';
 import { isSpent } from './trace/events.js';
 
 /**
- * Answers the core's questions about what the inference can see.
- * @param sources the present ones; undefined while Redis is not read
+ * Builds the object through which the rest of the exporter asks what change notifications (`watch`), MONITOR (`trace`)
+ * and CLIENT LIST (`connections`) can currently see of a key or resource.
+ * @param sources returns these three sources; undefined while the exporter does not read Redis
  */
 export function reachOf(
   state: StoreState,

@@ -1,3 +1,6 @@
+// Creates the three sources from which the exporter infers what happens to the locks of one store (monitored database):
+// the watch (change notifications), the trace (MONITOR) and the connection watch (CLIENT LIST).
+
 import { discovers } from '../config/settings.js';
 import type { Observation } from '../model/events.js';
 import { asPart } from '../model/internal-errors.js';
@@ -15,24 +18,30 @@ import { makeWatch } from './watch/setup.js';
 import type { SharedStreams } from './watch/shared-streams.js';
 import type { LiveWatch } from './watch/watch.js';
 
-/** Connects the inference's sources to their store. */
+/** Callbacks through which the sources report to their store and query its state. */
 export interface InferencePorts {
   readonly watch: WatchPort;
   readonly trace: TracePort;
-  /** With `--discover`, learns from the trace which keys are locks. */
+  /** Is notified of how clients use keys, as seen in MONITOR, so that `--discover` can learn which keys are locks. */
   readonly uses?: KeyUses;
-  /** Default: the watch reads every change. */
+  /**
+   * Holds already known from MONITOR or a lock client, whose keys the watch need not read. Default: the watch reads
+   * every changed key.
+   */
   readonly shown?: ShownHolds;
   readonly shedding: WatchShedding;
   readonly timingNeed: () => TimingNeed;
-  /** Counts an expiry whose holder's connections were not checked, because too many were waiting. */
+  /**
+   * Counts an expired lock for which the exporter did not check whether its holder is still connected, because too many
+   * checks were pending.
+   */
   readonly countUnchecked: () => void;
 }
 
-/** Shared by all stores of the process. */
+/** Dependencies that the sources of all stores in the process share. */
 export interface SourceTools {
   readonly streams: SharedStreams;
-  /** Opens and reads the socket of the trace. Default: a worker thread does. */
+  /** Opens the MONITOR socket and reads from it. By default this runs in a worker thread. */
   readonly startDrain?: StartDrain | undefined;
 }
 
@@ -42,11 +51,14 @@ export interface InferenceSources extends Followers {
   readonly tracing: Tracing;
   /** Undefined without `--watch-connections`. */
   readonly connections: ConnectionWatch | undefined;
-  /** Since when every change of this key is read. Undefined unless the user's own settings have it watched. */
+  /**
+   * Monotonic time since which the watch has seen every change of this key. Undefined unless the key is watched and
+   * selected by the user's own settings, without `--discover`.
+   */
   watchedSinceMs(name: string): number | undefined;
 }
 
-/** Sends nothing to Redis before `start()`. */
+/** Creates the sources of one store. They send nothing to Redis before `start()`. */
 export function connectInference(
   redis: SampledRedis,
   ports: InferencePorts,

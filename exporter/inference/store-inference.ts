@@ -38,11 +38,15 @@ interface StoreInferenceOptions {
   readonly connect: (redis: SampledRedis, ports: InferencePorts) => InferenceSources;
   /** Called each time `--discover` has searched Redis for lock keys and the result is applied. */
   readonly onDiscoveryReport: () => void;
-  /** Whether the process gives up this work now, for lack of CPU. Default never. */
+  /** Whether this kind of work is currently suspended because the exporter is short of CPU. Default never. */
   readonly givesUp?: (work: GivenUp) => boolean;
 }
 
-/** Wires the inference to the core of one store. */
+/**
+ * Infers what happens to the locks of one store (monitored database) from change notifications (`watch`), MONITOR
+ * (`trace`) and CLIENT LIST. This class creates the parts that do so, and connects them to the store's state and
+ * metrics.
+ */
 export class StoreInference implements Inference {
   readonly state: StoreState;
   readonly reach: InferenceReach;
@@ -99,7 +103,7 @@ export class StoreInference implements Inference {
     this.reach = reachOf(state, this.#holds.reach, () => this.sources);
   }
 
-  /** Undefined while the store does not read Redis. */
+  /** The readers of change notifications, MONITOR and CLIENT LIST. Undefined while the store does not read Redis. */
   get sources(): InferenceSources | undefined {
     return this.state.sampling && this.#sources;
   }
@@ -166,7 +170,9 @@ export class StoreInference implements Inference {
     this.#shown.tick(nowMs);
   }
 
-  /** Open holds contain keys, so they are saved only with `--reveal-keys`. */
+  /**
+   * Returns the content for the state file. Open holds contain key names, so they are saved only with `--reveal-keys`.
+   */
   save(): object {
     const { settings, clock } = this.state;
     const open = settings.revealKeys ? [...(this.sources?.watch.openHolds() ?? [])] : [];
@@ -232,7 +238,11 @@ export class StoreInference implements Inference {
     return this.state.policies.of(resource).kind === 'cron';
   }
 
-  /** Keys that may be meant to expire get few windows. They are not counted, because the alert would fire forever. */
+  /**
+   * Records that a lock expired and MONITOR was not kept open to see whether its holder comes back. The metric leaves
+   * out keys that may be meant to expire: MONITOR is deliberately seldom opened for them, so the metric's alert would
+   * fire forever.
+   */
   #countUnfollowed(reason: UnfollowedReason, resource: string): void {
     if (reason === 'short_wait') return;
     this.#holds.reach.unfollowed(resource);

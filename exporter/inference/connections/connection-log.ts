@@ -17,7 +17,7 @@ export interface Connection {
   readonly notBeforeMs: number;
   /** Lower bound of the time at which the client last sent something. */
   activeMs: number;
-  /** The client has taken no lock on this connection after this time. */
+  /** Latest time at which the client can have taken a lock on this connection. */
   silentMs: number;
   isListener: boolean;
   canProveLiveness: boolean;
@@ -69,7 +69,10 @@ export class ConnectionLog {
     );
   }
 
-  /** For how long connections had closed without a break, as of the last CLIENT LIST. */
+  /**
+   * Length of the current period in which connections have kept closing, as of the last CLIENT LIST; 0 if they are
+   * stable.
+   */
   get churnMs(): number {
     const last = this.#gaps.at(-1);
     return last?.why === 'closed' && last.untilMs >= (this.listedMs ?? Infinity)

@@ -14,11 +14,16 @@ import { type ConnectionsState, NodeConnections, type TimingNeed } from './node-
 
 export interface ConnectionWatchOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
-  /** Of this store's own connections. */
+  /**
+   * Client name of the exporter's own connections for this database, used to recognise other exporters in CLIENT LIST.
+   */
   readonly connectionName?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** Default `decisive`. */
+  /**
+   * How much the alerts depend on exact connection times, which sets how often INFO is polled. Default `decisive`, the
+   * highest need.
+   */
   readonly timingNeed?: () => TimingNeed;
   /** Called for each expired lock whose holder is not checked, because `MAX_PENDING` checks are already waiting. */
   readonly onTooMany: () => void;
@@ -92,7 +97,7 @@ export class ConnectionWatch {
     return [...this.#nodes.values()].some(({ pace }) => pace !== 'coarse');
   }
 
-  /** Undefined until CLIENT LIST was read. */
+  /** Which kind of other exporter, if any, is connected to the same Redis. Undefined until CLIENT LIST was read. */
   get others(): OtherExporters | undefined {
     const found = [...this.#nodes.values()].map(({ others }) => others);
     return OTHER_EXPORTERS.find((one) => found.includes(one));

@@ -25,10 +25,11 @@ export type ConnectionsState =
   | 'incomplete_list';
 
 /**
- * The need for exact times of grants and connections:
+ * How much the alerts depend on knowing exactly when locks were granted and connections closed:
  * - `none`: no lock is known.
- * - `fallback`: the open trace would prove each loss by its token, so they count only if it stops during a hold.
- * - `decisive`: a page may depend on them alone.
+ * - `fallback`: continuous MONITOR would prove each loss by the holder's token, so the times matter only if MONITOR
+ *   stops during a hold.
+ * - `decisive`: these times may be the only evidence for a page.
  */
 export type TimingNeed = 'none' | 'fallback' | 'decisive';
 
@@ -39,7 +40,7 @@ export interface NodeConnectionsOptions {
    * Whether a check of an expired lock's holder needs a fresh CLIENT LIST, even if no connection has opened or closed.
    */
   readonly needsList: () => boolean;
-  /** Default `decisive`. */
+  /** Returns the current {@link TimingNeed}, which sets how often INFO is polled. Default `decisive`. */
   readonly timingNeed?: (() => TimingNeed) | undefined;
   readonly onListed: () => void;
   readonly onInternalError: (error: unknown) => void;
@@ -47,12 +48,16 @@ export interface NodeConnectionsOptions {
 
 /**
  * Interval for polling the connection counters in INFO. If a connection opens and closes between two polls, it may have
- * been the holder of any lock taken between them. So polling is faster after such a connection was seen. `coarse` applies
- * where closer counts would decide nothing, and costs nothing beside the trace, which reads INFO as often.
+ * been the holder of any lock taken between them. So polling is faster after such a connection was seen. `coarse` is
+ * used when faster polling would not affect any alert. With MONITOR on it adds no load, because INFO is then read that
+ * often anyway.
  */
 const COUNT_MS = { coarse: 500, stable: 200, afterShortLived: 40 };
 const AFTER_SHORT_LIVED_MS = 60_000;
-/** If close counts find no calm moment for `forMs`, they can prove no holder alive, and are only tried again. */
+/**
+ * If connections keep closing for `forMs` without a break, fast polling cannot prove any holder alive. Polling then
+ * slows to `coarse`, and fast polling is tried again once per `everyMs`.
+ */
 const TRIAL = { forMs: 10_000, everyMs: 60_000 };
 const LIST_MS = 1000;
 /**
@@ -69,7 +74,10 @@ const PAUSE_MS: Readonly<Partial<Record<ConnectionsState, number>>> = {
   incomplete_list: 60_000,
   replica: 5000,
 };
-/** One write, so that the counts fit the list. INFO takes only one section before Redis 7. */
+/**
+ * Commands that are sent in one pipeline, so that INFO's counters match CLIENT LIST. INFO is repeated because it takes
+ * only one section before Redis 7.
+ */
 const LIST = [
   ['INFO', 'clients'],
   ['INFO', 'stats'],
@@ -83,7 +91,7 @@ export class NodeConnections {
   state: ConnectionsState = 'starting';
   /** Redis's `timeout` for idle connections. Undefined if it is off or cannot be read. */
   idleTimeoutMs: number | undefined;
-  /** As of the last complete CLIENT LIST. */
+  /** Which kind of other exporter, if any, was connected at the last complete CLIENT LIST. */
   others: OtherExporters | undefined;
   readonly #node: SampledNode;
   readonly #options: NodeConnectionsOptions;
@@ -170,7 +178,8 @@ export class NodeConnections {
     const { info, redis } = this.#node;
     const { clock } = this.#options;
     const fromMs = clock.monoMs();
-    // A shared reading must be newer than the last own one, because a count that falls means a reset.
+    // Accept a cached INFO reply only if it is newer than our last poll. An older one could have a lower counter, which
+    // would look like CONFIG RESETSTAT.
     const maxAgeMs = Math.min(SAME_TICK_MS, fromMs - this.#readMs);
     if (!isListing)
       return this.pace === 'coarse' ? info.read(maxAgeMs) : info.readSections('clients', 'stats');

@@ -31,7 +31,10 @@ export function isSureLock(family: KeyFamily): boolean {
   );
 }
 
-/** Whether neither the name of the keys nor their releases, as MONITOR showed them, tell them from data. */
+/**
+ * Whether the keys could be ordinary data: they are not named like locks, and MONITOR showed them being deleted without
+ * a check of their value.
+ */
 export function isDeletedLikeData({ release, shape }: KeyFamily): boolean {
   return release === 'plain' && !saysLock(shape);
 }

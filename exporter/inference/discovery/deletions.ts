@@ -6,17 +6,20 @@ import { isLikeToken } from './judge.js';
 import { type KeyFamily, KeyHistory } from './seen-keys.js';
 
 /**
- * Keys are monitored after this many deletions by their takers, if this share of the written keys was deleted. A name
- * with a word such as "session" needs more.
+ * Keys are monitored as locks once the connection that set a key has also deleted it `times` times, and at least
+ * `share` of all writes ended in a deletion. The thresholds are higher if the name suggests data, as "session" does.
  */
 const REQUIRED = { usual: { times: 10, share: 0.8 }, namedAsData: { times: 20, share: 0.95 } };
-/** Deletions by their takers that show how keys are released. */
+/** Number of deletions by the connection that set the key, before `release` says how the keys are released. */
 const LEAST_RELEASES = 3;
 const COMPARED_SHARE = 0.8;
 /** The counts are halved at this many writes, so that recent use decides. */
 const MAX_WRITES = 1000;
 
-/** Counts how often the keys of one shape are taken with NX and an expiry, and then deleted without a token. */
+/**
+ * Counts how often similarly named keys, such as `order:*`, are set with NX and a TTL, and then deleted by a command
+ * without a token. Simple hand-written locks look like this in MONITOR.
+ */
 export class Deletions {
   /** Monotonic time of the latest deletion. */
   lastMs = Number.NEGATIVE_INFINITY;
@@ -52,7 +55,9 @@ export class Deletions {
     return this.#doValuesDiffer && this.#read >= this.#deleted * COMPARED_SHARE ? 'compared' : 'plain';
   }
 
-  /** The keys as a family of locks; undefined unless they are used like locks. */
+  /**
+   * Describes the keys as a group of locks with the name pattern `shape`. Undefined unless they are used like locks.
+   */
   familyOf(shape: string): KeyFamily | undefined {
     const { times, share } = REQUIRED[dataWordOf(shape) === undefined ? 'usual' : 'namedAsData'];
     if (!this.#first || this.#byTaker < times || this.#deleted < this.#writes * share) return undefined;
@@ -67,7 +72,8 @@ export class Deletions {
       hasKeyWithoutExpiry: false,
       keys: [Object.assign(new KeyHistory(key), counts)],
     };
-    // A one-time code is also read and then deleted.
+    // If the keys may be one-time codes, do not take a read before the deletion for a token check, because such codes
+    // are read and then deleted too.
     const mayBeCode = isLikeToken(family) || (mayHaveSecret(key) && !this.#isKeyReused);
     return { ...family, release: mayBeCode ? 'plain' : this.release };
   }

@@ -1,3 +1,7 @@
+// Remembers the locks that `--discover` has found, and derives key patterns, resource names and policies from them. One
+// entry stands for a "family" of similar keys, whose "shape" is their name with `*` for each id, as in `order:*`.
+// "Siblings" are shapes that differ in one word, such as a tenant's name.
+
 import type { Clock } from '../../../contract/clock.js';
 import { OTHER_RESOURCE, type ResourceRule } from '../../../contract/resource.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, type ResourcePolicy } from '../../config/policy.js';
@@ -32,7 +36,10 @@ import { isFoundByDeletions, type KeyFamily, KeyHistory, total } from './seen-ke
 import { dataShapesUnder, forAllSiblings, prefixesUnder, sharedPatterns } from './shared-patterns.js';
 import { siblingRules, variantsOf } from './siblings.js';
 
-/** The alerts remember a kind for half an hour, and then still look back on a quarter of an hour. */
+/**
+ * How long a resource's former policy `kind` can still affect alerts. The alert rules remember a kind for 30 minutes,
+ * and look at events of the 15 minutes before.
+ */
 const KIND_MEMORY_MS = 45 * 60_000;
 /**
  * A newly found lock that was not yet seen to be released or to expire gets the kind `mutex` only after this time,
@@ -87,7 +94,10 @@ export interface DiscoveredLocksContext {
   readonly onDropped: () => void;
   /** The number of holds of a resource that have not ended. */
   readonly countOpen: (resource: string) => number;
-  /** The kind by the recent use of a monitored resource; undefined until that shows one. */
+  /**
+   * The policy `kind`, such as `mutex` or `leader`, that fits how a monitored resource was recently used. Undefined
+   * until its use is clear.
+   */
   readonly kindOf?: (resource: string) => Kind | undefined;
 }
 
@@ -100,7 +110,7 @@ export class DiscoveredLocks {
   /** Discovered resources by name, except those that have a policy in the user's settings. */
   resources: ReadonlyMap<string, DiscoveredResource> = new Map();
   guesses: readonly LockCandidate[] = [];
-  /** The guesses whose keys no setting selects. */
+  /** The `guesses` (keys that may be locks) that the current key patterns do not fully cover. */
   unmonitored: readonly LockCandidate[] = [];
   unselected: readonly UnselectedLocks[] = [];
   /** The unused resources that the last {@link add} evicted. */
@@ -129,8 +139,9 @@ export class DiscoveredLocks {
   }
 
   /**
-   * Sums up the evidence that can change what {@link add} makes of a sample. Further holds of a confirmed lock cannot.
-   * Undefined while a resource is on probation, because then time alone can.
+   * Returns a fingerprint of the evidence that {@link add} depends on, so that the caller can skip `add` while it is
+   * unchanged. It leaves out further releases and renewals of confirmed locks, which change nothing. Undefined while
+   * any resource is unconfirmed or of unknown kind, because the result can then change with time alone.
    */
   evidenceOf(seen: readonly KeyFamily[]): string | undefined {
     const resources = [...this.resources.values()];
@@ -267,7 +278,10 @@ export class DiscoveredLocks {
     return [...this.#locks.values()].map(({ family }) => family);
   }
 
-  /** Remembers and selects the locks of a sample. `dropped` are the new ones for which no entry could be freed. */
+  /**
+   * Remembers the locks in a sample, and selects them for monitoring. `dropped` lists the new locks that did not fit
+   * into `MAX_LOCKS`.
+   */
   #admit(seen: readonly KeyFamily[], settings: Settings, nowMs: number) {
     const choice = chooseLocks(seen, this.#merged(settings));
     const select = () => this.#select(choice.selection.locksOf, settings);
@@ -293,7 +307,8 @@ export class DiscoveredLocks {
         const patterns = lock.patterns.map((one) => (members.includes(one) ? shape : one));
         this.#locks.set(idOf(lock.family), { ...lock, patterns });
       }
-      // Later siblings get no rule of their own, so they need one that gives them the same resource.
+      // If all these siblings belong to one resource, add a resource rule for the shared pattern. Siblings that appear
+      // later get no rule of their own, and must map to that resource too.
       const [name, ...otherNames] = new Set(locks.flatMap((lock) => resourcesOf(lock, live)));
       const { siblings } = this.selection;
       if (
@@ -344,7 +359,8 @@ export class DiscoveredLocks {
       if (family.keys.every(({ name }) => isIgnored(name))) this.#locks.delete(id);
     const locks = [...this.#locks.values()];
     const keyPatterns = [...new Set(locks.flatMap(({ patterns }) => patterns))];
-    // A sibling under a shared pattern keeps its own name if the user has a policy for that name.
+    // A lock needs a resource rule if it has its own key pattern. A sibling that a shared pattern covers needs one only
+    // if the user has a policy for its resource name, so that it keeps that name.
     const needsRule = ({ patterns, family }: DiscoveredLock) =>
       patterns.length > 0 ||
       (settings.policies.has(resourceNameFor(family)) &&
@@ -467,7 +483,10 @@ export class DiscoveredLocks {
     return this.#dataShapes;
   }
 
-  /** Beyond the limit, evicts the first items that are not in use, and then leaves out the last ones. */
+  /**
+   * Cuts a list down to `limit` items. Removes unused items first, from the start of the list, and then any items from
+   * its end.
+   */
   #atMost<T>(limit: number, items: readonly T[], isInUse = (_: T) => true): readonly T[] {
     if (items.length <= limit) return items;
     for (let excess = items.length - limit; excess > 0; excess -= 1) this.#onDropped();
@@ -485,7 +504,8 @@ export class DiscoveredLocks {
       ([name]) => !policies.has(name) && name !== OTHER_RESOURCE,
     );
     const resources = this.#atMost(MAX_FOUND_RESOURCES, unlisted).map(([name, all]): DiscoveredResource => {
-      // Keys that were only seen deleted do not change what better evidence says of a resource.
+      // If the resource has locks with stronger evidence, ignore the keys that count as locks only because MONITOR
+      // showed them being set and deleted.
       const better = all.filter(({ family }) => !isFoundByDeletions(family));
       const locks = better.length > 0 ? better : all;
       const isConfirmed = this.#confirm(
@@ -497,7 +517,8 @@ export class DiscoveredLocks {
         !isConfirmed && ends && mayBeMeantToExpire(ends) && this.#usedKindOf(name) !== 'leader'
           ? 'unknown'
           : this.#kindOf(name, locks, nowMs);
-      // Keys that may yet be confirmed are muted only after an expiry, because the alerts remember `page: false`.
+      // Keys that may still be confirmed as locks get `page: false` only after one has expired, because the alert rules
+      // would stay muted for a while after the confirmation.
       const isInDoubt = better.length === 0 || (!isConfirmed && Boolean(ends?.expired));
       const isLikeData =
         !hasClient && locks.every((lock) => isDeletedLikeData(lock.family) && !isChosen(lock));
@@ -534,7 +555,10 @@ export class DiscoveredLocks {
     return true;
   }
 
-  /** The recent use decides. Until it shows a kind, the samples of discovery do. */
+  /**
+   * Chooses the policy `kind` of a resource. Unless its library fixes the kind, the use seen by regular monitoring
+   * decides. Until that use is clear, discovery's sample decides.
+   */
   #kindOf(resource: string, locks: readonly DiscoveredLock[], nowMs: number): Kind {
     const kind = kindOf(locks.map(({ family }) => family));
     const isFixed = locks.every(({ library }) => library?.discover?.isLeader || library?.staysAfterRelease);

@@ -52,13 +52,13 @@ export interface ScanReport {
   readonly gaps: readonly Gap[];
   /** Databases that have keys, and could not be read. */
   readonly unread: readonly number[];
-  /** Other databases in which lock clients have left loss notes. Default none. */
+  /** Other databases that contain the stream to which our lock client writes reports of lost locks. Default none. */
   readonly noted?: readonly number[];
 }
 
 export interface DiscoveryLoopContext extends ConnectionContext {
   readonly onInternalError: (error: unknown) => void;
-  /** Whether the search is given up now, because the exporter is short of CPU. Default never. */
+  /** Whether discovery is currently suspended because the exporter is short of CPU. Default never. */
   readonly isPaused?: () => boolean;
 }
 
@@ -70,7 +70,7 @@ interface ServedStores {
    * undefined if none does.
    */
   readonly traceBudget: () => number | undefined;
-  /** Undefined unless the store of this database keeps MONITOR open now. */
+  /** What MONITOR has shown about the keys of this database. Undefined unless its store keeps MONITOR open now. */
   readonly traceOf: (db: number) => TraceKnowledge | undefined;
 }
 
@@ -172,7 +172,10 @@ export class DiscoveryLoop {
     return this.#context.isPaused?.() ?? false;
   }
 
-  /** The sample is still reported, because the locks that were found are judged by how their holds end. */
+  /**
+   * Waits while discovery is suspended. It keeps reporting the existing sample, because each report makes the stores
+   * re-evaluate the discovered locks by their latest releases and expiries.
+   */
   async #waitWhilePaused(reporter: ScanReporter): Promise<void> {
     while (!this.#isStopped && this.#isPaused()) await this.#wait(SLOW_TICK_MS, () => reporter.reportIfDue());
   }

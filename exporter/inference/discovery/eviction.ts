@@ -1,10 +1,17 @@
+// Chooses which entries to evict when the table of discovered locks is full. An entry stands for a group of lock keys,
+// such as `order:*`, and has the key patterns that select them for monitoring. This is unrelated to Redis's own
+// eviction of keys.
+
 import { OTHER_RESOURCE } from '../../../contract/resource.js';
 import type { LiveSelection } from '../../libraries/live-selection.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { groupBy } from '../../model/basics.js';
 import type { DiscoveredLock } from './saved-discovery.js';
 
-/** A lock may be evicted after this time without use. A job that runs on weekday nights pauses for three days. */
+/**
+ * An entry may be evicted after this time without use. It is longer than the three days for which a job that runs on
+ * weekday nights pauses.
+ */
 const UNUSED_MS = 4 * 86_400_000;
 
 interface Usage {
@@ -50,7 +57,8 @@ export function unusedLocks(
   const uses = locks
     .filter(({ sampledMs }) => nowMs - sampledMs > UNUSED_MS)
     .map((lock) => {
-      // An entry's patterns may select other resources too. A library's first entry keeps the library selected.
+      // An entry is in use if any key that its patterns select is in use, even a key of another resource. The first
+      // entry of a library also stands for the library's own patterns, because it keeps that library selected.
       const isFirst = locks.find(({ library }) => library === lock.library) === lock;
       const selects = matcherOf([...lock.patterns, ...((isFirst && lock.library?.keys) || [])]);
       const sampled = [lock, ...locks.filter(({ family }) => selects(family.keys[0]?.name ?? ''))];

@@ -34,7 +34,10 @@ interface KeyspaceScanOptions {
   readonly clock: Clock;
   /** Limits on the load for each server. Undefined for the `discover` command, which scans faster. */
   readonly limitsOf?: (node: SampledNode) => ScanLimits;
-  /** Undefined for the `discover` command, which never slows down. */
+  /**
+   * Returns what MONITOR has shown about a database's keys, which lets the scan slow down when nothing is new.
+   * Undefined for the `discover` command, which never slows down.
+   */
   readonly traceOf?: (db: number) => TraceKnowledge | undefined;
 }
 
@@ -51,7 +54,10 @@ export class KeyspaceScan {
   readonly #watches: readonly ServerWatch[];
   readonly #others: OtherDatabases | undefined;
   #homeKeys = 0;
-  /** By database, once it has loss notes or has refused the question. */
+  /**
+   * Databases that {@link findNotes} need not check again: the stream of loss reports was `found`, or Redis `refused`
+   * the check.
+   */
   readonly #notes = new Map<number, 'found' | 'refused'>();
   #notesDueMs = Number.NEGATIVE_INFINITY;
 
@@ -135,12 +141,18 @@ export class KeyspaceScan {
     await Promise.all([supervise(), ...this.#watches.map((watch) => watch.run(isOver))]);
   }
 
-  /** Looks for further databases that have keys. @param maxAgeMs of the reading of INFO */
+  /**
+   * Looks for further databases that have keys.
+   * @param maxAgeMs maximum age of a cached INFO reply that may be used
+   */
   async findDatabases(maxAgeMs = 0): Promise<void> {
     await this.#others?.update(maxAgeMs).catch(ignoreFailure);
   }
 
-  /** The other databases that have loss notes. The only lock of a short job may have ended before any scan. */
+  /**
+   * Lists the other databases that contain the stream to which our lock client writes reports of lost locks ("notes").
+   * The stream may be the only sign of locks there, because a short job's lock can be gone before any scan.
+   */
   async findNotes(): Promise<number[]> {
     const nowMs = this.#options.clock.monoMs();
     if (this.#others && nowMs >= this.#notesDueMs) {

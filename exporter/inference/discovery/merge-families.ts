@@ -57,7 +57,10 @@ function mergeBy(
   return [...left, ...merged];
 }
 
-/** All variants of the keys' pattern with one more part replaced by `*`. The first word after any tenant's id is kept. */
+/**
+ * All variants of the keys' pattern with one more part replaced by `*`. The first word of the name is never replaced; a
+ * leading tenant id does not count as that word.
+ */
 function variantsOf(family: KeyFamily, separator: RegExp, least: number) {
   const parts = family.shape.split(separator);
   const { own, plain } = namesOfKey(family.keys[0]?.name ?? '');

@@ -6,7 +6,10 @@ import { isStuck } from './plan.js';
 import { resourceNameFor } from './resources.js';
 import type { KeyHistory } from './seen-keys.js';
 
-/** Fewer refusals may be duplicates, which such a key is meant to refuse. */
+/**
+ * Minimum number of refused attempts before a key is listed. Fewer may be duplicate requests, which a deduplication key
+ * is meant to refuse.
+ */
 const MIN_CALLS = 3;
 
 interface Suspect {
@@ -18,14 +21,15 @@ interface Suspect {
 }
 
 /**
- * Counts the attempts to take sampled keys that are named like locks and have no expiry. A lock that was left behind
- * before the exporter started never changes, so only these attempts tell it from a flag. Times are monotonic.
+ * Finds stuck locks among the sampled keys that are named like locks and have no TTL, by counting the attempts to
+ * acquire them. A lock that was left behind before the exporter started never changes, so only these attempts
+ * distinguish it from a permanent flag. Times are monotonic.
  */
 export class RefusingKeys {
-  /** By key. The size of discovery's sample bounds it. */
+  /** The keys that may be stuck, by name. The map needs no limit, because discovery's sample of keys has one. */
   #suspects = new Map<string, Suspect>();
 
-  /** Follows the keys of these guesses, and forgets all others. */
+  /** Tracks the keys that may be stuck among `guesses`, discovery's uncertain locks. Forgets all other keys. */
   follow(guesses: readonly LockCandidate[], nowMs: number): void {
     const before = this.#suspects;
     this.#suspects = new Map();
@@ -45,7 +49,10 @@ export class RefusingKeys {
     suspect.lastCallMs = nowMs;
   }
 
-  /** The keys that have recently refused a caller at an age above that of a long hold. */
+  /**
+   * Lists the keys that seem stuck: a caller recently tried to acquire the key when it had already existed for longer
+   * than `longHoldMs`.
+   */
   list(nowMs: number): RefusingKey[] {
     return [...this.#suspects.values()]
       .filter(({ history, calls }) => calls >= MIN_CALLS && isEndless(history))
@@ -55,7 +62,10 @@ export class RefusingKeys {
   }
 }
 
-/** A key whose value changes is a counter or a timestamp. */
+/**
+ * Whether the key exists, has no TTL, and has kept its value. A key whose value changes is a counter or a timestamp,
+ * not a stuck lock.
+ */
 function isEndless({ isHeld, leaseMs, replaced }: KeyHistory): boolean {
   return isHeld && leaseMs === Infinity && replaced === 0;
 }

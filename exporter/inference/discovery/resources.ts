@@ -21,9 +21,15 @@ export interface Resource {
   readonly locks: readonly LockCandidate[];
   /** The key names or values are unmistakably those of a lock library. */
   readonly isOfLibrary: boolean;
-  /** Neither their names nor their releases tell the keys from data, so a late DEL proves nothing. Default false. */
+  /**
+   * The keys are not named like locks, and are deleted without a check of their value, like ordinary data. So a DEL
+   * after the expiry does not prove a lost lock. Default false.
+   */
   readonly isLikeData?: boolean;
-  /** The keys may be data, so they never page, and a late DEL gives only a finding. Default false. */
+  /**
+   * The keys may be ordinary data, so they never page. A DEL after the expiry is only recorded for the user to review.
+   * Default false.
+   */
   readonly mayBeData?: boolean;
 }
 
@@ -95,7 +101,10 @@ export function resourceNameFor(family: KeyFamily, library = family.library): st
   );
 }
 
-/** Rules that move keys which may be data out of the resource of a lock, because that resource pages. */
+/**
+ * Rules for keys that may be ordinary data, but would get the same resource name as real locks. They move to
+ * `<resource>:other`, because the locks' resource can page.
+ */
 export function separatingRules(families: readonly KeyFamily[]): ResourceRule[] {
   const doubtful = families.filter((family) => isFoundByDeletions(family) && isDeletedLikeData(family));
   if (doubtful.length === 0) return [];

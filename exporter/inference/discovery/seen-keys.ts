@@ -19,7 +19,10 @@ const TOLERANCE_MS = 100;
  * in between.
  */
 const SEEN_BEFORE_EXPIRY_MS = 1500;
-/** A held key is read at each poll in its first seconds and near its expiry. In between, the pauses double. */
+/**
+ * A held key is reread at every poll in the `first` ms of its hold and the `last` ms before its expiry. In between, the
+ * interval doubles with each read.
+ */
 const CLOSE_POLLS_MS = { first: 10_000, last: 4000 };
 
 /**
@@ -44,11 +47,14 @@ export interface KeyFamily {
   hasKeyWithoutExpiry: boolean;
   /** Evidence from MONITOR: clients use the keys as locks, or only ever write them unconditionally (no NX). */
   readonly traced?: 'lock' | 'overwritten';
-  /** Evidence from MONITOR: takers delete the keys, after they have `compared` a value of their own, or without that. */
+  /**
+   * Evidence from MONITOR that the client which set a key also deletes it: after reading it to check its own token
+   * (`compared`), or without a check (`plain`).
+   */
   readonly release?: 'plain' | 'compared' | undefined;
 }
 
-/** Whether the keys count as locks only because MONITOR showed their takers deleting them. */
+/** Whether the keys count as locks only because MONITOR showed them being deleted by the clients that had set them. */
 export function isFoundByDeletions({ category, release }: KeyFamily): boolean {
   return category === 'brief' && release !== undefined;
 }
@@ -136,7 +142,10 @@ export class SeenKeys {
     return this.#lockShapes.has(shape);
   }
 
-  /** The longest beginning of a shape with which a possible lock begins too, up to the lock's first id. */
+  /**
+   * Returns the longest prefix of a possible lock with which `shape` begins. A lock's prefix is its name up to the
+   * first id, such as `order:` for `order:*:lock`.
+   */
   lockPrefixOf(shape: string): string | undefined {
     for (let length = shape.length; length > 0; length -= 1)
       if (this.#lockPrefixes.has(shape.slice(0, length))) return shape.slice(0, length);
@@ -339,7 +348,10 @@ export class KeyHistory {
     this.name = name;
   }
 
-  /** Whether a held key should be read again. One reading shortly before its expiry tells a release from an expiry. */
+  /**
+   * Whether a held key should be read again. It must be read shortly before its expiry, because otherwise a release
+   * could not be distinguished from an expiry.
+   */
   isPollDue(nowMs: number): boolean {
     const pauseMs = this.#seenMs - this.#heldSinceMs - CLOSE_POLLS_MS.first;
     return nowMs >= Math.min(this.#seenMs + pauseMs, this.#endMs - CLOSE_POLLS_MS.last);

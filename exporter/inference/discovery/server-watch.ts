@@ -219,10 +219,15 @@ export class DatabaseReader {
   #nextPassMs = 0;
   #nextPollMs = 0;
   #unpolled: string[] = [];
-  /** Held keys that the last pass did not list, and that were not read since. */
+  /**
+   * Possible locks that existed when last read, but that the last full SCAN did not list. The next poll rereads them.
+   */
   #missing = new Set<string>();
 
-  /** @param novelty undefined for the `discover` command, which never slows down */
+  /**
+   * @param novelty slows the reader down while it finds nothing new; undefined for the `discover` command, which never
+   *   slows down
+   */
   constructor(node: SampledNode, seen: SeenKeys, novelty?: Novelty) {
     this.#novelty = novelty;
     this.node = node;
@@ -235,12 +240,12 @@ export class DatabaseReader {
     return nowMs >= this.#nextPollMs || this.#isStepDue(nowMs);
   }
 
-  /** Whether a full scan is under way, whose next step comes before the next slow tick. */
+  /** Whether a full SCAN is under way, with pauses of less than `SLOW_TICK_MS` between its steps. */
   isInPass(nowMs: number): boolean {
     return nowMs >= this.#nextPassMs && (this.#novelty?.stepPauseMs(nowMs) ?? 0) < SLOW_TICK_MS;
   }
 
-  /** See {@link Novelty.admits}. */
+  /** Whether a new or changed key is worth reading. See {@link Novelty.admits}. */
   admits(name: string, nowMs: number): boolean {
     return this.#novelty?.admits(name, nowMs) ?? true;
   }
@@ -313,7 +318,8 @@ export class DatabaseReader {
     const unread = new Set(listed.names);
     let { costUs } = listed;
     this.#count(unread.size);
-    // Chosen again after each reading, because more keys of a shape are wanted once one looks like a lock.
+    // Choose again after each batch of reads, because once a key looks like a lock, more keys with similar names are
+    // wanted.
     const choose = () => this.#choice.choose([...unread], nowMs, (name) => this.admits(name, nowMs));
     for (let chosen = choose(); chosen.length > 0; chosen = choose()) {
       costUs += await this.#readValues(chosen);

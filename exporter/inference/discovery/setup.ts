@@ -5,8 +5,9 @@ import type { StoreState } from '../../store/state.js';
 import { StoreDiscovery } from './store-discovery.js';
 
 /**
- * Builds the discovery of one store, which applies its finds to that store.
- * @param onReport called after each search was applied
+ * Builds the `--discover` state of one store (monitored database), wired so that the store monitors the locks that are
+ * found.
+ * @param onReport called each time a search result has been applied
  */
 export function makeDiscovery(state: StoreState, onReport: () => void): StoreDiscovery {
   const { clock, log, coverage, metrics, uses, policies } = state;
@@ -47,7 +48,10 @@ function retireSiblings({ clock, metrics, coverage, findings, sampling, found }:
   }
 }
 
-/** Frees the name, series and record of an evicted resource. Its findings stay. */
+/**
+ * Removes the name, series and state of an unused resource that discovery has evicted to stay within its limits. Its
+ * recorded incidents (findings) stay.
+ */
 function removeEvicted({ settings, metrics, coverage, leaseUse }: StoreState, resource: string): void {
   if (settings.policies.has(resource) || coverage.hasClient(resource)) return;
   for (const table of [metrics, coverage, leaseUse]) table.remove(resource);

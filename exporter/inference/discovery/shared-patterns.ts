@@ -1,3 +1,6 @@
+// Lets "siblings" share one key pattern. Siblings are patterns that differ in only one word, such as the tenant in
+// `acme:import:*` and `globex:import:*`. A "shape" is a key name with `*` for each id.
+
 import { LIBRARIES } from '../../libraries/all.js';
 import { MAX_INNER_STARS, matcherOf, prefixOf, readPattern } from '../../libraries/patterns.js';
 import { foundPrefix, joinPrefixes, MAX_PREFIXES } from '../watch/watched-prefixes.js';
@@ -9,7 +12,8 @@ import { siblingGroups, variantsOf } from './siblings.js';
 const OPEN_LIBRARY_PATTERNS = LIBRARIES.flatMap(({ keys }) => keys.filter((key) => key.startsWith('*')));
 
 /**
- * Wider key patterns, each with the siblings that it can replace: `*:import:*` for `acme:import:*` and its like.
+ * Proposes wider key patterns, each with the siblings that it can replace: for example `*:import:*` for
+ * `acme:import:*`, `globex:import:*` and so on.
  * @param others sampled keys that are not known to be locks
  */
 export function sharedPatterns(
@@ -25,7 +29,8 @@ export function sharedPatterns(
         dataShapesUnder(matcherOf([shape]), locks, others).map((one) => forAllSiblings(one, [shape])),
       ),
     ];
-    // A pattern such as `shop:*:*` would have Redis report the application's other keys too.
+    // Reject a pattern such as `shop:*:*` if it matches unrelated data, because Redis would send change notifications
+    // for all that data too.
     if (!shape.startsWith('*') && data.some((one) => !one.startsWith(shape))) return false;
     return data.length <= MAX_IGNORED_EACH && !names.some(matcherOf(data));
   });
@@ -41,7 +46,10 @@ export function dataShapesUnder(
   return [...matched].filter((family) => isDataUnderLockPattern(family, locks)).map(({ shape }) => shape);
 }
 
-/** Widens the shape of data beside one sibling's lock: `acme:import:*:rows` under `*:import:*` is `*:import:*:rows`. */
+/**
+ * Widens the shape of non-lock keys found under one sibling, so that it covers all siblings. With the lock pattern
+ * `*:import:*`, `acme:import:*:rows` becomes `*:import:*:rows`.
+ */
 export function forAllSiblings(data: string, patterns: readonly string[]): string {
   const isBeside = (shape: string) => patterns.some((one) => shape !== one && shape.startsWith(one));
   return isBeside(data) ? data : (variantsOf(data).find(isBeside) ?? data);
@@ -49,14 +57,15 @@ export function forAllSiblings(data: string, patterns: readonly string[]): strin
 
 /**
  * Key prefixes of the locks whose pattern begins with `*`. Change notifications need a prefix, and scans rarely find a
- * short lock. One prefix beyond the limit shows that the limit is reached.
+ * short lock. Returns up to one prefix more than `MAX_PREFIXES`, so that the caller can see that the limit is exceeded.
  */
 export function prefixesUnder(patterns: readonly string[], locks: readonly KeyFamily[]): readonly string[] {
   const isOpen = matcherOf(patterns.filter((pattern) => pattern.startsWith('*')));
   const prefixes = locks
     .filter(({ keys }) => keys.some(({ name }) => isOpen(name)))
     .map(({ shape }) => prefixOf(shape.split('*')));
-  // A library's prefix ends with its fixed text, so that all job classes share one.
+  // For a library's pattern, end the prefix after the pattern's literal text. The locks of all job classes, whose names
+  // follow that text, then share one prefix.
   const names = locks.flatMap(({ keys }) => keys[0]?.name ?? []);
   const ofLibraries = OPEN_LIBRARY_PATTERNS.flatMap((pattern) =>
     names

@@ -26,9 +26,15 @@ import type { KeyFamily } from './seen-keys.js';
 import { keysText, settingsText } from './settings-text.js';
 import { TracedShapes } from './traced-shapes.js';
 
-/** Log lines that are remembered, so that each is written once. It is far above the limit on found resources. */
+/**
+ * Maximum number of log lines that are remembered in order to write each only once. It is far above the limit on
+ * discovered resources.
+ */
 const MAX_LOGGED = 10_000;
-/** The same evidence is judged again after this time, because locks also age. */
+/**
+ * An unchanged sample of keys is evaluated again after this time, because the result also depends on the age of the
+ * discovered locks.
+ */
 const REJUDGE_MS = 20_000;
 
 /** Warnings for the reasons why discovery may miss locks, limited to those that last until the user acts. */
@@ -62,7 +68,10 @@ interface StoreDiscoveryContext extends Omit<DiscoveredLocksContext, 'watched'> 
     setUnselected(all: readonly UnselectedLocks[], nowMs: number, isSettled: (name: string) => boolean): void;
   };
   readonly onSelection: (selection: FoundSelection) => void;
-  /** Called for each unused resource that has made way, before the new one gets its policy. */
+  /**
+   * Called for each unused resource that was evicted in favour of a new one, before the new resource's policy is
+   * published.
+   */
   readonly onEvicted: (resource: string) => void;
   readonly onPolicies: () => void;
   /** Called after each scan report was applied. */
@@ -73,7 +82,9 @@ interface StoreDiscoveryContext extends Omit<DiscoveredLocksContext, 'watched'> 
 export class StoreDiscovery implements Discovery {
   /** Policies of the discovered resources, by name. */
   policies: ReadonlyMap<string, ResourcePolicy> = new Map();
-  /** Those of the stores that were added for further databases. */
+  /**
+   * The discoveries of the stores that the exporter has added by itself, for other databases in which it found locks.
+   */
   added: readonly StoreDiscovery[] = [];
   readonly #context: StoreDiscoveryContext;
   readonly #others = new Map<number, DiscoveredLocks>();

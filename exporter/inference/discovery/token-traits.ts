@@ -6,12 +6,15 @@ export const GUESSABLE = LIBRARIES.filter(
   ({ keys, isDistinct, discover }) => (keys.length === 0 && !isDistinct) || discover?.fits,
 );
 
-/** All that discovery keeps of a value, which may be a secret and no lock's token. */
+/**
+ * The properties that discovery keeps of a key's value. The value itself is not kept, because it may be a secret
+ * instead of a lock token.
+ */
 export interface TokenTraits extends TokenForm {
   readonly digest: string;
-  /** The guessable libraries that write such tokens. */
+  /** The libraries in `GUESSABLE` whose token format fits the value. */
   readonly writers: readonly Library[];
-  /** The library whose `ownToken` matches. */
+  /** The library among `writers` for which this format is distinctive, according to its `ownToken` pattern. */
   readonly typicalOf: Library | undefined;
 }
 

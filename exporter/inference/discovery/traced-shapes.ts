@@ -7,11 +7,17 @@ import type { TraceKnowledge } from './novelty.js';
 import { familyOfRelease, type KeyFamily } from './seen-keys.js';
 
 const MAX_SHAPES = { written: 5000, proven: 500 };
-/** A lock that only MONITOR has shown counts as sampled for this long after its last release. */
+/** A lock that only MONITOR has shown is added to discovery's sample of keys for this long after its last release. */
 const SAMPLED_MS = 86_400_000;
-/** A proof spares the keys of its shape further proofs for this time. The next one shows that they are still in use. */
+/**
+ * Once MONITOR has proven that a key is a lock, similarly named keys are not checked for this long. The next proof
+ * after that shows that the locks are still in use.
+ */
 const FRESH_MS = 60_000;
-/** Keys that are written less often than this may have escaped discovery so far. */
+/**
+ * A lock-like write counts as new (`noveltyMs`) if similarly named keys had none for this long, because discovery's
+ * scans may have missed such rare keys.
+ */
 const RARE_MS = 120_000;
 
 /**
@@ -39,7 +45,7 @@ export class TracedShapes implements TraceKnowledge {
     return this.#proven.has(shape);
   }
 
-  /** Whether the shape of this key has a fresh proof. */
+  /** Whether MONITOR has proven within `FRESH_MS` that keys of this key's shape are locks. */
   isProven(key: string, nowMs: number): boolean {
     const { untilMs = Number.NEGATIVE_INFINITY } = this.#proven.get(shapeOf(key)) ?? {};
     return nowMs < untilMs - SAMPLED_MS + FRESH_MS;
@@ -75,7 +81,8 @@ export class TracedShapes implements TraceKnowledge {
     const known = this.#proven.get(shape);
     const family = known?.family ?? familyOfRelease(hold);
     if (family === undefined) return false;
-    // Eviction is safe, because `DiscoveredLocks` keeps a lock while it is in use.
+    // This may evict the oldest entry of `#proven`. That is safe, because `DiscoveredLocks` keeps a lock while it is in
+    // use.
     this.#proven.setNewest(shape, { family, untilMs: nowMs + SAMPLED_MS });
     return known === undefined || known.untilMs <= nowMs;
   }
@@ -85,7 +92,10 @@ export class TracedShapes implements TraceKnowledge {
     return this.#withDeleted(this.#withProven(seen, nowMs), nowMs);
   }
 
-  /** Adds the keys that their takers delete, unless other evidence shows that they are locks. */
+  /**
+   * Adds the groups of keys that look like locks because the client that sets a key with NX also deletes it. A group
+   * that other evidence already shows to be locks only gets its `release` field set.
+   */
   #withDeleted(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
     const added = new Map<string, KeyFamily>();
     for (const [shape, deletions] of this.#conditional) {

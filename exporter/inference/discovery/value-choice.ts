@@ -10,10 +10,16 @@ import {
   type SeenKeys,
 } from './seen-keys.js';
 
-// Reading a value counts as a use of its key, and Redis evicts the keys that were not used. A scan that read every value
-// would make old cache entries look as fresh as the sessions, so that Redis evicts sessions too.
+// Limits which values discovery reads while it scans for locks. A read counts as a use of the key for Redis's LRU and
+// LFU eviction. Reading every value would make old cache entries look as fresh as sessions, so that Redis would evict
+// sessions too.
+//
+// A "shape" is a key name with `*` for each id, as in `order:*`. A "pass" is one full SCAN.
 
-/** For each node, the connection that has CLIENT NO-TOUCH. A refusal is final, because each is an entry in ACL LOG. */
+/**
+ * For each node, the number of the connection on which CLIENT NO-TOUCH is on. After a refusal the command is not
+ * retried, because each refusal adds an entry to ACL LOG.
+ */
 const noTouch = new WeakMap<SampledNode, number | 'refused'>();
 
 /**
@@ -29,12 +35,15 @@ export async function readsUnnoticed(node: SampledNode): Promise<boolean> {
   return !(reply instanceof Error);
 }
 
-/** A key that is at most this old may be read, which makes it look that much younger. */
+/**
+ * A key that was created within this time counts as new, and may be read. The read then distorts its idle time by at
+ * most this much.
+ */
 const NEW_KEY_MS = 300_000;
 
 /**
- * Chooses the keys whose values a scan reads: the new ones, and as many of the others as the
- * sample can keep.
+ * Chooses the keys whose values a scan reads: new keys, and as many examples of each shape as discovery's sample of
+ * keys can hold.
  */
 export class ValueChoice {
   readonly #seen: SeenKeys;
@@ -48,16 +57,16 @@ export class ValueChoice {
     this.#seen = seen;
   }
 
-  /** Takes a name of the present pass. */
+  /** Records that the current pass has listed this key. */
   listed(name: string, nowMs: number): void {
     this.#pass ??= new ScanPass(nowMs);
     this.#pass.add(name);
   }
 
   /**
-   * Leaves out the held keys, which are polled.
-   * @param names those of one SCAN step
-   * @param admits whether to read a key that is new, or has returned
+   * Returns the keys to read. Leaves out possible locks that are known to be held, because those are polled separately.
+   * @param names the keys from one SCAN step
+   * @param admits whether to read a key that is new, or exists again after it was gone
    */
   choose(names: readonly string[], nowMs: number, admits: (name: string) => boolean): string[] {
     this.#pass ??= new ScanPass(nowMs);
@@ -71,12 +80,14 @@ export class ValueChoice {
     );
   }
 
-  /** A chosen key was gone when it was read, so another may be the example of its shape. */
+  /** Forgets a chosen key that was gone when it was read, so that another key can become an example of its shape. */
   forget(name: string): void {
     this.#chosen.get(shapeOf(name))?.delete(name);
   }
 
-  /** Returns the held keys that the pass before has listed, and this one has not. */
+  /**
+   * Ends the current pass. Returns the keys believed to be held that the previous pass listed and this pass did not.
+   */
   endPass(nowMs: number): string[] {
     const [before, pass] = [this.#passBefore, this.#pass ?? new ScanPass(nowMs)];
     this.#passBefore = pass;
@@ -89,20 +100,23 @@ export class ValueChoice {
   #takeAsExample(name: string): boolean {
     const shape = shapeOf(name);
     const chosen = this.#chosen.get(shape) ?? this.#addShape(shape, name);
-    // One more than the sample keeps, which shows that there are more.
+    // For possible locks, read one key more than the sample can hold, so that the sample notices that there are more.
     const limit = this.#seen.hasPossibleLock(shape) ? KEYS_PER_FAMILY + 1 : DATA_KEYS_PER_FAMILY;
     if (chosen === undefined || chosen.size >= limit || chosen.has(name)) return false;
     chosen.add(name);
     return true;
   }
 
-  /** Names whose ids are not recognised have a shape each, so the number of shapes is limited too. */
+  /**
+   * Starts the set of examples for a new shape. Undefined if there are too many shapes, as when the ids in key names
+   * are not recognised and each key has its own shape.
+   */
   #addShape(shape: string, name: string): Set<string> | undefined {
     const kind = saysLock(shape) || hasLibraryName(name) ? 'lock' : 'other';
     const { segment, maxFamilies } = firstSegmentOf(shape);
     const group = `${kind} ${this.#seen.lockPrefixOf(shape) ?? segment}`;
     const [ofKind = 0, ofGroup = 0] = [kind, group].map((one) => this.#shapesByGroup.get(one));
-    // One more than the sample keeps, so that it can report that it is full.
+    // Allow one shape more than the sample can hold, so that the sample can report that it is full.
     if (ofKind > MAX_FAMILIES || ofGroup > maxFamilies) return undefined;
     this.#shapesByGroup.set(kind, ofKind + 1).set(group, ofGroup + 1);
     const chosen = new Set<string>();
@@ -113,7 +127,10 @@ export class ValueChoice {
 
 const PASS_BITS = 2 ** 21;
 
-/** The names of one full scan, as one bit each. Two names may share a bit, which only hides a new key from the scan. */
+/**
+ * The key names that one full SCAN has listed, as a bitmap of their hashes. A hash collision only makes a new key look
+ * as if it had been listed before.
+ */
 class ScanPass {
   readonly startMs: number;
   #bits: Uint8Array | undefined;
@@ -134,7 +151,7 @@ class ScanPass {
   }
 }
 
-/** FNV-1a. */
+/** Hashes a key name to its position in the bitmap, with FNV-1a. */
 function bitOf(name: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < name.length; at += 1) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);

@@ -7,7 +7,7 @@ import { isExclusive } from '../../sources/keys/known-key.js';
 import type { UnreadGrant } from '../watch/change-reader.js';
 import { DoubleGrants, type Master } from './double-grants.js';
 
-/** The table of holds that the new master has shown is emptied at this size. */
+/** Size limit of `#onNew`, the set of holds seen on the new master. The set is cleared when it is full. */
 const MAX_ON_NEW = 50_000;
 const NOT_REPLICATED: DropCause = { cause: 'failover', failover: 'not_replicated' };
 const OLD_MASTER: DropCause = { cause: 'failover', failover: 'old_master' };
@@ -22,11 +22,13 @@ export interface DeposedHoldsOptions {
 }
 
 /**
- * Joins the events of a new master and of the old one that still grants locks, so that each hold has one end.
+ * After a failover, merges the lock events of the new master with those of the old master, which may still grant locks,
+ * so that each hold ends exactly once.
  *
- * A hold is **stranded** if only the old master has it: because that granted it after the failover, or because the new
- * master was found without it. It is dropped unless the old master gets its release, because its holder then works on, or
- * has released it on the new master in vain. The other holds end as the new master shows.
+ * A hold is **stranded** if only the old master has it: either the old master granted it after the failover, or its key
+ * is missing on the new master. A stranded hold is reported as dropped (removed by the failover) unless the old master
+ * receives its release. Without that release, the holder is either still working, or has sent its release to the new
+ * master, where it had no effect. For all other holds, the new master's events decide.
  */
 export class DeposedHolds {
   /** The locks of the old master. */
@@ -36,10 +38,16 @@ export class DeposedHolds {
   readonly #onStranded: DeposedHoldsOptions['onStranded'];
   readonly #clock: Pick<Clock, 'monoMs'>;
   readonly #doubles = new DoubleGrants();
-  /** These three are by {@link idOf}. */
+  /**
+   * The stranded holds, each with the cause to report if it is dropped. Keyed by {@link idOf}, like `#onNew` and
+   * `#released`.
+   */
   readonly #stranded = new Map<string, DropCause>();
   readonly #onNew = new Set<string>();
-  /** Releases of holds from before the failover, in case the new master is found without them later. */
+  /**
+   * Releases on the old master of holds from before the failover. If such a hold is later found missing on the new
+   * master, its release is emitted instead of a loss.
+   */
   readonly #released = new Map<string, ObservedEvent>();
   #isEnded = false;
 
@@ -61,14 +69,18 @@ export class DeposedHolds {
     if (event.kind === 'dropped' && event.failover) this.#missingOnNew(event);
     else this.#emit(event);
     if (loss) this.#emit(loss);
-    // A sweep may find a key just before the watch reads its grant. The new master's view has that key meanwhile.
+    // Do not add a hold to `#onNew` if only a SCAN has found it, which can happen just before the notification of its
+    // grant is handled. Until then, `#isOnNew` finds the key in `#newView`.
     const isFound = event.kind === 'acquire' && event.source === 'sweep';
     if (this.#isEnded || event.kind === 'dropped' || isFound) return;
     if (this.#onNew.size >= MAX_ON_NEW) this.#onNew.clear();
     this.#onNew.add(idOf(event));
   }
 
-  /** The old master made these grants just before its stream ended. */
+  /**
+   * Reports as dropped the locks that the old master granted just before its change notifications ended, and whose keys
+   * were never read.
+   */
   dropUnread(grants: Iterable<UnreadGrant>): void {
     for (const { name, time } of grants) {
       this.#stranded.set(idOf({ key: name, owner: undefined }), NOT_REPLICATED);
@@ -76,7 +88,10 @@ export class DeposedHolds {
     }
   }
 
-  /** The old master is watched no more. Ends the stranded holds, as dropped if they wait for a stream and were open. */
+  /**
+   * Ends all stranded holds, because the exporter has stopped reading the old master. Holds that were still open when
+   * its change notifications stopped are reported as dropped. The others have an unknown outcome.
+   */
   end({ wasWatched }: { readonly wasWatched: boolean }): void {
     for (const { key, wasOpen, interruption } of [...this.view.interrupted()]) {
       const hold = { key: key.name, owner: key.owner ?? undefined };
@@ -93,14 +108,18 @@ export class DeposedHolds {
     this.#released.clear();
   }
 
-  /** A reused token may find its earlier hold on the new master. */
+  /**
+   * Whether the new master has, or has had, this key with the same owner. If the library reuses tokens, the match may
+   * be an earlier hold of that owner.
+   */
   #isOnNew(hold: Pick<Observation, 'key' | 'owner'>): boolean {
     return this.#onNew.has(idOf(hold)) || this.#newView.get(hold.key)?.owner === (hold.owner ?? null);
   }
 
   /**
-   * A reused token that takes its lock on the new master has ended its stranded hold. It has released that in vain, or
-   * repeats a request whose grant it gave up.
+   * Ends a stranded hold when the same owner takes the same lock on the new master, which is possible with libraries
+   * that reuse tokens. The owner has either sent its release to the new master without effect, or is retrying an
+   * acquire that it considered failed.
    */
   #endIfTakenAgain(grant: Observation): void {
     const id = idOf(grant);
@@ -114,7 +133,10 @@ export class DeposedHolds {
     if (!this.#isOnNew(hold)) this.#onStranded(hold);
   }
 
-  /** After a stall of the old master, the grant may have come when its caller had given up. */
+  /**
+   * Whether the expiry of a stranded hold on the old master counts as a loss caused by the failover. It does not after
+   * a stall of the old master, because the caller may have timed out before the lock was granted.
+   */
   #isLostAtExpiry(expiry: ExpiredEvent): boolean {
     if (expiry.mayBeRelease || expiry.disturbedBy === 'stall' || this.#isOnNew(expiry)) return false;
     return this.#stranded.get(idOf(expiry))?.failover === 'not_replicated';
@@ -152,7 +174,7 @@ export class DeposedHolds {
     const nowMs = this.#clock.monoMs();
     if (event.kind !== 'acquire') return this.#doubles.changed(master, event, nowMs);
     const key = (master === 'old' ? this.view : this.#newView).get(event.key);
-    // A sweep also finds the keys that are left over.
+    // Use only grants from change notifications, because a SCAN also finds leftover keys that nobody holds any more.
     if (event.source === 'watch' && key && isExclusive(key)) this.#doubles.granted(master, event, nowMs);
     return undefined;
   }
@@ -170,7 +192,10 @@ function dropOfExpiry({ mayBeRelease: _, lastWrite: _lastWrite, ...end }: Expire
   return { ...end, kind: 'dropped', ...OLD_MASTER };
 }
 
-/** A master that is made a replica also drops its locks by a flush. */
+/**
+ * Attributes a hold that was dropped on the old master to the failover. This also applies if the drop looked like a
+ * flush, because a demoted master flushes its data when it syncs as a replica.
+ */
 function dropOf(
   event: DroppedEvent,
   effect: DroppedEvent['failover'],
@@ -179,7 +204,8 @@ function dropOf(
   const failover = event.failover ?? effect;
   if (failover === 'old_master' && libraryById(event.library)?.waitsForReplica && !event.renewals)
     return { ...event, cause: 'failover', failover, mayBeOrphan: true };
-  // Otherwise the hold may have been over before the new master granted the key.
+  // Report a double grant only if the hold lasted until its expiry or the old master's demotion (`old_master`). In
+  // other cases it may have been over before the new master granted the key.
   const isTwice = rival !== undefined && failover === 'old_master';
   return { ...event, cause: 'failover', ...(isTwice ? { failover: 'granted_twice', rival } : { failover }) };
 }

@@ -8,23 +8,27 @@ import { NodeSweeper } from '../../sources/sweep/node-sweeper.js';
 import { NodeWatch, type NodeWatchOptions, type OldMaster } from '../watch/node-watch.js';
 import { DeposedHolds, type DeposedHoldsOptions } from './deposed-holds.js';
 
-/** A server whose changes cannot be read by then is given up. */
+/** Timeout for subscribing to the old master's change notifications. After it, the exporter stops trying. */
 const START_MS = 3000;
-/** The sweep finds the locks that were granted between the two streams. */
+/**
+ * Limits for one SCAN of the old master. It finds the locks granted between the end of the previous subscription and
+ * the start of this one.
+ */
 const SWEEP_LIMITS = { deadlineMs: 5000, maxKeys: 10_000 };
 
 export interface DeposedMasterOptions
   extends NodeWatchOptions,
     Omit<OldMaster, 'address'>,
     Pick<DeposedHoldsOptions, 'emit' | 'onStranded'> {
-  /** Connected to the old master. It is closed at the end. */
+  /** Connection to the old master. {@link DeposedMaster} closes it when it stops. */
   readonly node: ConnectedNode;
   readonly log: Log;
 }
 
 /**
- * Watches a master that the Sentinels have replaced. In a planned failover it grants locks for about ten seconds more,
- * and behind a partition for longer. The watch ends with its stream, which the demotion closes.
+ * Keeps reading the change notifications of a master that the Sentinels have replaced. That master still grants locks:
+ * for about ten seconds in a planned failover, and for longer behind a network partition. Reading stops when the
+ * subscription ends, as it does when the server is demoted to a replica.
  */
 export class DeposedMaster {
   readonly holds: DeposedHolds;
@@ -34,7 +38,9 @@ export class DeposedMaster {
   #watch: NodeWatch | undefined;
   #isSwept = false;
 
-  /** `options.view` is that of the new master, and still has the holds that wait for a stream. */
+  /**
+   * `options.view` is the new master's table of locks. It must still contain the holds that the failover interrupted.
+   */
   constructor(options: DeposedMasterOptions) {
     const { clock, onInternalError } = options;
     this.#options = options;
@@ -43,7 +49,7 @@ export class DeposedMaster {
     void this.#start().catch(onInternalError);
   }
 
-  /** Gives up the holds that only the old master has, whose ends are then unknown. Safe to repeat. */
+  /** Stops reading the old master. Holds that only the old master has get an unknown outcome. Safe to repeat. */
   close(): void {
     for (const { name } of [...this.holds.view.all()]) this.holds.view.vanish(name);
     this.#end({ wasWatched: false });
@@ -62,12 +68,14 @@ export class DeposedMaster {
       formerMasters: undefined,
       onDeposed: undefined,
       readPolicy: undefined,
-      // The stream of other stores would end as soon as they go to the new master.
+      // Pass no server id, to avoid sharing the subscription that other monitored databases still have on this server.
+      // That subscription ends as soon as they move to the new master.
       streamOf: (one) => this.#options.streamOf(one, null),
       hasKey: () => true,
       sweepSoon: () => void this.#sweep().catch(this.#options.onInternalError),
       onInterrupted: (_, unread) => {
-        // Before the sweep, a write to an unknown key may also be a release.
+        // Treat unread writes to unknown keys as grants only if the SCAN has finished. Before that, such a write may be
+        // the release of a lock that was not found yet.
         if (this.#isSwept && !this.#ended.signal.aborted) this.holds.dropUnread(unread);
         this.#end({ wasWatched: true });
       },

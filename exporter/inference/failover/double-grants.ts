@@ -13,19 +13,20 @@ interface OpenHold {
 const OTHER = { old: 'new', new: 'old' } as const;
 
 /**
- * Finds the keys that two masters have granted to two holders. A key on one master may only be left over, so a hold counts
- * when its holder renews or releases it after the other grant. The servers' clocks are never compared.
+ * Finds locks that the old and the new master of a failover have granted to different holders at the same time. A key
+ * on one master may be a leftover that nobody holds. So an overlap is proven only when the first holder renews or
+ * releases after the second grant. The two servers' clocks are never compared.
  */
 export class DoubleGrants {
   readonly #open = { old: new Map<string, OpenHold>(), new: new Map<string, OpenHold>() };
   #isOldGone = false;
 
-  /** A hold from before the failover, which both masters may have. */
+  /** Records a hold from before the failover as open on both masters, because both may have its key. */
   inherit(key: string, owner: string, sinceUs: number): void {
     for (const holds of Object.values(this.#open)) holds.set(key, { owner, sinceUs });
   }
 
-  /** Call it only for locks that have one holder at a time. */
+  /** Records a grant on one master. Call it only for locks that have one holder at a time. */
   granted(master: Master, grant: Observation, nowMs: number): void {
     const { key, owner, serverUs: sinceUs } = grant;
     if (owner === undefined || this.#isOldGone) return;
@@ -34,7 +35,10 @@ export class DoubleGrants {
     if (other && other.owner !== owner) other.rival ??= { grant, atMs: nowMs };
   }
 
-  /** Takes any other change. Returns the loss of its hold, if the change proves one. */
+  /**
+   * Records any change other than a grant. Returns a `dropped` event if the change proves that the lock had two
+   * holders.
+   */
   changed(master: Master, event: ObservedEvent, nowMs: number): DroppedEvent | undefined {
     const { kind, key, owner, serverUs, notBeforeUs = Number.NEGATIVE_INFINITY } = event;
     const hold = this.#open[master].get(key);
@@ -43,7 +47,7 @@ export class DoubleGrants {
     const isByHolder = kind === 'renew' || kind === 'release';
     const isProven = isByHolder && rival && nowMs - (serverUs - notBeforeUs) / US_PER_MS > rival.atMs;
     if (isProven || kind !== 'renew') this.#open[master].delete(key);
-    // The other master's copy of a released lock is left over.
+    // After a release, forget the same hold on the other master, where its key is only a leftover.
     const copies = this.#open[OTHER[master]];
     if (kind === 'release' && copies.get(key)?.owner === owner) copies.delete(key);
     if (!isProven) return undefined;
@@ -63,7 +67,10 @@ export class DoubleGrants {
     return hold?.owner === owner ? hold?.rival?.grant : undefined;
   }
 
-  /** Keeps only the holds on the new master that may yet be proven. */
+  /**
+   * Forgets all holds except those on the new master whose key the old master has granted too. A later renewal or
+   * release can still prove that overlap.
+   */
   oldMasterGone(): void {
     this.#isOldGone = true;
     this.#open.old.clear();

@@ -6,19 +6,25 @@ import type { TraceReach } from './trace-reach.js';
 import type { UnknownEnds } from './unknown-ends.js';
 import type { WrongTokens } from './wrong-tokens.js';
 
-/** The core of one store, and the tables that watched and traced holds share. */
+/**
+ * State of one monitored database, shared by the handlers of change notifications (`WatchedHolds`) and of MONITOR
+ * (`TracedHolds`).
+ */
 export interface HoldsContext {
   readonly state: StoreState;
   readonly events: RedisEvents;
   readonly reach: TraceReach;
   readonly unknownEnds: UnknownEnds;
   readonly wrongTokens: WrongTokens;
-  /** Undefined without `--watch-connections`. */
+  /** Returns the tracker of Redis's client connections. Undefined without `--watch-connections`. */
   readonly connections: () => ConnectionWatch | undefined;
-  /** Whether MONITOR is open, or a window could open now. */
+  /** Whether MONITOR is open, or could be opened now to wait for the holder of an expired lock. */
   readonly canTrace: () => boolean;
-  /** The latest time in which the master of this key did not answer. */
+  /** The most recent period in which the master of this key did not reply. */
   readonly lastStallOf: (key: string) => TimeSpan | undefined;
-  /** Whether discovery has seen the resource's keys deleted only as data is. */
+  /**
+   * Whether `--discover` cannot distinguish the resource's keys from ordinary data: they are not named like locks, and
+   * are deleted without a check of their value.
+   */
   readonly isDeletedLikeData: (resource: string) => boolean;
 }

@@ -16,7 +16,10 @@ export interface StoreFacts {
   readonly isReplica: boolean;
   /** Whether the holders of any of the resource's keys normally release them. */
   readonly isNormallyReleased: boolean;
-  /** Default `whole`. */
+  /**
+   * How long the budgets would let MONITOR wait for the holder of a lock that expires now. Default `whole`: all of
+   * `--trace-window`.
+   */
   readonly windowReach?: WindowReach | undefined;
   /** How far back to look when measuring how often Redis's client connections close. */
   readonly periodMs: number;
@@ -27,8 +30,8 @@ export interface StoreFacts {
 }
 
 /**
- * Open connections prove a holder alive only while none closes. If that held for less than this share of the time,
- * users are told that a lost lock pages only at times.
+ * Open connections prove that a holder is alive only if no client connection closes during its lease. If connections
+ * were that stable for less than this share of the time, the exporter reports that a lost lock pages only sometimes.
  */
 const MIN_STABLE_SHARE = 0.9;
 
@@ -73,7 +76,7 @@ function livenessEvidence(
 ): Evidence {
   const signs = lateHolderSigns(libraryById(record.library));
   const canTrace = signs.token && !facts.isTraceAsked;
-  // Open connections count only for a holder whose token the trace does not await.
+  // Open connections are not accepted as proof of life if MONITOR is expected to identify the holder by its token.
   const isAwaited = byCommand?.reason === 'unfollowed' && !record.trace?.isKnownByConnection;
   const byConnections =
     signs.connections && !isAwaited ? connectionEvidence(record, facts, canTrace) : undefined;
@@ -88,7 +91,10 @@ function livenessEvidence(
     : no('no_evidence', 'its library shows no late holder; count losses in the application');
 }
 
-/** Judges how much the pages of these resources depend on the exact times of grants and connections. */
+/**
+ * Decides how much the paging alerts of these resources depend on knowing exactly when locks were granted and
+ * connections closed. They depend on it less if continuous MONITOR would prove every loss.
+ */
 export function timingNeedOf(records: Iterable<ResourceRecord>): TimingNeed {
   const watched = [...records].filter(({ key, sources }) => key !== undefined && sources?.includes('watch'));
   if (watched.length === 0) return 'none';

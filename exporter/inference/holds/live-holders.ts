@@ -8,36 +8,53 @@ import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js
 import { CLOSING_MS, type ConnectionWatch } from '../connections/connection-watch.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 
-/** Expired holds that wait for a sign of life. If the process is dead, its hold waits until it is evicted. */
+/**
+ * Maximum number of expired holds that wait for proof that their holder is alive. The hold of a dead process stays
+ * until this limit evicts it.
+ */
 const MAX_WAITING = 5000;
 
 export type LiveHolderLimits = Partial<RunLimits & { readonly waiting: number }>;
 
 interface Sources {
-  /** Undefined where Redis's connections show nothing about this holder. */
+  /**
+   * Checks whether the holder is still connected to Redis. Undefined if connections can prove nothing about this
+   * holder.
+   */
   readonly connections?: Pick<ConnectionWatch, 'ask'> | undefined;
-  /** Whether the trace looks for this holder, and would know it by its token. */
+  /**
+   * Whether the exporter is looking in MONITOR for a late command of this holder, and would recognise it by its lock
+   * token.
+   */
   readonly awaitsToken: () => boolean;
 }
 
-/** A sign of life that does not count while `isWeak`. */
+/** Evidence that a holder was alive at `aliveUs`. While `isWeak` returns true, it is not enough on its own. */
 interface Sign {
   readonly aliveUs: number;
   readonly isWeak: () => boolean;
 }
 
 /**
- * Looks for proof that the holder of an expired lock is alive: its process uses a lock again, or no connection closes.
- * Where the trace awaits the holder's token, two signs are too weak alone: open connections, which a proxy keeps for a
- * killed holder, and a living process whose grant was never seen, because a failover can bring back a released lock.
+ * Looks for proof that the holder of an expired lock is alive: its process uses a lock again, or no client connection
+ * closes.
+ *
+ * While MONITOR could give better proof, by showing a command with the holder's token, two signs count as too weak on
+ * their own:
+ * - Open connections, because a proxy keeps them open after the holder was killed.
+ * - A live process, if the lock's grant was never seen, because a failover can bring back a lock that the process had
+ *   released.
  */
 export class LiveHolders {
   readonly runs: LiveRuns;
   readonly #state: Pick<StoreState, 'metrics' | 'clock'>;
   readonly #unreleased: UnreleasedHolds;
-  /** The id of each waiting hold's process. */
+  /** Expired holds that wait for their process to use a lock again, each with the id of that process (`run`). */
   readonly #waiting: BoundedMap<UnreleasedHold, { readonly run: string } & Pick<Sign, 'isWeak'>>;
-  /** Signs that count if, within the trace's wait, their holder comes back or turns out to send no token, or the trace is off. */
+  /**
+   * Signs of life that are too weak for now. A sign is accepted if, while MONITOR waits for the holder, the holder
+   * sends a late command, or turns out not to use tokens, or MONITOR stops.
+   */
   readonly #weakSigns: BoundedMap<UnreleasedHold, Sign>;
   readonly #waitingByRun = new Map<string, Set<UnreleasedHold>>();
 
@@ -57,7 +74,7 @@ export class LiveHolders {
     });
   }
 
-  /** Takes any change of a lock as a possible sign of life. */
+  /** Records a change of any lock as possible proof that its holder's process is alive. */
   changeRead(event: ObservedEvent): void {
     const run = runOf(event);
     if (run === undefined) return;
@@ -65,7 +82,7 @@ export class LiveHolders {
     this.runs.observed(run, event, this.#state.clock.monoMs());
   }
 
-  /** Call it every second. */
+  /** Accepts the signs of life that have become valid since the last call. Call it every second. */
   tick(nowMs: number): void {
     this.runs.tick(nowMs);
     for (const [hold, sign] of [...this.#weakSigns]) this.#seenAlive(hold, sign);

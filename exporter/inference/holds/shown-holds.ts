@@ -1,3 +1,7 @@
+// The watch reads a lock's key after each change notification from Redis. To save reads, it waits briefly in case the
+// hold is "shown" by another source: continuous MONITOR (the trace), or the reports of our lock client. A "step" is one
+// grant, renewal or release from such a source.
+
 import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { TracedEvent } from '../../model/traced-events.js';
@@ -5,46 +9,61 @@ import { hasCompanionExpiry, isExclusive, type KnownKey } from '../../sources/ke
 import type { ReadPolicy, ShownKey } from '../watch/postponed.js';
 import type { HoldsContext } from './context.js';
 
-/** A change waits for this share of its resource's shortest lease, so that the watch has a hold long before it expires. */
+/**
+ * The watch postpones a read by `leaseShare` of the resource's shortest lease, at most by `mostMs`, so that it still
+ * reads a lock long before its expiry. Shown holds are not used for resources with leases below `leastLeaseMs`.
+ */
 const WAIT = { leaseShare: 0.25, mostMs: 1000, leastLeaseMs: 2000 };
-/** A grant that is shown later than this is left to the watch, which has read it by now. */
+/** A grant that is shown with more than this delay is ignored, because the watch has already read the key. */
 const LATE_MS = WAIT.mostMs + 200;
-/** The steps of a lock for which the watch has not asked by then are counted without it. */
+/** If the watch has not called `take` for a lock within this time, the lock's completed holds are counted anyway. */
 const KEPT_MS = 3000;
-/** A hold that the watch has read is remembered for one to two of these times, in which every source has shown its grant. */
+/**
+ * Holds that the watch has read are remembered for between once and twice this time, to avoid counting them again. By
+ * then the other sources have shown their grants too.
+ */
 const READ_MS = 10_000;
 const MAX_LOCKS = 50_000;
 const MAX_LAST_OWNERS = 10_000;
 
-/** A grant, renewal or release. Those of a lock client have an empty key, because it seldom sends one. */
+/**
+ * A grant, renewal or release. In steps from a lock client, `key` is empty, because clients seldom report key names.
+ */
 type Step = ObservedEvent & { readonly kind: 'acquire' | 'renew' | 'release' };
 type Follower = 'trace' | 'client';
 
 interface ShownHoldsOptions {
   readonly isTracedAlways: () => boolean;
   readonly traceLagMs: () => number;
-  /** Whether healthy holds of this resource are not counted now, for lack of CPU. */
+  /**
+   * Whether this resource's normally released holds are currently not counted, because the exporter is short of CPU.
+   */
   readonly isUncounted: (resource: string) => boolean;
-  /** Takes a step as a sign of life of its process. */
+  /** Called with a step as proof that the holder's process is alive. */
   readonly onStep: (step: ObservedEvent) => void;
 }
 
 /**
- * Collects the holds that the open trace or a lock client shows, so that the watch need not read them. A hold that ends
- * within the watch's wait is counted here, in all that otherwise only the watch feeds: the `observed_` counters, the
- * habits and the signs of life. A longer one is left to the watch.
+ * Collects the holds that MONITOR or a lock client shows, so that the watch need not read them. A hold that ends while
+ * its read is postponed is recorded here, wherever the watch would have recorded it: in the `observed_` counters, in
+ * the resource's usage patterns, and as proof that its process is alive. A longer hold is left to the watch.
  */
 export class ShownHolds implements ReadPolicy {
   readonly #context: HoldsContext;
   readonly #options: ShownHoldsOptions;
   /** By resource: the source that shows its holds, as of the last review. */
   readonly #followers = new Map<string, Follower>();
-  /** By resource: the last lock that the watch has read, if it is of a kind that can be handed over. */
+  /**
+   * By resource: the Redis type and properties of the last lock that the watch has read, if it passes `isPlain`. They
+   * fill in what MONITOR does not show when an open hold is passed to the watch.
+   */
   readonly #examples = new Map<string, Pick<KnownKey, 'type' | 'facts'>>();
-  /** These two are by lock id, the oldest first. */
+  /** The steps that are not counted yet, by lock id, oldest first. `#lastOwners` is keyed by lock id too. */
   readonly #shown = new Map<string, { readonly sinceMs: number; readonly steps: Step[] }>();
   readonly #lastOwners = new Map<string, string | undefined>();
-  /** The holds that the watch counts itself, by owner and lock id: Redis's time of their first reading. */
+  /**
+   * Holds that the watch has read and counts itself. Maps owner and lock id to the Redis server time of the first read.
+   */
   #read = { now: new Map<string, number>(), before: new Map<string, number>(), untilMs: 0 };
 
   constructor(context: HoldsContext, options: ShownHoldsOptions) {
@@ -69,14 +88,17 @@ export class ShownHolds implements ReadPolicy {
     return { writes, open: grant && this.#handOver(lock, grant) };
   }
 
-  /** Takes each grant that the watch or a sweep reports, with its key. */
+  /**
+   * Records a grant that the watch or the periodic SCAN has read from Redis, so that its hold is not counted here too.
+   */
   read(grant: ObservedGrant, key: KnownKey | undefined): void {
     const { resource, source, owner } = grant;
     if (key && source === 'watch') {
       if (isPlain(key)) this.#examples.set(resource, { type: key.type, facts: key.facts });
       else this.#examples.delete(resource);
     }
-    // A sweep cannot afford a hash for each key that it finds.
+    // Skip keys from a SCAN unless another source shows their resource, because hashing every scanned key into a lock
+    // id costs too much.
     const mayBeShown = source === 'watch' || this.#followers.has(resource);
     if (!mayBeShown || this.#read.now.size >= MAX_LOCKS) return;
     const lock = this.#context.state.lockOf(grant.key);
@@ -98,7 +120,7 @@ export class ShownHolds implements ReadPolicy {
     if (step && (step.kind !== 'acquire' || ageMs <= LATE_MS)) this.#add(event.lock, step);
   }
 
-  /** Decides anew which source shows each resource. Call it when a stream has ended. */
+  /** Decides again which source shows the holds of each resource. Call it when a MONITOR session has ended. */
   review(): void {
     this.#followers.clear();
     for (const resource of this.#examples.keys()) {
@@ -107,7 +129,7 @@ export class ShownHolds implements ReadPolicy {
     }
   }
 
-  /** Call it every second. */
+  /** Counts the holds that have waited for `KEPT_MS`, and forgets old reads. Call it every second. */
   tick(nowMs: number): void {
     this.review();
     for (const [lock, { sinceMs, steps }] of this.#shown) {
@@ -132,7 +154,7 @@ export class ShownHolds implements ReadPolicy {
     return lock !== undefined && this.#shown.has(lock) ? lock : undefined;
   }
 
-  /** Beyond the limit a step is dropped, and the watch reads its key. */
+  /** Stores a step. Beyond `MAX_LOCKS`, steps of further locks are dropped, and the watch reads those keys as usual. */
   #add(lock: string, step: Step): void {
     const shown = this.#shown.get(lock);
     this.#countIfBeforeReading(lock, step);
@@ -141,7 +163,10 @@ export class ShownHolds implements ReadPolicy {
       this.#shown.set(lock, { sinceMs: this.#context.state.clock.monoMs(), steps: [step] });
   }
 
-  /** Counts the holds of a lock that were shown from grant to release. Returns their writes, and a grant that is left. */
+  /**
+   * Counts the holds of a lock that were shown from grant to release. Returns the number of their steps (`writes`), and
+   * the last grant if it has no release yet.
+   */
   #settle(lock: string, key: string): { readonly writes: number; readonly grant: ObservedGrant | undefined } {
     const steps = this.#shown.get(lock)?.steps ?? [];
     this.#shown.delete(lock);
@@ -150,7 +175,7 @@ export class ShownHolds implements ReadPolicy {
     let hold: Step[] = [];
     for (const step of steps) {
       if (step.kind === 'acquire') [grant, hold] = [step, []];
-      // The holder may have rewritten its value.
+      // Take the owner from a renewal seen in MONITOR, because a holder may write a new value when it renews.
       if (grant && step.kind === 'renew' && grant.source === 'trace')
         Object.assign(grant, { owner: step.owner, leaseMs: grant.leaseMs ?? step.leaseMs });
       if (grant === undefined || step.owner !== grant.owner) continue;
@@ -165,20 +190,26 @@ export class ShownHolds implements ReadPolicy {
     return { writes, grant };
   }
 
-  /** A client's hold is not handed over, because the client itself reports a loss in a failover or a restart. */
+  /**
+   * Converts a grant seen in MONITOR to an open hold that the watch can track from now on. Returns undefined for a lock
+   * client's grant, because the client itself reports a loss in a failover or restart.
+   */
   #handOver(lock: string, grant: ObservedGrant): ShownKey['open'] {
     const { source, resource, library, owner = null, ownerInfo, reports, leaseMs = null } = grant;
     const example = this.#examples.get(resource);
     if (source !== 'trace' || !example || example.facts.library !== library) return undefined;
     if (this.#readUs(lock, grant) !== undefined) return undefined;
-    // The watch's report of this grant is no sign that the trace has missed one.
+    // The watch is about to report this grant too. Reset the count of grants that MONITOR has missed, because it has
+    // not missed this one.
     this.#context.reach.granted(resource, { isCounted: false });
     const facts = { ...example.facts, owner: ownerInfo, reports, isPartial: true };
     const { serverUs, serverId } = grant;
     return { type: example.type, owner, facts, leftMs: leaseMs, serverUs, serverId };
   }
 
-  /** No reading shows the renewals that came before it. */
+  /**
+   * Counts a renewal that happened before the watch first read the hold, because the watch cannot see such renewals.
+   */
   #countIfBeforeReading(lock: string, step: Step): void {
     if (step.kind === 'renew' && step.serverUs < (this.#readUs(lock, step) ?? 0))
       this.#count(lock, step.key, step);
@@ -189,13 +220,19 @@ export class ShownHolds implements ReadPolicy {
     return this.#read.now.get(id) ?? this.#read.before.get(id);
   }
 
-  /** Each reading excuses one hold, because some libraries reuse their tokens. */
+  /**
+   * Whether the watch has read this hold, and so counts it itself. Forgets that read, because some libraries use the
+   * same token for the next hold.
+   */
   #wasRead(lock: string, { owner }: ObservedGrant): boolean {
     const id = `${owner} ${lock}`;
     return this.#read.now.delete(id) || this.#read.before.delete(id);
   }
 
-  /** @param key empty if it is not known */
+  /**
+   * Records a step as if the watch had seen it.
+   * @param key the lock's key; empty if it is not known
+   */
   #count(lock: string, key: string, shown: Step): void {
     const { state, events } = this.#context;
     const isHandover = shown.kind === 'acquire' && this.#changesHands(lock, shown.owner);
@@ -232,7 +269,10 @@ function isPlain(key: KnownKey): boolean {
   return leftMs !== null && facts.holders === 1 && isExclusive(key) && isDeleted;
 }
 
-/** A client's event as the watch would have seen it. Undefined unless it is a healthy write to the lock. */
+/**
+ * Converts a lock client's event to the event that the watch would have produced. Undefined unless it is a successful
+ * grant, renewal or release.
+ */
 function stepOf(event: ClientEvent): Step | undefined {
   if (!('owner' in event && 'leaseMs' in event) || event.serverUs === undefined) return undefined;
   const { resource, owner, serverUs, serverId, leaseMs } = event;

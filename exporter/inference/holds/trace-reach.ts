@@ -41,7 +41,10 @@ interface TracedRelease {
   readonly hasToken?: boolean | undefined;
 }
 
-/** Whether a resource's holders release with their token. Its releases outweigh what is known of its library. */
+/**
+ * Whether a resource's holders send their lock token when they release. Releases seen in MONITOR decide; until there is
+ * one, the known behaviour of the lock library does.
+ */
 export function sendsToken({ library, trace }: Pick<ResourceRecord, 'library' | 'trace'>): boolean {
   return trace?.releasesByToken ?? lateHolderSigns(libraryById(library)).token;
 }
@@ -54,7 +57,10 @@ export class TraceReach {
   readonly #context: TraceReachContext;
   /** Redis server time of the last event from continuous MONITOR, by server id. */
   readonly #tracedUntilUs = new BoundedMap<string | undefined, number>(MAX_SERVERS);
-  /** The holds that were open when the stream ended, by owner and key. It has shown none of their later changes. */
+  /**
+   * The holds that were still open when a MONITOR session ended, by owner and key. MONITOR has missed their later
+   * changes.
+   */
   readonly #leftOpen = new BoundedMap<string, true>(MAX_LEFT_OPEN);
   #offSinceMs: number | undefined;
   #isPartial = false;
@@ -122,14 +128,21 @@ export class TraceReach {
     return !this.#isMissed(this.#of(resource));
   }
 
-  /** @param isCounted false if the grant is left to its lock client, so that the trace is no source of its calls */
+  /**
+   * Records that a grant of one of the resource's locks was recognised in MONITOR.
+   * @param isCounted false if the lock client's report counts the grant instead. The grant then does not make MONITOR a
+   *   source of the resource's acquire calls
+   */
   granted(resource: string, { isCounted = true } = {}): void {
     const trace = this.#of(resource);
     trace.hasGrant ||= isCounted;
     trace.missedGrants = 0;
   }
 
-  /** @param isKnownByConnection asked only where tokens do not suffice */
+  /**
+   * Records how a release seen in MONITOR identified its holder: by lock token, or by connection.
+   * @param isKnownByConnection whether the connection identifies the holder; called only if tokens do not
+   */
   released({ resource, hasToken = false }: TracedRelease, isKnownByConnection: () => boolean): void {
     const trace = this.#of(resource);
     trace.releasesByToken = hasToken;
@@ -157,7 +170,10 @@ export class TraceReach {
     return sendsToken({ library, trace }) && !this.#isMissed(trace) && this.#hasTokens(trace);
   }
 
-  /** Whether a holder whose lock somebody else deleted in the last 15 minutes would have shown that by its token. */
+  /**
+   * Whether the exporter would have noticed a forced unlock (someone else deleting a held lock) in the last 15 minutes.
+   * That needs continuous MONITOR for the whole time, and holders that release with their token.
+   */
   seesForcedUnlocks(resource: string): boolean {
     const { coverage, monoMs } = this.#context;
     const { sources = [], trace } = coverage.all.get(resource) ?? {};
@@ -205,7 +221,10 @@ export class TraceReach {
     return !this.#isPartial && !isHidden && !this.#isMissed(this.#of(resource));
   }
 
-  /** Ignores the resource's calls on all masters for a while. The trace repeats its report while the cause lasts. */
+  /**
+   * Records that MONITOR cannot count the resource's acquire calls, and stops counting them on all masters for 15
+   * minutes. It is called again for as long as the cause lasts.
+   */
   callsUnknown(resource: string): void {
     const { coverage, metrics, monoMs } = this.#context;
     this.#of(resource).callsUnknownUntilMs = monoMs() + RECENT_MS;
@@ -215,7 +234,7 @@ export class TraceReach {
   /**
    * What MONITOR currently shows of a resource: `trace_always` for every hold, `trace` for holders that come back after
    * an expiry. Also creates or removes the resource's MONITOR series to match, so call it regularly.
-   * @param isSpent no budget is left for a window, so that most losses are not seen
+   * @param isSpent no budget is left to open MONITOR after an expiry, so most losses are missed
    */
   sourcesOf(
     resource: string,
@@ -248,7 +267,10 @@ export class TraceReach {
     return nowMs < tokenProofUntilMs || nowMs >= tokenlessUntilMs;
   }
 
-  /** The series of a loss stay for as long as its alert needs them, even if no further loss could be seen. */
+  /**
+   * Whether the alert for a recent loss may still be firing. If so, the loss series must stay, even if MONITOR can no
+   * longer detect losses.
+   */
   #hasOpenPage({ lossMs = Number.NEGATIVE_INFINITY }: TraceRecord): boolean {
     return this.#context.monoMs() - lossMs < PAGE_OPEN_MS;
   }

@@ -16,16 +16,19 @@ interface TracedEndsContext {
   readonly unreleased: UnreleasedHolds;
   readonly isMutex: (end: ExpiredEvent) => boolean;
   readonly lastStallOf: (key: string) => TimeSpan | undefined;
-  /** Called when a late command has proven a loss. */
+  /** Called when a holder's command, sent after its lock was gone, has proven that the lock was lost. */
   readonly onProven: (resource: string) => void;
 }
 
 type OfKind<Kind> = TracedEvent & UnreleasedEvent & { readonly kind: Kind };
 
-/** Turns the trace's events from the end of a hold on into evidence about that hold. */
+/**
+ * Collects evidence from MONITOR about holds that ended without a release: the expiry or removal of the key, any late
+ * renewal or release by the holder, and the end of the wait for such a command.
+ */
 export class TracedEnds {
   readonly #context: TracedEndsContext;
-  /** Expiries that only the trace has shown so far, the oldest first. */
+  /** Expiries that MONITOR has shown and change notifications have not shown yet, oldest first. */
   #unsettled: { readonly hold: UnreleasedHold; readonly end: ExpiredEvent; readonly dueMs: number }[] = [];
 
   constructor(context: TracedEndsContext) {
@@ -58,8 +61,9 @@ export class TracedEnds {
   }
 
   /**
-   * Settles the expiries that the watch has not shown, as when a waiter took the lock before it could be read. The watch
-   * gets some seconds to come first, because only it knows of a stall or a failover.
+   * Lets expiries be counted that only MONITOR has shown, as when a waiter took the lock before the exporter could read
+   * the key. Each expiry first waits a few seconds for the reader of change notifications, because only that reader
+   * knows whether a Redis stall or a failover caused it.
    */
   tick(nowMs: number): void {
     const expiries = this.#unsettled;
@@ -72,7 +76,7 @@ export class TracedEnds {
   #ended(hold: UnreleasedHold, { end, endedBy, streamMode }: OfKind<'ended'>): void {
     const { state, unreleased } = this.#context;
     hold.details = { trace: { holder: 'awaited' }, ...hold.details };
-    // A window misses a part of the hold, so it confirms no end.
+    // Only continuous MONITOR can confirm how a hold ended. A temporary MONITOR session has missed part of the hold.
     if (streamMode !== 'always') return;
     if (endedBy === 'removed') {
       unreleased.add(hold, { end, facts: { wasRemoved: true } });
@@ -105,7 +109,8 @@ export class TracedEnds {
     const isProven = isProvenByCommand({ ...hold.facts, ...facts });
     if (isProven) onProven(hold.resource);
     state.note(hold.lock, entryOfLate(late, state.clock.wallMs(), { isProven }), late.key);
-    // Every library that can be guessed releases by its token.
+    // A release without a token disproves a guessed library, because every library that the exporter can guess sends
+    // its token.
     const isGuessWrong = hold.details.isLibraryGuessed && by === 'release' && late.proof === 'connection';
     const details: Partial<ShownFinding> = {
       ...(isGuessWrong && { library: null }),
@@ -121,7 +126,7 @@ export class TracedEnds {
     const { state, unreleased } = this.#context;
     const { metrics, coverage, clock } = state;
     const isProven = isProvenByCommand({ ...hold.facts, ...this.#factsOf(event) });
-    // An earlier command has made the loss only likely.
+    // If this command is the first to prove the loss, upgrade the hold from likely lost to proven lost.
     if (isProven && !isProvenByCommand(hold.facts))
       this.#cameBack(hold, { ...event, kind: 'lost', by: event.kind });
     if (isProven) metrics.tracedLosses.record(event);
@@ -132,7 +137,8 @@ export class TracedEnds {
       unreleased.add(hold, { details: { trace }, parties });
       return;
     }
-    // A window sees the failed releases but not the successful ones, so it counts none.
+    // Count the failed release only under continuous MONITOR. Temporary sessions report failed releases but not
+    // successful ones, which would distort the failure rate.
     if (isProven && event.streamMode === 'always' && coverage.isMeasuredHere(event))
       metrics.recordEvent({ ...event, holdMs: undefined });
     unreleased.add(hold, {
@@ -141,7 +147,8 @@ export class TracedEnds {
         suspectUntilUs: event.serverUs,
       },
       parties,
-      // Without proof the release may be another thread's, and too long a hold time can page.
+      // Measure the hold up to this release only if it is proven to be the holder's. Otherwise another thread may have
+      // sent it, and an overstated hold time could page.
       released: isProven ? event : event.end,
     });
   }
@@ -157,7 +164,10 @@ export class TracedEnds {
   }
 }
 
-/** The fields of an expiry that the trace knows better than the watch: exact times, and the holder's address. */
+/**
+ * The fields of an expiry that MONITOR gives more precisely than change notifications: exact times, and the holder's
+ * address.
+ */
 function exactFields(end: ExpiredEvent, finding: ShownFinding): Partial<ShownFinding> {
   const { source, library, holder, suspectFromUs, hold } = showFinding(
     { ...end, lock: finding.lock },
@@ -166,13 +176,17 @@ function exactFields(end: ExpiredEvent, finding: ShownFinding): Partial<ShownFin
   return { source, library, holder, suspectFromUs, hold };
 }
 
-/** An expiry without a renewal or a stall is blamed on slow work. The trace cannot show why renewals stopped. */
+/**
+ * Decides why a lock was lost. An expiry is blamed on slow work if the lock was never renewed and Redis did not stall.
+ * If it was renewed, the cause is `unknown`, because MONITOR cannot show why the renewals stopped.
+ */
 function causeOfLoss(late: LateCommand, stall: TimeSpan | undefined, nowMs: number): Cause {
   const { endedBy, isOverwritten, end, serverUs } = late;
   if (endedBy === 'removed') return isOverwritten ? 'overwritten' : 'deleted';
   const lateMs = (serverUs - end.serverUs) / US_PER_MS;
   const endMs = nowMs - lateMs;
-  // A holder that is later than the stall was long may have been slow, or may have met several stalls.
+  // Redis stalled during the lease. Blame the stall only if it was long enough to explain the holder's delay. Otherwise
+  // the holder may have been slow, or may have met several stalls.
   if (stall && stall.fromMs < endMs && stall.untilMs > endMs - (end.leaseMs ?? 0))
     return lateMs <= stall.untilMs - stall.fromMs + STALL_MS ? 'stall' : 'unknown';
   return end.renewals ? 'unknown' : 'slow_work';

@@ -11,7 +11,11 @@ import type {
 import type { HoldsContext } from './context.js';
 import { TracedEnds } from './traced-ends.js';
 
-/** Applies the events of the trace. It leaves to our lock client what that reports. */
+/**
+ * Records the lock events seen in MONITOR in the metrics and state of one monitored database. It skips events that our
+ * lock client reports itself. MONITOR runs either continuously (`always`), or in "windows": temporary sessions that
+ * wait for the holder of an expiring lock.
+ */
 export class TracedHolds {
   readonly #context: HoldsContext;
   readonly ends: TracedEnds;
@@ -48,7 +52,8 @@ export class TracedHolds {
     const { resource } = event;
     const isWindow = event.streamMode !== 'always';
     if (!isWindow) reach.reached(event.serverId, event.serverUs);
-    // A window does not count an eviction, which therefore stays an unknown end of the watch.
+    // MONITOR has shown how this hold ended, so it must not be counted as having an unknown outcome. The exception is
+    // an eviction seen in a window: windows do not count evictions, so that hold would not be counted at all.
     if (event.kind === 'release' || (event.kind === 'ended' && !(isWindow && event.isEvicted)))
       unknownEnds.traced(event);
     if (event.kind === 'release' || event.kind === 'renew') wrongTokens.usedAgain(event);
@@ -73,17 +78,22 @@ export class TracedHolds {
     }
   }
 
-  /** Applies the end of a hold of our lock client, unless its report explains that end. */
+  /**
+   * Handles a hold of our lock client that MONITOR saw end without a release. It is counted unless the client's own
+   * report explains the end.
+   */
   #endOfClient(event: TracedEvent & UnreleasedEvent): void {
     const { state } = this.#context;
     const { marked } = this.#context.events;
     const { delivery, hasClient } = state.coverage.of(event.resource);
     const reported = marked.reportedOf(event);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
-    // Only one grant of a resource is checked at a time, so a rare client that is not heard may have gone unnoticed.
+    // The client has not reported this lost hold, so check whether its reports arrive at all. The regular check covers
+    // only one grant of a resource at a time, and may have missed a client that seldom takes the lock.
     if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !delivery.isUnheard)
       state.reports.await(delivery, event.owner, state.clock.monoMs());
-    // The client always sends its token.
+    // A late command counts only if it has the hold's token, because our lock client always sends the token. Other
+    // events count if the end is already recorded, or if the key was removed and no client reports on this resource.
     const isRemoved = event.endedBy === 'removed' && reported === 'nothing' && !hasClient;
     const counts = 'proof' in event ? event.proof === 'token' : isRemoved || this.#isWatched(event);
     if (counts) this.#count({ ...marked.asReported(event), end: marked.asReported(event.end) });
@@ -101,7 +111,10 @@ export class TracedHolds {
     if (!mayBeRelease || this.#isWatched(event)) this.ends.apply(event);
   }
 
-  /** Whether this end is known already. Only the watch can tell an expiry from the end of `holdAtLeastMs`. */
+  /**
+   * Whether this hold is already recorded as ended without a release. A lock with `holdAtLeastMs` may be left to expire
+   * after its release, and only change notifications, not MONITOR, can distinguish that from a real expiry.
+   */
   #isWatched({ key, owner }: UnreleasedEvent): boolean {
     const { state, events } = this.#context;
     return events.unreleased.has(state.lockOf(key), owner);
@@ -125,20 +138,24 @@ export class TracedHolds {
     const { resource, cause } = release;
     if (reach.isMisread(resource)) return;
     metrics.countUnmatched(resource, cause);
-    // Of two plain DELs for one hold, the first may have freed the lock during the work.
+    // Count an extra DEL without a token as an unknown outcome too. Of two such DELs for one hold, the first may have
+    // freed the lock while its holder was still working.
     if (release.isPlainDelete) metrics.countUnknownEnd(resource);
     coverage.of(resource).unmatchedMs = clock.monoMs();
     if (cause === 'wrong_token' && policies.of(resource).kind !== 'cron') wrongTokens.add(release);
   }
 
-  /** The command may also be that of a forgotten timer, so its token is no proof of a loss. */
+  /**
+   * Records that a holder used its token again after its own release, while someone else had the lock. This does not
+   * prove a loss, because a forgotten timer may have sent the command after the work was done.
+   */
   #countEarlyRelease({ resource, released, next, by, serverUs: backUs }: EarlyRelease): void {
     const { events, reach } = this.#context;
     if (reach.isMisread(resource)) return;
     const end = events.admit(released);
     const hold = events.unreleased.holdOf(end);
     const other = observedParty(next);
-    // Its release has counted its length.
+    // The hold time was already counted at the release.
     hold.counted.add('length');
     events.unreleased.add(hold, {
       end,
@@ -152,7 +169,10 @@ export class TracedHolds {
     });
   }
 
-  /** Whether a release on the connection of the grant may page. A holder of other keys need not be at work. */
+  /**
+   * Whether the key is used as a mutex. Only then may a late release without a token page, if it comes on the
+   * connection that took the lock. With other keys, a late DEL does not mean that the holder was still working.
+   */
   #isMutex(end: ExpiredEvent | ReleaseEvent): boolean {
     const { uses, policies } = this.#context.state;
     if (this.#context.isDeletedLikeData(end.resource)) return false;

@@ -11,7 +11,10 @@ const MAX_ENDS_EACH = 8;
 
 export interface UnknownEndsContext {
   readonly count: (resource: string) => void;
-  /** Counts a hold that may have been evicted, because MONITOR has shown its release. */
+  /**
+   * Called when MONITOR shows that a hold which might have been evicted was in fact released, so that the release is
+   * counted.
+   */
   readonly onReleased: (release: ReleaseEvent, how: { readonly isTraced: boolean }) => void;
   /** Redis server time since which MONITOR has shown every command for the key. Undefined if it does not now. */
   readonly tracedSinceUs: (key: string) => number | undefined;
@@ -44,7 +47,8 @@ export class UnknownEnds {
   /**
    * Counts a hold whose outcome is unknown. If MONITOR covers the hold, first waits for it to show the outcome.
    * @param tracedSinceUs start of the MONITOR stream that covers this hold; undefined if there is none
-   * @param early set if any stream, also a window, may show that the hold was released and not evicted
+   * @param early set if the key was either released or evicted, and an open MONITOR session, even a temporary one, may
+   *   show which
    */
   add(
     { resource, key, owner, serverUs }: Observation,
@@ -81,14 +85,18 @@ export class UnknownEnds {
         (now.has(key) || before.has(key)) &&
         this.#context.tracedSinceUs(key) === tracedSinceUs;
       if (!isUnbroken) this.#context.count(resource);
-      // A hot key has more ends than are kept.
+      // On a busy key this hold's end may have been pushed out of the last `MAX_ENDS_EACH`. Assume a release if all
+      // remembered ends are releases.
       else if (end.release && this.#endsOf(key).every(({ isRelease }) => isRelease))
         this.#context.onReleased(end.release, { isTraced: true });
     }
     if (nowMs >= untilMs) this.#ended = { now: new Map(), before: now, untilMs: nowMs + 3 * TRACE_LAG_MS };
   }
 
-  /** Whether MONITOR showed this hold end since its key was last read. Reports a release that was in doubt. */
+  /**
+   * Whether MONITOR has shown the end of this hold since its key was last read. Calls `onReleased` if a possible
+   * eviction turns out to be a release.
+   */
   #settle({ key, owner, serverUs, release, tracedSinceUs }: Waiting): boolean {
     const shown = this.#endsOf(key).find((end) =>
       owner === undefined

@@ -15,8 +15,9 @@ import type { HoldsContext } from './context.js';
 import { LiveHolders } from './live-holders.js';
 
 /**
- * Applies the changes of locks that were read from Redis, beside a trace. While the trace shows all commands for a key,
- * only its events count for that key, so that no hold counts twice.
+ * Records the lock changes that the exporter found by reading keys, after a change notification or in the periodic
+ * SCAN. While MONITOR (`trace`) shows all commands for a key, only MONITOR's events are counted for that key, so that
+ * no hold counts twice.
  */
 export class WatchedHolds {
   readonly #context: HoldsContext;
@@ -31,7 +32,8 @@ export class WatchedHolds {
     const { state, events, reach, unknownEnds, wrongTokens } = this.#context;
     const { clock, metrics, coverage } = state;
     const { resource } = event;
-    // An unknown end has the time of the last reading, which may be from before the stream that shows the release.
+    // For a key that was either released or evicted, check whether MONITOR covered the time of the possible release.
+    // The event itself has the time of the key's last read, which may be before MONITOR started.
     const change = (event.kind === 'unwatched' && event.early?.release) || event;
     const isTraced = reach.covers(change, trace.tracedSinceUs);
     const hadWrongToken = event.kind === 'expired' && wrongTokens.expired(event, clock.monoMs());
@@ -39,8 +41,9 @@ export class WatchedHolds {
     this.liveHolders.changeRead(event);
     const connections = this.#connectionsFor(event);
     if (connections?.state === 'ok') metrics.countOverruns(resource, 0);
-    // A new counter stays at 0 for `--first-increment-hold`, which would delay the failover's page. Without the trace it
-    // is not created early, because a `lost_total` of 0 would claim that late holders are seen.
+    // Create the counter of failover losses in advance. A new counter stays at 0 for `--first-increment-hold`, which
+    // would delay the page after a failover. Do so only with MONITOR, because a `lost_total` of 0 suggests that the
+    // exporter can detect holders that outlive their lock.
     if (event.kind === 'acquire' && event.hasReplicas && coverage.of(resource).sources?.includes('trace'))
       metrics.countLost(resource, 'failover', 0);
     if (event.kind === 'unwatched' && event.hasEnded) {
@@ -60,7 +63,10 @@ export class WatchedHolds {
     } else if (!isTraced) events.observed.count(event);
   }
 
-  /** Applies an expiry only if Redis's connections show that its holder lives, and if it is still `isUnexplained` then. */
+  /**
+   * Records an expiry only if Redis's client connections show that the holder is alive, and `isUnexplained` still
+   * returns true after that check.
+   */
   applyIfAlive(expiry: ExpiredEvent, trace: TraceAnswer, isUnexplained: () => boolean): void {
     if (expiry.mayBeRelease || expiry.disturbedBy) return;
     const connections = this.#connectionsFor(expiry);
@@ -71,7 +77,10 @@ export class WatchedHolds {
     });
   }
 
-  /** Lets the note of our lock client come before the evidence of the connections, so that one loss has one alert. */
+  /**
+   * Wraps the connection check so that its result waits for any loss report that our lock client has written to Redis
+   * (a "note"). Otherwise one loss could raise two alerts.
+   */
   #afterNote(expiry: ExpiredEvent, connections: ConnectionWatch): Pick<ConnectionWatch, 'ask'> {
     const { state, events } = this.#context;
     if (expiry.reports !== 'yes' || state.sampling?.notes?.state !== 'ok') return connections;
@@ -133,7 +142,8 @@ export class WatchedHolds {
         hadHolder,
         isDropCertain: hadHolder && failover !== 'missing' && failover !== 'not_replicated',
         outlastedFailover: hadHolder && failover === 'not_replicated' && !mayHaveFinished,
-        // The token is awaited only after a time without a master, in which the holder may have finished.
+        // Wait for MONITOR to show the holder's token only if there was a period without a master, because the holder
+        // may have finished its work in that period.
         isUntraced: !awaitsToken || outageMs === undefined,
       },
       details: awaitsToken && isNews ? { trace: hold.details.trace ?? { holder: 'awaited' } } : {},

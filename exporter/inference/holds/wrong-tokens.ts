@@ -7,11 +7,12 @@ const MAX_HOLDS = 10_000;
 type Hold = Pick<Observation, 'resource' | 'key' | 'owner'>;
 
 /**
- * The holds whose release came in time, but with a token that did not match. Their work is over, so their expiry is no
- * loss. It is trouble all the same, because the next caller has had to wait for it. Times are monotonic.
+ * Tracks the holds whose release came before the expiry, but failed because its token did not match. The holder had
+ * finished its work, so the later expiry is not a lost lock. It is still a problem, because the next caller had to wait
+ * for the expiry. Times are monotonic.
  */
 export class WrongTokens {
-  /** The oldest first. */
+  /** The tracked holds by owner and key, oldest first. */
   readonly #holds = new BoundedMap<string, { readonly resource: string; expiredMs: number | undefined }>(
     MAX_HOLDS,
   );
@@ -23,19 +24,23 @@ export class WrongTokens {
     });
   }
 
-  /** The holder has used its lock since, so the release was another's. */
+  /**
+   * Forgets a hold whose holder has renewed or released it since, because the wrong token then came from someone else.
+   */
   usedAgain(hold: Hold): void {
     if (this.#holds.size > 0) this.#holds.delete(idOf(hold));
   }
 
-  /** Returns whether the hold is one of these. */
+  /** Records that a hold has expired. Returns whether it had a release with a wrong token. */
   expired(hold: Hold, nowMs: number): boolean {
     const known = this.#holds.get(idOf(hold));
     if (known) known.expiredMs = nowMs;
     return known !== undefined;
   }
 
-  /** The resource of each hold that has recently stayed until it expired. */
+  /**
+   * Lists the resource of each tracked hold that expired within `RECENT_MS`, and forgets those that expired earlier.
+   */
   recent(nowMs: number): string[] {
     const resources: string[] = [];
     for (const [id, { resource, expiredMs }] of this.#holds) {

@@ -3,64 +3,84 @@ import { MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
 import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 
-/** The load of one store. */
+/** The load that one monitored database puts on the exporter. */
 export interface Load {
-  /** How far its slowest source is behind Redis. */
+  /** How far the processing of change notifications or MONITOR output is behind Redis, whichever lags more. */
   readonly lagMs: number;
-  /** Bytes of the trace that wait for their turn. */
+  /** Bytes of MONITOR output that are not processed yet. */
   readonly backlogBytes: number;
-  /** Changes of its locks since the start. */
+  /** Total number of lock changes since the exporter started. */
   readonly changes: number;
 }
 
 interface OverloadOptions {
   readonly clock: Clock;
-  /** Returns the time for which the event loop has been busy since the start. It includes the pauses of a CPU limit. */
+  /**
+   * Returns the total time for which the event loop has been busy. It includes time in which a CPU limit throttled the
+   * process.
+   */
   readonly busyMs: () => number;
   readonly loads: () => readonly Load[];
   readonly onChange: () => void;
 }
 
-/** Work that is given up. */
+/** One kind of work that is currently suspended. */
 interface Cut {
   readonly sinceMs: number;
-  /** Changes a second that were too many for it. */
+  /** Lock changes per second at the time when the work was suspended. */
   readonly rate: number;
 }
 
 const ORDER = Object.keys(GIVEN_UP) as readonly GivenUp[];
 /**
- * The exporter is overloaded if it lags while it is this busy. A slow Redis causes lag too, but leaves it idle. While it
- * catches up, as after a pause, it may lag for longer.
+ * The exporter is overloaded if it lags by `lagMs` while its event loop is busy for `busyShare` of the time. Lag alone
+ * is not enough, because a slow Redis causes lag too. While the backlog shrinks, as after a pause, a lag of up to
+ * `catchingUpMs` is tolerated. A lag that has fallen by more than `gainMs` counts as recovering.
  */
 const OVERLOADED = { busyShare: 0.85, lagMs: 750, catchingUpMs: 3000, gainMs: 250 };
-/** For each piece of work: the checks in a row that must find an overload. One stall, however long, is one check. */
+/**
+ * Number of consecutive checks that must find an overload before each kind of work is suspended. A single pause of the
+ * process, however long, counts as one check.
+ */
 const PATIENCE: Readonly<Record<GivenUp, number>> = { search: 2, stream: 1, counts: 3, following: 16 };
-/** With this lag, a short lease soon ends before its grant is read, so the counts are given up at the next check. */
+/**
+ * At this lag, `counts` (counting the holds of the busiest resources) is suspended after a single check, because short
+ * leases would soon expire before their keys are read.
+ */
 const URGENT_LAG_MS = 1200;
-/** Work comes back after this time with spare CPU, if the changes have fallen to this share of the rate that was too much. */
+/**
+ * Suspended work resumes once the event loop has been less busy than `busyShare` for `ms`, and the change rate is below
+ * `rateShare` of the rate at which the work was suspended.
+ */
 const CALM = { ms: 5000, busyShare: 0.6, rateShare: 0.6 };
-/** It is also tried at the same rate, because the machine may have been the cause. Each failure doubles the time. */
+/**
+ * Backoff for resuming work although the change rate has not fallen, because a temporarily slow machine may have caused
+ * the overload. It doubles each time the overload returns.
+ */
 const RETRY_MS = { first: 120_000, longest: 1_800_000 };
-/** The rate is a mean over about this many checks. */
+/** The change rate is a moving average over about this many checks. */
 const RATE_CHECKS = 4;
 
 /**
- * Decides how much work the process gives up so that it keeps answering. It takes one step at a time, in the order of
- * `GIVEN_UP`, and returns in the opposite order. Scrapes, clients' events and reported losses are never given up.
+ * Decides how much work the exporter suspends when it is short of CPU, so that it stays responsive. It suspends one
+ * kind of work at a time, in the order of `GIVEN_UP`, and resumes them in reverse order. It always keeps serving
+ * scrapes and processing lock clients' events and loss reports.
  */
 export class Overload {
   readonly #options: OverloadOptions;
   readonly #cuts: Cut[] = [];
   #last: Omit<Load, 'lagMs'> & { readonly atMs: number; readonly busyMs: number };
   #rate = 0;
-  /** The checks in a row that found an overload, and the lag at the first. They start anew when the lag has fallen. */
+  /**
+   * Number of consecutive checks that found an overload; `#firstLagMs` is the lag at the first of them. The count
+   * restarts when the lag has fallen.
+   */
   #overloadedChecks = 0;
   #firstLagMs = 0;
-  /** When it last had no spare CPU, or took a step. */
+  /** When the exporter last had no spare CPU, or last suspended or resumed work. */
   #tightMs: number;
   #retryMs = RETRY_MS.first;
-  /** When work last came back although the rate had not fallen. */
+  /** When work was last resumed as a retry, although the change rate had not fallen. */
   #retriedMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 

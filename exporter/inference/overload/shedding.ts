@@ -5,21 +5,27 @@ import { MAX_RESOURCES } from '../../store/records/coverage.js';
 import type { StoreState } from '../../store/state.js';
 import type { WatchShedding } from '../watch/follower.js';
 
-/** A resource is among the busiest with this many changes a second, and this share of the mean of those in use. */
+/**
+ * A resource counts as busy if it has at least `leastRate` changes per second, and at least `meanShare` of the mean
+ * rate of all resources that changed.
+ */
 const BUSY = { leastRate: 5, meanShare: 0.5 };
 const NONE: ReadonlySet<string> = new Set();
 const HINT =
   'scrapes, clients’ events and reported losses go on, and the work returns by itself; give the exporter more CPU';
 
-/** Applies the process's overload to one store: chooses its busiest resources, and says what it has given up. */
+/**
+ * Sheds load in one store (monitored database) while the exporter is short of CPU. It chooses the busy resources whose
+ * holds are no longer counted or read, and logs which work is suspended.
+ */
 export class LoadShedding implements WatchShedding {
   /** Changes of locks since the start. */
   changes = 0;
   uncounted = NONE;
   unfollowed = NONE;
-  /** The work that this store would do, and has given up. */
+  /** The kinds of work that are suspended now, limited to those that this store would otherwise do. */
   givenUp: readonly GivenUp[] = [];
-  /** Monotonic time at which any was last given up. */
+  /** Latest monotonic time at which any work of this store was in a suspended state. */
   lastMs = Number.NEGATIVE_INFINITY;
   readonly givesUp: (work: GivenUp) => boolean;
   readonly #state: StoreState;
@@ -40,7 +46,7 @@ export class LoadShedding implements WatchShedding {
       this.#counts.set(resource, (before ?? 0) + 1);
   }
 
-  /** Call it every second. */
+  /** Determines the busiest resources from the changes since the last call. Call it every second. */
   tick(nowMs: number): void {
     const counts = [...this.#counts];
     const least = Math.max(
@@ -53,7 +59,7 @@ export class LoadShedding implements WatchShedding {
     this.update();
   }
 
-  /** Call it when the overload has changed. */
+  /** Applies the process's current overload level to this store. Call it when that level has changed. */
   update(): void {
     const { settings, coverage, metrics, clock } = this.#state;
     const before = this.uncounted;
@@ -89,7 +95,10 @@ export class LoadShedding implements WatchShedding {
   }
 }
 
-/** A resource stays given up for as long as the step lasts. The set stays the same object unless it grows. */
+/**
+ * Returns `known` plus `more`. It removes nothing, so a resource stays suspended until that kind of work resumes.
+ * Returns the same object if nothing is new.
+ */
 function withAll(known: ReadonlySet<string>, more: readonly string[]): ReadonlySet<string> {
   return more.every((resource) => known.has(resource)) ? known : new Set([...known, ...more]);
 }

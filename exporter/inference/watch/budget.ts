@@ -1,32 +1,44 @@
-/** Largest share of a server's time for the watch, averaged over at least a window. */
+// Limits the cost of the watch, which receives a notification from Redis for each changed key and then reads that key.
+// Costs are summed over windows of a few seconds. Several stores (monitored databases) may share one server.
+
+/** Largest share of a Redis server's time that the watch may use, averaged over at least `BUDGET_WINDOW_MS`. */
 const SHARE = 0.2;
 const BUDGET_WINDOW_MS = 5000;
-/** Redis's time for naming one changed key, which cannot be measured from outside. */
+/** Estimated time that Redis needs to send the notification for one changed key. A client cannot measure it. */
 const MESSAGE_US = 2;
-/** A resource with fewer changes a second is not why the exporter lags. */
+/** When the exporter lags, only a resource with at least this many changes per second is blamed and paused. */
 const NOISY_RATE = 1000;
-/** A resource that stays as busy is tried again after this time, because the machine may have been the cause. */
+/**
+ * A paused resource is resumed after this time even if it is as busy as before, because a temporarily slow machine may
+ * have caused the pause.
+ */
 const RETRY_MS = 120_000;
-/** Far above the cardinality limit of the metrics. */
+/** Maximum number of resources whose changes are counted. It is far above the cardinality limit of the metrics. */
 const MAX_RESOURCES = 10_000;
 
-/** The state of the readers at a review. */
+/** How well the exporter keeps up with the notifications, at the time when the budget is checked. */
 interface Load {
   readonly nowMs: number;
-  /** All earlier changes were counted. A window ends only there, so that a backlog is spread over its time. */
+  /**
+   * Time up to which all notifications have arrived and were counted. Windows end by this time instead of `nowMs`, so
+   * that a backlog that arrives at once does not look like a spike.
+   */
   readonly heardMs: number;
   /** There are too many unread changes. */
   readonly isFull: boolean;
-  /** They lag although the exporter has CPU to spare, as with a distant server. */
+  /** Changed keys are read late although the exporter has CPU to spare, for example because the server is far away. */
   readonly isLagging: boolean;
 }
 
-/** One store's part of a {@link WatchBudget}. */
+/** The costs and paused (`aside`) resources of one store, within its server's {@link WatchBudget}. */
 export class WatchAccount {
   readonly aside = new Map<string, { readonly rate: number; readonly sinceMs: number }>();
   /** Changes of each resource in this window. */
   readonly changes = new Map<string, number>();
-  /** Resources that only `--discover` has watched. They are set aside first. */
+  /**
+   * Resources that are watched only because `--discover` found them. They are paused before those that the user
+   * selected.
+   */
   readonly found = new Set<string>();
   readingsUs = 0;
 
@@ -55,13 +67,16 @@ interface Spender {
 
 type Resources<S> = readonly { readonly spender: S; readonly resource: string }[];
 
-/** `stop`: the messages alone cost too much, and only the end of the subscription stops them. */
+/**
+ * The resources to pause (`setAside`) and to resume (`returned`). `stop` means to unsubscribe, because the
+ * notifications alone exceed the budget, and pausing a resource does not stop them.
+ */
 type BudgetDecision<S> = 'stop' | { readonly setAside: Resources<S>; readonly returned: Resources<S> };
 
 /**
- * Keeps the watches of one server within their share of its time, and within what the exporter can read. Beyond that it
- * sets aside the busiest resource of the store whose readings cost most. The resource's changes are then counted but not
- * read, until their rate has halved.
+ * Keeps the watches of one Redis server within their share of its time, and within what the exporter can read. If
+ * either limit is exceeded, it pauses the busiest resource of the store whose reads cost most. Changes of a paused
+ * resource are still counted, but its keys are not read until its change rate has halved or `RETRY_MS` has passed.
  */
 export class WatchBudget {
   #startMs: number;
@@ -72,12 +87,15 @@ export class WatchBudget {
     this.#startMs = nowMs;
   }
 
-  /** Redis named this many keys, locks or not. */
+  /** Adds the cost of the notifications for this many keys, whether they are locks or not. */
   heard(keys: number): void {
     this.#messagesUs += keys * MESSAGE_US;
   }
 
-  /** Undefined while the window lasts and is within the budget. */
+  /**
+   * Decides which resources to pause or resume, and starts a new window. Returns undefined if the current window is not
+   * over yet and is within the budget.
+   */
   review<S extends Spender>(spenders: readonly S[], load: Load): BudgetDecision<S> | undefined {
     const { nowMs, heardMs, isFull, isLagging } = load;
     const elapsedMs = Math.max(1, nowMs - this.#startMs);
@@ -126,7 +144,7 @@ export class WatchBudget {
   }
 }
 
-/** The rate is averaged over at least this time, so that short bursts are tolerated. */
+/** {@link ChangeRate} averages over at least this time, so that short bursts are tolerated. */
 const WINDOW_MS = 10_000;
 
 /** Checks the rate of changes against a limit. */
@@ -145,7 +163,11 @@ export class ChangeRate {
     this.#changes += changes;
   }
 
-  /** @param heardMs all earlier changes were added. A window ends only there, so that a backlog is spread over its time */
+  /**
+   * Whether the average rate in the current window is above the limit.
+   * @param heardMs time up to which all changes were added. Windows end by this time instead of `nowMs`, so that a
+   *   backlog that arrives at once does not look like a spike
+   */
   isExceeded(nowMs: number, heardMs: number): boolean {
     const isExceeded = this.#changes > (this.#limit * Math.max(WINDOW_MS, nowMs - this.#startMs)) / 1000;
     if (heardMs - this.#startMs >= WINDOW_MS) [this.#startMs, this.#changes] = [heardMs, 0];

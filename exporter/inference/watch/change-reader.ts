@@ -1,3 +1,8 @@
+// Reads lock keys when Redis reports that they have changed, and applies the results to `view`, the exporter's table of
+// known locks. A "message" is one such report, from CLIENT TRACKING or keyspace notifications. A hold lasts from the
+// grant of a lock to its release or expiry. A lock is "followed" while each of its changes is read here; other locks
+// are known only from the periodic SCAN.
+
 import type { Clock, Timer } from '../../../contract/clock.js';
 import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import { US_PER_MS } from '../../model/basics.js';
@@ -27,40 +32,57 @@ import { ShortHolds } from './short-holds.js';
 interface ChangeReaderOptions {
   readonly node: Pick<SampledNode, 'query'>;
   readonly view: KeyspaceView;
-  /** Resolves when all messages that Redis had sent before it have arrived; with false if the connection is lost. */
+  /**
+   * Sends PING on the connection that carries the messages. Resolves with true when all earlier messages have arrived,
+   * or with false if the connection is lost.
+   */
   readonly ping: () => Promise<boolean>;
-  /** The messages are keyspace notifications, which report no flush. */
+  /**
+   * True if the messages are keyspace notifications. Unlike CLIENT TRACKING, they do not report FLUSHDB or FLUSHALL.
+   */
   readonly isNotified: boolean;
-  /** Whether a message may be about the same key name in another store. Default: never. */
+  /**
+   * Whether a message may be about a key of the same name in another monitored database, because CLIENT TRACKING does
+   * not name the database. Default: never.
+   */
   readonly isMixed?: () => boolean;
-  /** Whether this reader gets the changes of a key. Default: of all. */
+  /** Whether this reader gets the messages about this key. Default: true for all keys. */
   readonly owns?: (name: string) => boolean;
-  /** Whether this key has lost its watched prefix. */
+  /** Whether this key's prefix was removed from the prefixes for which this reader gets messages. */
   readonly wasAbandoned?: (name: string) => boolean;
-  /** Updates `part.isEvicting` before an end counts as a release. Returns undefined if there is nothing to wait for. */
+  /**
+   * Asks Redis whether it is evicting keys, and updates `part.isEvicting`, so that an evicted lock is not counted as
+   * released. Returns undefined if no check is needed.
+   */
   readonly checkEvictions?: () => Promise<void> | undefined;
   /** Reads the replication offset. Returns undefined for a server without replicas. */
   readonly readOffset?: () => Promise<number | undefined> | undefined;
-  /** Default: every change is read at once. */
+  /** Decides which reads may be postponed. Default: every changed key is read at once. */
   readonly readPolicy?: ReadPolicy | undefined;
-  /** Those of this server so far. The reader adds the stalls that it sees. Default: none. */
+  /**
+   * Times of this server's latest stall and failover. The reader records here each stall that it notices. Default:
+   * none.
+   */
   readonly disturbances?: Disturbances | undefined;
   readonly clock: Clock;
-  /** Default: always. */
+  /** Whether the times of changes must be known precisely, which needs more frequent pings. Default: always. */
   readonly needsCloseTiming?: () => boolean;
-  /** Called with Redis's time for each reading, in µs. */
+  /** Called after each query with the time that Redis spent on it, in µs. */
   readonly onRead: (costUs: number) => void;
   /** Called when Redis has evicted a lock before its grant was read. */
   readonly onUnreadEviction?: () => void;
-  /** Called when changes were lost. */
+  /** Called when a ping or a query has failed, so that changes may have been missed. */
   readonly onBroken: () => void;
   readonly onInternalError: (error: unknown) => void;
 }
 
-/** The kind of a message. Those of tracking are all `end`, because it does not tell ends from other writes. */
+/**
+ * What a message says about its key: it was written, it was removed (`end`), or its TTL was set. All CLIENT TRACKING
+ * messages count as `end`, because any of them may be about a removal.
+ */
 export type Message = 'write' | 'end' | 'ttl';
 
-/** A grant that Redis has reported, and whose key was not read. */
+/** The grant of a lock that is known only from a message, because the key has not been read yet. */
 export interface UnreadGrant {
   readonly name: string;
   readonly time: ReadingTime;
@@ -70,19 +92,34 @@ export interface UnreadGrant {
 const BATCH_MS = 8;
 /** Queries in flight at a time, so that a distant server is read fast enough. */
 const QUERIES = 4;
-/** For this time after a failover nothing is postponed, because grants are compared with those of the old master. */
+/**
+ * For this long after a failover every changed key is read at once, because the new master's grants must be compared
+ * with the old master's.
+ */
 const AFTER_FAILOVER_MS = 60_000;
-/** The reader lags while its newest ping or its oldest unread change is older than this. */
+/** The reader counts as lagging while its last successful ping or its oldest unread change is older than this. */
 const LAG_MS = 1000;
-/** It also lags for this time after a late change, so that a scrape sees it. */
+/** After a change was read late, `isLagging` stays true for this long, so that a scrape can see the lag. */
 const LAG_SHOWN_MS = 3000;
-/** Wait for the message of an end that a reading has seen first. In this time `ChangeStream` notices replaced data. */
+/**
+ * If a read shows that a hold has ended before any message says so, the reader waits this long for the message. That
+ * also gives `ChangeStream` time to notice that the server's data was replaced, as by SWAPDB.
+ */
 const CONFIRMATION_MS = 1500;
-/** A lock that no sweep has found after this time is read again, because a flush causes no notification. */
+/**
+ * Interval for rereading a lock that the periodic SCAN has not found yet. A flush causes no keyspace notification, so
+ * the key may be gone unnoticed.
+ */
 const UNSWEPT_MS = 60_000;
-/** A lock that a sweep found is read at its expiry if that is this near. Later sweeps bring the others. */
+/**
+ * For a lock found by the periodic SCAN, a read at its expiry is scheduled only if it expires within this time. Locks
+ * that expire later are left to later scans.
+ */
 const HORIZON_MS = 120_000;
-/** It is first read this long before, because the sweep's reading may be older than a message that has passed. */
+/**
+ * A lock found by the periodic SCAN is first reread this long before its expiry, because the scan's result may be older
+ * than a message that was already handled.
+ */
 const AHEAD_MS = 2000;
 
 /** A change whose reading showed an end that no message has confirmed yet. */
@@ -94,28 +131,35 @@ type Batch = readonly (readonly [string, Change])[];
 
 /**
  * Reads locks right after they change, and at their expiry, which Redis may not report for minutes. One reader serves
- * one uninterrupted stream of messages. {@link PostponedChanges} spares it the holds that another source shows.
+ * one uninterrupted subscription. {@link PostponedChanges} saves the reads for holds that are already known from
+ * MONITOR or a lock client.
  *
- * A message carries no time, and may have waited for long. So the reader sends pings through the same connection: a
- * change whose message comes after the reply to a ping happened after that ping was sent.
+ * A message has no timestamp, and may have been delayed. To date it, the reader sends pings on the same connection: if
+ * a message arrives after the reply to a ping, the change happened after that ping was sent.
  */
 export class ChangeReader {
   readonly #options: ChangeReaderOptions;
-  /** Holds the locks that no sweep has found yet. */
+  /** The part of `view` for the locks that only this reader has seen, and the periodic SCAN has not found yet. */
   readonly part = new KeyspacePart();
   readonly shortHolds = new ShortHolds();
   readonly #expiries: ExpiryQueue;
   readonly #serverClock = new ServerClock();
-  /** Oldest first. */
+  /** Changes whose keys have yet to be read, by key name, oldest first. */
   readonly #unread = new Map<string, Change>();
   readonly #postponed: PostponedChanges | undefined;
   readonly #inFlight = new Set<Batch>();
-  /** The keys of those batches. */
+  /** Names of all keys in `#inFlight`. */
   readonly #asked = new Set<string>();
   readonly #unconfirmed = new Map<string, UnconfirmedEnd>();
-  /** Flushes that are not judged yet. No reading is applied meanwhile, because it would take a flush for a release. */
+  /**
+   * Number of flushes whose effect on the locks is not yet known. Meanwhile the results of reads are not applied,
+   * because a flushed lock would look released.
+   */
   #flushes = 0;
-  /** Changes before this time may have been missed: of all resources, and of those that were set aside. */
+  /**
+   * Time at which this reader started; earlier changes may have been missed. For a resource that was paused, the time
+   * in `#resumedMs` applies instead, which is infinite during the pause.
+   */
   readonly #sinceMs: number;
   readonly #resumedMs = new Map<string, number>();
   readonly #pings: PingPace;
@@ -153,7 +197,10 @@ export class ChangeReader {
     return this.#unread.size + (this.#postponed?.size ?? 0);
   }
 
-  /** Age of the newest ping, or of the oldest change that is due for its reading. */
+  /**
+   * How far the reader is behind Redis: the age of the last successful ping, or of the oldest change that is due to be
+   * read, whichever is greater.
+   */
   get lagMs(): number {
     const [oldest] = this.#unread.values();
     const sinceMs = oldest?.postponed?.untilMs ?? oldest?.afterMs ?? this.heardMs;
@@ -168,7 +215,7 @@ export class ChangeReader {
     return (this.#postponed?.size ?? 0) > 0;
   }
 
-  /** A lock has ended, and no notification has ever come. */
+  /** Whether keyspace notifications seem to be off: a hold has ended, yet this reader has never received a message. */
   get isDeaf(): boolean {
     return this.#hasMissed && !this.#hasHeard;
   }
@@ -177,7 +224,10 @@ export class ChangeReader {
     return this.#unread.has(name);
   }
 
-  /** Handles a message about a lock. @param resource without it, the key is read at once */
+  /**
+   * Handles a message about a lock.
+   * @param resource the lock's resource; if it is omitted, the read is never postponed
+   */
   changed(name: string, message: Message, resource?: string): void {
     const nowMs = this.#options.clock.monoMs();
     const change = this.#changeAt(nowMs);
@@ -194,13 +244,13 @@ export class ChangeReader {
     this.#pings.wakeIfNeeded();
   }
 
-  /** Ends every wait, because the source that has shown the holds has stopped. */
+  /** Queues all postponed reads now, for example because MONITOR has stopped and will not explain those changes. */
   readPostponed(): void {
     for (const rest of this.#postponed?.takeDue(this.#options.clock.monoMs(), Infinity) ?? [])
       this.#takeOver(rest);
   }
 
-  /** Redis has named an evicted key. */
+  /** Handles a notification that Redis has evicted this key. */
   evicted(name: string): void {
     const { view, clock } = this.#options;
     const nowMs = clock.monoMs();
@@ -213,19 +263,19 @@ export class ChangeReader {
     else if (isPending) this.#options.onUnreadEviction?.();
   }
 
-  /** Some database was flushed. Finds out whether that has dropped these locks. */
+  /** Handles a flush of any database on the server, by finding out whether it has removed this reader's locks. */
   flushed(): void {
     this.readPostponed();
     this.#flushes += 1;
     if (this.#flushes === 1) void this.#judgeFlushes().catch(this.#options.onInternalError);
   }
 
-  /** Reads locks that no message names. */
+  /** Queues these locks to be read, although no message has reported a change. */
   reread(names: readonly string[]): void {
     for (const name of names) this.#enqueue(name);
   }
 
-  /** Follows a lock that a sweep has found to its expiry. */
+  /** Schedules a read shortly before the expiry of a lock that the periodic SCAN has found. */
   adopt(key: KnownKey): void {
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
     if (expiresMs === null || expiresMs - this.heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
@@ -233,7 +283,7 @@ export class ChangeReader {
     this.#pings.wakeIfNeeded();
   }
 
-  /** Stops following a resource, whose messages are no longer passed on. */
+  /** Stops following the locks of a resource. Until {@link resume}, the caller passes on no messages about them. */
   pause(resource: string): void {
     const { view } = this.#options;
     this.#resumedMs.set(resource, Number.POSITIVE_INFINITY);
@@ -248,7 +298,10 @@ export class ChangeReader {
     }
   }
 
-  /** Leaves a lock to the sweeps, because its prefix is no longer watched. Its release would look like an expiry. */
+  /**
+   * Stops following a lock whose prefix gets no more messages, and leaves it to the periodic SCAN. Otherwise the read
+   * at its expiry would mistake a release for an expiry.
+   */
   abandon(key: KnownKey): void {
     const { view } = this.#options;
     this.#unconfirmed.delete(key.name);
@@ -261,7 +314,10 @@ export class ChangeReader {
     this.#resumedMs.set(resource, this.#options.clock.monoMs());
   }
 
-  /** The followed holds, as the next reader would get them if this one ended now. */
+  /**
+   * Lists the followed holds, each with the facts that a new reader would need to continue it if this reader stopped
+   * now.
+   */
   *openHolds(data: Interruption['data'], { isLost = false } = {}): Iterable<InterruptedHold> {
     const facts = this.#interruptedNow(data, { isLost });
     const pending = this.#pending();
@@ -271,21 +327,26 @@ export class ChangeReader {
     }
   }
 
-  /** The free locks that were written once and not read since. */
+  /**
+   * Lists the keys that were not held, and have had exactly one write that is not read yet. That write is taken to be a
+   * grant.
+   */
   *unreadGrants(): Iterable<UnreadGrant> {
     const { view, clock } = this.#options;
     for (const [name, { writes, firstMs: monoMs }] of this.#pending()) {
       if (writes !== 1 || view.get(name) !== undefined) continue;
       const heardUs = this.#serverClock.latestUsAt(monoMs);
-      // Redis's clock is not known before the first reading.
+      // Fall back on this machine's wall clock, because Redis's clock is unknown before the first read.
       const ownUs = Math.round((clock.wallMs() - clock.monoMs() + monoMs) * US_PER_MS);
       yield { name, time: { monoMs, serverUs: Number.isFinite(heardUs) ? heardUs : ownUs } };
     }
   }
 
   /**
-   * Leaves the followed holds to the next reader. Call it before {@link close}.
-   * @returns a function that does the same for the postponed holds. Call it when the trace has had time to show them
+   * Marks the followed holds in `view` as interrupted, so that the next reader can continue them. Call it before {@link
+   * close}.
+   * @returns a function that also marks the holds whose reads were postponed. Call it a little later, when MONITOR has
+   *   had time to show their grants
    */
   interrupt(data: Interruption['data'], how: { readonly isLost: boolean }): () => void {
     const { view, clock } = this.#options;
@@ -300,7 +361,7 @@ export class ChangeReader {
     };
   }
 
-  /** Drops pending changes, and hides the locks that no sweep has found. */
+  /** Stops the reader. Drops the unread changes, and hides the locks that the periodic SCAN has not found. */
   close(): void {
     this.#isClosed = true;
     this.part.end = { kind: 'left' };
@@ -335,7 +396,10 @@ export class ChangeReader {
     if (offset !== undefined) this.#postponed?.offsetRead(offset, sentMs, clock.monoMs());
   }
 
-  /** Returns whether the reading of this message waits. A key that is followed, or about to be, is read at once. */
+  /**
+   * Tries to postpone the read for this message, and returns whether it did. Never postpones a key that is already
+   * known, queued or being read.
+   */
   #postpone(name: string, resource: string, message: Change): boolean {
     const { view, disturbances } = this.#options;
     if (this.#postponed === undefined || this.part.isEvicting || this.#flushes > 0) return false;
@@ -344,12 +408,18 @@ export class ChangeReader {
     return this.#postponed.add(name, resource, message);
   }
 
-  /** A hold that was handed over is read too, because the trace only infers that a grant has succeeded. */
+  /**
+   * Queues the read of a key whose postponement is over. The key is read even if MONITOR has shown its grant, because
+   * MONITOR shows no replies, so the grant's success is only inferred.
+   */
   #takeOver(rest: Rest | undefined): void {
     if (rest) this.#enqueue(rest.name, rest.change);
   }
 
-  /** Also reads the locks that are due: only now is it known that nothing changed them before. */
+  /**
+   * Sends a ping, and then queues reads for the locks whose expiry is due. They wait for the ping's reply, because it
+   * proves that no message about an earlier release or renewal is still on its way.
+   */
   async #ping(): Promise<void> {
     const { clock, ping, view, readPolicy, onBroken } = this.#options;
     const sentMs = clock.monoMs();
@@ -366,7 +436,7 @@ export class ChangeReader {
         view.missed(this.part, name, time);
   }
 
-  /** A change without any message. */
+  /** Creates an empty {@link Change}, which records no message yet. */
   #changeAt(firstMs: number): Change {
     const [afterMs, unaskedMs] = [this.heardMs, this.#pings.unaskedMsAt(firstMs)];
     return { afterMs, unaskedMs, firstMs, lastMs: undefined, writes: 0, hasEnd: false, postponed: undefined };
@@ -381,7 +451,10 @@ export class ChangeReader {
     }, BATCH_MS);
   }
 
-  /** Changes that come meanwhile wait for their own batch, unless its time has passed. */
+  /**
+   * Reads the queued keys. Keys that are queued meanwhile are left to the next batch timer, unless that timer has
+   * already fired or they exceed one query.
+   */
   async #readAll(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
@@ -428,7 +501,10 @@ export class ChangeReader {
     this.#pings.wakeIfNeeded();
   }
 
-  /** Dates the reading of a postponed change back to its last message, since which the key has only aged. */
+  /**
+   * Adjusts the result of a postponed read as if the key had been read at its last message: an earlier server time and
+   * a longer TTL. This is valid because nothing has written the key since.
+   */
   #asOfChange({ postponed, lastMs }: Change, reading: KeyReading, reply: Reply): [KeyReading, Reply] {
     if (postponed === undefined || lastMs === undefined || reading.state !== 'there') return [reading, reply];
     const ageMs = Math.max(
@@ -458,26 +534,30 @@ export class ChangeReader {
     const hasEarlier = unconfirmed && (unconfirmed.lastMs !== undefined || unconfirmed.postponed);
     const change = hasEarlier ? joinChanges(unconfirmed, latest) : latest;
     const known = view.get(name);
-    // A lock that was forgotten while it was due has not been granted anew.
+    // Ignore a scheduled read of a lock that has left `view` meanwhile. Without a message, the key must not count as a
+    // new grant.
     if (known === undefined && change.lastMs === undefined) return;
     const isOutdated = known !== undefined && this.#isOutdated(known);
     if (!isOutdated && !latest.postponed && isLate(this.#timeOf(latest, reply)))
       this.#lateMs = clock.monoMs();
-    // The message of an outdated lock's end may have come before this reader did.
+    // The read shows that the hold has ended, but no message has said so: wait for the message. Do not wait for an
+    // outdated lock, because it may have ended before this reader started.
     if (known !== undefined && !isOutdated && !change.hasEnd && hasEnded(known, reading)) {
       if (unconfirmed === undefined) {
         this.#unconfirmed.set(name, { ...change, readMs: clock.monoMs() });
         this.#expiries.set(name, clock.monoMs() + CONFIRMATION_MS);
         return;
       }
-      // A replica reports an expiry only when its master does, so with tracking the reading of a followed hold is enough.
+      // No message came in time, so the outcome is unknown. The exception is a followed hold under CLIENT TRACKING,
+      // where the read is trusted, because a replica reports an expiry only once its master has deleted the key.
       if (isNotified || known.hold === undefined) view.vanish(name);
       this.#hasMissed ||= isNotified;
     }
     const time = this.#timeOf(change, reply, isOutdated ? known.lastSeen.serverUs : undefined);
     if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
     const isTakenAgain = known && change.hasEnd && reading.state === 'there' && hasEnded(known, reading);
-    // A key that is never free would otherwise be read at each of its changes.
+    // The lock has a new holder. If reads may be postponed, end the old hold and postpone the new one. Otherwise a key
+    // that is never found free would stay known, and be read at each change.
     const isLeft = isTakenAgain && (readPolicy?.waitMs(known.resource) ?? 0) > 0;
     if (isLeft) view.follow(this.part, name, { state: 'gone' }, time);
     if (isLeft && this.#postpone(name, known.resource, { ...change, writes: 1 })) return;
@@ -485,7 +565,11 @@ export class ChangeReader {
     if (key) this.#readAtExpiry(key, change.postponed ? (change.lastMs ?? time.monoMs) : clock.monoMs());
   }
 
-  /** A message that comes after a ping that followed the reading is about a later hold, so the unconfirmed one ended silently. */
+  /**
+   * Handles a message about a key that a read had found gone or taken over before its expiry. If a ping sent after that
+   * read has already returned, the message must be about a later hold. The earlier hold then ended without a message,
+   * and is removed with an unknown outcome.
+   */
   #settleUnconfirmed(name: string): void {
     const { view } = this.#options;
     const { readMs = Number.POSITIVE_INFINITY } = this.#unconfirmed.get(name) ?? {};
@@ -532,13 +616,19 @@ export class ChangeReader {
     return all;
   }
 
-  /** Whether every change since the lock's last reading was reported. Redis's clock is not known before the first reading. */
+  /**
+   * Whether this reader has had a message for every change since the lock was last read. It also checks the local
+   * clock, because `#isOutdated` needs Redis's clock, which is unknown before the first read.
+   */
   #isCurrent(key: KnownKey): boolean {
     const sinceMs = this.#resumedMs.get(key.resource) ?? this.#sinceMs;
     return !this.#isOutdated(key) || key.lastSeen.monoMs > sinceMs + LAG_MS;
   }
 
-  /** Whether the lock may have changed unheard since a sweep read it. Redis's clock decides, because a reply may come late. */
+  /**
+   * Whether the periodic SCAN last read this lock before this reader began to get its messages, so that a change may
+   * have been missed. Compares by Redis's clock, because the scan's reply may have arrived late.
+   */
   #isOutdated({ hold, lastSeen, resource }: KnownKey): boolean {
     const sinceMs = this.#resumedMs.get(resource) ?? this.#sinceMs;
     return hold === undefined && lastSeen.serverUs < this.#serverClock.latestUsAt(sinceMs);
@@ -564,7 +654,10 @@ export class ChangeReader {
     return time;
   }
 
-  /** @param readMs the time for which the key's TTL holds */
+  /**
+   * Schedules the next read of a lock, at the latest for its expiry.
+   * @param readMs monotonic time at which the key's TTL was `key.leftMs`
+   */
   #readAtExpiry(key: KnownKey, readMs: number): void {
     const unsweptMs = key.part === this.part ? UNSWEPT_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.

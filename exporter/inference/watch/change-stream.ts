@@ -1,3 +1,7 @@
+// Manages the subscription through which one Redis server reports changed keys. It uses CLIENT TRACKING (methods `push`
+// and `redirect`) or keyspace notifications. Each store (monitored database) on the server receives its changes through
+// a `Follower`.
+
 import type { Clock } from '../../../contract/clock.js';
 import { rethrowBug } from '../../model/internal-errors.js';
 import type { ChangeConnection } from '../../redis/change-listener.js';
@@ -27,13 +31,13 @@ const PING_BATCH_MS = 2;
 
 interface ChangeStreamOptions {
   readonly clock: Clock;
-  /** Joins the process's limit on unread changes. */
+  /** Registers this stream with the process-wide limit on changed keys that wait to be read. */
   readonly joinUnread: (used: () => number) => { limit(): number; leave(): void };
   /** Called once, when the stream has ended. */
   readonly onEnd: () => void;
 }
 
-/** A store that asks for the changes of its database. */
+/** A store's request to be notified of changed keys under some prefixes. */
 interface Request {
   readonly node: SampledNode;
   readonly prefixes: readonly string[];
@@ -42,11 +46,17 @@ interface Request {
 }
 
 interface JoinRequest extends Request {
-  /** Called when no further change can be missed. Undefined if the store has stopped meanwhile. */
+  /**
+   * Creates the store's follower. Called once the subscription is active, so that no later change is missed. Returns
+   * undefined if the store has stopped meanwhile.
+   */
   follow(method: WatchMethod): Follower | undefined;
 }
 
-/** A subscription, and the connection that it borrows from a store for commands and for `redirect`. */
+/**
+ * A subscription, and the command connection that it borrows from one store (`host`). With the method `redirect`,
+ * CLIENT TRACKING is enabled on that connection.
+ */
 interface ActiveSubscription extends Subscription {
   readonly host: SampledNode;
   readonly connection: number;
@@ -55,12 +65,13 @@ interface ActiveSubscription extends Subscription {
 }
 
 /**
- * The changes of one server, for all stores that are its databases: one subscription, one budget and one series of
- * checks. It begins with its first follower, and ends with its last or when changes are lost.
+ * The key changes of one server. All stores on the server share one subscription, one cost budget and the periodic
+ * checks of the server's state. The stream begins when the first follower joins, and ends when the last one leaves or
+ * changes may have been missed.
  *
- * Further prefixes are added to the subscription. Redis refuses one that overlaps a tracked one, and a pause would lose
- * changes. In that case a second subscription with all prefixes replaces the first. So it does when prefixes that are
- * no longer needed cost too much.
+ * New prefixes are normally added to the running subscription. But Redis refuses a prefix that overlaps a tracked one,
+ * and restarting the tracking would miss changes. In that case a second subscription with all prefixes is opened, and
+ * then replaces the first. The subscription is also replaced when prefixes that are no longer needed cost too much.
  */
 export class ChangeStream {
   readonly #options: ChangeStreamOptions;
@@ -70,7 +81,7 @@ export class ChangeStream {
   readonly #budget: WatchBudget;
   readonly #unread: ReturnType<ChangeStreamOptions['joinUnread']>;
   #subscription: ActiveSubscription | undefined;
-  /** Stores join one after the other. */
+  /** Promise chain that runs joins and prefix changes one at a time. */
   #joins: Promise<unknown> = Promise.resolve();
   readonly #requests = new Set<JoinRequest>();
   #databases = 0;
@@ -91,7 +102,7 @@ export class ChangeStream {
     return this.#subscription?.method !== 'notifications' && this.#databases > 1;
   }
 
-  /** The server's data at the last check. */
+  /** Identity and replication state of the server's data set, as of the last check. */
   get data(): DataSet | undefined {
     return this.#check.data;
   }
@@ -101,7 +112,7 @@ export class ChangeStream {
     return this.#subscription?.listener.masterAddress;
   }
 
-  /** `failed`: the server cannot be asked now. */
+  /** Subscribes to a store's prefixes, and adds its follower. Returns `failed` if the server cannot be reached now. */
   async join(request: JoinRequest): Promise<'joined' | 'refused' | 'failed' | 'other_server'> {
     this.#requests.add(request);
     this.#membersChanged();
@@ -113,7 +124,10 @@ export class ChangeStream {
     }
   }
 
-  /** Replaces the prefixes of a follower, without a gap. Returns false if Redis refuses, or cannot be asked now. */
+  /**
+   * Replaces the prefixes of a follower without missing any change. Returns false if Redis refuses, or cannot be
+   * reached now.
+   */
   widen(follower: Follower, prefixes: readonly string[]): Promise<boolean> {
     const { node, areNotificationsOn, onRefused } = follower;
     return this.#inTurn(async () => {
@@ -125,13 +139,16 @@ export class ChangeStream {
     });
   }
 
-  /** Prefixes that only this follower needed stay subscribed. */
+  /** Removes a follower. Its prefixes stay subscribed, even if no other follower needs them. */
   leave(follower: Follower): void {
     this.#followers.delete(follower);
     this.#membersChanged();
   }
 
-  /** Resolves when all messages that Redis had sent before the call have arrived; with false if the stream is lost. */
+  /**
+   * Pings the subscription's connection. Resolves with true when all notifications that Redis had sent before the call
+   * have arrived, or with false if the stream is lost.
+   */
   ping(): Promise<boolean> {
     if (this.#followers.size <= 1) return this.#ping();
     this.#nextPing ??= new Promise((resolve) => {
@@ -143,7 +160,10 @@ export class ChangeStream {
     return this.#nextPing;
   }
 
-  /** A master without an offset may be demoted. It is asked at once, because the stream may end before its next check. */
+  /**
+   * Reads the master's replication offset. If there is none, the master may have been demoted to a replica. The offset
+   * of its last write is then fetched at once, because the stream may end before the next periodic check.
+   */
   async readOffset(node: SampledNode): Promise<number | undefined> {
     const offset = await readOffset(node.redis);
     if (offset !== undefined || this.data?.isReplica || this.data?.finalOffset !== undefined) return offset;
@@ -152,12 +172,16 @@ export class ChangeStream {
     return undefined;
   }
 
-  /** Every follower calls this at its tick, and the call of the oldest does the work. */
+  /**
+   * Runs the periodic checks of the budget and the server. It is called for every follower, but acts only for the
+   * oldest, so that the checks run once per server.
+   */
   async tick(follower: Follower, nowMs: number): Promise<void> {
     const [oldest] = this.#followers;
     const active = this.#subscription;
     if (follower !== oldest || active === undefined) return;
-    // Tracking ends when either connection is replaced.
+    // The command connection has reconnected. CLIENT TRACKING does not survive a reconnect of either the command
+    // connection or the listening one.
     if (active.connection !== active.host.redis.connections()) return this.#end('starting');
     this.#review(nowMs);
     if (this.#isChecking || this.#isEnded) return;
@@ -191,7 +215,8 @@ export class ChangeStream {
   }
 
   /**
-   * Makes Redis report the request's keys. Undefined if it refuses.
+   * Extends or replaces the subscription so that it covers the request's prefixes. Returns the subscription's method,
+   * or undefined if Redis refuses.
    * @param replaced the follower whose prefixes the request replaces
    */
   async #cover(request: Request, replaced?: Follower): Promise<WatchMethod | undefined> {
@@ -213,7 +238,8 @@ export class ChangeStream {
     }
     const active = await this.#subscribe(request, needed);
     if (active === undefined) return undefined;
-    // Changes from before the new subscription come only through the old one.
+    // Drain the old subscription with a ping before closing it, because only it carries the changes from before the new
+    // one began.
     if (old && (active.method === 'notifications' || !(await old.listener.isAlive()))) this.#end('starting');
     if (this.#isEnded) release(active);
     else {
@@ -225,7 +251,8 @@ export class ChangeStream {
 
   async #subscribe(request: Request, prefixes: readonly string[]): Promise<ActiveSubscription | undefined> {
     const all = [request, ...this.#followers];
-    // A connection can have only one tracking.
+    // Prefer a command connection that the current subscription does not use, because a connection can have only one
+    // CLIENT TRACKING setup.
     const taken = this.#subscription?.method === 'redirect' ? this.#subscription.host : undefined;
     const host = all.find(({ node }) => node !== taken)?.node ?? request.node;
     const connection = host.redis.connections();
@@ -258,7 +285,11 @@ export class ChangeStream {
     return false;
   }
 
-  /** While short holds wait to be counted, it looks for other databases at every tick. */
+  /**
+   * Checks whether another database has keys, in which case a CLIENT TRACKING message may be about that database.
+   * Checks once a second, or at every tick while holds that are known only from such messages (`shortHolds`) wait to be
+   * counted.
+   */
   async #checkDatabases(
     { method, host }: ActiveSubscription,
     { node, reader }: Follower,
@@ -270,7 +301,10 @@ export class ChangeStream {
       reader.shortHolds.otherDatabaseUsed(nowMs);
   }
 
-  /** The database of another store counts as used even while it is empty, as short locks leave it. */
+  /**
+   * Notifies all followers that another database is in use. A monitored database counts as in use even while it is
+   * empty, because one with only short locks is empty most of the time.
+   */
   #noteMixed(nowMs: number): void {
     for (const { reader } of this.#followers) reader.shortHolds.otherDatabaseUsed(nowMs);
   }
@@ -289,7 +323,8 @@ export class ChangeStream {
       (change === 'demoted' || (await listener.isDeposed())) &&
       listener === this.#subscription?.listener
     ) {
-      // The address may lead to the new master by now.
+      // The server is no longer the master. Reconnect, because the configured address may lead to the new master by
+      // now.
       for (const { node } of this.#followers) node.redis.reconnect();
       this.#end('starting');
     }
@@ -321,7 +356,7 @@ export class ChangeStream {
   }
 
   #onEvent(name: string, event: string, channels: string): void {
-    // Beside tracking, notifications serve only to name evictions.
+    // While CLIENT TRACKING reports the changes, keyspace notifications are used only to learn which keys were evicted.
     if (this.#subscription?.method !== 'notifications' && event !== 'evicted') return;
     let isChange = false;
     for (const follower of this.#followers) isChange = follower.onEvent(name, event, channels) || isChange;
@@ -355,14 +390,22 @@ function release(active: ActiveSubscription): void {
   active.releaseHost();
 }
 
-/** Asks a server for what its messages do not say. Its methods reject only with `StepFailure`. */
+/**
+ * Polls INFO for events that change notifications do not report, such as a demotion or SWAPDB. Its methods reject only
+ * with `StepFailure`.
+ */
 class ServerCheck {
-  /** The data at the last comparison, or before it was replaced. */
+  /**
+   * The server's data set at the last comparison. After a demotion or replacement, it still describes the old data set.
+   */
   data: DataSet | undefined;
-  /** Asking again would fill the server's ACL LOG. */
+  /** Set once Redis has refused INFO. It is not retried, because each refusal adds an entry to ACL LOG. */
   #isRefused = false;
 
-  /** Reports changes since the last call. `replaced` follows SWAPDB, or a change of the replica’s master. */
+  /**
+   * Reports what has happened to the server's data set since the last call. It is `replaced` after SWAPDB, or when a
+   * replica has changed its master.
+   */
   async compareData(node: SampledNode): Promise<'demoted' | 'replaced' | 'flushed' | undefined> {
     if (this.#isRefused) return undefined;
     const now = await node.readDataSet(this.data ? SAME_TICK_MS : 0);
@@ -389,7 +432,10 @@ class ServerCheck {
   }
 }
 
-/** Whether a subscription needlessly covers all keys, or has too many prefixes. Redis cannot remove a single one. */
+/**
+ * Whether a subscription should be replaced, because it needlessly covers all keys or has too many prefixes. Redis
+ * cannot remove a single prefix from CLIENT TRACKING.
+ */
 function isWasteful(subscribed: readonly string[], needed: readonly string[]): boolean {
   return subscribed.includes('')
     ? !needed.includes('')

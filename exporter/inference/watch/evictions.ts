@@ -9,12 +9,15 @@ import {
 } from '../../redis/subscription.js';
 import type { KeyspacePart } from '../../sources/keys/known-key.js';
 
-/** After an eviction, locks that disappear early count as unknown for this long. */
+/** For this long after Redis has evicted any key, a lock that disappears before its expiry has an unknown outcome. */
 const EVICTING_MS = 5000;
-/** While Redis evicts nothing, it is asked this often whether it has begun to publish evictions. */
+/**
+ * While Redis evicts nothing, `notify-keyspace-events` is reread at this interval, to see whether eviction events were
+ * turned on.
+ */
 const FLAGS_MS = 30_000;
 
-/** A store that follows the server. */
+/** Receiver of the change notifications for one monitored database on the server. */
 interface Follower {
   readonly node: Pick<SampledNode, 'db'>;
   readonly prefixes: readonly string[];
@@ -23,8 +26,9 @@ interface Follower {
 }
 
 /**
- * Keeps an eviction from counting as a release, because tracking reports both alike. Where the server publishes its
- * evictions, each names its key. Elsewhere only their number is known, and every early end near one is unknown.
+ * Keeps an evicted lock from counting as released, because CLIENT TRACKING reports both alike. If the server publishes
+ * keyspace notifications for evictions, they identify the evicted keys. Otherwise only INFO's `evicted_keys` is known,
+ * and while it rises, every lock that disappears before its expiry has an unknown outcome.
  */
 export class Evictions {
   readonly #followers: ReadonlySet<Follower>;
@@ -34,9 +38,12 @@ export class Evictions {
   #flagsDueMs = Number.NEGATIVE_INFINITY;
   #arePossible = false;
   #areNamed = false;
-  /** Asking again would fill the server's ACL LOG. */
+  /**
+   * Set once Redis has refused CONFIG GET or the subscription. Neither is retried, because each refusal adds an entry
+   * to ACL LOG.
+   */
   #isRefused = false;
-  /** The channels that each subscription has got for evictions. */
+  /** The channels for eviction events that were already added to each subscription. */
   readonly #channels = new WeakMap<Subscription, Set<string>>();
 
   constructor(followers: ReadonlySet<Follower>, clock: Pick<Clock, 'monoMs'>) {
@@ -44,9 +51,13 @@ export class Evictions {
     this.#clock = clock;
   }
 
-  /** Call it about every second. Rejects only with `StepFailure`. */
+  /**
+   * Updates whether Redis can evict keys and is doing so, and subscribes to eviction events if possible. Call it about
+   * every second. Rejects only with `StepFailure`.
+   */
   async review(data: DataSet, subscription: Subscription & { readonly host: SampledNode }): Promise<void> {
-    // The policy was changed since the last review, so ends were not checked.
+    // If keys were evicted although the last review found no eviction policy, the policy has changed since. Evicted
+    // locks may then have been counted as released.
     const { evicted, evictionPolicy } = data;
     if (!this.#arePossible && evicted !== undefined && evicted > (this.#count ?? evicted))
       for (const follower of this.#followers) follower.missedEnds();
@@ -58,13 +69,19 @@ export class Evictions {
     this.#areNamed = this.#arePossible && (await this.#subscribe(subscription));
   }
 
-  /** Updates the readers before an end counts. Returns undefined if there is no need. Never rejects. */
+  /**
+   * Rereads `evicted_keys`, and updates `isEvicting` of each follower. Call it before counting a missing key as
+   * released. Returns undefined if no check is needed. Never rejects.
+   */
   check(node: SampledNode): Promise<void> | undefined {
     if (!this.#arePossible || this.#areNamed || this.#isRecent()) return undefined;
     return node.info.readSections('stats').then(({ info }) => this.#counted(info?.number('evicted_keys')));
   }
 
-  /** @param count undefined if the server did not say, which counts as an eviction */
+  /**
+   * Records the latest value of `evicted_keys`.
+   * @param count undefined if the server did not report it, in which case an eviction is assumed
+   */
   #counted(count: number | undefined): void {
     const hasRisen = count === undefined || count > (this.#count ?? count);
     if (hasRisen && !this.#areNamed) this.#evictedMs = this.#clock.monoMs();
@@ -76,7 +93,10 @@ export class Evictions {
     return this.#clock.monoMs() - this.#evictedMs < EVICTING_MS;
   }
 
-  /** Whether the server names each evicted lock from now on. */
+  /**
+   * Subscribes to eviction events if the server publishes them. Returns whether each evicted lock will be reported from
+   * now on.
+   */
   async #subscribe(subscription: Subscription & { readonly host: SampledNode }): Promise<boolean> {
     const flags = this.#isRefused ? undefined : await readNotificationFlags(subscription.host);
     this.#isRefused = flags === undefined;
@@ -88,7 +108,8 @@ export class Evictions {
         flags.includes('K') ? channelsOf(db, prefixes) : [evictionChannelOf(db)],
       )
       .filter((channel) => !known.has(channel));
-    // A lost connection ends the stream by itself.
+    // A connection error can be ignored here, because the subscription's owner notices the lost connection and starts
+    // over.
     if (missing.length > 0) this.#isRefused = !(await subscription.addChannels(missing).catch(() => false));
     this.#channels.set(subscription, new Set([...known, ...missing]));
     return !this.#isRefused;

@@ -1,32 +1,45 @@
+// Finds out which locks a FLUSHDB or FLUSHALL has removed. A "message" is Redis's report that a key has changed, from
+// CLIENT TRACKING or keyspace notifications.
+
 import type { Clock } from '../../../contract/clock.js';
 import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
 import type { KeyspaceView } from '../../sources/keys/keyspace.js';
 import { isRunning, type KnownKey, type ReadingTime } from '../../sources/keys/known-key.js';
 
-/** The messages about each key. */
+/** Summary of the messages by key name: the number of writes, and whether any may have removed the key. */
 type Changes = ReadonlyMap<string, { readonly writes: number; readonly hasEnd: boolean }>;
 
 interface FlushContext {
   readonly view: KeyspaceView;
   readonly clock: Pick<Clock, 'monoMs'>;
-  /** The messages are keyspace notifications, and the flush was noticed up to a second late. */
+  /**
+   * True if the messages are keyspace notifications. They do not report a flush, so it was noticed by polling INFO, up
+   * to a second late.
+   */
   readonly isNotified: boolean;
-  /** Reads keys, and waits for all messages from before the reading. Undefined if the stream is lost. */
+  /**
+   * Reads keys, and then waits until all messages sent before the read have arrived. Undefined if the connection is
+   * lost.
+   */
   readonly read: (names: readonly string[]) => Promise<QueryReply | undefined>;
-  /** The changes that are not applied yet. */
+  /** Returns the messages that have arrived but are not yet reflected in `view`. */
   readonly pending: () => Changes;
   /** Whether a release of this lock would have caused a message. */
   readonly isFollowed: (key: KnownKey) => boolean;
 }
 
-/** Reading more would keep the watch from its changes for too long. */
+/**
+ * Maximum number of locks that are reread after a flush, because other changes must wait meanwhile. Further locks count
+ * as `unclear`.
+ */
 const MAX_KEYS = 10_000;
 
 /**
- * Ends the holds that a flush has dropped. Redis does not say which database it has flushed, but it reports every
- * release, and no flush of a single key. So the messages of each lock decide: see {@link FlushOutcome}.
- * @returns false if the stream is lost
+ * Rereads the locks, and ends the holds that a flush has removed. Redis does not say which database was flushed. But it
+ * sends a message for each released key and none for each flushed key, so a lock that is gone without a message was
+ * flushed. See {@link FlushOutcome}.
+ * @returns false if the connection is lost
  */
 export async function judgeFlush(keys: readonly KnownKey[], context: FlushContext): Promise<boolean> {
   const { view, clock, read, pending } = context;
@@ -52,9 +65,12 @@ export async function judgeFlush(keys: readonly KnownKey[], context: FlushContex
 }
 
 /**
- * `spared`: the lock is unchanged, so the flush was of another database. `dropped`: its hold is over, and no message can
- * be that of a release. `unclear`: a message may be that of a release, or of a renewal before the flush. `usual`: the
- * reader can judge it as any other.
+ * What a flush did to one lock:
+ * - `spared`: the lock is unchanged, so another database was flushed.
+ * - `dropped`: the flush removed it, because the hold is over and no message can have been its release.
+ * - `unclear`: the hold is over, but the cause is unknown. For example, a message may have been its release, or a
+ *   renewal before the flush.
+ * - `usual`: the lock needs no special handling, and its changes are read like any others.
  */
 type FlushOutcome = 'spared' | 'dropped' | 'unclear' | 'usual';
 
@@ -75,7 +91,8 @@ function outcomeOf(
 ): FlushOutcome {
   if (reading?.state !== 'there' && reading?.state !== 'gone') return 'usual';
   const { writes = 0, hasEnd = false } = evidence.changes.get(key.name) ?? {};
-  // A lock that was granted after the flush is unchanged too, if the flush was noticed late.
+  // With keyspace notifications, an unchanged lock does not prove that another database was flushed. The flush was
+  // noticed late, so the lock may have been granted after it.
   if (view.isStillHeld(key, reading, evidence.time))
     return writes === 0 && !isNotified && isFollowed(key) ? 'spared' : 'usual';
   if (isNotified && hasEnd) return 'usual';

@@ -1,3 +1,7 @@
+// Filters one server's change notifications (its "stream") for the lock keys of one store (monitored database), and
+// passes them to a `ChangeReader`, which reads the keys. A resource is "followed" while its changed keys are read.
+// Otherwise only the periodic SCAN sees its locks.
+
 import type { Clock } from '../../../contract/clock.js';
 import type { LockKeys } from '../../libraries/patterns.js';
 import type { GivenUp } from '../../model/source-states.js';
@@ -15,45 +19,56 @@ import type { ReadPolicy } from './postponed.js';
 export interface FollowerOptions {
   readonly view: KeyspaceView;
   readonly lockKeys: LockKeys;
-  /** One character for each byte. An empty prefix stands for all keys. */
+  /** Key prefixes to get notifications for, as latin1 strings. An empty prefix stands for all keys. */
   readonly prefixes: readonly string[];
   /** Called for each changed key under the prefixes, lock or not. */
   readonly onKeyChanged?: () => void;
-  /** Whether only `--discover` has this key watched. Default: none. */
+  /**
+   * Whether this key is covered only because of `--discover`, not by the user's settings. Default: false for all keys.
+   */
   readonly isFound?: (name: string) => boolean;
-  /** The user says that notifications are on. Counts only where the server does not say. */
+  /**
+   * The user has declared that keyspace notifications are enabled. Used only if the server's configuration cannot be
+   * read.
+   */
   readonly areNotificationsOn: boolean;
-  /** Maximum changes of lock keys per second; undefined: only their cost counts. */
+  /** Maximum changes of lock keys per second. If undefined, only the budget for Redis's time limits them. */
   readonly limit: number | undefined;
   readonly clock: Clock;
-  /** Whether a page may depend on the exact time of a grant. Default: always. */
+  /**
+   * Whether a paging alert may depend on exactly when a lock was granted. If so, Redis is pinged more often. Default:
+   * always.
+   */
   readonly needsCloseTiming?: () => boolean;
-  /** Default: every change is read at once. */
+  /** Decides which reads may be postponed. Default: every changed key is read at once. */
   readonly readPolicy?: ReadPolicy | undefined;
-  /** Default: no work is given up. */
+  /** Says which work to skip while the exporter is short of CPU. Default: nothing is skipped. */
   readonly shedding?: WatchShedding | undefined;
-  /** Called when a resource costs too much, and is only swept for a while. */
+  /** Called when reading a resource's changes costs too much, so that it is left to the periodic SCAN for a while. */
   readonly onSetAside: (resource: string) => void;
   /** Called when Redis refuses a subscription. */
   readonly onRefused?: OnRefused | undefined;
-  /** Called when locks may have been lost unseen since this monotonic time. */
+  /** Called when lost locks may have gone unnoticed since this monotonic time. */
   readonly onBlind: (sinceMs: number) => void;
-  /** Asks for a sweep, because changes were missed. */
+  /** Requests an early SCAN, to make up for missed changes. */
   readonly sweepSoon: () => void;
   /** Called for an internal error. */
   readonly onInternalError: (error: unknown) => void;
 }
 
-/** The work of the watch that is given up while the exporter is short of CPU. */
+/** Says which work on change notifications is skipped while the exporter is short of CPU. */
 export interface WatchShedding {
   changed(resource: string): void;
   readonly givesUp: (work: GivenUp) => boolean;
-  /** Resources whose healthy holds are not counted, and those among them that are not followed at all. */
+  /**
+   * `uncounted`: resources whose normally released holds are not counted now. `unfollowed`: the subset whose changed
+   * keys are not read at all.
+   */
   readonly uncounted: ReadonlySet<string>;
   readonly unfollowed: ReadonlySet<string>;
 }
 
-/** Connects a follower to its stream and to its store's watch. */
+/** What a follower needs from the server's stream and from the `NodeWatch` that creates it. */
 interface FollowerLink {
   readonly node: SampledNode;
   readonly method: WatchMethod;
@@ -70,20 +85,32 @@ interface FollowerLink {
   readonly stop: (why: 'starting' | 'too_many_changes') => void;
 }
 
-/** Other keys with a watched prefix have a higher limit. They cost the server as much as locks, but are never read. */
+/**
+ * The rate limit for all keys under the prefixes is this many times the limit for lock keys. Notifications for non-lock
+ * keys cost Redis just as much, but those keys are never read.
+ */
 const OTHERS_PER_LOCK = 10;
 
-/** The server is checked every second, so a check may be late by about this time. */
+/**
+ * How far back `missedEnds` reports that losses may have been missed. The server is checked only once a second, so an
+ * eviction may be noticed about this late.
+ */
 const MISSED_MS = 2000;
 
-/** Notifications that are no plain write. `undefined`: no change, or one that another notification reports too. */
+/**
+ * Meaning of the keyspace events that are not plain writes. Events that map to `undefined` are ignored, because they
+ * change nothing or duplicate another event.
+ */
 const MESSAGES = new Map<string, Message | undefined>([
   ...['del', 'expired', 'rename_from', 'move_from'].map((event) => [event, 'end'] as const),
   ...['expire', 'hexpire'].map((event) => [event, 'ttl'] as const),
   ...['keymiss', 'new', 'overwritten', 'type_changed'].map((event) => [event, undefined] as const),
 ]);
 
-/** Picks the changes of one store from a server's stream, for as long as the store misses none. */
+/**
+ * Picks the changes of one store from a server's stream. A follower is discarded as soon as a change may have been
+ * missed.
+ */
 export class Follower {
   readonly node: SampledNode;
   prefixes: readonly string[] = [];
@@ -136,7 +163,10 @@ export class Follower {
     return this.#options.shedding?.givesUp('search') ?? false;
   }
 
-  /** Call it when Redis reports these prefixes. */
+  /**
+   * Switches to these prefixes, and stops following the locks outside them. Call it once the subscription covers the
+   * new prefixes.
+   */
   setPrefixes(prefixes: readonly string[]): void {
     this.#formerPrefixes = this.prefixes;
     this.#listenTo(prefixes);
@@ -166,7 +196,7 @@ export class Follower {
     return !this.account.isAside(resource) && !this.#unfollowed.has(resource);
   }
 
-  /** Stops following the resources that are given up now, and follows those again that are not. */
+  /** Pauses the resources that were added to `shedding.unfollowed`, and resumes those that were removed from it. */
   applyShedding(): void {
     const [before, now] = [this.#unfollowed, this.#options.shedding?.unfollowed];
     if (now === undefined || now === before) return;
@@ -175,7 +205,7 @@ export class Follower {
     for (const resource of before) this.resume(resource);
   }
 
-  /** Locks may have been dropped just now, and counted as released. */
+  /** Reports that Redis may just have evicted locks that were counted as released. */
   missedEnds(): void {
     const { clock, onBlind } = this.#options;
     onBlind(clock.monoMs() - MISSED_MS);
@@ -196,7 +226,10 @@ export class Follower {
     this.#options.sweepSoon();
   }
 
-  /** @param names `null` when any database was flushed */
+  /**
+   * Handles a CLIENT TRACKING message.
+   * @param names the changed keys; `null` when any database was flushed
+   */
   onNames(names: readonly string[] | null): void {
     if (names === null) {
       this.reader.flushed();
@@ -205,7 +238,10 @@ export class Follower {
     for (const name of names ?? []) if (this.#hasPrefix(name)) this.#onChange(name, 'end');
   }
 
-  /** Returns whether the notification reports a change of this store. @param channels the pattern that matched */
+  /**
+   * Handles a keyspace notification. Returns whether it reports a change in this store.
+   * @param channels the subscribed channel pattern that matched
+   */
   onEvent(name: string, event: string, channels: string): boolean {
     const message = MESSAGES.has(event) ? MESSAGES.get(event) : 'write';
     if (message === undefined || !this.#channels.has(channels)) return false;
@@ -219,7 +255,7 @@ export class Follower {
     return this.prefixes.some((prefix) => name.startsWith(prefix));
   }
 
-  /** After an internal error a change is lost, so the stream has a gap. */
+  /** Passes on a change. If that throws, the change is lost, so the follower stops and a new one is started. */
   #onChange(key: string, message: Message): void {
     try {
       this.#passChange(key, message);
@@ -233,13 +269,15 @@ export class Follower {
     const { lockKeys, view, isFound } = this.#options;
     const { reader, account } = this;
     this.#options.onKeyChanged?.();
-    // Found locks must not end the watch of those that the user selected.
+    // Keys that only `--discover` selected do not count toward the rate limits, because exceeding a limit also stops
+    // the notifications for the user's own keys.
     const isGiven = !isFound?.(key);
     if (isGiven) this.#rates.keys.add(1);
     if (!lockKeys.matches(key)) return;
     const name = view.mainKeyOf(key);
     const resource = view.resourceOf(name);
-    // One command may cause a second notification, for its TTL.
+    // Do not count a TTL event for a key that is already queued, because one command, such as SET with PX, causes both
+    // a write event and a TTL event.
     if (isGiven && (message !== 'ttl' || !reader.isUnread(name))) this.#rates.locks.add(1);
     if (!isGiven) account.found.add(resource);
     account.changed(resource);

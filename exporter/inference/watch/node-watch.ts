@@ -1,3 +1,6 @@
+// Keeps one store (monitored database) subscribed to the change notifications of one Redis server. A "stream" is one
+// uninterrupted subscription. A lock is "followed" while its key is read after each notification.
+
 import type { Timer } from '../../../contract/clock.js';
 import type { TimeSpan } from '../../model/events.js';
 import type { WatchReason } from '../../model/source-states.js';
@@ -17,26 +20,38 @@ import type { FormerMasters } from './former-masters.js';
 
 /** Options shared by the watches of all nodes. */
 export interface NodeWatchOptions extends FollowerOptions {
-  /** Finds the stream that other stores have of this server, or makes one. @param serverId `null` if unknown */
+  /**
+   * Returns the stream that other stores already have for this server, or creates one.
+   * @param serverId `null` if unknown
+   */
   readonly streamOf: (node: SampledNode, serverId: string | null) => ChangeStream;
   /** Whether this server has the key, or had it until a failover. */
   readonly hasKey: (node: SampledNode, name: string) => boolean;
-  /** Called when a stream has ended, with the monotonic time up to which it was complete. */
+  /**
+   * Called when a stream has ended, with the monotonic time up to which all its notifications had arrived, and the
+   * grants whose keys were not read.
+   */
   readonly onInterrupted: (heardMs: number, unread: Iterable<UnreadGrant>) => void;
   /** Called when the state may have changed. */
   readonly onChange: () => void;
-  /** Called when the address has led to different servers twice in a row. A failover explains only one such change. */
+  /**
+   * Called when, in two attempts in a row, two connections to the same address have reached different servers, as
+   * behind a load balancer. A failover would explain only one such attempt.
+   */
   readonly onSeveralServers?: (() => void) | undefined;
-  /** Shared by the nodes of one store. Without it, no failover is noticed. */
+  /** The store's earlier masters, shared by all its nodes. They are needed to recognise a failover. */
   readonly formerMasters?: FormerMasters | undefined;
-  /** Called when Sentinels have replaced a master that may still be running, before its holds are read on the new one. */
+  /**
+   * Called when the Sentinels have replaced a master that may still be running. The call comes before the old master's
+   * locks are reread on the new master.
+   */
   readonly onDeposed?: ((old: OldMaster, options: NodeWatchOptions) => void) | undefined;
 }
 
 export interface OldMaster {
   readonly address: HostPort;
   readonly data: DataSet;
-  /** To be called if it still runs as a master. */
+  /** Call it if the old master turns out to be still running as a master. */
   readonly onAlive: () => void;
 }
 
@@ -45,24 +60,30 @@ interface Following {
   readonly follower: Follower;
   readonly serverId: string | null;
   readonly address: HostPort | undefined;
-  /** As read before the stream, or at its end. */
+  /**
+   * Identity and replication state of the server's data set, as read before the stream began or, in `#lost`, when it
+   * ended.
+   */
   readonly data: DataSet | undefined;
 }
 
-/** The trace shows a command up to this long after the watch has heard of it. */
+/** How much later than its change notification MONITOR may show a command. */
 const TRACE_DELAY_MS = 250;
 const RETRY_MS = 5000;
 const OVERLOAD_PAUSE_MS = 20_000;
-/** An old master that has been silent for longer is taken to be dead, because waiting for it delays the findings. */
+/**
+ * After a failover, an old master that has not replied for this long is assumed dead and is not contacted, because
+ * waiting for it would delay the reports of lost locks.
+ */
 const DEAD_MS = 5000;
 
 /**
- * Follows the locks of one store on one server as they change. Redis names each changed key on a second connection.
- * While the store follows no such stream, the state is one of:
+ * Follows the locks of one store on one server. Redis reports each changed key on a second connection. While there is
+ * no stream, the state is one of:
  *
  * - `starting`: connects and subscribes. A failure is retried after a few seconds, and a lost stream at once.
  * - `refused`: the user lacks permission, or the server lacks support. Retried after a reconnect.
- * - `too_many_changes`: the limit or the budget was exceeded. Retried after a pause.
+ * - `too_many_changes`: the rate limit or the budget for Redis's time was exceeded. Retried after a pause.
  */
 export class NodeWatch {
   #options: NodeWatchOptions;
@@ -73,7 +94,10 @@ export class NodeWatch {
   #lost: (Following & { readonly atMs: number }) | undefined;
   #whyNot: 'starting' | 'refused' | 'too_many_changes' = 'starting';
   #timer: Timer | undefined;
-  /** Set until the postponed holds of the last stream wait for the next one, which must not begin before. */
+  /**
+   * Pending step that saves, for the next stream, the holds whose reads the last stream had postponed. No new stream
+   * may start while it is set.
+   */
   #handOver: (() => void) | undefined;
   #retryMs = 0;
   #connection = -1;
@@ -114,7 +138,7 @@ export class NodeWatch {
     return this.#following?.follower.reader.lagMs ?? 0;
   }
 
-  /** See `ChangeReader.readPostponed`. */
+  /** Queues all postponed reads now. See `ChangeReader.readPostponed`. */
   readPostponed(): void {
     this.#following?.follower.reader.readPostponed();
   }
@@ -127,13 +151,13 @@ export class NodeWatch {
     return this.#following?.follower.reader.openHolds(this.#following.stream.data) ?? [];
   }
 
-  /** Follows a lock that a sweep has found. */
+  /** Follows a lock that the periodic SCAN has found. */
   adopt(key: KnownKey): void {
     const follower = this.#following?.follower;
     if (follower?.owns(key.name)) follower.reader.adopt(key);
   }
 
-  /** Follows these prefixes from now on. Those that stay have no gap. */
+  /** Switches to these key prefixes. No change is missed under a prefix that is in both the old and the new list. */
   async setPrefixes(prefixes: readonly string[]): Promise<void> {
     this.#options = { ...this.#options, prefixes };
     const following = this.#following;
@@ -175,7 +199,8 @@ export class NodeWatch {
       const keepsPause = this.#whyNot === 'too_many_changes' || this.#otherServers > 1;
       if (isWaitOver || (isOtherConnection && !keepsPause)) await this.#start();
     }
-    // A new stream is checked at once, because a failover or a flush is recognised only against an earlier check.
+    // Check even a stream that has only just started. A failover or flush is detected by comparing two checks, so the
+    // first must come early.
     if (this.#following) {
       const { stream, follower } = this.#following;
       const nowMs = clock.monoMs();
@@ -201,7 +226,7 @@ export class NodeWatch {
       return;
     }
     const stream = streamOf(node, id);
-    // The answers above may be those of another server than the one that a new connection leads to.
+    // Do not follow the stream after a reconnect, because the replies above may have come from a different server.
     const follow = (method: WatchMethod) =>
       this.#isClosed || this.#connection !== node.redis.connections()
         ? undefined
@@ -215,7 +240,7 @@ export class NodeWatch {
     else if (this.#following) sweepSoon();
   }
 
-  /** Undefined if the server cannot be asked now. */
+  /** Reads the identity and origin of the server's data set. Undefined if the server cannot be reached now. */
   async #readServer(): Promise<ServerNow | undefined> {
     const node = this.#node;
     const [data, origin] =
@@ -253,7 +278,10 @@ export class NodeWatch {
     return follower;
   }
 
-  /** Records whether the time before a new stream was a failover or a stall. */
+  /**
+   * Records in `#disturbances` whether the interruption before this new stream was a failover, or a stall (a time in
+   * which Redis did not reply).
+   */
   #explainGap(serverId: string | null, data: DataSet | undefined): void {
     const { clock, formerMasters, onDeposed } = this.#options;
     const [lost, nowMs] = [this.#lost, clock.monoMs()];
@@ -269,7 +297,7 @@ export class NodeWatch {
       Object.assign(this.#disturbances, { stall: nowMs, stallMs: nowMs - lost.atMs });
   }
 
-  /** Changes are missed from now on, so the start times of followed holds are discarded. */
+  /** Leaves the stream. Changes are missed from now on, so the start times of the followed holds are discarded. */
   #stop(why: 'starting' | 'too_many_changes'): void {
     if (this.#following === undefined) return;
     const { clock, view, onChange, onInterrupted, formerMasters } = this.#options;
@@ -280,7 +308,8 @@ export class NodeWatch {
     this.#following = undefined;
     this.#whyNot = why;
     this.#retryMs = why === 'starting' ? 0 : clock.monoMs() + OVERLOAD_PAUSE_MS;
-    // After an overload the next stream is too far off.
+    // Save the open holds for the next stream, except after `too_many_changes`, where the pause is too long to continue
+    // them.
     const handOver = why === 'starting' && follower.reader.interrupt(data, { isLost: !this.#isClosed });
     if (handOver && follower.reader.hasPostponed) this.#handOverSoon(handOver);
     onInterrupted(follower.reader.heardMs, follower.reader.unreadGrants());
@@ -289,7 +318,8 @@ export class NodeWatch {
     view.forgetFollowed();
     if (this.#isClosed) return;
     onChange();
-    // During a tick there is no timer.
+    // Reschedule the next tick for the new state. If there is no timer, a tick is running and will schedule the next
+    // one itself.
     this.#timer?.cancel();
     if (this.#timer) this.#tickLater();
   }

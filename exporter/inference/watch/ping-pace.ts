@@ -1,41 +1,51 @@
+// Redis's change notifications have no timestamp, so the exporter dates them with PINGs on the same connection: if a
+// notification arrives after the reply to a ping, the change happened after that ping was sent. More frequent pings
+// give more precise times.
+
 import type { Clock, Timer } from '../../../contract/clock.js';
 import { type Disturbances, STALL_MS } from '../../sources/keys/disturbances.js';
 import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 
-/** Time between pings. It bounds how well the time of a change is known, which matters most around an expiry. */
+/**
+ * Interval between pings at each pace. It limits how precisely a change can be dated, which matters most around a
+ * lock's expiry.
+ */
 const PING_MS = { idle: SLOW_TICK_MS, coarse: 300, calm: 100, nearExpiry: 20 };
-/** The pace is at least `calm` from this long before an expiry. */
+/** From this long before a lock expires, pings are sent at least every `PING_MS.calm`. */
 const BEFORE_EXPIRY_MS = 1000;
-/** A stream is idle after this time without a message. */
+/** The pace may drop to `idle` after this time without a notification. */
 const IDLE_AFTER_MS = 10_000;
 
 interface PingPaceOptions {
   readonly clock: Clock;
-  /** Default: always. */
+  /** Whether changes must be dated precisely, which rules out the paces `coarse` and `idle`. Default: always. */
   readonly needsCloseTiming?: (() => boolean) | undefined;
-  /** Gets the stalls that unanswered pings show. Default: none. */
+  /** Object in which a stall of Redis is recorded when pings get no reply. Default: none. */
   readonly disturbances?: Disturbances | undefined;
-  /** Whether a followed lock expires by this monotonic time. */
+  /** Whether any tracked lock expires by this monotonic time. */
   readonly expiresBy: (monoMs: number) => boolean;
-  /** Sends a ping. Its answer must lead to {@link PingPace.answered}. */
+  /** Sends a ping, and must call {@link PingPace.answered} when the reply arrives. */
   readonly ping: () => void;
   /** Called whenever the timer has run, also if it sent no ping. */
   readonly onTick: (nowMs: number) => void;
 }
 
-/** Decides when a stream of changes is pinged: often around an expiry, and seldom while nothing happens. */
+/** Decides when to ping: often around a lock's expiry, and seldom while no key changes. */
 export class PingPace {
   /** Monotonic time up to which every message has arrived. */
   heardMs: number;
   readonly #options: PingPaceOptions;
-  /** Time since the last answer to a ping, without the time in which this process stood still. */
+  /**
+   * Time since the last reply to a ping. It sums the planned timer delays, so that a pause of this process does not
+   * look like a stall of Redis.
+   */
   #silentMs = 0;
-  /** The part of `#silentMs` for which pings were left out. */
+  /** The part of `#silentMs` in which no ping was sent on purpose, because the pace was slow. */
   #unaskedMs = 0;
   #messageMs = Number.NEGATIVE_INFINITY;
-  /** Undefined once it is closed. */
+  /** Timer of the next tick. Undefined after {@link close}. */
   #timer: Timer | undefined;
-  /** Times at which that timer was set, and is due. */
+  /** When `#timer` was set, and when it is due. */
   #slept = { fromMs: 0, untilMs: 0 };
 
   constructor(options: PingPaceOptions) {
@@ -53,13 +63,16 @@ export class PingPace {
     this.#silentMs = this.#unaskedMs = 0;
   }
 
-  /** The time since `heardMs` for which pings were left out. An idle stream leaves out all until it wakes. */
+  /**
+   * Returns how much of the time since `heardMs` passed without pings on purpose. At the `idle` pace this includes the
+   * current wait for the timer.
+   */
   unaskedMsAt(nowMs: number): number {
     const { fromMs, untilMs } = this.#slept;
     return this.#unaskedMs + (untilMs - fromMs > PING_MS.calm ? Math.min(nowMs, untilMs) - fromMs : 0);
   }
 
-  /** Ends the sleep of an idle stream. */
+  /** Cuts short the long wait of the `idle` pace, if a faster pace is needed now. */
   wakeIfNeeded(): void {
     const nowMs = this.#options.clock.monoMs();
     if (!this.#timer || this.#slept.untilMs - nowMs <= PING_MS.calm || this.#pace() === 'idle') return;
@@ -82,7 +95,10 @@ export class PingPace {
     return nowMs - this.#messageMs < IDLE_AFTER_MS ? 'coarse' : 'idle';
   }
 
-  /** The pings of all stores fall on multiples of their interval, so that one serves a server. */
+  /**
+   * Schedules the next tick at a multiple of the interval. The ticks of all monitored databases on a server then
+   * coincide, and can share one ping.
+   */
   #tickLater(): void {
     const { clock } = this.#options;
     const [fromMs, pace] = [clock.monoMs(), this.#pace()];

@@ -1,3 +1,6 @@
+// The watch normally reads a lock's key after each change notification ("message") from Redis. It can skip that read if
+// MONITOR or a lock client's report shows the same hold. This file delays the reads, to give those two sources time.
+
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ChangeTime } from '../../sources/keys/expired-or-released.js';
 import { type KeyspaceView, UNREAD_OFFSET } from '../../sources/keys/keyspace.js';
@@ -5,29 +8,36 @@ import type { KeyspacePart, KnownKey, LockReading } from '../../sources/keys/kno
 import { addChange, type Change, type Postponement } from './change.js';
 import type { ServerClock } from './server-clock.js';
 
-/** Says which changes the watch need not read at once, and what other sources have shown of them. */
+/** Says which reads may be postponed, and what MONITOR or a lock client has shown of a key meanwhile. */
 export interface ReadPolicy {
-  /** How long a change of this resource may wait for its reading; 0 if it may not. */
+  /** How long the read of a changed key of this resource may be postponed; 0 if it must be read at once. */
   waitMs(resource: string): number;
-  /** Whether a hold that is over when its key is read counts as released. */
+  /** Whether the watch should count a hold as released if it began and ended before its key could be read. */
   countsShortHold(name: string, resource: string): boolean;
-  /** Removes and returns what the trace or a lock client has shown of a key. */
+  /** Removes and returns what MONITOR or a lock client has shown of a key. */
   take(name: string): ShownKey | undefined;
 }
 
 export interface ShownKey {
-  /** The grants, renewals and releases of the holds that are over. Those holds are counted. */
+  /**
+   * Number of grants, renewals and releases in the key's completed holds. Those holds are already counted in the
+   * metrics.
+   */
   readonly writes: number;
-  /** The grant of a hold that is still open, by Redis's clock. The watch must follow it from now on. */
+  /**
+   * The grant of a hold that has not ended, with its time on Redis's clock. The watch must track this hold from now on.
+   */
   readonly open: (Omit<LockReading, 'time'> & { serverUs: number; serverId: string | undefined }) | undefined;
 }
 
-/** A key whose wait is over, and which the reader must still read. */
+/** A key whose postponement is over, and which must still be read. */
 export interface Rest {
   readonly name: string;
-  /** The open hold that another source has handed over. */
+  /** The lock, if MONITOR has shown its grant and no release yet. */
   readonly key: KnownKey | undefined;
-  /** The messages that no source has explained. It has none if the key is read only to check the hand-over. */
+  /**
+   * The messages that neither MONITOR nor a lock client explains. Empty if the read only verifies the grant in `key`.
+   */
   readonly change: Change;
 }
 
@@ -47,25 +57,29 @@ interface Waiting {
 }
 
 /**
- * Holds of each resource that are read at once all the same: a first few, and then one at this interval. They show how its
- * locks are stored, whether the trace recognises them, and whether their client is heard.
+ * Some holds of each resource are read at once as spot checks: the `first` few, and then one per `everyMs`. They show
+ * how the resource's locks are stored, whether they are recognised in MONITOR, and whether their lock client's reports
+ * arrive.
  */
 const SPOT_CHECKS = { first: 20, everyMs: 5000 };
 const MAX_RESOURCES = 10_000;
 /** Margin for a time that is converted from Redis's clock, which is known only to within a round trip. */
 const CLOCK_ERROR_MS = 10;
-/** Readings of the replication offset that are kept. They cover the longest wait. */
+/** Number of recent replication offsets that are kept, enough to cover the longest postponement. */
 const MAX_OFFSETS = 32;
 
 /**
- * The changes of one stream whose reading waits, because most holds end soon. A hold that the trace or a lock client has
- * shown from grant to release is then not read at all. Each message that they do not explain is read after the wait, so
- * no hold depends on them alone.
+ * The changed keys of one subscription whose reads are postponed. Most holds end during the wait, and a hold that
+ * MONITOR or a lock client has shown from grant to release is not read at all. If any message remains unexplained, the
+ * key is read after the wait, so a hold that those sources miss is still noticed.
  */
 export class PostponedChanges {
   readonly #options: PostponedOptions;
   readonly #waiting = new Map<string, Waiting>();
-  /** By resource: the time up to which its spot checks are used up. */
+  /**
+   * Rate limiter for the spot checks of each resource. Each check advances this time by `everyMs`, and is allowed only
+   * if the result is not in the future.
+   */
   readonly #checkedMs = new BoundedMap<string, number>(MAX_RESOURCES);
   #offsets: { readonly sentMs: number; readonly answeredMs: number; readonly offset: number }[] = [];
 
@@ -77,7 +91,10 @@ export class PostponedChanges {
     return this.#waiting.size;
   }
 
-  /** Takes one message about a key that the watch does not follow. Returns false if the key must be read now. */
+  /**
+   * Postpones the read for a message about a key that is not known to be held. Returns false if the key must be read
+   * now.
+   */
   add(name: string, resource: string, message: Change): boolean {
     const waiting = this.#waiting.get(name);
     if (waiting) {
@@ -91,12 +108,15 @@ export class PostponedChanges {
     return true;
   }
 
-  /** A failover keeps the holds up to some replication offset, so each write needs the offsets around it. */
+  /**
+   * Records the master's replication offset. The offsets before and after a write are needed after a failover, to
+   * decide whether the write reached the new master.
+   */
   offsetRead(offset: number, sentMs: number, answeredMs: number): void {
     this.#offsets = [...this.#offsets.slice(1 - MAX_OFFSETS), { sentMs, answeredMs, offset }];
   }
 
-  /** Ends the wait of one key. Undefined if it has none, or nothing is left to do. */
+  /** Ends the postponement of one key. Undefined if the key was not postponed, or no longer needs to be read. */
   take(name: string, nowMs: number): Rest | undefined {
     const waiting = this.#waiting.get(name);
     if (waiting === undefined) return undefined;
@@ -104,19 +124,21 @@ export class PostponedChanges {
     const { all, last } = waiting;
     const { writes: shownWrites = 0, open } = this.#options.readPolicy.take(name) ?? {};
     const key = open && this.#follow(name, open);
-    // Tracking reports writes in quick succession as one, so fewer messages than writes explain nothing either.
+    // The messages count as explained only if their number equals that of the writes shown. Fewer messages prove
+    // nothing, because CLIENT TRACKING merges writes in quick succession into one message.
     const writes = all.writes - shownWrites - Number(key !== undefined);
     const isExplained = writes === 0 && (last.writes > 0 || (shownWrites > 0 && !key));
     if (isExplained && !key) return undefined;
     const unexplained = writes > 1 || shownWrites + Number(key !== undefined) === 0 ? all : last;
     const postponed = { untilMs: nowMs, ...this.#offsetsAround(unexplained.afterMs, last.firstMs) };
-    // The grant's message may stand for the release too, so the key is known to be held only at that time.
+    // Read the key even though MONITOR explains every message. Redis may have merged a release into the grant's
+    // message, so the lock is known to have been held only at the time of its grant.
     if (isExplained)
       return { name, key, change: { ...last, lastMs: undefined, writes: 0, hasEnd: false, postponed } };
     return { name, key, change: { ...unexplained, writes: Math.max(writes, last.writes), postponed } };
   }
 
-  /** Ends the waits that are over by `untilMs`. */
+  /** Ends the postponements that are due by `untilMs`, and yields the keys that must still be read. */
   *takeDue(nowMs: number, untilMs = nowMs): Iterable<Rest> {
     for (const [name, { dueMs }] of this.#waiting) {
       const rest = dueMs <= untilMs ? this.take(name, nowMs) : undefined;
@@ -137,7 +159,10 @@ export class PostponedChanges {
     return true;
   }
 
-  /** Adds a hold to the view as if its key had been read at its grant. Undefined if a sweep has found it meanwhile. */
+  /**
+   * Adds a hold seen in MONITOR to the known locks, as if its key had been read at its grant. Undefined if the periodic
+   * SCAN has found the key meanwhile.
+   */
   #follow(name: string, { serverUs, serverId, ...lock }: ShownKey['open'] & {}): KnownKey | undefined {
     const { view, part, serverClock, hasReplicas } = this.#options;
     if (view.get(name)) return undefined;

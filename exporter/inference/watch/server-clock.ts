@@ -6,7 +6,10 @@ export class ServerClock {
   #leastUs = Number.NEGATIVE_INFINITY;
   #mostUs = Number.POSITIVE_INFINITY;
 
-  /** Redis read its clock between these two times. Each reply narrows the bounds, unless it shows that a clock has moved. */
+  /**
+   * Narrows the bounds with a reply whose timestamp `serverUs` was taken between `sentMs` and `answeredMs`. If the
+   * reply contradicts the bounds, one of the clocks has jumped or drifted, and the bounds are reset.
+   */
   learn(serverUs: number, sentMs: number, answeredMs: number): void {
     const [leastUs, mostUs] = [serverUs - answeredMs * US_PER_MS, serverUs - sentMs * US_PER_MS];
     const hasMoved = leastUs > this.#mostUs || mostUs < this.#leastUs;

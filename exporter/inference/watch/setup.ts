@@ -24,7 +24,10 @@ interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {
   readonly log: Log;
 }
 
-/** Builds the watch for `--sample-mode watch`. Sends nothing to Redis before `start()`. */
+/**
+ * Builds the reader of Redis's change notifications for `--sample-mode watch`, with its logging. Sends nothing to Redis
+ * before `start()`.
+ */
 export function makeWatch(settings: Settings, context: WatchContext): LiveWatch {
   const { keyPatterns } = settings;
   const { log } = context;
@@ -54,7 +57,7 @@ const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
   patterns: 'give a --key-pattern that does not begin with *, or set --watch-all-keys',
 };
 
-/** A busy machine lags again and again, which is logged at most this often. */
+/** Minimum interval between log lines about lag, because on a busy machine the lag comes and goes all the time. */
 const LAG_LOG_MS = 600_000;
 
 function logWatching({ log, port, clock }: WatchContext): WatchPort {
@@ -80,10 +83,16 @@ function logWatching({ log, port, clock }: WatchContext): WatchPort {
   };
 }
 
-/** Bounds the memory for refused channels, which change with the discovered locks. */
+/**
+ * Maximum number of refused channels that are logged and remembered. A limit is needed because newly discovered locks
+ * add channels.
+ */
 const MAX_LOGGED_CHANNELS = 1000;
 
-/** Logs each channel once, although every master and every new connection refuses it again. */
+/**
+ * Returns a callback that logs each refused Pub/Sub channel only once, although the refusal repeats on every master and
+ * after every reconnect.
+ */
 function logRefusals(log: Log): OnRefused {
   const logged = new Set<string>();
   return (channels) => {

@@ -5,17 +5,21 @@ import { Quota } from '../../store/limits.js';
 import { ChangeStream } from './change-stream.js';
 import type { NodeWatchOptions } from './node-watch.js';
 
-/** Bounds the memory for unread changes in the process. */
+/** Maximum number of changed keys that wait to be read, in the whole process. It bounds the memory use. */
 const MAX_UNREAD = 200_000;
 
-/** The streams of changed keys. Stores share one if they have the same server and login. */
+/**
+ * The process's subscriptions to Redis's change notifications. Monitored databases share a subscription if they have
+ * the same server and login.
+ */
 export class SharedStreams {
   readonly #unread = new Quota();
   readonly #streams = new Map<string, ChangeStream>();
 
   of(settings: Settings, clock: Clock): NodeWatchOptions['streamOf'] {
     const login = [serverKey(settings.redisUrl), accessKey(settings)];
-    // During a failover, one address can lead two stores to different servers.
+    // Include the server's id in the key, because during a failover two connections to one address can reach different
+    // servers.
     return (node, serverId) => this.#streamOf([...login, serverId ?? node.name].join(), clock);
   }
 
@@ -32,7 +36,10 @@ export class SharedStreams {
   }
 }
 
-/** Equal for stores that log in alike. Other logins have other rights, so they share no stream. Contains secrets. */
+/**
+ * Returns a string that is equal for settings with the same credentials and TLS options. Different logins may have
+ * different ACL permissions, so they must not share a subscription. The string contains secrets.
+ */
 export function accessKey(settings: Settings): string {
   const { address, user, password } = settings.redisUrl;
   return JSON.stringify([

@@ -1,8 +1,14 @@
 import { type ChangeTime, LATE_MS } from '../../sources/keys/expired-or-released.js';
 
-/** A short hold counts after this time, in which a client of ours reports its own, and another database shows its keys. */
+/**
+ * Delay before a short hold is counted. It gives our lock client time to report the hold itself, and the exporter time
+ * to check whether the notifications may have come from another database.
+ */
 const WAIT_MS = 1500;
-/** A database that had keys counts as used for this long, because short locks leave it empty most of the time. */
+/**
+ * Once another database was seen with keys, it counts as in use for this long, because a database with only short locks
+ * is empty most of the time.
+ */
 const USED_MS = 600_000;
 
 interface ShortHold {
@@ -11,11 +17,12 @@ interface ShortHold {
 }
 
 /**
- * Finds holds that began and ended before their key was read. Such a hold has two messages, for its grant and its end.
- * A single message is something else: an end that a reading has seen first, or that of a key which was never known.
+ * Finds short holds: locks that were granted and removed before the exporter could read their key. A short hold causes
+ * two change notifications, one for its grant and one for its end. A single notification for a missing key does not
+ * count, because it reports an end that a read has already seen, or the end of a key that was never known.
  */
 export class ShortHolds {
-  /** Time of a single message, whose second may be on its way. Oldest first. */
+  /** Missing keys with only one notification so far, and its time. The second may still arrive. Oldest first. */
   readonly #singles = new Map<string, ChangeTime>();
   #waiting: ShortHold[] = [];
   #sharedUntilMs = Number.NEGATIVE_INFINITY;
@@ -24,7 +31,7 @@ export class ShortHolds {
     return this.#waiting.length > 0;
   }
 
-  /** A key that was not known is gone. */
+  /** Records that a changed key, which was not known to be held, did not exist when it was read. */
   gone(name: string, time: ChangeTime): void {
     const single = this.#singles.get(name);
     this.#singles.delete(name);
@@ -34,12 +41,15 @@ export class ShortHolds {
       this.#waiting.push({ name, time: { ...time, notBeforeUs: (single ?? time).notBeforeUs } });
   }
 
-  /** Another database has keys. Tracking does not name the database, so the messages may be about those. */
+  /**
+   * Records that another database has keys. Short holds are then discarded for `USED_MS`, because CLIENT TRACKING does
+   * not say which database a notification is about.
+   */
   otherDatabaseUsed(nowMs: number): void {
     this.#sharedUntilMs = nowMs + USED_MS;
   }
 
-  /** Removes and returns the holds that count by now. */
+  /** Removes and returns the short holds that have waited for `WAIT_MS`, and can now be counted. */
   take(nowMs: number): readonly ShortHold[] {
     for (const [name, { monoMs }] of this.#singles) {
       if (nowMs - monoMs <= LATE_MS) break;

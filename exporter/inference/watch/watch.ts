@@ -1,3 +1,6 @@
+// The watch subscribes to Redis's change notifications for the prefixes of lock keys, and reads each lock when it
+// changes. This file runs it on all masters of one monitored database. `sweep` in a name means the periodic SCAN.
+
 import type { Timer } from '../../../contract/clock.js';
 import type { KeyPattern } from '../../libraries/patterns.js';
 import type { TimeSpan } from '../../model/events.js';
@@ -26,11 +29,16 @@ export interface LiveWatchOptions
   readonly deployment: Pick<Deployment, 'nodes' | 'knownNodes'>;
   /** Patterns of lock keys, highest priority first. */
   readonly patterns: readonly KeyPattern[];
-  /** Redis may name every key, where prefixes do not cover all locks. */
+  /** Allows subscribing to the changes of all keys, if a list of prefixes cannot cover all locks. */
   readonly mayWatchAllKeys: boolean;
-  /** Only libraries have patterns that begin with `*`, and the user has named the application's own locks. Default false. */
+  /**
+   * The patterns that begin with `*` may match no lock at all: they all come from lock libraries, and the user has
+   * selected the application's locks with other patterns. Default false.
+   */
   readonly mayBeUnused?: boolean;
-  /** Called at the start with the key prefixes that are not watched, if there are any. */
+  /**
+   * Called with the key prefixes that get no notifications: at the start if there are any, and when they change later.
+   */
   readonly onUnwatched: (prefixes: readonly string[]) => void;
   readonly port: WatchPort;
 }
@@ -38,7 +46,7 @@ export interface LiveWatchOptions
 /** States in which every change of a watched key is read in time. */
 const WORKING: ReadonlySet<WatchReason | undefined> = new Set(['ok', 'learned', 'partly']);
 
-/** Follows all locks as they change, on every master. Sweeps continue, and make up for missed changes. */
+/** Reads all locks as they change, on every master. The periodic SCAN continues, and makes up for missed changes. */
 export class LiveWatch {
   readonly #options: LiveWatchOptions;
   readonly #prefixes: WatchedPrefixes;
@@ -64,17 +72,23 @@ export class LiveWatch {
     return this.#published === 'ok';
   }
 
-  /** Whether the changes of this key are read now. @param name one character for each byte */
+  /**
+   * Whether the changes of this key are read now.
+   * @param name the key as a latin1 string
+   */
   watches(name: string): boolean {
     return this.#watchOf(name)?.follows(this.#options.view.resourceOf(name)) ?? false;
   }
 
-  /** Since when every change of this key is read. Undefined if it is not, or if its prefix was added later. */
+  /**
+   * Monotonic time since which every change of this key has been read. Undefined if changes are missed now, or if the
+   * key's prefix was added after the start.
+   */
   watchedSinceMs(name: string): number | undefined {
     return this.#firstPrefixes.some((prefix) => name.startsWith(prefix)) ? this.#workingSinceMs : undefined;
   }
 
-  /** The latest time in which the master of this key did not answer. */
+  /** The most recent period in which the master of this key did not reply. */
   lastStallOf(name: string): TimeSpan | undefined {
     return this.#nodes.of(name)?.lastStall;
   }
@@ -83,12 +97,14 @@ export class LiveWatch {
     return this.#nodes.of(name)?.lastFailoverMs;
   }
 
-  /** Of the master whose changes are read latest. */
+  /** How far the watch is behind Redis, on the master where it lags most. */
   get lagMs(): number {
     return Math.max(0, ...[...this.#nodes.values()].map(({ lagMs }) => lagMs));
   }
 
-  /** Reads every change that waits for another source, because that has stopped. */
+  /**
+   * Queues all reads that were postponed in case MONITOR would explain their changes. Call it when MONITOR has stopped.
+   */
   readPostponed(): void {
     for (const node of this.#nodes.values()) node.readPostponed();
   }
@@ -97,7 +113,9 @@ export class LiveWatch {
     return [...this.#nodes.values()].some((node) => node.isOnReplica);
   }
 
-  /** The holds that are followed now, and those that wait for a stream. */
+  /**
+   * Lists the holds that have not ended, including those whose subscription was interrupted and has not resumed yet.
+   */
   *openHolds(): Iterable<InterruptedHold> {
     const waiting = [...this.#options.view.interrupted()];
     const names = new Set(waiting.map(({ key }) => key.name));
@@ -106,7 +124,7 @@ export class LiveWatch {
       for (const hold of node.openHolds()) if (!names.has(hold.key.name)) yield hold;
   }
 
-  /** Continues the gap of the watch that this one replaces. */
+  /** Takes over, from the watch that this one replaces, the time since which changes have been missed. */
   inherit(old: LiveWatch): void {
     this.#blindSinceMs = old.#blindSinceMs;
   }
@@ -124,7 +142,10 @@ export class LiveWatch {
     this.#closeNodes();
   }
 
-  /** A sweep has ended. Its locks are followed from now on, and may show further prefixes to watch. */
+  /**
+   * Call it after each periodic SCAN. Starts tracking the locks that the scan found, and subscribes to any new prefixes
+   * that they reveal.
+   */
   swept(): void {
     if (this.#timer === undefined) return;
     const { view } = this.#options;
@@ -133,7 +154,10 @@ export class LiveWatch {
     this.#adoptSwept();
   }
 
-  /** Also watches these patterns, as far as the user's own leave room. */
+  /**
+   * Sets the key patterns that `--discover` has found. They are watched too, but the user's patterns have priority
+   * within the limit on prefixes.
+   */
   setFound(patterns: readonly KeyPattern[]): void {
     const before = this.#prefixes.unwatched;
     const hasChanged = this.#prefixes.setFound(patterns);
@@ -172,7 +196,8 @@ export class LiveWatch {
       this.#options.onUnwatched(this.#prefixes.unwatched);
       this.#widen();
     }
-    // A master that has stopped answering may be replaced long before the next sweep.
+    // Ask for the current masters after an interruption, instead of using the cached list. A master that has stopped
+    // replying may be replaced long before the next SCAN refreshes that list.
     const mayBeReplaced = view.hasInterrupted || (this.#hasStarted && this.#published === 'starting');
     const set = await (mayBeReplaced ? deployment.nodes() : deployment.knownNodes()).catch(readFailure);
     if (!('masters' in set) || this.#timer === undefined) return;
@@ -192,9 +217,10 @@ export class LiveWatch {
       onInterrupted: (heardMs) => {
         this.#blindSinceMs = Math.min(heardMs, this.#blindSinceMs ?? heardMs);
       },
-      // A master that has just taken over has no watch yet.
+      // Also accept a key whose master has no `NodeWatch` yet. That master has just taken over, so the key may have
+      // been on `node` until the failover.
       hasKey: (node, name) => this.#nodes.masterOf(name) === node || this.#nodes.of(name) === undefined,
-      // At the first start the sampler sweeps by itself.
+      // Request no extra SCAN for the first subscription, because the exporter scans at startup anyway.
       sweepSoon: () => (this.#hasStarted ? this.#options.sweepSoon() : this.#adoptSwept()),
     };
     if (options.prefixes.length > 0) this.#nodes.fill((master) => new NodeWatch(master, options));

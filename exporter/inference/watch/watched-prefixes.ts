@@ -1,20 +1,32 @@
+// Chooses the "watched" key prefixes, for which Redis sends change notifications. Key patterns come from the user's
+// settings ("given") or from `--discover` ("found").
+
 import { type KeyPattern, prefixOf, toRegExp } from '../../libraries/patterns.js';
 import { ChangeRate } from './budget.js';
 
-/** Redis compares every changed key with every prefix, so more would slow down all writes. */
+/**
+ * Maximum number of watched prefixes. Redis compares every changed key with every prefix, so more would slow down all
+ * writes.
+ */
 export const MAX_PREFIXES = 32;
-/** Found locks may have all keys watched up to this many changes a second. Beyond it, that is paused. */
+/**
+ * If the discovered locks need too many prefixes, all keys are watched instead. Above `maxRate` changes per second,
+ * this fallback is paused for `pauseMs`.
+ */
 const ALL_KEYS = { maxRate: 10_000, pauseMs: 600_000 };
 
-/** Literal prefixes of lock keys, one character for each byte. */
+/** Literal prefixes of lock keys, as latin1 strings. */
 interface Prefixes {
-  /** No prefix begins with another, because Redis refuses overlapping prefixes. */
+  /** Prefixes to subscribe to. None begins with another, because Redis refuses overlapping prefixes. */
   readonly watched: readonly string[];
-  /** These locks are only swept. A pattern that begins with `*` has an empty prefix. */
+  /** Prefixes whose locks only the periodic SCAN sees. A pattern that begins with `*` appears as an empty prefix. */
   readonly unwatched: readonly string[];
 }
 
-/** A segment of a key that is probably an id: a number, or a text with several digits. Not the version in `:1:`. */
+/**
+ * Matches a key segment that is probably an id: a number, or text with at least four digits. It does not match the
+ * version number in a leading `:1:`.
+ */
 const ID_SEGMENT = /(?<=[^:]:)(?:\d+(?::|$)|(?:[^:\d]*\d){4})/;
 
 const EVERY_KEY: Prefixes = { watched: [''], unwatched: [] };
@@ -23,20 +35,20 @@ const EVERY_KEY: Prefixes = { watched: [''], unwatched: [] };
 interface OpenPattern {
   readonly pattern: KeyPattern;
   readonly names: RegExp;
-  /** Receives the prefixes that are learned from its locks. */
+  /** List to which the prefixes of this pattern's locks are appended, as scans find them. */
   readonly learned: KeyPattern[];
 }
 
 /**
- * The prefixes to watch: first the user's, then those that `--discover` found. For a pattern that begins with `*` it
- * learns them from the locks that sweeps find. If the found prefixes do not fit, all keys are watched while Redis is
- * quiet enough.
+ * The prefixes to watch: first the user's, then those that `--discover` found. A pattern that begins with `*` has no
+ * prefix, so prefixes are learned from the matching locks that the periodic SCAN finds. If the discovered prefixes
+ * exceed `MAX_PREFIXES`, all keys are watched, as long as Redis is quiet enough.
  */
 export class WatchedPrefixes {
   readonly #given: KeyPattern[];
   #found: readonly KeyPattern[] = [];
   #openFound: readonly OpenPattern[] = [];
-  /** All keys are watched only because the found prefixes do not fit. */
+  /** True while all keys are watched only because the discovered prefixes exceed `MAX_PREFIXES`. */
   #isOverflowing = false;
   #rate: ChangeRate | undefined;
   #pausedUntilMs: number | undefined;
@@ -48,8 +60,8 @@ export class WatchedPrefixes {
   #givenPrefixes: readonly string[] = [];
 
   /**
-   * @param mayWatchAll Redis may name every key, where prefixes do not cover all locks
-   * @param mayBeUnused the application need not have any lock of the patterns that begin with `*`
+   * @param mayWatchAll allows watching all keys, if a list of prefixes cannot cover all locks
+   * @param mayBeUnused the patterns that begin with `*` may match no lock at all, so `coverage` does not wait for one
    */
   constructor(patterns: readonly KeyPattern[], mayWatchAll: boolean, { mayBeUnused = false } = {}) {
     this.#given = [...patterns];
@@ -66,7 +78,10 @@ export class WatchedPrefixes {
     return this.#chosen.unwatched;
   }
 
-  /** `learned`: a pattern begins with `*`, and all its locks that were found so far are watched. */
+  /**
+   * Whether the watched prefixes cover all locks (`ok`) or only some (`partly`). `learned` means that a pattern begins
+   * with `*`, and all of its locks seen so far are covered.
+   */
   get coverage(): 'ok' | 'learned' | 'partly' {
     if (this.unwatched.length === 0) return 'ok';
     return this.#isWaiting || this.unwatched.some(Boolean) ? 'partly' : 'learned';
@@ -81,7 +96,7 @@ export class WatchedPrefixes {
     return this.#found.length > 0 && !this.#givenPrefixes.some((prefix) => name.startsWith(prefix));
   }
 
-  /** Returns whether the watched prefixes have changed. */
+  /** Sets the patterns that `--discover` has found. Returns whether the watched prefixes have changed. */
   setFound(patterns: readonly KeyPattern[]): boolean {
     this.#found = patterns;
     const learned = new Map(this.#openFound.map(({ pattern, learned }) => [pattern.join('*'), learned]));
@@ -95,7 +110,10 @@ export class WatchedPrefixes {
     this.#rate?.add(1);
   }
 
-  /** Pauses or resumes the watch of all keys for found locks. Returns whether the watched prefixes have changed. */
+  /**
+   * Pauses or resumes the fallback of watching all keys (see `ALL_KEYS`). Returns whether the watched prefixes have
+   * changed.
+   */
   review(nowMs: number): boolean {
     this.#rate = this.#isOverflowing ? (this.#rate ?? new ChangeRate(ALL_KEYS.maxRate, nowMs)) : undefined;
     if (this.#rate?.isExceeded(nowMs, nowMs)) this.#pausedUntilMs = nowMs + ALL_KEYS.pauseMs;
@@ -106,13 +124,17 @@ export class WatchedPrefixes {
     return this.#choose();
   }
 
-  /** Returns whether the watched prefixes have changed. */
+  /**
+   * Adds the prefixes of the locks that match a pattern beginning with `*`. Returns whether the watched prefixes have
+   * changed.
+   */
   learn(locks: Iterable<{ readonly name: string }>): boolean {
     let hasChanged = false;
     for (const { name } of this.#open.length > 0 ? locks : []) {
       const open = this.#open.find(({ names }) => names.test(name));
       if (open?.learned === this.#given) this.#isWaiting = false;
-      // One prefix beyond the limit shows that the limit is reached.
+      // Stop learning once a prefix has not fitted into the limit. One is enough to report that some locks are not
+      // watched.
       if (open === undefined || this.covers(name) || this.unwatched.some(Boolean)) continue;
       open.learned.push([foundPrefix(name, open.pattern), '']);
       hasChanged = this.#choose() || hasChanged;
@@ -162,8 +184,9 @@ export function choosePrefixes(patterns: readonly KeyPattern[]): Prefixes {
 }
 
 /**
- * The beginning that a lock probably shares with its like, and with few other keys: up to the pattern's first literal
- * text if the id follows that, else the first segment. It ends before anything that looks like an id.
+ * Guesses a prefix that a lock's key shares with similar locks, but with few other keys. For a pattern such as
+ * `*:lock:*`, it is the key up to and including `:lock:`. For a pattern with one `*`, such as `*:lock`, it is the key's
+ * first segment. The prefix is cut off before anything that looks like an id.
  */
 export function foundPrefix(name: string, [, literal = '', ...rest]: KeyPattern): string {
   const firstSegment = /^:*[^:]+:/.exec(name)?.[0] ?? /^\D+/.exec(name)?.[0] ?? name;
