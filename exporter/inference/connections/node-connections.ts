@@ -58,7 +58,7 @@ const AFTER_SHORT_LIVED_MS = 60_000;
  * If connections keep closing for `forMs` without a break, fast polling cannot prove any holder alive. Polling then
  * slows to `coarse`, and fast polling is tried again once per `everyMs`.
  */
-const TRIAL = { forMs: 10_000, everyMs: 60_000 };
+const FAST_POLL_TRIAL = { forMs: 10_000, everyMs: 60_000 };
 const LIST_MS = 1000;
 /**
  * Interval for rereading Redis's `timeout` setting, and CLIENT LIST while no connection opens or closes. Both are
@@ -102,7 +102,7 @@ export class NodeConnections {
   #shortLivedMs = Number.NEGATIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #timeoutDueMs = Number.NEGATIVE_INFINITY;
-  #wasShort = false;
+  #wasListIncomplete = false;
 
   constructor(node: SampledNode, options: NodeConnectionsOptions) {
     this.#node = node;
@@ -113,7 +113,8 @@ export class NodeConnections {
   get pace(): keyof typeof COUNT_MS {
     const need = this.#options.timingNeed?.() ?? 'decisive';
     if (this.state === 'starting') return 'stable';
-    if (need === 'none' || this.log.churnMs % TRIAL.everyMs >= TRIAL.forMs) return 'coarse';
+    if (need === 'none' || this.log.churnMs % FAST_POLL_TRIAL.everyMs >= FAST_POLL_TRIAL.forMs)
+      return 'coarse';
     if (this.#options.clock.monoMs() - this.#shortLivedMs < AFTER_SHORT_LIVED_MS) return 'afterShortLived';
     return need === 'fallback' ? 'coarse' : 'stable';
   }
@@ -160,9 +161,9 @@ export class NodeConnections {
     if (info?.isReplica) return this.#fail('replica');
     // Report an incomplete list only the second time in a row, because a client may disconnect between INFO and
     // CLIENT LIST.
-    const wasShort = this.#wasShort;
-    this.#wasShort = listed.filter(({ role }) => role !== 'replica').length < connected;
-    if (this.#wasShort) return this.#fail(wasShort ? 'incomplete_list' : 'starting');
+    const wasIncomplete = this.#wasListIncomplete;
+    this.#wasListIncomplete = listed.filter(({ role }) => role !== 'replica').length < connected;
+    if (this.#wasListIncomplete) return this.#fail(wasIncomplete ? 'incomplete_list' : 'starting');
     if (this.log.listed(listed, counts)) this.#shortLivedMs = fromMs;
     this.others = findOtherExporters(listed, this.#options.connectionName);
     this.state = 'ok';

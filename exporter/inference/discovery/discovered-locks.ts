@@ -179,7 +179,7 @@ export class DiscoveredLocks {
     const dataShapes = dataShapesUnder(lockMatcher(live.foundPatterns), this.#families(), choice.others);
     const besideLocks = [...first.choice.locks, ...choice.locks].flatMap(({ ignore = [] }) => ignore);
     this.selection = { ...this.selection, ignore: this.#updateIgnored([...besideLocks, ...dataShapes]) };
-    this.resources = this.#name(live, settings, nowMs);
+    this.resources = this.#buildResources(live, settings, nowMs);
     const admitted = [...this.resources.values()].filter(({ example }) => !live.isGiven(example));
     this.selection = { ...this.selection, admitted: admitted.map(({ name }) => name) };
     this.guesses = choice.guesses;
@@ -236,7 +236,7 @@ export class DiscoveredLocks {
     this.selection = { ...NOTHING_FOUND, resourceRules: saved.resourceRules, siblings: saved.siblings ?? [] };
     const live = this.#select(saved.locksOf, settings);
     this.selection = { ...this.selection, ignore: this.#updateIgnored([]) };
-    this.resources = this.#name(live, settings, nowMs);
+    this.resources = this.#buildResources(live, settings, nowMs);
   }
 
   /** Policy of a discovered resource. The user's policy for all resources wins where it differs from the default. */
@@ -494,7 +494,11 @@ export class DiscoveredLocks {
     return items.filter((item) => !evicted.has(item)).slice(0, limit);
   }
 
-  #name(live: LiveSelection, { policies }: Settings, nowMs: number): ReadonlyMap<string, DiscoveredResource> {
+  #buildResources(
+    live: LiveSelection,
+    { policies }: Settings,
+    nowMs: number,
+  ): ReadonlyMap<string, DiscoveredResource> {
     const named = [...this.#locks.values()].flatMap((lock) => {
       const byName = groupBy(lock.family.keys, ({ name }) => live.classify(Buffer.from(name, 'latin1')));
       return [...byName].map(([name, [key]]) => ({ ...lock, name, example: key.name }));

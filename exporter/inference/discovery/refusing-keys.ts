@@ -35,7 +35,7 @@ export class RefusingKeys {
     this.#suspects = new Map();
     for (const { family } of guesses.filter((guess) => isStuck(guess.family))) {
       const resource = resourceNameFor(family);
-      for (const history of family.keys.filter(isEndless)) {
+      for (const history of family.keys.filter(isHeldForever)) {
         const counted = before.get(history.name) ?? { sinceMs: nowMs, calls: 0, lastCallMs: -Infinity };
         this.#suspects.set(history.name, { ...counted, resource, history });
       }
@@ -55,7 +55,7 @@ export class RefusingKeys {
    */
   list(nowMs: number): RefusingKey[] {
     return [...this.#suspects.values()]
-      .filter(({ history, calls }) => calls >= MIN_CALLS && isEndless(history))
+      .filter(({ history, calls }) => calls >= MIN_CALLS && isHeldForever(history))
       .filter(({ sinceMs, lastCallMs }) => lastCallMs - sinceMs > TROUBLE_LIMITS.longHoldMs)
       .filter(({ lastCallMs }) => nowMs - lastCallMs < RECENT_MS)
       .map(({ resource, history, sinceMs, calls }) => ({ key: history.name, resource, sinceMs, calls }));
@@ -66,6 +66,6 @@ export class RefusingKeys {
  * Whether the key exists, has no TTL, and has kept its value. A key whose value changes is a counter or a timestamp,
  * not a stuck lock.
  */
-function isEndless({ isHeld, leaseMs, replaced }: KeyHistory): boolean {
+function isHeldForever({ isHeld, leaseMs, replaced }: KeyHistory): boolean {
   return isHeld && leaseMs === Infinity && replaced === 0;
 }

@@ -30,7 +30,7 @@ interface Sources {
 }
 
 /** Evidence that a holder was alive at `aliveUs`. While `isWeak` returns true, it is not enough on its own. */
-interface Sign {
+interface SignOfLife {
   readonly aliveUs: number;
   readonly isWeak: () => boolean;
 }
@@ -50,12 +50,12 @@ export class LiveHolders {
   readonly #state: Pick<StoreState, 'metrics' | 'clock'>;
   readonly #unreleased: UnreleasedHolds;
   /** Expired holds that wait for their process to use a lock again, each with the id of that process (`run`). */
-  readonly #waiting: BoundedMap<UnreleasedHold, { readonly run: string } & Pick<Sign, 'isWeak'>>;
+  readonly #waiting: BoundedMap<UnreleasedHold, { readonly run: string } & Pick<SignOfLife, 'isWeak'>>;
   /**
    * Signs of life that are too weak for now. A sign is accepted if, while MONITOR waits for the holder, the holder
    * sends a late command, or turns out not to use tokens, or MONITOR stops.
    */
-  readonly #weakSigns: BoundedMap<UnreleasedHold, Sign>;
+  readonly #weakSigns: BoundedMap<UnreleasedHold, SignOfLife>;
   readonly #waitingByRun = new Map<string, Set<UnreleasedHold>>();
 
   constructor(
@@ -103,7 +103,7 @@ export class LiveHolders {
     });
   }
 
-  #awaitRun(hold: UnreleasedHold, run: string, isWeak: Sign['isWeak']): void {
+  #awaitRun(hold: UnreleasedHold, run: string, isWeak: SignOfLife['isWeak']): void {
     const aliveUs = this.runs.aliveUs(run);
     if (aliveUs > hold.endUs) {
       this.#seenAlive(hold, { aliveUs, isWeak });
@@ -129,7 +129,7 @@ export class LiveHolders {
     if (ofRun?.size === 0) this.#waitingByRun.delete(run);
   }
 
-  #seenAlive(hold: UnreleasedHold, sign: Sign): void {
+  #seenAlive(hold: UnreleasedHold, sign: SignOfLife): void {
     const { aliveUs, isWeak } = sign;
     this.#weakSigns.delete(hold);
     if (hold.facts.aliveUs !== undefined) return;

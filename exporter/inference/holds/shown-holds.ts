@@ -30,7 +30,7 @@ const MAX_LAST_OWNERS = 10_000;
  * A grant, renewal or release. In steps from a lock client, `key` is empty, because clients seldom report key names.
  */
 type Step = ObservedEvent & { readonly kind: 'acquire' | 'renew' | 'release' };
-type Follower = 'trace' | 'client';
+type HoldSource = 'trace' | 'client';
 
 interface ShownHoldsOptions {
   readonly isTracedAlways: () => boolean;
@@ -52,7 +52,7 @@ export class ShownHolds implements ReadPolicy {
   readonly #context: HoldsContext;
   readonly #options: ShownHoldsOptions;
   /** By resource: the source that shows its holds, as of the last review. */
-  readonly #followers = new Map<string, Follower>();
+  readonly #sources = new Map<string, HoldSource>();
   /**
    * By resource: the Redis type and properties of the last lock that the watch has read, if it passes `isPlain`. They
    * fill in what MONITOR does not show when an open hold is passed to the watch.
@@ -72,7 +72,7 @@ export class ShownHolds implements ReadPolicy {
   }
 
   waitMs(resource: string): number {
-    if (!this.#followers.has(resource) && !this.#options.isUncounted(resource)) return 0;
+    if (!this.#sources.has(resource) && !this.#options.isUncounted(resource)) return 0;
     const { shortestLeaseMs = WAIT.leastLeaseMs } = this.#context.state.coverage.of(resource);
     return Math.min(WAIT.mostMs, WAIT.leaseShare * shortestLeaseMs);
   }
@@ -84,7 +84,7 @@ export class ShownHolds implements ReadPolicy {
   take(name: string): ShownKey | undefined {
     const lock = this.#lockIfShown(name);
     if (lock === undefined) return undefined;
-    const { writes, grant } = this.#settle(lock, name);
+    const { writes, grant } = this.#countCompleted(lock, name);
     return { writes, open: grant && this.#handOver(lock, grant) };
   }
 
@@ -99,7 +99,7 @@ export class ShownHolds implements ReadPolicy {
     }
     // Skip keys from a SCAN unless another source shows their resource, because hashing every scanned key into a lock
     // id costs too much.
-    const mayBeShown = source === 'watch' || this.#followers.has(resource);
+    const mayBeShown = source === 'watch' || this.#sources.has(resource);
     if (!mayBeShown || this.#read.now.size >= MAX_LOCKS) return;
     const lock = this.#context.state.lockOf(grant.key);
     this.#read.now.set(`${owner} ${lock}`, grant.serverUs);
@@ -107,7 +107,7 @@ export class ShownHolds implements ReadPolicy {
   }
 
   traced(event: TracedEvent): void {
-    if (this.#followers.get(event.resource) !== 'trace' || event.streamMode !== 'always') return;
+    if (this.#sources.get(event.resource) !== 'trace' || event.streamMode !== 'always') return;
     if ('end' in event || 'attempts' in event) return;
     if (event.kind === 'acquire' && this.#options.traceLagMs() > LATE_MS) return;
     if (event.kind === 'acquire' || event.kind === 'renew' || event.kind === 'release')
@@ -115,17 +115,17 @@ export class ShownHolds implements ReadPolicy {
   }
 
   reported(event: ClientEvent, ageMs: number): void {
-    if (this.#followers.get(event.resource) !== 'client') return;
+    if (this.#sources.get(event.resource) !== 'client') return;
     const step = stepOf(event);
     if (step && (step.kind !== 'acquire' || ageMs <= LATE_MS)) this.#add(event.lock, step);
   }
 
   /** Decides again which source shows the holds of each resource. Call it when a MONITOR session has ended. */
   review(): void {
-    this.#followers.clear();
+    this.#sources.clear();
     for (const resource of this.#examples.keys()) {
-      const follower = this.#followerOf(resource);
-      if (follower) this.#followers.set(resource, follower);
+      const source = this.#sourceOf(resource);
+      if (source) this.#sources.set(resource, source);
     }
   }
 
@@ -134,13 +134,13 @@ export class ShownHolds implements ReadPolicy {
     this.review();
     for (const [lock, { sinceMs, steps }] of this.#shown) {
       if (nowMs - sinceMs < KEPT_MS) break;
-      this.#settle(lock, steps[0]?.key ?? '');
+      this.#countCompleted(lock, steps[0]?.key ?? '');
     }
     if (nowMs >= this.#read.untilMs)
       this.#read = { now: new Map(), before: this.#read.now, untilMs: nowMs + READ_MS };
   }
 
-  #followerOf(resource: string): Follower | undefined {
+  #sourceOf(resource: string): HoldSource | undefined {
     const { state, reach } = this.#context;
     const record = state.coverage.all.get(resource);
     if (record === undefined) this.#examples.delete(resource);
@@ -167,7 +167,10 @@ export class ShownHolds implements ReadPolicy {
    * Counts the holds of a lock that were shown from grant to release. Returns the number of their steps (`writes`), and
    * the last grant if it has no release yet.
    */
-  #settle(lock: string, key: string): { readonly writes: number; readonly grant: ObservedGrant | undefined } {
+  #countCompleted(
+    lock: string,
+    key: string,
+  ): { readonly writes: number; readonly grant: ObservedGrant | undefined } {
     const steps = this.#shown.get(lock)?.steps ?? [];
     this.#shown.delete(lock);
     let writes = 0;

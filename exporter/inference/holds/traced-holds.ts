@@ -95,7 +95,7 @@ export class TracedHolds {
     // A late command counts only if it has the hold's token, because our lock client always sends the token. Other
     // events count if the end is already recorded, or if the key was removed and no client reports on this resource.
     const isRemoved = event.endedBy === 'removed' && reported === 'nothing' && !hasClient;
-    const counts = 'proof' in event ? event.proof === 'token' : isRemoved || this.#isWatched(event);
+    const counts = 'proof' in event ? event.proof === 'token' : isRemoved || this.#isEndRecorded(event);
     if (counts) this.#count({ ...marked.asReported(event), end: marked.asReported(event.end) });
   }
 
@@ -108,14 +108,14 @@ export class TracedHolds {
       else reach.tokenless(event.resource);
     }
     const mayBeRelease = event.hasMinimumHold && event.endedBy === 'expired' && !('proof' in event);
-    if (!mayBeRelease || this.#isWatched(event)) this.ends.apply(event);
+    if (!mayBeRelease || this.#isEndRecorded(event)) this.ends.apply(event);
   }
 
   /**
    * Whether this hold is already recorded as ended without a release. A lock with `holdAtLeastMs` may be left to expire
    * after its release, and only change notifications, not MONITOR, can distinguish that from a real expiry.
    */
-  #isWatched({ key, owner }: UnreleasedEvent): boolean {
+  #isEndRecorded({ key, owner }: UnreleasedEvent): boolean {
     const { state, events } = this.#context;
     return events.unreleased.has(state.lockOf(key), owner);
   }

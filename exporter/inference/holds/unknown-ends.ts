@@ -58,7 +58,7 @@ export class UnknownEnds {
   ): void {
     const dueMs = nowMs + TRACE_LAG_MS;
     const end = { resource, key, owner, serverUs, tracedSinceUs, dueMs, release: early?.release };
-    if (this.#settle(end)) return;
+    if (this.#resolveFromTrace(end)) return;
     const mayBeShown = tracedSinceUs !== undefined || early !== undefined;
     if (mayBeShown && this.#waiting.length < MAX_WAITING) this.#waiting.push(end);
     else this.#context.count(resource);
@@ -75,7 +75,7 @@ export class UnknownEnds {
   /** Counts the waiting holds whose outcome MONITOR has not shown within `TRACE_LAG_MS`. Call it every second. */
   tick(nowMs: number): void {
     const { now, before, untilMs } = this.#ended;
-    const waiting = this.#waiting.filter((end) => !this.#settle(end));
+    const waiting = this.#waiting.filter((end) => !this.#resolveFromTrace(end));
     this.#waiting = waiting.filter(({ dueMs }) => dueMs > nowMs);
     for (const end of waiting) {
       const { resource, key, tracedSinceUs, dueMs } = end;
@@ -97,7 +97,7 @@ export class UnknownEnds {
    * Whether MONITOR has shown the end of this hold since its key was last read. Calls `onReleased` if a possible
    * eviction turns out to be a release.
    */
-  #settle({ key, owner, serverUs, release, tracedSinceUs }: Waiting): boolean {
+  #resolveFromTrace({ key, owner, serverUs, release, tracedSinceUs }: Waiting): boolean {
     const shown = this.#endsOf(key).find((end) =>
       owner === undefined
         ? end.isRelease && end.serverUs >= (release?.notBeforeUs ?? Infinity)

@@ -25,7 +25,7 @@ interface OverloadOptions {
 }
 
 /** One kind of work that is currently suspended. */
-interface Cut {
+interface Suspension {
   readonly sinceMs: number;
   /** Lock changes per second at the time when the work was suspended. */
   readonly rate: number;
@@ -42,7 +42,12 @@ const OVERLOADED = { busyShare: 0.85, lagMs: 750, catchingUpMs: 3000, gainMs: 25
  * Number of consecutive checks that must find an overload before each kind of work is suspended. A single pause of the
  * process, however long, counts as one check.
  */
-const PATIENCE: Readonly<Record<GivenUp, number>> = { search: 2, stream: 1, counts: 3, following: 16 };
+const CHECKS_TO_SUSPEND: Readonly<Record<GivenUp, number>> = {
+  search: 2,
+  stream: 1,
+  counts: 3,
+  following: 16,
+};
 /**
  * At this lag, `counts` (counting the holds of the busiest resources) is suspended after a single check, because short
  * leases would soon expire before their keys are read.
@@ -68,7 +73,7 @@ const RATE_CHECKS = 4;
  */
 export class Overload {
   readonly #options: OverloadOptions;
-  readonly #cuts: Cut[] = [];
+  readonly #suspensions: Suspension[] = [];
   #last: Omit<Load, 'lagMs'> & { readonly atMs: number; readonly busyMs: number };
   #rate = 0;
   /**
@@ -78,7 +83,7 @@ export class Overload {
   #overloadedChecks = 0;
   #firstLagMs = 0;
   /** When the exporter last had no spare CPU, or last suspended or resumed work. */
-  #tightMs: number;
+  #calmSinceMs: number;
   #retryMs = RETRY_MS.first;
   /** When work was last resumed as a retry, although the change rate had not fallen. */
   #retriedMs = Number.NEGATIVE_INFINITY;
@@ -86,12 +91,12 @@ export class Overload {
 
   constructor(options: OverloadOptions) {
     this.#options = options;
-    this.#tightMs = options.clock.monoMs();
-    this.#last = { atMs: this.#tightMs, busyMs: options.busyMs(), changes: 0, backlogBytes: 0 };
+    this.#calmSinceMs = options.clock.monoMs();
+    this.#last = { atMs: this.#calmSinceMs, busyMs: options.busyMs(), changes: 0, backlogBytes: 0 };
   }
 
   givesUp(work: GivenUp): boolean {
-    return ORDER.indexOf(work) < this.#cuts.length;
+    return ORDER.indexOf(work) < this.#suspensions.length;
   }
 
   /** Starts the checks. Safe to repeat. */
@@ -116,11 +121,11 @@ export class Overload {
     const isGaining = lagMs < this.#firstLagMs - OVERLOADED.gainMs;
     this.#overloadedChecks = isOverloaded ? (isGaining ? 0 : this.#overloadedChecks) + 1 : 0;
     if (this.#overloadedChecks === 1) this.#firstLagMs = lagMs;
-    if (!isCalm) this.#tightMs = nowMs;
-    const [next, last] = [ORDER[this.#cuts.length], this.#cuts.at(-1)];
+    if (!isCalm) this.#calmSinceMs = nowMs;
+    const [next, last] = [ORDER[this.#suspensions.length], this.#suspensions.at(-1)];
     const isUrgent = next === 'counts' && lagMs >= URGENT_LAG_MS;
-    if (next && this.#overloadedChecks >= (isUrgent ? 1 : PATIENCE[next])) this.#giveUp(nowMs);
-    else if (last && nowMs - this.#tightMs >= CALM.ms) this.#takeBack(last, nowMs);
+    if (next && this.#overloadedChecks >= (isUrgent ? 1 : CHECKS_TO_SUSPEND[next])) this.#suspend(nowMs);
+    else if (last && nowMs - this.#calmSinceMs >= CALM.ms) this.#resumeIfDue(last, nowMs);
   }
 
   #measure(atMs: number): {
@@ -150,26 +155,26 @@ export class Overload {
     };
   }
 
-  #giveUp(nowMs: number): void {
+  #suspend(nowMs: number): void {
     const sinceRetryMs = nowMs - this.#retriedMs;
     if (sinceRetryMs < RETRY_MS.first) this.#retryMs = Math.min(RETRY_MS.longest, 2 * this.#retryMs);
-    else if (this.#cuts.length === 0) this.#retryMs = RETRY_MS.first;
+    else if (this.#suspensions.length === 0) this.#retryMs = RETRY_MS.first;
     this.#retriedMs = Number.NEGATIVE_INFINITY;
-    this.#cuts.push({ sinceMs: nowMs, rate: this.#rate });
+    this.#suspensions.push({ sinceMs: nowMs, rate: this.#rate });
     this.#changed(nowMs);
   }
 
-  #takeBack({ sinceMs, rate }: Cut, nowMs: number): void {
+  #resumeIfDue({ sinceMs, rate }: Suspension, nowMs: number): void {
     const hasFallen = this.#rate < CALM.rateShare * rate;
     if (!hasFallen && nowMs - sinceMs < this.#retryMs) return;
     if (!hasFallen) this.#retriedMs = nowMs;
-    this.#cuts.pop();
+    this.#suspensions.pop();
     this.#changed(nowMs);
   }
 
   #changed(nowMs: number): void {
     this.#overloadedChecks = 0;
-    this.#tightMs = nowMs;
+    this.#calmSinceMs = nowMs;
     this.#options.onChange();
   }
 }

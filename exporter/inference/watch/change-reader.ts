@@ -25,7 +25,7 @@ import {
 import { addChange, type Change, joinChanges } from './change.js';
 import { judgeFlush } from './flush.js';
 import { PingPace } from './ping-pace.js';
-import { PostponedChanges, type ReadPolicy, type Rest } from './postponed.js';
+import { type DueRead, PostponedChanges, type ReadPolicy } from './postponed.js';
 import { ServerClock } from './server-clock.js';
 import { ShortHolds } from './short-holds.js';
 
@@ -110,7 +110,7 @@ const CONFIRMATION_MS = 1500;
  * Interval for rereading a lock that the periodic SCAN has not found yet. A flush causes no keyspace notification, so
  * the key may be gone unnoticed.
  */
-const UNSWEPT_MS = 60_000;
+const UNSCANNED_REREAD_MS = 60_000;
 /**
  * For a lock found by the periodic SCAN, a read at its expiry is scheduled only if it expires within this time. Locks
  * that expire later are left to later scans.
@@ -120,7 +120,7 @@ const HORIZON_MS = 120_000;
  * A lock found by the periodic SCAN is first reread this long before its expiry, because the scan's result may be older
  * than a message that was already handled.
  */
-const AHEAD_MS = 2000;
+const BEFORE_EXPIRY_MS = 2000;
 
 /** A change whose reading showed an end that no message has confirmed yet. */
 type UnconfirmedEnd = Change & { readonly readMs: number };
@@ -149,7 +149,7 @@ export class ChangeReader {
   readonly #postponed: PostponedChanges | undefined;
   readonly #inFlight = new Set<Batch>();
   /** Names of all keys in `#inFlight`. */
-  readonly #asked = new Set<string>();
+  readonly #keysInFlight = new Set<string>();
   readonly #unconfirmed = new Map<string, UnconfirmedEnd>();
   /**
    * Number of flushes whose effect on the locks is not yet known. Meanwhile the results of reads are not applied,
@@ -165,8 +165,8 @@ export class ChangeReader {
   readonly #pings: PingPace;
   #lateMs = Number.NEGATIVE_INFINITY;
   #hasReplicas = false;
-  #hasHeard = false;
-  #hasMissed = false;
+  #hasReceivedMessage = false;
+  #hasMissedMessage = false;
   #isReading = false;
   #isClosed = false;
   #batchTimer: Timer | undefined;
@@ -217,7 +217,7 @@ export class ChangeReader {
 
   /** Whether keyspace notifications seem to be off: a hold has ended, yet this reader has never received a message. */
   get isDeaf(): boolean {
-    return this.#hasMissed && !this.#hasHeard;
+    return this.#hasMissedMessage && !this.#hasReceivedMessage;
   }
 
   isUnread(name: string): boolean {
@@ -235,10 +235,10 @@ export class ChangeReader {
     change.lastMs = nowMs;
     change.writes = Number(message !== 'ttl');
     change.hasEnd = message === 'end';
-    this.#hasHeard = true;
+    this.#hasReceivedMessage = true;
     if (resource === undefined || !this.#postpone(name, resource, change)) {
-      this.#takeOver(this.#postponed?.take(name, nowMs));
-      if (this.#unconfirmed.size > 0) this.#settleUnconfirmed(name);
+      this.#enqueueDue(this.#postponed?.take(name, nowMs));
+      if (this.#unconfirmed.size > 0) this.#dropIfEndedSilently(name);
       this.#enqueue(name, change);
     }
     this.#pings.wakeIfNeeded();
@@ -246,15 +246,15 @@ export class ChangeReader {
 
   /** Queues all postponed reads now, for example because MONITOR has stopped and will not explain those changes. */
   readPostponed(): void {
-    for (const rest of this.#postponed?.takeDue(this.#options.clock.monoMs(), Infinity) ?? [])
-      this.#takeOver(rest);
+    for (const due of this.#postponed?.takeDue(this.#options.clock.monoMs(), Infinity) ?? [])
+      this.#enqueueDue(due);
   }
 
   /** Handles a notification that Redis has evicted this key. */
   evicted(name: string): void {
     const { view, clock } = this.#options;
     const nowMs = clock.monoMs();
-    this.#takeOver(this.#postponed?.take(name, nowMs));
+    this.#enqueueDue(this.#postponed?.take(name, nowMs));
     const key = view.get(name);
     const isPending = this.#pending().get(name)?.lastMs !== undefined;
     if (key && !isPending && this.#isCurrent(key) && isRunning(key, nowMs))
@@ -279,7 +279,7 @@ export class ChangeReader {
   adopt(key: KnownKey): void {
     const expiresMs = hasCompanionExpiry(key) ? null : expiryMonoMs(key);
     if (expiresMs === null || expiresMs - this.heardMs > HORIZON_MS || this.#expiries.has(key.name)) return;
-    this.#expiries.set(key.name, expiresMs - AHEAD_MS);
+    this.#expiries.set(key.name, expiresMs - BEFORE_EXPIRY_MS);
     this.#pings.wakeIfNeeded();
   }
 
@@ -386,7 +386,7 @@ export class ChangeReader {
   #readPostponedIfDue(nowMs: number): void {
     if (!this.hasPostponed) return;
     void this.#readOffset().catch(this.#options.onInternalError);
-    for (const rest of this.#postponed?.takeDue(nowMs) ?? []) this.#takeOver(rest);
+    for (const due of this.#postponed?.takeDue(nowMs) ?? []) this.#enqueueDue(due);
   }
 
   async #readOffset(): Promise<void> {
@@ -404,7 +404,7 @@ export class ChangeReader {
     const { view, disturbances } = this.#options;
     if (this.#postponed === undefined || this.part.isEvicting || this.#flushes > 0) return false;
     if (message.firstMs < (disturbances?.failover ?? -Infinity) + AFTER_FAILOVER_MS) return false;
-    if (view.get(name) || this.#unread.has(name) || this.#asked.has(name)) return false;
+    if (view.get(name) || this.#unread.has(name) || this.#keysInFlight.has(name)) return false;
     return this.#postponed.add(name, resource, message);
   }
 
@@ -412,8 +412,8 @@ export class ChangeReader {
    * Queues the read of a key whose postponement is over. The key is read even if MONITOR has shown its grant, because
    * MONITOR shows no replies, so the grant's success is only inferred.
    */
-  #takeOver(rest: Rest | undefined): void {
-    if (rest) this.#enqueue(rest.name, rest.change);
+  #enqueueDue(due: DueRead | undefined): void {
+    if (due) this.#enqueue(due.name, due.change);
   }
 
   /**
@@ -478,7 +478,7 @@ export class ChangeReader {
     const { node, clock, onRead, onBroken, checkEvictions, readOffset } = this.#options;
     const sentMs = clock.monoMs();
     this.#inFlight.add(changes);
-    for (const [name] of changes) this.#asked.add(name);
+    for (const [name] of changes) this.#keysInFlight.add(name);
     const query = node.query(changes.map(([name]) => bytesOf(name))).catch(ignoreFailure);
     const offset = readOffset?.();
     const answer = await query;
@@ -489,7 +489,7 @@ export class ChangeReader {
     if (this.#isClosed) return;
     if (reply === undefined) return onBroken();
     this.#inFlight.delete(changes);
-    for (const [name] of changes) this.#asked.delete(name);
+    for (const [name] of changes) this.#keysInFlight.delete(name);
     this.#hasReplicas = offset !== undefined;
     onRead(reply.costUs);
     this.#serverClock.learn(reply.serverUs, sentMs, answeredMs);
@@ -551,16 +551,16 @@ export class ChangeReader {
       // No message came in time, so the outcome is unknown. The exception is a followed hold under CLIENT TRACKING,
       // where the read is trusted, because a replica reports an expiry only once its master has deleted the key.
       if (isNotified || known.hold === undefined) view.vanish(name);
-      this.#hasMissed ||= isNotified;
+      this.#hasMissedMessage ||= isNotified;
     }
     const time = this.#timeOf(change, reply, isOutdated ? known.lastSeen.serverUs : undefined);
     if (known === undefined && reading.state === 'gone') this.shortHolds.gone(name, time);
     const isTakenAgain = known && change.hasEnd && reading.state === 'there' && hasEnded(known, reading);
     // The lock has a new holder. If reads may be postponed, end the old hold and postpone the new one. Otherwise a key
     // that is never found free would stay known, and be read at each change.
-    const isLeft = isTakenAgain && (readPolicy?.waitMs(known.resource) ?? 0) > 0;
-    if (isLeft) view.follow(this.part, name, { state: 'gone' }, time);
-    if (isLeft && this.#postpone(name, known.resource, { ...change, writes: 1 })) return;
+    const mayPostpone = isTakenAgain && (readPolicy?.waitMs(known.resource) ?? 0) > 0;
+    if (mayPostpone) view.follow(this.part, name, { state: 'gone' }, time);
+    if (mayPostpone && this.#postpone(name, known.resource, { ...change, writes: 1 })) return;
     const key = view.follow(this.part, name, reading, time);
     if (key) this.#readAtExpiry(key, change.postponed ? (change.lastMs ?? time.monoMs) : clock.monoMs());
   }
@@ -570,7 +570,7 @@ export class ChangeReader {
    * read has already returned, the message must be about a later hold. The earlier hold then ended without a message,
    * and is removed with an unknown outcome.
    */
-  #settleUnconfirmed(name: string): void {
+  #dropIfEndedSilently(name: string): void {
     const { view } = this.#options;
     const { readMs = Number.POSITIVE_INFINITY } = this.#unconfirmed.get(name) ?? {};
     const key = view.get(name);
@@ -594,7 +594,7 @@ export class ChangeReader {
           return reply && (await ping()) && !this.#isClosed ? reply : undefined;
         },
         pending: () => this.#pending(),
-        isFollowed: (key) => this.#isCurrent(key) && (this.#hasHeard || !isNotified),
+        isFollowed: (key) => this.#isCurrent(key) && (this.#hasReceivedMessage || !isNotified),
       });
       if (this.#isClosed) return;
       if (!isJudged) return onBroken();
@@ -659,10 +659,10 @@ export class ChangeReader {
    * @param readMs monotonic time at which the key's TTL was `key.leftMs`
    */
   #readAtExpiry(key: KnownKey, readMs: number): void {
-    const unsweptMs = key.part === this.part ? UNSWEPT_MS : Number.POSITIVE_INFINITY;
+    const rereadMs = key.part === this.part ? UNSCANNED_REREAD_MS : Number.POSITIVE_INFINITY;
     // An expiry that is stored in a companion key does not remove the lock key, so there is nothing to read.
     const leftMs = hasCompanionExpiry(key) ? null : key.leftMs;
-    const waitMs = Math.min(leftMs ?? Number.POSITIVE_INFINITY, unsweptMs);
+    const waitMs = Math.min(leftMs ?? Number.POSITIVE_INFINITY, rereadMs);
     if (Number.isFinite(waitMs)) this.#expiries.set(key.name, readMs + waitMs);
   }
 }

@@ -117,7 +117,7 @@ export class ChangeStream {
     this.#requests.add(request);
     this.#membersChanged();
     try {
-      return await this.#inTurn(() => this.#join(request));
+      return await this.#runSerially(() => this.#join(request));
     } finally {
       this.#requests.delete(request);
       this.#membersChanged();
@@ -130,7 +130,7 @@ export class ChangeStream {
    */
   widen(follower: Follower, prefixes: readonly string[]): Promise<boolean> {
     const { node, areNotificationsOn, onRefused } = follower;
-    return this.#inTurn(async () => {
+    return this.#runSerially(async () => {
       const method = await this.#cover({ node, prefixes, areNotificationsOn, onRefused }, follower).catch(
         rethrowBug,
       );
@@ -198,7 +198,7 @@ export class ChangeStream {
     }
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  #runSerially<T>(change: () => Promise<T>): Promise<T> {
     const outcome = this.#joins.then(change);
     this.#joins = outcome.catch(() => {});
     return outcome;
@@ -295,7 +295,7 @@ export class ChangeStream {
     { node, reader }: Follower,
     { nowMs, isDue }: { readonly nowMs: number; readonly isDue: boolean },
   ): Promise<void> {
-    if (this.isMixed) return this.#noteMixed(nowMs);
+    if (this.isMixed) return this.#reportOtherDatabase(nowMs);
     const needsDatabases = method !== 'notifications' && (isDue || reader.shortHolds.isWaiting);
     if (needsDatabases && (await this.#check.hasOtherDatabase(host, node.db, { isDue })))
       reader.shortHolds.otherDatabaseUsed(nowMs);
@@ -305,7 +305,7 @@ export class ChangeStream {
    * Notifies all followers that another database is in use. A monitored database counts as in use even while it is
    * empty, because one with only short locks is empty most of the time.
    */
-  #noteMixed(nowMs: number): void {
+  #reportOtherDatabase(nowMs: number): void {
     for (const { reader } of this.#followers) reader.shortHolds.otherDatabaseUsed(nowMs);
   }
 
@@ -370,7 +370,7 @@ export class ChangeStream {
   #membersChanged(): void {
     this.#databases = new Set([...this.#followers, ...this.#requests].map(({ node }) => node.db)).size;
     if (this.#databases === 0) this.#end('starting');
-    else if (this.isMixed) this.#noteMixed(this.#options.clock.monoMs());
+    else if (this.isMixed) this.#reportOtherDatabase(this.#options.clock.monoMs());
   }
 
   #end(why: 'starting' | 'too_many_changes'): void {

@@ -36,8 +36,8 @@ export class Evictions {
   #count: number | undefined;
   #evictedMs = Number.NEGATIVE_INFINITY;
   #flagsDueMs = Number.NEGATIVE_INFINITY;
-  #arePossible = false;
-  #areNamed = false;
+  #canEvict = false;
+  #hasEvictionEvents = false;
   /**
    * Set once Redis has refused CONFIG GET or the subscription. Neither is retried, because each refusal adds an entry
    * to ACL LOG.
@@ -59,14 +59,14 @@ export class Evictions {
     // If keys were evicted although the last review found no eviction policy, the policy has changed since. Evicted
     // locks may then have been counted as released.
     const { evicted, evictionPolicy } = data;
-    if (!this.#arePossible && evicted !== undefined && evicted > (this.#count ?? evicted))
+    if (!this.#canEvict && evicted !== undefined && evicted > (this.#count ?? evicted))
       for (const follower of this.#followers) follower.missedEnds();
-    this.#arePossible = evictionPolicy !== undefined;
-    if (evicted !== undefined || this.#arePossible) this.#counted(evicted);
+    this.#canEvict = evictionPolicy !== undefined;
+    if (evicted !== undefined || this.#canEvict) this.#counted(evicted);
     const nowMs = this.#clock.monoMs();
-    if (!this.#areNamed && !this.#isRecent() && nowMs < this.#flagsDueMs) return;
-    if (this.#arePossible) this.#flagsDueMs = nowMs + FLAGS_MS;
-    this.#areNamed = this.#arePossible && (await this.#subscribe(subscription));
+    if (!this.#hasEvictionEvents && !this.#isRecent() && nowMs < this.#flagsDueMs) return;
+    if (this.#canEvict) this.#flagsDueMs = nowMs + FLAGS_MS;
+    this.#hasEvictionEvents = this.#canEvict && (await this.#subscribe(subscription));
   }
 
   /**
@@ -74,7 +74,7 @@ export class Evictions {
    * released. Returns undefined if no check is needed. Never rejects.
    */
   check(node: SampledNode): Promise<void> | undefined {
-    if (!this.#arePossible || this.#areNamed || this.#isRecent()) return undefined;
+    if (!this.#canEvict || this.#hasEvictionEvents || this.#isRecent()) return undefined;
     return node.info.readSections('stats').then(({ info }) => this.#counted(info?.number('evicted_keys')));
   }
 
@@ -84,7 +84,7 @@ export class Evictions {
    */
   #counted(count: number | undefined): void {
     const hasRisen = count === undefined || count > (this.#count ?? count);
-    if (hasRisen && !this.#areNamed) this.#evictedMs = this.#clock.monoMs();
+    if (hasRisen && !this.#hasEvictionEvents) this.#evictedMs = this.#clock.monoMs();
     this.#count = count ?? this.#count;
     for (const { reader } of this.#followers) reader.part.isEvicting = this.#isRecent();
   }

@@ -31,7 +31,7 @@ export interface ShownKey {
 }
 
 /** A key whose postponement is over, and which must still be read. */
-export interface Rest {
+export interface DueRead {
   readonly name: string;
   /** The lock, if MONITOR has shown its grant and no release yet. */
   readonly key: KnownKey | undefined;
@@ -117,7 +117,7 @@ export class PostponedChanges {
   }
 
   /** Ends the postponement of one key. Undefined if the key was not postponed, or no longer needs to be read. */
-  take(name: string, nowMs: number): Rest | undefined {
+  take(name: string, nowMs: number): DueRead | undefined {
     const waiting = this.#waiting.get(name);
     if (waiting === undefined) return undefined;
     this.#waiting.delete(name);
@@ -139,10 +139,10 @@ export class PostponedChanges {
   }
 
   /** Ends the postponements that are due by `untilMs`, and yields the keys that must still be read. */
-  *takeDue(nowMs: number, untilMs = nowMs): Iterable<Rest> {
+  *takeDue(nowMs: number, untilMs = nowMs): Iterable<DueRead> {
     for (const [name, { dueMs }] of this.#waiting) {
-      const rest = dueMs <= untilMs ? this.take(name, nowMs) : undefined;
-      if (rest) yield rest;
+      const due = dueMs <= untilMs ? this.take(name, nowMs) : undefined;
+      if (due) yield due;
     }
   }
 
