@@ -18,7 +18,7 @@ const SLOW_UNITS = [
   'test/unit/client/**/{invariants,mutants,overflow}.test.ts',
   'test/unit/exporter/cli/audit/{excerpts,saved-files}.test.ts',
   'test/unit/exporter/inference/discovery/discovered-locks.test.ts',
-  'test/unit/exporter/inference/{blocked-work,contention,enough-evidence,one-follower,overload/giving-up}.test.ts',
+  'test/unit/exporter/inference/{blocked-work,contention,enough-evidence,one-follower,overload/giving-up,likely-losses,discovery/tenant-names}.test.ts',
   'test/unit/exporter/findings/state-file.test.ts',
   'test/unit/exporter/web/counts.test.ts',
   'test/unit/exporter/sources/client/{read-pair,schema-reader}.test.ts',

@@ -103,7 +103,7 @@ export class AcquireUnknownError extends AcquireError {
     const detail =
       failure.reason === 'script'
         ? `The lock script failed in Redis: ${scriptCauseOf(failure.cause) ?? 'it ended with an error'}`
-        : `The answer to the acquire was lost: ${wordOf(failure)}`;
+        : `The reply to the acquire was lost: ${wordOf(failure)}`;
     super('acquire_unknown', detail, label, failure);
   }
 }
@@ -247,7 +247,7 @@ const OWN_LOCK = {
 const TIMEOUT_DETAILS: Readonly<Record<TimeoutReason, string>> = {
   wait_limit: 'The lock did not become free within waitMs',
   deadline: 'The lock came too late for the deadline',
-  slow_reply: 'The answer took longer than the lease, so the lease had ended when it arrived',
+  slow_reply: 'The reply took longer than the lease, so the lease had ended when it arrived',
 };
 
 const ABORT_DETAILS: Readonly<Record<AbortReason, string>> = {

@@ -13,11 +13,11 @@ export const ERRORS = {
     meaning:
       'The lease ended, or another owner got the key, while the work was running. Writes since then are not protected.',
     remedy:
-      'Roll back, or refuse late writes by the fence. After withLock, error.result has the result of the work.',
+      'Roll back, or refuse late writes by the fencing token. After withLock, error.result has the result of the work.',
   },
   acquire_contended: {
     meaning: 'Another owner holds the lock.',
-    remedy: 'Treat it as a normal answer, or set waitMs to wait for the lock.',
+    remedy: 'Treat it as a normal result, or set waitMs to wait for the lock.',
   },
   acquire_timeout: {
     meaning:
@@ -29,7 +29,7 @@ export const ERRORS = {
     remedy: 'Nothing to fix where the abort was meant; for load shedding, shorten the work or raise leaseMs.',
   },
   acquire_failed: {
-    meaning: 'Redis answered with an error, or could not be reached.',
+    meaning: 'Redis replied with an error, or could not be reached.',
     remedy:
       'The lock was not granted. See error.reason, and error.cause for the message of Redis or the connection.',
   },
@@ -43,7 +43,7 @@ export const ERRORS = {
     remedy: 'Make a new client, or close it after the last lock.',
   },
   bad_reply: {
-    meaning: 'A lock script answered something that this version does not know.',
+    meaning: 'A lock script returned something that this version does not know.',
     remedy: 'Check that no proxy rewrites replies and that client and lua are of one version.',
   },
   invalid_resource_rule: {

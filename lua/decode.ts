@@ -116,7 +116,7 @@ function wholeOrNone(text: Field): number | null {
 
 /** The error for a reply that cannot be decoded. Its message does not quote the reply. */
 export function badReply(): RedisLockError {
-  return new RedisLockError('bad_reply', 'A script answered something unknown');
+  return new RedisLockError('bad_reply', 'A script returned something unknown');
 }
 
 /** The error for a reply without a known status word: `invalid_option` for `bad_argument`, otherwise `bad_reply`. */

@@ -209,7 +209,7 @@ function hangingLocks(noLeader: string, bridge: number, job: string): [Recording
   return [
     atExporter,
     {
-      comment: 'Hanging locks. Those of sidecars add up, and the exporter beside Redis sees them again.',
+      comment: 'Hanging locks. Those of sidecars add up, and the central exporter sees them again.',
       record: 'resource:redis_lock_hanging_keys:sum',
       expr: keysOnce(atExporter.record, RESOURCE, `last_over_time(${PARTIAL}[${duration(bridge)}])`),
     },

@@ -85,7 +85,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: eventPageKeep,
       scope: 'store',
       ...pagesFor('split_brain', `count without (resource, kind) (${recent('split_brain')}) > 0`),
-      summary: 'Two Redis masters grant the same lock: an old master still answers clients',
+      summary: 'Two Redis masters grant the same lock: an old master still serves clients',
       says: `two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts.`,
       next: 'Cut the old master off first, then check what the holders wrote.',
     },
@@ -147,8 +147,8 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       keep: eventPageKeep,
       subject: 'fencing',
       ...pagesFor('fence_regression'),
-      summary: 'Fencing numbers of a Redis lock went backwards',
-      says: `a grant got a fence that is not above an earlier one.`,
+      summary: 'Fencing tokens of a Redis lock went backwards',
+      says: `a grant got a fencing token that is not above an earlier one.`,
       next: 'Check for refused or stale writes.',
     },
     {
@@ -215,11 +215,11 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       subject: 'fencing',
       ...happened(
         'resource:redis_lock_fence_rejections:increase15m',
-        'Writes that were refused for an old fence',
+        'Writes that were refused for an old fencing token',
         'fence_rejections_total',
       ),
       summary: 'The storage refused a stale write: the last line of defence was needed',
-      says: `a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.`,
+      says: `a write was refused because a later fencing token had been seen. The data is safe; the lock in front of it is not.`,
       next: 'Find out why the holder was late.',
     },
   ];

@@ -73,7 +73,7 @@ function exporterRefused({ durations }: Thresholds): AlertSpec {
     pending: durations.exporterRefusedFor,
     summary: 'Redis refuses the password or the commands of an exporter',
     says: `Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe.`,
-    next: 'Check its password and rights.',
+    next: 'Check its password and ACL permissions.',
   };
 }
 

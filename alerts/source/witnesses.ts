@@ -31,7 +31,7 @@ export function eventExporterRules({ durations: { eventWindow } }: Thresholds): 
     },
     {
       comment:
-        'For the command in a page: the sidecars that saw an event, and above them the exporter beside Redis, by its Deployment.',
+        'For the command in a page: the sidecars that saw an event, and above them the central exporter, by its Deployment.',
       record: EXPORTERS_TO_QUERY,
       expr: [
         `max by (${RESOURCE_AT}, pod, pod_namespace, kind) (\n  ${indent(sidecars)}\n)`,

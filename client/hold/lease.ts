@@ -138,7 +138,7 @@ export class Lease implements AsyncDisposable {
     if (this.fence === null) throw invalidOption('reportFence needs a lock acquired with fence: true');
     if (!Number.isSafeInteger(seen) || seen < 0) throw invalidOption('seen must be a whole number from 0');
     if (outcome !== 'accepted' && outcome !== 'rejected')
-      throw invalidOption('A fence is accepted or rejected');
+      throw invalidOption('A fencing token is accepted or rejected');
     this.#context.events.emit(this.#hold.identity, { kind: 'fence', outcome, seen });
   }
 

@@ -193,7 +193,7 @@ export class NoteWriter {
   }
 
   #warn({ reason, redisCode }: RedisFailure): void {
-    const message = `Redis refused the note of a lost lock (${redisCode ?? reason}), so a loss may not page if this process or its sidecar ends. Locks are not affected. A note needs the rights +xadd +xrevrange ~${NOTES_KEY} and a server that takes writes; lossNotes: false turns notes off.`;
+    const message = `Redis refused the note of a lost lock (${redisCode ?? reason}), so a loss may not page if this process or its sidecar ends. Locks are not affected. A note needs the ACL permissions +xadd +xrevrange ~${NOTES_KEY} and a server that takes writes; lossNotes: false turns notes off.`;
     this.#warnings.give('loss_note_refused', { code: 'loss_note_refused', message });
   }
 }

@@ -34,7 +34,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
       : undefined,
   no_auto_resend: ({ autoResendUnfulfilledCommands }) =>
     autoResendUnfulfilledCommands === false
-      ? 'The connection has autoResendUnfulfilledCommands off: ioredis then never settles a command whose answer was lost with the connection, so that every lost answer costs the whole command time-out. Leave it on; the owner token makes a resend harmless.'
+      ? 'The connection has autoResendUnfulfilledCommands off: ioredis then never settles a command whose reply was lost with the connection, so that every lost reply costs the whole command time-out. Leave it on; the owner token makes a resend harmless.'
       : undefined,
   no_reconnect_on_readonly: ({ reconnectOnError }, { isCluster }) =>
     isCluster || reconnectsOnReadonly(reconnectOnError)

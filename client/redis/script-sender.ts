@@ -136,7 +136,7 @@ export class ScriptSender {
   #sendJoint(gathered: readonly Gathered[], together: NonNullable<LockScripts['together']>): void {
     const calls = gathered.map(({ call }) => call);
     attempt(() => together(this.#redis, calls)).then(
-      (replies) => this.#answer(gathered, (at) => replies[at] ?? new Error('no answer')),
+      (replies) => this.#answer(gathered, (at) => replies[at] ?? new Error('no reply')),
       (error: unknown) => {
         if (isAboutOneKey(error)) this.#refused(gathered, error);
         else this.#answer(gathered, () => asError(error));

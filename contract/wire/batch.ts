@@ -37,7 +37,7 @@ export const holdSchema = z.object({
   keyBase64: field.keyBase64
     .optional()
     .describe(
-      'The key’s bytes, so that the exporter can sample this key without a sweep. Never logged; shown and saved only with --reveal-keys',
+      'The key’s bytes, so that the exporter can sample this key without a scan. Never logged; shown and saved only with --reveal-keys',
     ),
   isResourceGuessed: z
     .boolean()
@@ -102,7 +102,7 @@ const envelope = {
     .max(MAX_COMMAND_TIMEOUT_MS)
     .optional()
     .describe(
-      `Longest time that the producer waits for an answer of Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out. For this time it may report a hold whose release Redis has carried out`,
+      `Longest time that the producer waits for a reply from Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out. For this time it may report a hold whose release Redis has carried out`,
     ),
   dropped: z
     .record(z.string().regex(/^[a-z_]{1,32}$/), z.int().min(0).max(MAX_DROPPED))
@@ -134,7 +134,7 @@ export const batchSchema = z.object({
     .array(z.union([eventSchema, pairSchema]))
     .max(MAX_BATCH_EVENTS)
     .describe(
-      'What happened, in order; may be empty (a heartbeat). An entry is an event, or a pair: two events as one list of values, for exporters whose answer has pairs',
+      'What happened, in order; may be empty (a heartbeat). An entry is an event, or a pair: two events as one list of values, for exporters whose response has pairs',
     ),
 });
 export type Batch = z.infer<typeof batchSchema>;

@@ -17,14 +17,14 @@ export const EVENT_DOCS: Record<EventKind, EventDoc> = {
   renew: {
     tells: 'One attempt to extend a lease.',
     emitted:
-      'For each attempt, whatever its outcome; also for one that could not be sent (error) or had no answer (unknown) until the lease ended.',
+      'For each attempt, whatever its outcome; also for one that could not be sent (error) or had no reply (unknown) until the lease ended.',
     notEmitted:
       'After a loss, a release or maxHoldMs, since no renewal is sent then; and for a reply that comes after the hold ended.',
   },
   check: {
     tells: 'One pre-commit check asked of Redis.',
-    emitted: 'For each check, when it is answered.',
-    notEmitted: 'For isValid(), which is a local check; and for an answer that comes after the work settled.',
+    emitted: 'For each check, when its reply arrives.',
+    notEmitted: 'For isValid(), which is a local check; and for a reply that comes after the work settled.',
   },
   lost: {
     tells: 'The lease ended, or another owner got the key, while the work was running.',

@@ -67,11 +67,11 @@ const common = {
   form: field.form,
   serverUs: field.redisUs
     .optional()
-    .describe('Redis’s clock when it answered, where an answer came. Comparable only within one serverId'),
+    .describe('Redis’s clock when it replied, where a reply came. Comparable only within one serverId'),
   serverId: field.serverId
     .optional()
     .describe(
-      'The server that serverUs and the fences belong to, where it differs from the envelope’s (Cluster, failover)',
+      'The server that serverUs and the fencing tokens belong to, where it differs from the envelope’s (Cluster, failover)',
     ),
 } as const;
 
@@ -86,7 +86,9 @@ const holdCommon = {
 const latestGrant = {
   latestFence: field.fence
     .optional()
-    .describe('Fence of the latest grant. Above this hold’s fence, it means another grant in the meantime'),
+    .describe(
+      'Fencing token of the latest grant. Above this hold’s fencing token, it means another grant in the meantime',
+    ),
   latestGrantUs: field.redisUs.optional().describe('Redis’s clock at the latest grant'),
 } as const;
 
@@ -131,7 +133,7 @@ const acquireEvent = z.discriminatedUnion('outcome', [
     keyBase64: field.keyBase64
       .optional()
       .describe(
-        'The key’s bytes, so that the exporter can sample this key without a sweep. Never logged; shown and saved only with --reveal-keys',
+        'The key’s bytes, so that the exporter can sample this key without a scan. Never logged; shown and saved only with --reveal-keys',
       ),
   }),
   z.object({ ...acquireCommon, outcome: outcome('contended') }),
@@ -213,7 +215,7 @@ const releaseCommon = {
   settledUs: field.redisUs
     .optional()
     .describe(
-      'Redis’s clock when the work settled, as a lower bound: it errs by no more than one round trip. Left out when no answer came, and when another server than granted the lock may have answered and has no name; a latestGrantUs alone then proves nothing',
+      'Redis’s clock when the work settled, as a lower bound: it errs by no more than one round trip. Left out when no reply came, and when another server than granted the lock may have replied and has no name; a latestGrantUs alone then proves nothing',
     ),
   loopDelayMs: durationMs.describe(
     'Worst event-loop delay during the hold, to distinguish a pause from slow work',
@@ -239,8 +241,8 @@ const fenceEvent = z.object({
   kind: z.literal('fence').describe('Kind of event'),
   outcome: z.enum(FENCE_OUTCOMES).describe('How it ended'),
   owner: field.digest.optional().describe('Digest of the owner token, where it is known'),
-  fence: field.fence.describe('The fence of the write'),
-  seen: z.int().min(0).describe('The highest fence that the store had seen'),
+  fence: field.fence.describe('The fencing token of the write'),
+  seen: z.int().min(0).describe('The highest fencing token that the store had seen'),
 });
 
 const duplicateEvent = z.object({

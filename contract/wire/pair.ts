@@ -18,7 +18,7 @@ const columns = {
   owner: field.digest.describe('Digest of the owner token'),
   fenceOffset: offsetUs
     .nullable()
-    .describe('fence minus grantUs: 0 as long as Redis’s clock runs on; null: taken without a fence'),
+    .describe('fence minus grantUs: 0 as long as Redis’s clock runs on; null: taken without a fencing token'),
   mode: z.enum(ACQUIRE_MODES).describe('try: the caller would not wait. wait: it would'),
   waitUs: thousandths.describe('waitMs in µs: from the call to the grant'),
   attempts: field.count.describe('Commands sent to get the lock'),

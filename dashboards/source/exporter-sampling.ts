@@ -64,7 +64,7 @@ export function sampling(): Section {
       timeseries({
         title: 'Sample errors',
         description:
-          'Good: no bars. Why samples, or parts of one, failed. connection, command_timeout: the way to Redis. no_permission, no_auth: the account’s rights, see the documented minimum.',
+          'Good: no bars. Why samples, or parts of one, failed. connection, command_timeout: the way to Redis. no_permission, no_auth: the account’s ACL permissions, see the documented minimum.',
         noData: NOTHING.sample,
         unit: 'locale',
         width: 12,

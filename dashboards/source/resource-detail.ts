@@ -159,7 +159,7 @@ function ends(): PanelSource {
   return timeseries({
     title: 'How keys ended in Redis',
     description:
-      'Good: released, unless the keys are meant to expire. The expiries include the lost locks, and those of holders that were killed. With sidecars, this needs the exporter beside Redis.',
+      'Good: released, unless the keys are meant to expire. The expiries include the lost locks, and those of holders that were killed. With sidecars, this needs the central exporter.',
     noData: NOTHING.keys,
     unit: 'ops',
     width: 8,
@@ -193,7 +193,7 @@ function attemptsByOutcome(): PanelSource {
   return timeseries({
     title: 'Calls by outcome',
     description:
-      'Good: mostly acquired; contended is a normal answer for callers that only try. wait_limit or deadline growing: too busy, see Capacity review. connection and other words of Redis: look at Redis.',
+      'Good: mostly acquired; contended is a normal result for callers that only try. wait_limit or deadline growing: too busy, see Capacity review. connection and other words of Redis: look at Redis.',
     noData: NOTHING.calls,
     unit: 'ops',
     width: 8,

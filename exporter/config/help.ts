@@ -31,7 +31,7 @@ or its default. If a flag is given twice, the last one applies.
 
 const EXAMPLES = `Reports lost Redis locks to Prometheus. As a sidecar of the lock client:
   redis-lock-exporter redis://127.0.0.1:6379 --sample-mode held
-For other libraries' locks, once beside Redis:
+For other libraries' locks, with one central exporter:
   redis-lock-exporter redis://127.0.0.1:6379 --trace auto
 `;
 

@@ -357,7 +357,7 @@ export const SAMPLING_OPTIONS = {
       count: 'many',
       description:
         'Keys that match it are locks too; * stands for any text. Their resource is the text before the first *, so order:* is order. ' +
-        'One that begins with * makes sweeps slower, because Redis then returns every key.',
+        'One that begins with * makes scans slower, because Redis then returns every key.',
     },
   ),
   locksOf: option('--locks-of', choice(...LIBRARIES.map(({ id }) => id)), {
@@ -377,7 +377,7 @@ export const SAMPLING_OPTIONS = {
   sampleMode: option('--sample-mode', choice('watch', 'sweep', 'held', 'off'), {
     default: 'watch',
     description:
-      'watch: sweep, and have Redis name each lock key that changes, so that every grant, renewal and expiry is seen. ' +
+      'watch: scan, and have Redis name each lock key that changes, so that every grant, renewal and expiry is seen. ' +
       'sweep: read all lock keys of Redis by SCAN, and every 5 s those that clients of this exporter hold. ' +
       'held: only the latter, for one exporter beside each application. off: never connect to Redis; only events ' +
       'are seen.',
@@ -385,8 +385,8 @@ export const SAMPLING_OPTIONS = {
   watchLimit: option('--watch-limit', count(1, 100_000), {
     count: 'optional',
     description:
-      'With --sample-mode watch: the most changes of lock keys a second, over ten seconds. Beyond it the exporter only sweeps, and tries again after 20 s. ' +
-      'Without it, watching may take a fifth of Redis’s time, and beyond that the busiest resource is only swept.',
+      'With --sample-mode watch: the most changes of lock keys a second, over ten seconds. Beyond it the exporter only scans, and tries again after 20 s. ' +
+      'Without it, watching may take a fifth of Redis’s time, and beyond that the busiest resource is only scanned.',
   }),
   watchAllKeys: option('--watch-all-keys', SWITCH, {
     default: 'false',
@@ -408,17 +408,17 @@ export const SAMPLING_OPTIONS = {
   sampleFrom: option('--sample-from', choice('master', 'replica'), {
     default: 'master',
     description:
-      'replica: sweep a replica of each master, with Sentinels and clusters. It lags behind, so a sweep may show ' +
+      'replica: scan a replica of each master, with Sentinels and clusters. It lags behind, so a scan may show ' +
       'locks that are gone. Keys that clients hold are still sampled on the master.',
   }),
   sampleSchedule: option('--sample-schedule', CRON, {
     default: '*/15 * * * * *',
-    description: 'When to sweep.',
+    description: 'When to scan.',
   }),
   sampleDuty: option('--sample-duty', percentage(0.01, 100), {
     default: '1%',
     description:
-      'The largest share of a Redis server’s time that sweeps may take; samples of held keys may take as much again, and so may samples of keys whose leases are about to end. ' +
+      'The largest share of a Redis server’s time that scans may take; samples of held keys may take as much again, and so may samples of keys whose leases are about to end. ' +
       'A tick of the schedule is skipped while it is spent.',
   }),
   sampleCommands: option('--sample-commands', choice('auto', 'plain'), {

@@ -38,10 +38,10 @@ export const CAUSES = {
     fix: 'Check the connection between the holder and Redis. Raise `leaseMs` to outlast short outages.',
   },
   server_changed: {
-    meaning: 'Another server answered than the one that had granted: failover or restart.',
-    summary: 'another Redis server answered',
-    explanation: 'another Redis server answered than the one that had granted',
-    fix: 'A failover can lose locks, so let your storage check the fence.',
+    meaning: 'Another server replied than the one that had granted: failover or restart.',
+    summary: 'another Redis server replied',
+    explanation: 'another Redis server replied than the one that had granted',
+    fix: 'A failover can lose locks, so let your storage check the fencing token.',
   },
   deleted: {
     meaning:

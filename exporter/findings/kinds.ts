@@ -64,13 +64,16 @@ export const FINDING_KINDS = {
     advice: 'Cut clients off from the old master, then check what both holders wrote.',
   },
   fence_regression: {
-    title: 'Fence went back',
+    title: 'Fencing token went back',
     severity: 'violation',
-    log: { level: 'warn', msg: 'fence regression: a grant has a fence that is not above an earlier one' },
+    log: {
+      level: 'warn',
+      msg: 'fence regression: a grant has a fencing token that is not above an earlier one',
+    },
     answer: 'unsafe',
     statement: 'a fencing number went back',
     advice:
-      'Find out whether Redis lost data in a restart or failover. Until fences are higher again, your storage may refuse new writes or accept stale ones.',
+      'Find out whether Redis lost data in a restart or failover. Until fencing tokens are higher again, your storage may refuse new writes or accept stale ones.',
   },
   lost: {
     title: 'Lock lost during the work',

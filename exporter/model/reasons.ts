@@ -60,7 +60,7 @@ export const REASONS = {
   not_read: unknown(
     380,
     'a Redis is not read',
-    'Check Redis, --redis-url and the rights. The log says more.',
+    'Check Redis, --redis-url and the ACL permissions. The log says more.',
   ),
   likely_split_brain: counted(370, 'likelySplitBrains'),
   likely_lost: counted(365, 'likelyLost'),

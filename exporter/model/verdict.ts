@@ -85,7 +85,7 @@ export const VERDICT_COUNTERS = [
     code: 'fence_regression',
     answer: 'unsafe',
     statement: 'a fencing number went back',
-    brief: 'a fence went back',
+    brief: 'a fencing token went back',
     advice: 'Look for a failover or lost data in Redis, and check the fenced writes.',
   },
   {

@@ -67,6 +67,6 @@ function connectionHint(
   if (error.includes("does not match certificate's altnames"))
     return `the certificate of Redis is for another name: give that name with --redis-server-name or in --redis-url, or ${PIN}. ${ALWAYS_VERIFIED}`;
   if (address.kind !== 'unix' && !isEncrypted && !hasWorked && error.includes('ECONNRESET'))
-    return 'the server ended the connection without an answer: if its port speaks TLS, begin --redis-url with rediss:// instead of redis://';
+    return 'the server ended the connection without a reply: if its port speaks TLS, begin --redis-url with rediss:// instead of redis://';
   return undefined;
 }

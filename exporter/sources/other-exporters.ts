@@ -13,7 +13,7 @@ export type OtherExporters = (typeof OTHER_EXPORTERS)[number];
 export const TWIN = {
   statement: 'another exporter reads the same locks of this Redis, so counts will double',
   advice:
-    'Run one exporter beside Redis, and give --sample-mode held to sidecars and shards. During an upgrade, this ends when the old exporter stops.',
+    'Run one central exporter, and give --sample-mode held to sidecars and shards. During an upgrade, this ends when the old exporter stops.',
 };
 
 /**

@@ -57,7 +57,7 @@ function alertText({ pages, text, joins }: FindingPaging, finding: ShownFinding)
   if (!pages && sidecarMayKnow(finding))
     return `none from this exporter, because ${text}. A sidecar’s count may page`;
   if (!pages && finding.kind === 'abandoned')
-    return `none from this exporter, because ${text}. If the holder noted a loss in Redis, the exporter beside Redis lists it and may page`;
+    return `none from this exporter, because ${text}. If the holder noted a loss in Redis, the central exporter lists it and may page`;
   if (!pages) return `none pages, because ${text}`;
   return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may bring no new notification` : ''}`;
 }

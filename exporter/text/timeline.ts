@@ -51,7 +51,7 @@ const REASONS: Readonly<Record<string, string>> = {
   by_connection: 'likely, not proven: its connection sent a command without a token',
   taken_over: 'another was granted the lock since',
   perhaps_released: 'or released without a report: no sample read the key when its lease was about to end',
-  proven: 'proven by the order of the answers of both',
+  proven: 'proven by the order of the replies of both',
   likely: 'likely, not proven: their clocks may differ by more than that',
 };
 

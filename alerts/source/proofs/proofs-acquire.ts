@@ -50,7 +50,7 @@ function failing(page: 'true' | 'false'): Proof {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1), ...noPage],
       'exactly half fail': [...calls(400, 200), ...noPage],
       'all of 19 calls in the window fail': [...calls(3.8, 3.8), ...noPage],
-      'the failures are answers or the own will of callers': [...noFailures(), ...noPage],
+      'the failures are refusals or the own will of callers': [...noFailures(), ...noPage],
     },
     alsoFires: {
       'traced calls that make work suffer': [...calls(4.01, 2.0451, 90, 'unknown'), expected(0), ...noPage],
@@ -82,7 +82,7 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1)],
       'exactly one in five fails': calls(100, 20),
-      'the failures are answers or the own will of callers': noFailures(),
+      'the failures are refusals or the own will of callers': noFailures(),
       'all of 19 calls in the window fail': calls(1.266, 1.266),
     },
     alsoFires: {

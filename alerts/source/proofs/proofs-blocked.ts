@@ -99,7 +99,7 @@ const FURTHER_HOLD: Proof = {
   },
   silent: {
     'the second hold ends within a minute': [OLD_HANG, later(troubled('stuck', 90)), UP],
-    'a sidecar shows the hang that the exporter beside Redis has shown': [
+    'a sidecar shows the hang that the central exporter has shown': [
       OLD_HANG,
       SWEEPS,
       ...atSidecar(1, later(OLD_HANG)),

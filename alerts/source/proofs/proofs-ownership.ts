@@ -37,7 +37,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     kind: 'fence_regression',
     counter: 'redis_lock_fence_regressions_total',
     labels: { severity: 'critical', subject: 'fencing' },
-    says: 'a grant got a fence that is not above an earlier one.',
+    says: 'a grant got a fencing token that is not above an earlier one.',
   }),
   ...pageAndTicket({
     alert: 'DuplicateExecution',
@@ -90,7 +90,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'FenceRejections',
     counter: 'redis_lock_fence_rejections_total',
     labels: { severity: 'warning', page: 'false', subject: 'fencing' },
-    says: 'a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not.',
+    says: 'a write was refused because a later fencing token had been seen. The data is safe; the lock in front of it is not.',
   }),
 ];
 

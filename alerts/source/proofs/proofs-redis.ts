@@ -76,7 +76,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
         gauge('redis_lock_sample_timestamp_seconds', { ...AT_STORE, ...SECOND }, (now) => now * 60),
         gauge('redis_lock_store_info', { ...AT_STORE, ...SECOND, mode: 'held' }, () => 1),
       ],
-      'a shard samples on, in a process that sweeps another store': [
+      'a shard samples on, in a process that scans another store': [
         gauge('redis_lock_sample_timestamp_seconds', AT_STORE, (now) => Math.min(now, ONSET) * 60),
         gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1),
         gauge('redis_lock_sample_timestamp_seconds', { ...AT_STORE, ...SECOND }, (now) => now * 60),

@@ -42,7 +42,7 @@ export function sidecarProofs(proof: Proof): Proof[] {
   const naming = (variant: string, all: readonly Line[], seenBy: string, sidecarCommand: string): Proof => ({
     ...proof,
     variant,
-    why: 'The page names the two sidecars that counted a loss, and neither the third nor the exporter beside Redis.',
+    why: 'The page names the two sidecars that counted a loss, and neither the third nor the central exporter.',
     lines: all,
     seenBy,
     sidecarCommand,
@@ -65,7 +65,7 @@ export function sidecarProofs(proof: Proof): Proof[] {
         'exporter 10.0.2.1:9722 in pod shop-1',
         `${inPod('beside-main')}; ${inPod('shop-1')}`,
       ),
-      why: 'The page names a pod that was scraped once, and its command also asks the exporter beside Redis.',
+      why: 'The page names a pod that was scraped once, and its command also asks the central exporter.',
       firesAt: proof.firesAt + 1,
     },
     {
@@ -90,7 +90,7 @@ export function sidecarProofs(proof: Proof): Proof[] {
     },
     {
       ...naming('unreported', [...noted, ...atSidecar(1)], '', inPod('beside-main')),
-      why: 'Only the exporter beside Redis knows of the loss. The page waits for no sidecar.',
+      why: 'Only the central exporter knows of the loss. The page waits for no sidecar.',
     },
     {
       ...naming(

@@ -24,7 +24,7 @@ const HOW = 'save one with: redis-cli monitor > monitor.txt';
 const OTHER_FILES: readonly (readonly [start: RegExp, cause: string])[] = [
   [/^\s*$/, `is empty; ${HOW}`],
   [/NOAUTH|WRONGPASS/, 'has only Redis’s refusal of the login: give redis-cli --user and --askpass'],
-  [/NOPERM/, 'has only Redis’s refusal: the user of redis-cli needs the right +monitor'],
+  [/NOPERM/, 'has only Redis’s refusal: the user of redis-cli needs the ACL permission +monitor'],
   [/ERR unknown command/, 'has only Redis’s refusal: this server does not offer MONITOR'],
   [/^(?:PK|BZh|\xfd7zXZ|\(\xb5\/\xfd)/, 'is packed, and not with gzip: unpack it, or pipe it into --file -'],
   [/^(?:REDIS\d{4}|VALKEY\d{3}|\*\d+\r\n\$)/, `is an RDB or AOF file, not the output of MONITOR; ${HOW}`],

@@ -56,7 +56,7 @@ const SILENCE_MS = 180_000;
 const MAX_PENDING = 1000;
 
 export const CONNECTION_HINTS: Readonly<Record<Exclude<ConnectionsState, 'ok'>, string>> = {
-  starting: 'wait until Redis answers',
+  starting: 'wait until Redis replies',
   refused: `give the Redis user ${COMMANDS.info} ${COMMANDS.connections}, or use --trace auto`,
   too_many_clients: `Redis has more than ${MAX_CLIENTS} clients, so use --trace auto`,
   replica: 'this Redis is a replica, and the holders connect to its master; use the address of the master',

@@ -279,7 +279,7 @@ function rightsLines(stores: Discovery['databases'], { redisUrl }: Settings): st
   if (redisUrl.address.kind === 'cluster') purposes.push('cluster');
   if (stores.some(({ db }) => db > 0)) purposes.push('database');
   return [
-    'The least rights in Redis for the locks above:',
+    'The least ACL permissions in Redis for the locks above:',
     aclLine(purposes, patterns),
     `To let it find further locks, add: ${DISCOVER_RIGHTS}`,
   ].map(comment);

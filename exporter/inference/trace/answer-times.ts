@@ -31,7 +31,7 @@ const KEPT_LATENCIES = 16;
 const BACKOFF = { firstMs: 10_000, factor: 4, longestMs: 600_000, forgetMs: 3_600_000 };
 
 const SLOWER = overBudget(
-  'its answers got slower while MONITOR was open, as they do under a CPU limit. Give Redis more CPU',
+  'its replies got slower while MONITOR was open, as they do under a CPU limit. Give Redis more CPU',
 );
 
 /**

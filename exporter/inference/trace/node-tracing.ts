@@ -623,7 +623,7 @@ export class NodeTracing {
         for (const hold of holders ? this.#awaited.expiredAt(holders) : []) this.#tracer.seedExpired(hold);
       },
       onOverflow: () =>
-        this.#fail({ reason: 'over_budget', message: 'Redis answers too slowly for its traffic.' }, mode),
+        this.#fail({ reason: 'over_budget', message: 'Redis replies too slowly for its traffic.' }, mode),
       // End the stream, because the commands that were queued during the failed seeding are lost.
       onInternalError: (error) => this.#fail(internalError(error), mode),
     });

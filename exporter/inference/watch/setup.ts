@@ -38,7 +38,7 @@ export function makeWatch(settings: Settings, context: WatchContext): LiveWatch 
     mayWatchAllKeys: settings.watchAllKeys,
     areNotificationsOn: settings.watchNotifications,
     onSetAside: (resource) =>
-      log.warn('a resource changes too often to be watched; it is swept until it calms down', { resource }),
+      log.warn('a resource changes too often to be watched; it is scanned until it calms down', { resource }),
     onUnwatched: (prefixes) => logUnwatched(log, prefixes),
     onSeveralServers: () =>
       log.warn('the address leads to several servers, so locks cannot be watched', {
@@ -51,7 +51,7 @@ export function makeWatch(settings: Settings, context: WatchContext): LiveWatch 
 
 const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
   refused:
-    'give the user the rights of docs/reference/redis-rights.md for --sample-mode watch, or set --sample-mode sweep',
+    'give the user the ACL permissions of docs/reference/redis-rights.md for --sample-mode watch, or set --sample-mode sweep',
   too_many_changes:
     'keys change more often than --watch-limit or the budget allows; watching is tried again in 20 s',
   patterns: 'give a --key-pattern that does not begin with *, or set --watch-all-keys',
@@ -78,7 +78,7 @@ function logWatching({ log, port, clock }: WatchContext): WatchPort {
           hint: 'give the exporter more CPU',
         });
       } else if (reason !== 'starting' && reason !== 'overloaded')
-        log.warn('locks are swept only', { reason, hint: WATCH_HINTS[reason] });
+        log.warn('locks are scanned only', { reason, hint: WATCH_HINTS[reason] });
     },
   };
 }
@@ -109,9 +109,9 @@ function logUnwatched(log: Log, prefixes: readonly string[]): void {
   const hint = 'set --watch-all-keys to watch them all';
   const names = prefixes.filter(Boolean).map((name) => `${Buffer.from(name, 'latin1')}*`);
   if (prefixes.includes(''))
-    log.info('locks of a pattern that begins with * are watched once a sweep has found their like', { hint });
+    log.info('locks of a pattern that begins with * are watched once a scan has found their like', { hint });
   if (names.length > 0)
-    log.info(`some lock keys are only swept: at most ${MAX_PREFIXES} key prefixes are watched`, {
+    log.info(`some lock keys are only scanned: at most ${MAX_PREFIXES} key prefixes are watched`, {
       keys: names.join(' '),
       hint,
     });

@@ -83,7 +83,7 @@ export const EVENT_FAMILIES = {
       ['try', 'connection'],
       ['wait', 'connection'],
     ],
-    help: 'Calls to acquire a lock that ended without it. A contended try is a normal answer, not a failure of service. A traced call counts as contended if it gave up after one attempt.',
+    help: 'Calls to acquire a lock that ended without it. A contended try is a normal result, not a failure of service. A traced call counts as contended if it gave up after one attempt.',
     on: {
       acquire: (event, series) => {
         if (event.outcome === 'acquired') return;
@@ -152,7 +152,7 @@ export const EVENT_FAMILIES = {
     type: 'counter',
     ...COUNT,
     ...OR_ALWAYS_TRACED,
-    help: 'Holds whose work settled, whatever the release answered.',
+    help: 'Holds whose work settled, whatever the release returned.',
     onAny: { release: (_, series) => series.get().inc() },
   },
   release_not_owned_total: {
@@ -173,7 +173,7 @@ export const EVENT_FAMILIES = {
     ...COUNT,
     labels: [...RESOURCE, 'reason'],
     seeds: [['connection'], ['command_timeout']],
-    help: 'Releases that Redis did not answer, or answered with an error. The key, if still held, ends with its lease.',
+    help: 'Releases that Redis did not answer, or refused with an error. The key, if still held, ends with its lease.',
     on: {
       release: (event, series) => {
         if (event.outcome === 'error' || event.outcome === 'unknown') series.get(event.reason).inc();
@@ -294,14 +294,14 @@ export const EVENT_FAMILIES = {
     ...LAZY,
     labels: [...RESOURCE, 'outcome'],
     seeds: CHECK_OUTCOMES.map((outcome) => [outcome]),
-    help: 'Pre-commit checks asked of Redis, by what it answered.',
+    help: 'Pre-commit checks asked of Redis, by what it replied.',
     on: { check: ({ outcome }, series) => series.get(outcome).inc() },
   },
   fence_rejections_total: {
     type: 'counter',
     ...COUNT,
     ...LAZY,
-    help: 'Writes that a fenced store refused because it had seen a later fence.',
+    help: 'Writes that a fenced store refused because it had seen a later fencing token.',
     // An accepted write adds 0: the series exists before the first rejection, which `increase()` then sees.
     on: { fence: ({ outcome }, series) => series.get().inc(outcome === 'rejected' ? 1 : 0) },
   },

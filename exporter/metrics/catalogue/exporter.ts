@@ -59,7 +59,7 @@ export const EXPORTER_FAMILIES = {
     ...COUNTER,
     labels: ['result'],
     seeds: BATCH_RESULTS.map((result) => [result]),
-    help: 'Batches of events that were posted, by how they were answered.',
+    help: 'Batches of events that were posted, by their response.',
   },
   exporter_requests_refused_total: {
     ...COUNTER,
@@ -217,7 +217,7 @@ export const POLICY_FAMILIES = {
     created: 'lazy',
     unit: 'info',
     labels: [...RESOURCE, 'source'],
-    help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": sweeps work, and have found its keys. A metric that none of these sources can know is absent.',
+    help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": scans work, and have found its keys. A metric that none of these sources can know is absent.',
   },
   refusals_expected: {
     ...POLICY,
@@ -276,7 +276,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU of Redis or slower answers), "overloaded" (the exporter is short of CPU), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
+    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU of Redis or slower replies), "overloaded" (the exporter is short of CPU), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',

@@ -33,7 +33,7 @@ export const LEDGER_FAMILIES = {
     ...COUNT,
     labels: ['store', 'certain'],
     seeds: [['true'], ['false']],
-    help: "Times that two masters of the store granted the same lock to two holders: an old master still answers some clients. certain true: the order of the servers' answers proves it. false: only likely, since the clocks of the two servers may differ by more than the overlap was long; one that is proven only later counts as both.",
+    help: "Times that two masters of the store granted the same lock to two holders: an old master still serves some clients. certain true: the order of the servers' replies proves it. false: only likely, since the clocks of the two servers may differ by more than the overlap was long; one that is proven only later counts as both.",
     on: { split_brain: ({ certain }, series) => series.get(String(certain)).inc() },
   },
   ghost_holders_total: {
@@ -83,7 +83,7 @@ export const LEDGER_FAMILIES = {
   fence_regressions_total: {
     type: 'counter',
     ...COUNT,
-    help: "Grants whose fence is not above that of an earlier grant, ordered by Redis's clock within one server.",
+    help: "Grants whose fencing token is not above that of an earlier grant, ordered by Redis's clock within one server.",
     on: { fence_regression: (_, series) => series.get().inc() },
   },
   [LAST_EVENT_METRIC]: {

@@ -19,7 +19,7 @@ export const SAMPLE_FAMILIES = {
     ...STORE_GAUGE,
     unit: 'boolean',
     labels: BY_REASON,
-    help: '1 with reason="ok" when the last sample of the store succeeded, else 0 with the reason: what Redis answered, "starting" before the first sample has ended, "stale" when none ended for too long. One series per store.',
+    help: '1 with reason="ok" when the last sample of the store succeeded, else 0 with the reason: what Redis replied, "starting" before the first sample has ended, "stale" when none ended for too long. One series per store.',
     value: { sample: () => ({ ok: 1 }) },
   },
   watching: {
@@ -28,7 +28,7 @@ export const SAMPLE_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: BY_REASON,
-    help: '1 with reason="ok" while every change of a lock key is seen as it happens, else 0 with the reason: "starting", "refused" (no permission, or an older server), "lagging" (changes are read late), "overloaded" (the exporter is short of CPU, and does not count the healthy holds of the busiest resources, which the log names), "too_many_changes" (more than --watch-limit or the budget), "patterns" (no key has a literal beginning), "partly" (some keys are only swept; the log names them), "learned" (a pattern begins with *, and the prefixes of the locks found so far are watched). Sweeps go on in any case. Absent unless --sample-mode is watch.',
+    help: '1 with reason="ok" while every change of a lock key is seen as it happens, else 0 with the reason: "starting", "refused" (no permission, or an older server), "lagging" (changes are read late), "overloaded" (the exporter is short of CPU, and does not count the healthy holds of the busiest resources, which the log names), "too_many_changes" (more than --watch-limit or the budget), "patterns" (no key has a literal beginning), "partly" (some keys are only scanned; the log names them), "learned" (a pattern begins with *, and the prefixes of the locks found so far are watched). Scans go on in any case. Absent unless --sample-mode is watch.',
   },
   watching_since_timestamp_seconds: {
     ...STORE_GAUGE,

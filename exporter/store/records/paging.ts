@@ -117,7 +117,7 @@ function judgeNotes({ hasNote }: ResourceRecord, facts: PagingFacts, inferred: E
     return yes('by its lock client’s note in Redis; a client that leaves none needs its sidecar or shard');
   if (inferred.pages === 'yes') return inferred;
   if (notes === 'ok') {
-    const text = `if its lock client leaves a note in Redis, as it does unless it is old, lacks the rights or has lossNotes: false. Without a note: ${inferred.text}`;
+    const text = `if its lock client leaves a note in Redis, as it does unless it is old, lacks the ACL permissions or has lossNotes: false. Without a note: ${inferred.text}`;
     return { ...inferred, pages: 'at_times', text };
   }
   const unread = `loss notes cannot be read${notes === 'refused' ? ` without ${NOTE_RIGHTS}` : ' now'}`;

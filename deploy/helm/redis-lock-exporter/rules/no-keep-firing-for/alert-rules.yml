@@ -51,7 +51,7 @@ groups:
         instance_kind:redis_lock_event:recent
         unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
       )
-  # For the command in a page: the sidecars that saw an event, and above them the exporter beside Redis, by its Deployment.
+  # For the command in a page: the sidecars that saw an event, and above them the central exporter, by its Deployment.
   - record: instance:redis_lock_ask:recent
     expr: |-
       max by (cluster, namespace, job, store, resource, instance, pod, pod_namespace, kind) (
@@ -134,7 +134,7 @@ groups:
       subject: ownership
       signal: event
     annotations:
-      summary: "Two Redis masters grant the same lock: an old master still answers clients"
+      summary: "Two Redis masters grant the same lock: an old master still serves clients"
       description: |-
         Store {{ $labels.store }}: two masters granted one lock to two holders, and both were confirmed. No lock of this store is safe as long as that lasts. Cut the old master off first, then check what the holders wrote. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='split_brain',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
@@ -303,9 +303,9 @@ groups:
       subject: fencing
       signal: event
     annotations: &RedisLockFenceRegression
-      summary: Fencing numbers of a Redis lock went backwards
+      summary: Fencing tokens of a Redis lock went backwards
       description: |-
-        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a grant got a fence that is not above an earlier one. Check for refused or stale writes. Run:
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='fence_regression',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='fence_regression',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
@@ -567,7 +567,7 @@ groups:
       signal: state
     annotations:
       summary: Redis refuses the password or the commands of an exporter
-      description: "Store {{ $labels.store }}: Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe. Check its password and rights."
+      description: "Store {{ $labels.store }}: Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe. Check its password and ACL permissions."
       reasons: "{{ range $i, $_ := query (printf \"group by (reason) (max_over_time(redis_lock_up{reason=~'no_auth|no_permission',cluster=%q,namespace=%q,job=%q,store=%q}[2m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
       command: *ofStore
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
@@ -810,7 +810,7 @@ groups:
   # Silent holders whose lock went to another in the last 15m.
   - record: resource:redis_lock_taken_over:increase15m
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_abandoned_total{taken_over="true"}[15m]))
-  # Writes that were refused for an old fence in the last 15m.
+  # Writes that were refused for an old fencing token in the last 15m.
   - record: resource:redis_lock_fence_rejections:increase15m
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_rejections_total[15m]))
   # Losses or overruns in the last 1h, which have had their own alert.
@@ -957,7 +957,7 @@ groups:
       signal: event
     annotations:
       summary: "The storage refused a stale write: the last line of defence was needed"
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a write was refused because a later fence had been seen. The data is safe; the lock in front of it is not. Find out why the holder was late. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a write was refused because a later fencing token had been seen. The data is safe; the lock in front of it is not. Find out why the holder was late. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (increase(redis_lock_fence_rejections_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m]) > 0 unless on (instance, store, resource) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~'client|application'}))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
@@ -1216,7 +1216,7 @@ groups:
         or redis_lock_troubled_keys{reason="left_over"}
         or (max_over_time(redis_lock_troubled_keys{reason="left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
       )
-  # Hanging locks. Those of sidecars add up, and the exporter beside Redis sees them again.
+  # Hanging locks. Those of sidecars add up, and the central exporter sees them again.
   - record: resource:redis_lock_hanging_keys:sum
     expr: |-
       max by (cluster, namespace, job, store, resource) (
