@@ -27,7 +27,7 @@ export const holdSchema = z.object({
   lock: field.digest.describe('Lock id'),
   owner: field.digest.describe('Digest of the owner token'),
   resource: field.resource.describe('Bounded class of locks'),
-  fence: field.fence.optional().describe('Fencing number of the grant'),
+  fence: field.fence.optional().describe('Fencing token of the grant'),
   form: field.form,
   grantUs: field.redisUs.describe('Redis’s clock at the grant'),
   serverId: field.serverId.optional().describe('Server of grantUs, where it differs from the envelope’s'),

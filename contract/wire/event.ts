@@ -79,7 +79,7 @@ const common = {
 const holdCommon = {
   ...common,
   owner: field.digest.describe('First 16 hex digits of SHA-1 of the owner token'),
-  fence: field.fence.optional().describe('Fencing number of the hold’s grant'),
+  fence: field.fence.optional().describe('Fencing token of the hold’s grant'),
 } as const;
 
 /** The latest grant of the lock, as Redis reports it in an `expired` or `stolen` reply. */

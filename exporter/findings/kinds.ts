@@ -71,7 +71,7 @@ export const FINDING_KINDS = {
       msg: 'fence regression: a grant has a fencing token that is not above an earlier one',
     },
     answer: 'unsafe',
-    statement: 'a fencing number went back',
+    statement: 'a fencing token went back',
     advice:
       'Find out whether Redis lost data in a restart or failover. Until fencing tokens are higher again, your storage may refuse new writes or accept stale ones.',
   },

@@ -304,8 +304,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
 }
 
 /**
- * Whether a metric measures ordinary traffic: calls, holds or renewals, which are read as rates. Such metrics list the
- * source `trace_always`, and the counters of losses do not.
+ * Whether a metric describes ordinary calls, holds or renewals, and not losses. MONITOR can measure those only if it
+ * runs all the time, which the catalogue marks with the source `trace_always`.
  */
 function isTraffic({ sources }: FamilySpec): boolean {
   return sources.includes('trace_always');

@@ -84,7 +84,7 @@ export const VERDICT_COUNTERS = [
     count: 'fenceRegressions',
     code: 'fence_regression',
     answer: 'unsafe',
-    statement: 'a fencing number went back',
+    statement: 'a fencing token went back',
     brief: 'a fencing token went back',
     advice: 'Look for a failover or lost data in Redis, and check the fenced writes.',
   },

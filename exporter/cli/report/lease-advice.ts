@@ -156,9 +156,9 @@ function upperBoundMs({ above, upTo }: Bucket, sumS: number): number {
 }
 
 /**
- * Tightens the upper bound of the longest hold if it exceeds `dataMs`, the time covered by data. The new bound is
- * `dataMs` or `byLeaseMs`, the bound derived from lease use. A value below the bucket's lower bound is ignored, because
- * a lock client also reports holds that began before the data.
+ * Lowers the upper bound of the longest hold, if its histogram bucket ends above `dataMs`, the time for which there is
+ * data. It takes the smaller of `dataMs` and `byLeaseMs`, which is computed from the share of the lease that holds
+ * used. Either is ignored if it lies below the bucket, because a hold may have begun before the data.
  */
 function tightenedBoundMs({ above, upTo }: Bucket, byLeaseMs: number, dataMs: number): number {
   if (upTo <= dataMs || !Number.isFinite(upTo)) return upTo;

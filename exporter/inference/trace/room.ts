@@ -20,7 +20,10 @@ export interface Room {
 
 /** Policies that evict the keys that were used (LRU) or modified (LRM) longest ago. */
 const OLDEST_FIRST = /^(allkeys|volatile)-lr[um]$/;
-/** The share of `maxmemory` that a full cache may evict for a reader that freezes. */
+/**
+ * The share of `maxmemory` that we accept to have evicted from a full cache. If the exporter stops reading MONITOR,
+ * Redis buffers the output, and evicts keys to make room for it.
+ */
 const EVICTABLE_SHARE = 0.1;
 /**
  * Least memory that a stream needs. With a lease, it covers the output that the exporter's own key scans cause. Without

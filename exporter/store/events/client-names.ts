@@ -200,8 +200,9 @@ export class ClientNames {
   }
 
   /**
-   * Corrects the resource of a report that came without its key. For example, if the settings name the resource
-   * `nightly-report`, a report of `lock:nightly-report` is recognised by its lock id.
+   * Corrects the resource of a report that came without its key. A report with the default resource is looked up by its
+   * lock id, among the ids that `listLocks` has computed for the names in the settings. So `lock:nightly-report`
+   * becomes `nightly-report`. Any other resource only loses a random id in its name.
    */
   #withListedName<T extends Named>(report: T): T {
     const resource =

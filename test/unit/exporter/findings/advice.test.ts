@@ -64,7 +64,7 @@ describe('the advice for every kind, cause and fact', () => {
 
   it.each<Rule>([
     ['doubts no holder that came back', cameBack, /No unlock|every path|was killed/],
-    ['blames no DEL that was not sent', ({ trace }) => !trace?.isPlainDelete, /DEL|token/],
+    ['blames no DEL that was not sent', ({ trace }) => !trace?.isPlainDelete, /DEL|(?<!fencing )token/],
     ['blames no renewal that was not sent', (one) => !renews(one), /renewals stopped|renewal shortened/],
     [
       'says of no first renewal that the renewals stopped',

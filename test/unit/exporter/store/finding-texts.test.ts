@@ -41,7 +41,5 @@ it('a silent holder’s finding does not rule out the page of its note', async (
     kind: 'abandoned' as const,
     paging: { pages: false, text: 'no loss is proven' },
   };
-  expect(Object.fromEntries(findingFacts(silent, 0)).Alert).toMatch(
-    /^none from this .*exporter beside Redis/,
-  );
+  expect(Object.fromEntries(findingFacts(silent, 0)).Alert).toMatch(/^none from this .*central exporter/);
 });

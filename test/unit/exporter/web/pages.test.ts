@@ -138,7 +138,7 @@ describe('the verdict', () => {
   const only = (facts: Partial<ResourceFigures>): Scene => ({ resources: [{ ...WATCHED, ...facts }] });
   it.each<[string, string, Scene]>([
     ['Unsafe', 'two holders overlapped', { findings: [found('expired'), found('lost'), found('overlap')] }],
-    ['Unsafe', 'a fencing number went back', { findings: [found('fence_regression')] }],
+    ['Unsafe', 'a fencing token went back', { findings: [found('fence_regression')] }],
     ['Unsafe', 'a holder lost its lock', { findings: [found('lost', { source: 'trace', other: NOBODY })] }],
     ['Unsafe', 'its holder was alive', { findings: [found('expired', { holderSeenAlive: true })] }],
     ['Unsafe', 'a holder outlived its lock', only({ overruns: 1 })],
