@@ -81,7 +81,7 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
     subject: 'fencing',
   });
   expect(fence.annotations).toMatchObject({
-    description: `Lock resource ship in store orders: a grant got a fence that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
+    description: `Lock resource ship in store orders: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
     seen_by: `exporter ${target}`,
   });
 
