@@ -1,5 +1,5 @@
 // Finds the ids in a key, so that keys which differ only in ids can share one `resource` label. The result depends only
-// on the text of the key, so the lock client and the exporter always agree. Random ids are told from words by a score:
+// on the text of the key, so the lock client and the exporter always agree. A score separates random ids from words:
 // a text earns points for looking random, and is an id if it reaches `RANDOM_POINTS`.
 
 /** Separators between the segments of a key. */

@@ -72,7 +72,7 @@ export type Subject =
   | 'foreign'
   | 'exporter';
 
-/** What an alert is about. This decides its labels and the dashboard that it links to. */
+/** The scope of an alert. This decides its labels and the dashboard that it links to. */
 export type Scope = 'resource' | 'store' | 'job' | 'instance';
 
 /**

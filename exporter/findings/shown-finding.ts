@@ -70,7 +70,7 @@ export interface ShownFinding extends ShownKey {
   readonly shortenedToMs?: number;
   /** How a failover affected the hold. Absent if none did. */
   readonly failover?: FailoverEffect;
-  /** What MONITOR showed of the holder after its lock was gone. Absent if MONITOR did not look for the holder. */
+  /** The holder's activity in MONITOR after its lock was gone. Absent if MONITOR did not look for the holder. */
   readonly trace?: TraceFacts;
   /** Set if an application has reported this loss to `/v1/losses`. */
   readonly report?: ReportFacts;

@@ -126,7 +126,7 @@ export interface Library {
   readonly note?: string;
 }
 
-/** What the exporter can detect through MONITOR for a library, besides grants, renewals and hold times. */
+/** The events of a library that MONITOR can show, besides grants, renewals and hold times. */
 interface Traced {
   /** How this was checked: `run` with the real library, or `read` if only the commands in its source were compared. */
   readonly checked: 'run' | 'read';

@@ -58,7 +58,7 @@ export interface AfterEnd extends ObservedEnd {
 
 /** A command of a holder whose lock was gone. */
 export type LateCommand = AfterEnd & {
-  /** What links the command to the holder. `connection` is weaker than `token`: another thread may have sent it. */
+  /** Evidence that the holder sent the command. `connection` is weaker than `token`: another thread may have sent it. */
   readonly proof: 'token' | 'connection';
   /** The command came on the connection that acquired the lock, and only the holder can have sent it. Default false. */
   readonly isOnlySender?: boolean;
@@ -138,7 +138,7 @@ export type TracedEvent = {
   | EarlyRelease
 );
 
-/** What the trace returns when it is given an event from change notifications or from a scan. */
+/** The trace's response to an event from change notifications or from a scan. */
 export interface TraceAnswer {
   /** Since when, by Redis's clock, MONITOR has shown every command on the key. Undefined if the key is not traced. */
   readonly tracedSinceUs: number | undefined;

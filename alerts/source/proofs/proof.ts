@@ -24,7 +24,7 @@ export interface Proof {
   readonly goneAt?: number;
   /** The expected labels of the alert, apart from those that `scope` implies. */
   readonly labels: Readonly<Record<string, string>>;
-  /** What the alert is about. This decides which labels of the input series it is expected to keep. */
+  /** The scope of the alert. This decides which labels of the input series it is expected to keep. */
   readonly scope: 'resource' | 'store' | 'job' | 'instance';
   /** The expected description after "Lock resource … : ", with `$value` filled in and formatted. */
   readonly says: string;

@@ -70,7 +70,7 @@ interface ServedStores {
    * undefined if none does.
    */
   readonly traceBudget: () => number | undefined;
-  /** What MONITOR has shown about the keys of this database. Undefined unless its store keeps MONITOR open now. */
+  /** Evidence from MONITOR about the keys of this database. Undefined unless its store keeps MONITOR open now. */
   readonly traceOf: (db: number) => TraceKnowledge | undefined;
 }
 

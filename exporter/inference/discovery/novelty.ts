@@ -4,7 +4,7 @@
 import { shapeOf } from '../../libraries/key-shape.js';
 import type { SeenKeys } from './seen-keys.js';
 
-/** What continuous MONITOR has shown about the keys of one database. */
+/** Evidence from continuous MONITOR about the keys of one database. */
 export interface TraceKnowledge {
   /** Monotonic time of the last lock-like write, such as SET NX, to a key of a new or rarely written shape. */
   readonly noveltyMs: number;

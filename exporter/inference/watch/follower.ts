@@ -68,7 +68,7 @@ export interface WatchShedding {
   readonly unfollowed: ReadonlySet<string>;
 }
 
-/** What a follower needs from the server's stream and from the `NodeWatch` that creates it. */
+/** A follower's access to the server's stream, and to the `NodeWatch` that creates it. */
 interface FollowerLink {
   readonly node: SampledNode;
   readonly method: WatchMethod;

@@ -27,7 +27,7 @@ export interface Ends {
   expired: number;
 }
 
-/** What MONITOR has shown of one resource's locks, and what it has missed. `TraceReach` maintains it. */
+/** Evidence from MONITOR about one resource's locks, and what it has missed. `TraceReach` maintains it. */
 export interface TraceRecord {
   missedGrants: number;
   missedSinceMs: number;

@@ -6,7 +6,7 @@ import { ModelRedis } from './model/model-redis.js';
 
 const FENCE_TTL_MS = 3_600_000;
 
-/** What happens to the next command of a `BenchServer`. */
+/** The planned outcome of the next command of a `BenchServer`. */
 export type Fate =
   /** Carried out at once; the answer comes `replyMs` later. */
   | { kind: 'answer'; replyMs?: number }
