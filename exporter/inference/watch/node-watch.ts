@@ -234,7 +234,7 @@ export class NodeWatch {
     const { onRefused } = this.#options;
     const outcome = await stream.join({ node, prefixes, areNotificationsOn, onRefused, follow });
     if (outcome !== 'failed') this.#otherServers = outcome === 'other_server' ? this.#otherServers + 1 : 0;
-    if (this.#otherServers === 2) this.#options.onSeveralServers?.();
+    if (outcome === 'other_server' && this.#otherServers === 2) this.#options.onSeveralServers?.();
     if (outcome !== 'joined') this.#whyNot = outcome === 'refused' ? 'refused' : 'starting';
     else if (prefixes !== this.#options.prefixes) await this.setPrefixes(this.#options.prefixes);
     else if (this.#following) sweepSoon();
