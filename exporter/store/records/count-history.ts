@@ -212,7 +212,8 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
   const modes = Object.entries(end.byMode ?? {});
   return Object.assign(increaseOfCounts(start, end), {
     holds: grown(end.holds ?? 0, start.holds),
-    releasedInTime: grown(end.releasedInTime ?? 0, start.releasedInTime),
+    // This total falls when a lock client first reports here, which must not be taken for a restart from 0.
+    releasedInTime: Math.max(0, (end.releasedInTime ?? 0) - (start.releasedInTime ?? 0)),
     leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
     unpublished: end.unpublished && increase(start.unpublished ?? {}, end.unpublished),
     byMode: Object.fromEntries(

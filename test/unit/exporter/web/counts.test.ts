@@ -77,6 +77,23 @@ it('counts the holds and callers of a lock client, whose loss would page for cer
   expect(page()).toContain('>Yes<');
 });
 
+it('does not count earlier releases again when the first lock client reports', async () => {
+  const { every, hold, pod, sidecar, pass, exporter, truth } = await start(...SELECTED);
+  const elsewhere = pod('a', 'heard', await sidecar('a'));
+  const stop = every(SECOND, (n) => {
+    hold(`lock:stock:${n}`, 300);
+    elsewhere(`lock:stock:${1000 + n}`, 300);
+  });
+  await pass(MINUTE);
+  stop();
+  await pass(MINUTE);
+  pod('b', 'heard')('lock:stock:0', 300);
+  await pass(5 * SECOND);
+  const [stock] = exporter.answers().resources().resources;
+  // Releases in the 30 s step of that first report may be missing.
+  expect([truth.released - 1, truth.released]).toContain(stock?.releasedInTime);
+});
+
 it('says "Usually" where a page rests on the inference', async () => {
   const { every, hold, pass, page, exporter } = await start('--trace', 'auto');
   every(SECOND, (n) => hold(`lock:order:${n}`, 300));
