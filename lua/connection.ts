@@ -23,8 +23,15 @@ export interface Script {
   sha: string;
 }
 
-/** Pairs a script's source with its SHA-1, for EVALSHA. */
-export function nameScript(source: string): Script {
+/** Matches a Lua line that is empty or has only a comment. Our scripts have no block comments or multi-line strings. */
+const LINE_WITHOUT_CODE = /^ *(?:--.*)?\n/gm;
+
+/**
+ * Prepares a script for Redis: removes its comment lines, and computes the SHA-1 for EVALSHA. Exporters recognise some
+ * of our scripts in MONITOR output by their SHA-1, so editing a comment must not change it.
+ */
+export function nameScript(text: string): Script {
+  const source = text.replace(LINE_WITHOUT_CODE, '');
   return { source, sha: createHash('sha1').update(source).digest('hex') };
 }
 

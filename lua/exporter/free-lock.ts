@@ -1,6 +1,7 @@
 // Calls free.lua, which releases a lock on an operator's request. It is a compare-and-set: the script repeats a list of
 // reads, and runs the writes of the unlock only if every read still has the expected reply.
 
+import { nameScript } from '../connection.js';
 import { refusalOf } from '../decode.js';
 import { TEXTS } from '../texts.js';
 
@@ -33,6 +34,8 @@ export type FreeReply =
   | { readonly word: 'refused'; readonly index: number }
   | { readonly word: 'done' };
 
+const SCRIPT = nameScript(TEXTS['exporter/free']);
+
 /** Commands whose first argument is not a key. */
 const KEYLESS: ReadonlySet<string> = new Set(['TIME', 'PUBLISH', 'SPUBLISH', 'PUBSUB']);
 
@@ -46,7 +49,7 @@ export function freeCommand(
   const commands = [...reads, ...writes].map(({ command }) => command);
   const keys = new Set(commands.flatMap(([name, key]) => (KEYLESS.has(name) ? [] : (key ?? []))));
   const texts = [...keys, JSON.stringify(reads), JSON.stringify(writes)];
-  return ['EVAL', TEXTS['exporter/free'], keys.size, ...texts.map((text) => Buffer.from(text, 'latin1'))];
+  return ['EVAL', SCRIPT.source, keys.size, ...texts.map((text) => Buffer.from(text, 'latin1'))];
 }
 
 /** Reads the reply, a Buffer. @throws RedisLockError `bad_reply`, `invalid_option` */

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { ShardedChannel } from '../../client/emitter/http/sharded-channel.js';
 import {
@@ -10,6 +9,7 @@ import {
   RedisLockError,
 } from '../../client/index.js';
 import { BINDINGS } from '../../lua/bindings.js';
+import { nameScript } from '../../lua/connection.js';
 import { connectionOf, emitterOf } from '../simulation/apps/our-client.js';
 import { AppProcess } from '../simulation/apps/process.js';
 import type { Caller } from '../simulation/apps/recipe.js';
@@ -34,7 +34,7 @@ export interface Call {
 }
 
 /** The unlock script, as EVAL and EVALSHA name it. */
-const RELEASE = [BINDINGS.release.source, createHash('sha1').update(BINDINGS.release.source).digest('hex')];
+const RELEASE = Object.values(nameScript(BINDINGS.release.source));
 
 interface PodOptions {
   readonly workload: Workload;

@@ -9,6 +9,7 @@ const RELEASE = nameScript(BINDINGS.release.source).sha;
 /** SHAs of the batch script in this version and in earlier releases of the client. All take the same arguments. */
 const JOINT_SHAS: ReadonlySet<unknown> = new Set([
   JOINT_SCRIPT.sha,
+  'ce27d42239a81bc670b5c8170d7b6f8963602cbc',
   'a95a72dd4db21e70bf71dc63dcdfa9b92204bac0',
 ]);
 

@@ -10,6 +10,7 @@ import {
 } from '../../../../../exporter/inference/trace/parser.js';
 import { loadSamplingScripts } from '../../../../../lua/exporter/sampling-scripts.js';
 import { TEXTS } from '../../../../../lua/texts.js';
+import { QUERY_SHAS, STEP_SHAS } from '../../../../compatibility/script-shas.js';
 
 const AT_US = 1_798_223_133_000_042;
 const CLIENT = '10.0.0.1:5000';
@@ -197,6 +198,10 @@ it('drops the sampling scripts and nothing else, in any chunks and on a shared c
       });
     }),
   );
+});
+
+it.each([...STEP_SHAS, ...QUERY_SHAS])('drops the sampling script %s of a released exporter', (sha) => {
+  expect(outline(line(CLIENT, 'EVALSHA', sha, '0') + READS)).toEqual([]);
 });
 
 it('knows every command of the sampling scripts', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../../../contract/lock-id.js';
 import type { KnownHold } from '../../../../../../exporter/inference/trace/events.js';
-import { JOINT_SCRIPT } from '../../../../../../lua/joint-script.js';
+import { BATCH_SHAS } from '../../../../../compatibility/script-shas.js';
 import { runs } from '../../../../../support/properties.js';
 import { A, B, SELECTION, START_US, tracing, unitOf } from './stream.js';
 
@@ -138,24 +138,15 @@ describe('with a selection', () => {
       [`0 1 ${take(`rle~${A}`)}`, `9 2 ${take(`rle~${B}`)}`, `20 1 ${release(`rle~${A}`)}`],
       'granted released failed_call',
     ],
-    [
-      'a release and the next grant that our client has joined',
+    ...BATCH_SHAS.map((sha): [string, string[], string] => [
+      `a release and the next grant in our client's batch script ${sha}`,
       [
         `0 1 ${take(A)}`,
-        `9 1 evalsha ${JOINT_SCRIPT.sha} 2 k k TrTLa ${A}${B} ${A.length} ${B.length} 1000 0 | get k | del k | get k | set k ${B} PX 1000`,
+        `9 1 evalsha ${sha} 2 k k TrTLa ${A}${B} ${A.length} ${B.length} 1000 0 | get k | del k | get k | set k ${B} PX 1000`,
         `20 1 ${release(B)}`,
       ],
       'granted released granted released',
-    ],
-    [
-      'the same by the script of a released client',
-      [
-        `0 1 ${take(A)}`,
-        `9 1 evalsha a95a72dd4db21e70bf71dc63dcdfa9b92204bac0 2 k k TrTLa ${A}${B} ${A.length} ${B.length} 1000 0 | get k | del k | get k | set k ${B} PX 1000`,
-        `20 1 ${release(B)}`,
-      ],
-      'granted released granted released',
-    ],
+    ]),
     [
       'SETNX, then EXPIRE',
       [`0 1 setnx k ${A}`, '1 1 expire k 5', `9 1 ${release(A)}`],
