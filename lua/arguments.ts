@@ -9,7 +9,7 @@ export interface LockArgs {
   /** The owner token of this hold. Never empty, never shared, never reused. */
   token: string;
   /**
-   * How the TTL of the fence key is set; `bindings.ts` has a worked example.
+   * How the TTL of the fence key is set; `fence-life.lua` has a worked example.
    * - `auto`: the key expires soon after a release, and stays long only if a lease expired without a release.
    * - `last`: as `auto`, and this renewal counts as the release. A release with `holdAtLeastMs` is sent as a renewal.
    * - undefined: the key stays for `fenceTtlMs`.

@@ -66,9 +66,10 @@ for at = 1, #plan do
     if not ok then
       -- redis.call() raises a string, which older versions prefix with a source position.
       if type(reply) ~= 'table' then reply = { err = string.match(reply, '%u%u%u+ .*') or ('ERR ' .. reply) } end
-      -- A replica has written nothing. As an answer of its own this makes the connection find the master again.
+      -- Fail the whole batch on a replica, where nothing was written. The error makes the client reconnect to the master.
       if string.find(reply.err, '^READONLY') then return reply end
-      -- Redis names the script in the error of a lone call. The client then knows that it may have written.
+      -- Mention the script in the error, as Redis does for an unbatched call. From that word, the client knows that the
+      -- script had started, and may have written.
       reply.err = reply.err .. ' (in a script)'
     end
     if type(reply) == 'table' then reply = '${ERROR_MARK}' .. string.gsub(reply.err, '%c', ' ') end

@@ -1,15 +1,17 @@
--- Answers when the lock is not the caller's. Stands before check.lua, renew.lua and release.lua, which go on with an own lock.
+-- Checks that the caller still holds the lock, and ends the script with a reply if it does not. This file is prepended
+-- to check.lua, renew.lua and release.lua, so their code runs only for the lock's holder.
 --
--- KEYS[1] lock: name of the lock key
--- KEYS[2] fence: name of the fence key, in the lock key's slot (optional; without it, or when it is gone or unreadable, latestFence and latestGrantUs are -)
--- ARGV[1] token: owner token of the hold, secret, not empty
--- REPLY expired <serverUs> <latestFence|-> <latestGrantUs|->: the key is gone; the fields are those of the lock's latest grant, whoever got it
--- REPLY stolen <serverUs> <latestFence|-> <latestGrantUs|->: the key holds another token
--- REPLY wrong_type <lock>: the key holds something else than a string
--- REPLY bad_argument <name>: that argument is out of its range
+-- KEYS[1] lock: the lock key
+-- KEYS[2] fence: the fence key, in the same Cluster slot (optional)
+-- ARGV[1] token: the caller's owner token, secret, not empty
+-- REPLY expired <serverUs> <latestFence|-> <latestGrantUs|->: the lock key no longer exists
+-- REPLY stolen <serverUs> <latestFence|-> <latestGrantUs|->: the lock key holds somebody else's token
+-- REPLY wrong_type <lock>: the lock key is not a string
+-- REPLY bad_argument <name>: the named argument is out of range
 --
--- serverUs, latestFence and latestGrantUs are 16 digits with leading zeros, compared as text. string.format costs as
--- much as a redis.call, so it is left to clocks before 2001.
+-- serverUs is Redis's time in microseconds. latestFence and latestGrantUs are the fencing token and the time of the
+-- lock's latest grant, whoever got it. They show the caller whether somebody else took the lock after it. Both are - if
+-- the fence key is missing or unreadable. All three have 16 digits with leading zeros, so they compare as strings.
 
 local lock, fence = KEYS[1], KEYS[2]
 local token = ARGV[1]
@@ -21,9 +23,10 @@ if token == '' then return 'bad_argument token' end
 
 local time = redis.pcall('TIME')
 if time.err then return { err = time.err .. ' (TIME in a script)' } end
--- Dragonfly gives integers, where Redis gives texts.
+-- Convert the microseconds to a string, because Dragonfly's TIME returns integers where Redis returns strings.
 local micros = time[2] .. ''
 local server_us = time[1] .. string.sub('000000', #micros + 1) .. micros
+-- Pad the seconds too if they have fewer than ten digits, which happens if the clock is set to before 2001.
 if #server_us ~= 16 then server_us = string.format('%010d%06d', time[1], time[2]) end
 
 local holder = redis.pcall('GET', lock)
@@ -32,7 +35,7 @@ if holder ~= token then
     if string.find(holder.err, 'WRONGTYPE', 1, true) then return 'wrong_type lock' end
     return holder
   end
-  -- "<fence> <grantUs>" of the latest grant, as acquire.lua wrote it.
+  -- Read the latest grant, and check that it has the format "<fence> <grantUs>" that acquire.lua writes.
   local latest = fence and redis.pcall('GET', fence)
   local readable = type(latest) == 'string' and #latest == 33 and string.find(latest, '^%d+ %d+$')
   readable = readable and string.sub(latest, 17, 17) == ' ' and latest >= SMALLEST_FENCE

@@ -1,20 +1,23 @@
--- Frees a lock for a person: runs the writes of a library's unlock, if the reads that they rest on still have the same replies.
+-- Frees a lock for an operator who runs the `release` command. It is a compare-and-set: the script repeats the reads
+-- that identified the holder, and runs the writes of the library's unlock only if all replies are still the same.
 --
--- ARGV[1] reads: JSON, a list of { command, reply }. A reply is a list of texts; a time left is given as the Unix time of the end in ms
--- ARGV[2] writes: JSON, a list of { command, isOptional }. Redis may refuse an optional write
--- REPLY read <reply>: this read came without a reply, or has another one now; nothing was written
--- REPLY refused <index>: the user may not run this write, counted from 0; nothing was written
+-- ARGV[1] reads: JSON list of { command, reply }, where reply is the expected reply as a list of strings. A TTL is given
+--   as the Unix time of the expiry in ms, because that does not change while the TTL runs down
+-- ARGV[2] writes: JSON list of { command, isOptional }. If Redis refuses an optional write, the script continues
+-- REPLY read <reply>: the current reply of the first read whose expected reply differs or was not given; nothing was written
+-- REPLY refused <index>: the ACL user may not run this write, counted from 0; nothing was written
 -- REPLY done: all writes have run
--- REPLY bad_argument <name>: there are no reads, so the writes would not depend on the holder
+-- REPLY bad_argument <name>: the list of reads is empty, so the writes would free the lock whoever holds it
 -- WRITES yes
 --
--- KEYS are all keys of these commands, so that Redis checks their slots and rights first.
+-- KEYS lists every key of these commands, so that Redis checks Cluster slots and ACL permissions before the script starts.
 
 local reads, writes = cjson.decode(ARGV[1]), cjson.decode(ARGV[2])
 if #reads == 0 then return 'bad_argument reads' end
 
 local TIME_LEFT = { PTTL = true, HPTTL = true }
--- A computed end jitters by the time between TIME and PTTL.
+-- Two expiry times count as equal within this tolerance. Each is computed as TIME + PTTL, and the delay between those
+-- two calls varies.
 local TOLERANCE_MS = 20
 
 local time = redis.call('TIME')
@@ -44,7 +47,8 @@ for _, one in ipairs(reads) do
   if not is_same(one.command[1], one.reply, now) then return 'read ' .. (#now > 0 and cjson.encode(now) or '[]') end
 end
 
--- Redis does not undo the first writes of a script when it refuses a later one. Redis 6 cannot be asked beforehand.
+-- Check the ACL permissions of all writes first, because Redis does not roll back a script that fails halfway. Redis 6
+-- has no acl_check_cmd, so the check is skipped there.
 for at, one in ipairs(writes) do
   if redis.acl_check_cmd and not one.isOptional and not redis.acl_check_cmd(unpack(one.command)) then
     return 'refused ' .. (at - 1)

@@ -1,12 +1,13 @@
--- The readings of keys by name, all of the same moment.
+-- Reads the TTL, type and content of the given keys atomically. The keys are the arguments after the first two.
 --
--- ARGV[1] without: as in step.lua
+-- ARGV[1] without: groups of commands to skip, separated by spaces: contents, sizes, field_ttls
 -- ARGV[2] maxValueBytes: longest value to read in bytes, integer, 0 to 1048576
--- REPLY queried <serverUs> <refused> <readings>: an array; readings is a list in JSON, in the order asked
--- REPLY bad_argument <name>: that argument is out of its range
+-- REPLY queried <serverUs> <refused> <readings>: an array; readings is a JSON list, in the order of the keys
+-- REPLY bad_argument <name>: the named argument is out of range
 -- WRITES no
 --
--- All further arguments are the names. refused: as in step.lua.
+-- serverUs is Redis's time in microseconds. `refused` lists the groups of commands that Redis refused, in the format of
+-- `without`. readings.lua is prepended to this file, and describes `readings`.
 
 local without, max_value_bytes = ARGV[1], ARGV[2]
 if not skip(without) then return 'bad_argument without' end

@@ -1,22 +1,27 @@
--- Reads how long keys still live, and whose they are. Stands before step.lua and query.lua in one script.
+-- Functions that read the TTL, type and content of keys. This file is prepended to step.lua and query.lua.
 --
--- A key has three readings in the reply:
---   left: PTTL in milliseconds; -1 no expiry; -2 no such key; -3 another node has its slot; -4 the user may not read it
---   type: true for a string, which most locks are; else Redis's name of the type; false without a life left
---   content: the value of a string; fields and values, members, or members and scores of a collection (a hash, set or sorted
---   set) as one list, or as { part = list } if the collection has more; false when it may not be read; -1 too large to read;
---   -2 deferred, because this script has read enough
+-- The result, called `readings`, is a flat list with three values for each key:
 --
--- The readings are sent as JSON, because an array reply with several elements for each key makes a sweep miss its bar.
--- KEYS stays empty, so that a script runs on any node of a cluster, for keys of many slots.
+--   left     The TTL in milliseconds, or a code: -1 no expiry, -2 no such key, -3 the key's slot is on another node,
+--            -4 the ACL user may not read the key.
+--   type     true for a string, which most locks are. Otherwise Redis's name of the type, or false if the key is missing
+--            or unreadable.
+--   content  For a string, its value. For a collection, a flat list: the fields and values of a hash, the members of a
+--            set, or the members and scores of a sorted set. It is { part = list } if there may be more items.
+--            Otherwise a code: false not read, -1 too large, -2 deferred because this run has used up its byte budget.
+--
+-- For example, [4200, true, "abc", -2, false, false] is a lock with the value abc and 4.2 s left, and a missing key.
+--
+-- The list is sent as one JSON string, because an array reply with three elements for each key makes a scan too slow.
+-- The scripts declare no KEYS, because Redis Cluster would then demand that all keys are in the same slot.
 
 local call, try, find, type = redis.call, redis.pcall, string.find, type
 local MOVED, UNREADABLE = -3, -4
 local TOO_LARGE, DEFERRED = -1, -2
 local STRING = 'string'
 
--- All scripts of a server share the settings of cjson. With fewer digits, expiries would be rounded; the error makes the
--- exporter use plain commands.
+-- Fail if another script has lowered the number precision of cjson, a setting that all scripts on a server share. TTLs
+-- would then be rounded. After this error, the exporter reads keys with plain commands instead of scripts.
 if cjson.encode(12345678901234) ~= '12345678901234' then
   return redis.error_reply('ERR another script has lowered the number precision of cjson')
 end
@@ -30,26 +35,27 @@ local function now_us()
   return tonumber(time[1]) * 1000000 + tonumber(time[2])
 end
 
--- Turns the refusal of a command into a value of `left`; nil when it does not concern the key: the command is not allowed
--- or unknown, or the whole cluster is down.
+-- Converts Redis's error for one key into the code MOVED or UNREADABLE. Returns nil if the error would affect every key:
+-- the command is forbidden or unknown, or the whole cluster is down.
 local function left_of_refusal(refusal)
   local function says(text) return find(refusal.err, text, 1, true) end
-  -- A node lists the keys of a slot that moves, but may not answer for them.
+  -- While a Cluster slot migrates, SCAN can return keys that this node refuses to read.
   if says('non local key') then return MOVED end
   if says('run th') or says('nknown') or says('not allowed') or says('cluster is down') then return nil end
   return UNREADABLE
 end
 
--- The same limits as in collection-limits.ts, which explains them.
+-- Limits on how much of a hash, set or sorted set is read. collection-limits.ts has the same values, and explains them.
 local PART_ITEMS, SMALL_BYTES, MAX_ITEMS, MAX_BYTES, ITEM_BYTES = '64', 512, 1024, 131072, 128
 local FIELD_LOCK_KEY, FIELD_LOCK_MARK = '^huey%.results%.', '.lock.'
 local COUNTS = { hash = 'HLEN', set = 'SCARD', zset = 'ZCARD' }
 
--- Groups of commands that are not sent, and those among them that the server refused during this script.
+-- `skipped` is the set of command groups that this run does not send. If Redis refuses a command, its group is added
+-- to `skipped`, and to the list `refused` for the reply.
 local skipped, refused = {}, {}
 local budget_bytes = MAX_BYTES
 
--- Returns false if the text names an unknown group.
+-- Marks the space-separated command groups as skipped. Returns false if one of them is unknown.
 local function skip(groups)
   for group in string.gmatch(groups, '%S+') do
     if group ~= 'contents' and group ~= 'sizes' and group ~= 'field_ttls' then return false end
@@ -58,7 +64,7 @@ local function skip(groups)
   return true
 end
 
--- Sends a command of a group that the server may refuse. Returns nil after the first refusal.
+-- Runs a command that the scan can do without. Returns nil if its group is skipped or Redis refuses it.
 local function optional(group, ...)
   if skipped[group] then return nil end
   local reply = try(...)
@@ -67,7 +73,8 @@ local function optional(group, ...)
   return nil
 end
 
--- Returns TOO_LARGE or DEFERRED for a collection that must not be read now. A small one costs one command.
+-- Checks whether a collection can be read without blocking Redis. Returns nil if so, or if its size is unknown, and
+-- otherwise TOO_LARGE or DEFERRED.
 local function check_size(name, key)
   local bytes = optional('sizes', 'MEMORY', 'USAGE', key, 'SAMPLES', PART_ITEMS)
   if not bytes or bytes <= SMALL_BYTES then return nil end
@@ -77,14 +84,15 @@ local function check_size(name, key)
   if items > MAX_ITEMS or (is_exact and bytes > MAX_BYTES) then return TOO_LARGE end
   if budget_bytes <= 0 then return DEFERRED end
   budget_bytes = budget_bytes - items * ITEM_BYTES
-  -- The estimate from a sample may have missed one huge item.
+  -- Measure all items (SAMPLES 0), because the first estimate sampled only some, and may have missed a huge one.
   if not is_exact then bytes = optional('sizes', 'MEMORY', 'USAGE', key, 'SAMPLES', '0') or bytes end
   if bytes > MAX_BYTES then return TOO_LARGE end
   budget_bytes = budget_bytes - bytes
   return nil
 end
 
--- Returns enough items for every holder of a lock, and whether the collection has more.
+-- Reads about PART_ITEMS items of a collection, enough for the holders of a usual lock. Also returns whether there may
+-- be more.
 local function read_items(name, key)
   if name == 'zset' then
     local items = optional('contents', 'ZRANGE', key, '0', PART_ITEMS - 1, 'WITHSCORES')
@@ -99,7 +107,8 @@ local function read_items(name, key)
   return scan and scan[2], scan and scan[1] ~= '0'
 end
 
--- Returns the time until the last lock among the fields of a hash expires; `left` if the key expires first.
+-- Computes the TTL of a hash whose fields are locks with their own TTLs, as in the task queue huey. Returns the longest
+-- TTL of those fields, or the key's own TTL (`left`) if that is shorter.
 local function left_of_fields(key, items, left)
   local fields = {}
   for i = 1, #items, 2 do
@@ -123,7 +132,7 @@ local function read_collection(name, key, left, longest)
   if unread then return unread, left end
   local items, has_more = read_items(name, key)
   if not items then return false, left end
-  -- A long value is left out, because it names no holder. Jobs of a queue have long values.
+  -- Replace long items by empty strings. They are payloads, such as the jobs of a queue, and not a holder's token.
   for i = 1, #items do
     if #items[i] > longest then items[i] = '' end
   end
@@ -144,8 +153,9 @@ local function read_keys(keys, max_value_bytes)
     return true, type(value) == STRING and (#value <= longest and value or TOO_LARGE), left
   end
 
-  -- GETRANGE reads a string without a TYPE before it, but each miss counts as an error in the server's statistics.
-  -- So TYPE is sent for the first key, and for every key after one that is no string: at most one such error in a script.
+  -- Most locks are strings, so the loop saves a command by trying GETRANGE without asking for the TYPE. On another type
+  -- that fails, and shows in Redis's error statistics. So it asks for the TYPE of the first key, and of all keys once it
+  -- has met one that is not a string. One run then causes at most one such error.
   local is_first, asks_type = true, true
   local readings, count = {}, 0
   for i = 1, #keys do

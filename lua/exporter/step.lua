@@ -1,17 +1,19 @@
--- One SCAN step of a sweep, with the readings of each key found.
+-- Runs one SCAN step, and reads the TTL, type and content of each lock key that it finds.
 --
--- ARGV[1] cursor: where to go on, decimal, 0 to start
--- ARGV[2] pattern: pattern of SCAN MATCH
+-- ARGV[1] cursor: the SCAN cursor from the previous step, or 0 to start
+-- ARGV[2] pattern: the pattern for SCAN MATCH
 -- ARGV[3] count: SCAN COUNT, integer, 1 to 1000000
--- ARGV[4] without: groups of commands not to send, separated by spaces: contents, sizes, field_ttls
+-- ARGV[4] without: groups of commands to skip, separated by spaces: contents, sizes, field_ttls
 -- ARGV[5] maxValueBytes: longest value to read in bytes, integer, 0 to 1048576
--- REPLY stepped <cursor> <serverUs> <refused> <keys> <readings>: an array; keys and readings are lists in JSON
--- REPLY bad_argument <name>: that argument is out of its range
+-- REPLY stepped <cursor> <serverUs> <refused> <keys> <readings>: an array; keys and readings are JSON lists
+-- REPLY bad_argument <name>: the named argument is out of range
 -- WRITES no
 --
--- All further arguments are patterns of Lua: only keys that match one of them are read. Without any, the pattern of SCAN
--- decides.
--- refused: groups of commands that the server refused, in the form of `without`
+-- Any further arguments are Lua patterns, and a key must then also match one of them. They let one scan look for several
+-- kinds of lock, although SCAN takes only one pattern.
+--
+-- serverUs is Redis's time in microseconds. `refused` lists the groups of commands that Redis refused, in the format of
+-- `without`. readings.lua is prepended to this file, and describes `readings`.
 
 local cursor, pattern, count, without, max_value_bytes = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 
@@ -31,7 +33,7 @@ local server_us = now_us()
 local step = call('SCAN', cursor, 'MATCH', pattern, 'COUNT', count)
 local keys = step[2]
 if #ARGV > 5 then
-  -- A key of others is not even asked for its life: the user may have no right to it.
+  -- Drop the keys that are not locks before reading any, because the ACL user may have no permission for them.
   local found = keys
   keys = {}
   for i = 1, #found do

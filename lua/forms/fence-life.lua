@@ -1,9 +1,26 @@
--- Sets the TTL of the fence key of a fair or reentrant lock, by the rule in ../fence-life.lua. The key must stay long if
--- any holder's lease has expired, and only briefly if all holders have released.
+-- Sets the TTL of the fence key of a fair or reentrant lock. That key stores the lock's latest fencing token. As
+-- ../fence-life.lua explains, it stays for an hour after a lease expires, but only 20 s if every holder has released.
 --
--- The sorted set of a reentrant lock cannot show that, because any caller removes its expired entries. So the number of
--- unreleased entries is encoded in two TTLs: the sharers key lives ENTRY_MS longer than the fence key for each of them.
--- For example, TTLs of 3607 s and 3605 s mean two unreleased entries. form-scripts.ts has a whole example.
+-- A reentrant lock is a sorted set with one entry for each acquire. Any caller removes expired entries, so an empty set
+-- does not prove that all were released. The script therefore counts the unreleased entries. It encodes the count in
+-- the TTL of the sharers key (whose value says who shares the fencing token), as 1 s (ENTRY_MS) for each entry:
+--
+--   unreleased entries = (sharers TTL - fence TTL) / 1 s, rounded
+--
+-- Example with two entries of one owner and a lease of 5 s. Times are seconds, and the TTLs are those after the step:
+--
+--   time  step               lock TTL  fence TTL  sharers TTL  unreleased
+--      0  A acquires                5       3605         3606           1
+--      2  B acquires                5       3605         3607           2
+--   If both release:
+--      4  A releases                3       3603         3604           1
+--      6  B releases                -         20           20           0
+--   If A hangs instead:
+--      5  A's lease expires         2       3602         3604           2
+--      6  B releases                -       3600         3601           1
+--
+-- In both cases B removes the last entry of the set. Only the count shows that A may still be working and need the key.
+-- Always set both TTLs together, as `expire_fence` does, because changing one alone changes the count.
 --
 -- ARGV[8] fenceLife: as for renew.lua
 
