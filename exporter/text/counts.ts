@@ -45,7 +45,7 @@ export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]>
   const last = grants
     .slice(0, NAMED)
     .map(({ value, where }, at) => (at === 0 ? where : `${shortTime(value)} ago ${where}`));
-  if (grants.length > NAMED) last.push('later in the others');
+  if (grants.length > NAMED) last.push('more recently in the other resources');
   const times = [
     figure(
       'Oldest hold now',

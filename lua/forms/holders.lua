@@ -1,14 +1,15 @@
--- Holders and fence of a reentrant, fair, read/write or Redlock lock. First part of one script, which ends with operations.lua.
+-- Reads and writes the holders and the fencing token of a reentrant, fair, read/write or Redlock lock. The code calls
+-- these lock types forms. This file is the first part of one script, which ends with operations.lua.
 --
 -- A lock with one holder is a string, as a plain lock is. Readers, or the entries of a reentrant owner, are a sorted set: each
 -- has its own token, scored by the end of its lease. Unlike a counter, a set stays right when a command arrives twice or a holder dies.
 --
 -- KEYS[1] lock
 -- KEYS[2] fence: "<fence> <grantUs>", as acquire.lua writes it
--- KEYS[3] sharers: the latest fence of a shared form, followed by the suffix of its tokens
+-- KEYS[3] sharers: says who may share the latest fencing token of a read or reentrant lock: "<fence>.<form>[.<owner>]"
 -- ARGV[2] token: "<random>.<form>[.<owner>]"
 -- ARGV[3] leaseMs
--- ARGV[4] fenceTtlMs: 0 for a lock without a fence
+-- ARGV[4] fenceTtlMs: 0 for a lock without fencing tokens
 
 local call = redis.call
 local lock, fence_key, sharers_key = KEYS[1], KEYS[2], KEYS[3]

@@ -5,7 +5,7 @@ import { startSite } from '../../harness/site.js';
 export const scenario: Scenario = {
   title: 'Reentrant: locked code takes its own lock again',
   story: `Work under a lock calls a function that takes the same lock. The plain lock refuses its own holder. The reentrant
-    lock lets it in with the same fence, and keeps others out until the outer work has ended.`,
+    lock lets it in with the same fencing token, and keeps others out until the outer work has ended.`,
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);
@@ -18,7 +18,7 @@ export const scenario: Scenario = {
     await a.reentrant.withLock(key, PATIENT, async (outer) => {
       await a.reentrant.withLock(key, { leaseMs: 1 }, (inner) => {
         lab.expect('reentrant: entries', inner.holders, 2);
-        lab.expect('reentrant: both have the same fence', inner.fence === outer.fence, true);
+        lab.expect('reentrant: both have the same fencing token', inner.fence === outer.fence, true);
       });
       const other = await b.reentrant.tryAcquire(key, { ...PATIENT, owner: 'another task' });
       lab.expect('reentrant: another owner, after the inner release', other.outcome, 'contended');

@@ -28,7 +28,7 @@ export const scenario: Scenario = {
     const late = await a.acquire(SCRIPTED, { leaseMs: SHORT_LEASE_MS });
     const next = await b.acquire(SCRIPTED, PATIENT);
     await monitor.reaches('acquire_total{resource="scripted"}', 2); // A still works
-    lab.expect("answer to A's release by script", (await late.release()).outcome, 'stolen');
+    lab.expect("reply to A's release by script", (await late.release()).outcome, 'stolen');
     lab.expect("B's lock after A's release by script", (await next.check()).outcome, 'held');
     await monitor.scraped(); // while A's hold is the last one
     await next.release();

@@ -21,10 +21,10 @@ export const scenario: Scenario = {
     const [second] = await Promise.all([b.acquire(KEY, EAGER), sleep(WORK_MS)]);
     lab.expect("A's signal has aborted, without a command to Redis", signal.aborted, true);
     first.committed();
-    lab.expect("answer to A's release", (await first.release()).outcome, 'stolen');
+    lab.expect("reply to A's release", (await first.release()).outcome, 'stolen');
     await monitor.scraped(); // while A's hold is the last one
     second.committed();
-    lab.expect("answer to B's release", (await second.release()).outcome, 'released');
+    lab.expect("reply to B's release", (await second.release()).outcome, 'released');
 
     await monitor.shows({
       metrics: {

@@ -22,7 +22,7 @@ export const scenario: Scenario = {
       b.acquire(KEY, EAGER),
       sleep(WORK_MS).then(() => first.release()),
     ]);
-    lab.expect("answer to A's release", release.outcome, 'released');
+    lab.expect("reply to A's release", release.outcome, 'released');
     await second.release();
 
     const commands = await server.client().info('commandstats');

@@ -18,7 +18,7 @@ const NAMES = {
 const KEY_PREFIXES = ['', 'shop:', '{shop}:'];
 
 export const scenario: Scenario = {
-  title: 'Cluster: lock and fence share a slot for every kind of name',
+  title: 'Cluster: lock and fence key share a slot for every kind of name',
   story: `A cluster refuses a script whose keys are in different slots, so the lock's name with a suffix cannot be its fence key.
     The client takes locks with ten kinds of names (tags, stray braces, Chinese, binary), each without a key prefix,
     with one, and with one that has a tag.`,

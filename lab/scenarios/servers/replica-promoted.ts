@@ -39,7 +39,7 @@ export const scenario: Scenario = {
     const b = await workers.client('B', { sentinels });
     const second = await b.acquire(TAKEN, { leaseMs: LONG_MS });
     lab.expect('A still believes in its lease when B enters', taken.isValid(), true);
-    lab.expect("B's fence is above A's", Number(second.fence) > Number(taken.fence), true);
+    lab.expect("B's fencing token is above A's", Number(second.fence) > Number(taken.fence), true);
     lab.measure('B enters after', grantGapMs(taken.fence, second.fence), 'ms');
 
     await a.withLock('lock:reconnect:1', PATIENT, () => {}); // waits until A has found the new master

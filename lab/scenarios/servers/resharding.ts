@@ -10,7 +10,7 @@ const SWEEPS = 10;
 const TAGS = ['{b}', '{f}', '{j}'];
 
 export const scenario: Scenario = {
-  title: 'Cluster: slots move during sweeps',
+  title: 'Cluster: slots move during scans',
   story: `Three slots have 3,000 locks, and one more that A holds. They move back and forth between two masters without a
     break while the exporter sweeps ten times. A keeps its lock, and no moved lock may count as lost, released or expired.`,
 
@@ -34,8 +34,8 @@ export const scenario: Scenario = {
     }
     lab.expect("A's renewals after each move", [...renewals], ['renewed']);
     lab.measure('keys moved', moved);
-    lab.measure('fewest locks in a sweep', Math.min(...locksBySweep.values()));
-    lab.measure('most locks in a sweep', Math.max(...locksBySweep.values()));
+    lab.measure('fewest locks in a scan', Math.min(...locksBySweep.values()));
+    lab.measure('most locks in a scan', Math.max(...locksBySweep.values()));
 
     await monitor.shows({
       metrics: {

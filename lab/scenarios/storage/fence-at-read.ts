@@ -24,9 +24,9 @@ const STOCK = 100;
 const ORDERS = ['AABB', 'ABAB', 'ABBA', 'BAAB', 'BABA', 'BBAA'];
 
 export const scenario: Scenario = {
-  title: 'A fence that is checked only at the write loses an update',
+  title: 'A fencing token that is checked only at the write loses an update',
   story: `A's lock is deleted, and B gets it. Each reads a stock of 100 from SQLite and writes it back less one, in all six
-    orders: ABAB means that A reads, B reads, A writes and B writes. If only the write compares fences, A's late write
+    orders: ABAB means that A reads, B reads, A writes and B writes. If only the write compares fencing tokens, A's late write
     passes between B's read and write, so two items are sold and the stock is 99. If the read
     [claims the row](../docs/client.md#fencing), no order loses an update.`,
   needs: ['sqlite'],

@@ -24,8 +24,8 @@ export const scenario: Scenario = {
 
     lab.expect('answer before the stock is loaded', await deduct(), 'not initialized');
     await checkout.restock(1);
-    lab.expect('answer for the last item, the number left', await deduct(), 0);
-    lab.expect('answer after the last item', await deduct(), 'not enough');
+    lab.expect('reply for the last item, the number left', await deduct(), 0);
+    lab.expect('reply after the last item', await deduct(), 'not enough');
 
     lab.expect('healthy', await shop.sell(checkout, 'healthy'), { oversold: 0, undersold: 0 });
     lab.expect('lock lost', await shop.sell(checkout, 'lock lost'), { oversold: 0, undersold: 0 });
