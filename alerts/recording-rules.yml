@@ -41,7 +41,7 @@ groups:
   # Losses that lock clients reported.
   - record: resource:redis_lock_lost_reported:increase30m
     expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-  # Losses that Redis showed beyond those that lock clients reported.
+  # Losses that an exporter saw in Redis, minus those that lock clients reported.
   - record: resource:redis_lock_lost_unreported:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -74,7 +74,7 @@ groups:
         or ignoring (outcome) label_replace(resource_mode_reason:redis_lock_acquire_failures:rate5m or 0 * resource_mode:redis_lock_acquire:rate5m, "outcome", "failed", "", "")
       )
       / ignoring (outcome) group_left () (sum by (cluster, namespace, job, store, resource) (resource:redis_lock_acquire:rate5m) > 0)
-  # Whether a loss would page: 1 yes, 0.75 usually, 0.5 no by the policy, 0 no.
+  # Whether a loss would page: 1 yes, 0.75 usually, 0.5 turned off in the settings, 0 no.
   - record: resource:redis_lock_loss_would_page:level
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -85,7 +85,7 @@ groups:
   # Tells the dashboards that these rules are loaded.
   - record: job:redis_lock_dashboard_rules:group
     expr: group by (cluster, namespace, job) (redis_lock_verdict)
-  # Series that one scrape of all exporters brings.
+  # Number of series in one scrape of all exporters.
   - record: job:redis_lock_samples:sum
     expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
 - name: redis-lock-recording-holds
@@ -117,7 +117,7 @@ groups:
   # Renewals a second.
   - record: resource:redis_lock_renewals:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
-  # Renewals a minute, with 0 only where a renewal would be seen.
+  # Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.
   - record: resource:redis_lock_renewals:per_minute5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -132,7 +132,7 @@ groups:
       sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
       /
       (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
-  # Mean number of locks held. With one lock, that is its busy share.
+  # Mean number of locks held. If the resource has one lock, that is the share of the time for which it is held.
   - record: resource:redis_lock_busy:share_rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
@@ -172,7 +172,7 @@ groups:
           unless on (cluster, namespace, job, store, instance) redis_lock_store_info
         ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
       ))[30s:30s])
-  # Share of the attempts at each hot lock that met a holder.
+  # Share of the attempts at each hot lock that found it held.
   - record: resource_lock:redis_lock_hot_contended_ratio:mean
     expr: |-
       last_over_time(((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio * redis_lock_hot_attempts)
@@ -185,12 +185,12 @@ groups:
         last_over_time(redis_lock_resource_source_info{source="client"}[15m])
         and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])
       )
-  # Resources whose sidecars disagree about their shares, so that the sum decides.
+  # Resources whose sidecars disagree, such as about a high failure rate. Their status comes from the sum over all sidecars.
   - record: resource:redis_lock_verdict_overruled:group
     expr: |-
       group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
       and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
-  # Share of the reported calls that failed, among tries or among waits, from 20 calls.
+  # Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls.
   - record: resource:redis_lock_reported_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -205,7 +205,7 @@ groups:
         and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
         unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
       )
-  # Part of the verdict: what the exporters say, where they see the locks.
+  # Part of the verdict: the status that the exporters report. One that cannot see the locks is ignored if another can.
   - record: resource:redis_lock_verdict_of_exporters:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -216,7 +216,7 @@ groups:
         or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
           unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
       )
-  # Part of the verdict: events that page. One scrape is enough.
+  # Part of the verdict: events that page, read from their timestamps, which need only one scrape.
   - record: resource:redis_lock_verdict_of_events:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -231,7 +231,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
       )
-  # Part of the verdict: damage that was counted, also by an exporter that is gone.
+  # Part of the verdict: counters of lost locks and other damage, also from exporters that have since stopped.
   - record: resource:redis_lock_verdict_of_damage:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -248,7 +248,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
       )
-  # Part of the verdict: other counts, unless the policy expects them.
+  # Part of the verdict: counters of lesser problems, unless they are normal for a leader or a scheduled job.
   - record: resource:redis_lock_verdict_of_warnings:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -269,7 +269,7 @@ groups:
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the verdict: what only the sum over sidecars shows.
+  # Part of the verdict: problems that show only in the sum over all sidecars.
   - record: resource:redis_lock_verdict_of_sums:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -285,7 +285,7 @@ groups:
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-  # Part of the verdict: no loss seen, where the sum shows no trouble.
+  # Part of the verdict: "No loss seen" for resources whose sidecars disagree. A problem in another part outranks it.
   - record: resource:redis_lock_verdict_of_overruled:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -308,7 +308,7 @@ groups:
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
       )
-  # The verdict of the dashboards: the rank of the most urgent reason of each resource.
+  # The verdict, which the dashboards show as the status of a resource. Each reason has a number, and the highest is the most urgent.
   - record: resource:redis_lock_verdict:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -323,42 +323,42 @@ groups:
 - name: redis-lock-report
   interval: 10m
   rules:
-  # Histograms of all sidecars, for `report`. The 0 shows that a rule ran.
+  # Histograms summed over all sidecars, for the `report` command. An extra series with the value 0 shows that the rule ran.
   - record: sidecars:redis_lock_buckets:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, le) (
         increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their calls and holds. Ranges overlap by one step, to miss no event.
+  # Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.
   - record: sidecars:redis_lock_traffic:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (
         increase(label_replace({__name__=~"redis_lock_(acquire_total|acquire_failures_total|release_total|hold_seconds_sum|hold_lease_ratio_sum|renewals_total)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their losses and other rare events, in whole numbers.
+  # Losses and other rare events summed over all sidecars, in whole numbers.
   - record: sidecars:redis_lock_incidents:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, detected_by, absorbed) (
         round(increase(label_replace(last_over_time({__name__=~"redis_lock_(release_not_owned_total|lost_total|overruns_total|overlaps_total|abandoned_total|split_brains_total|fence_rejections_total|duplicate_executions_total|observed_unreported_expired_total)"}[2m]), "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615)
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # How often they showed each kind and source.
+  # Number of samples in which sidecars reported each kind of lock and each data source.
   - record: sidecars:redis_lock_info:count10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, source, kind) (
         count_over_time(label_replace({__name__=~"redis_lock_(resource_source_info|resource_info)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their oldest hold.
+  # Age of the oldest hold at any sidecar.
   - record: sidecars:redis_lock_peaks:max10m
     expr: |-
       max by (cluster, namespace, job, store, resource, family) (
         max_over_time(label_replace({__name__=~"redis_lock_(oldest_hold_seconds)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Installations whose hot locks are recorded, or that have none.
+  # Tells the `report` command that it can use the recorded series of hot locks. Absent if a job has hot locks that are not recorded.
   - record: job:redis_lock_hot_recorded:group
     expr: |-
       group by (cluster, namespace, job) (redis_lock_store_info)

@@ -1,6 +1,6 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-# Pages about lost locks and the damage that they do. They mute each other, so they share a group.
+# Pages about lost locks and the damage that they do. They are evaluated together, because some inhibit others.
 - name: redis-lock-starter-events
   interval: 5s
   rules:
@@ -8,7 +8,7 @@ groups:
   - record: instance_kind:redis_lock_event:recent
     expr: |-
       max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900
-      # A counter is enough, and gets the present time. Applications publish no time, and a clock may be wrong.
+      # Without a recent timestamp, a rising counter counts as an event now. Applications publish no timestamps, and a clock may be wrong.
       or time() * group without (detected_by, certain, absorbed) (
         label_replace(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0, "kind", "lost", "", "")
         or label_replace(increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0, "kind", "failover", "", "")
@@ -18,7 +18,7 @@ groups:
         or label_replace(increase(redis_lock_fence_regressions_total[15m]) > 0, "kind", "fence_regression", "", "")
         or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0, "kind", "duplicate", "", "")
       )
-  # The same for each resource, whichever exporters have seen the event.
+  # Time of the last recent event of each kind in each resource, over all exporters.
   - record: resource_kind:redis_lock_event:recent
     expr: max by (cluster, namespace, job, store, resource, kind) (instance_kind:redis_lock_event:recent)
   # Resources that have lost a lock within 15m.
@@ -31,7 +31,7 @@ groups:
         max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"incident|failover"}[30m]) > time() - 1800)
         >= max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover"}[30m])) - 30
       ) / 1800))
-  # Time of the last loss outside a failover. A loss that is only counted has the present time, for 5m.
+  # Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for 5m.
   - record: resource:redis_lock_loss_time:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -51,7 +51,7 @@ groups:
         instance_kind:redis_lock_event:recent
         unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
       )
-  # For the command in a page: the sidecars that saw an event, and above them the central exporter, by its Deployment.
+  # Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.
   - record: instance:redis_lock_ask:recent
     expr: |-
       max by (cluster, namespace, job, store, resource, instance, pod, pod_namespace, kind) (
@@ -63,7 +63,7 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_events
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -156,7 +156,7 @@ groups:
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: &library "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
@@ -311,12 +311,12 @@ groups:
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-# The page about locks that expire where a late holder cannot be told from a dead one.
+# Pages for expired locks, in resources where the exporter cannot see whether the holder was still working.
 - name: redis-lock-starter-expiries
   interval: 5s
   rules:
@@ -328,7 +328,7 @@ groups:
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
       # A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.
       unless on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-  # Resources in which a late holder has its own page: by overruns, the trace, an application or a sidecar.
+  # Resources in which another alert pages if a holder works past its lease, so that a mere expiry needs no page.
   - record: resource:redis_lock_shows_late_holders:group
     expr: |-
       group by (cluster, namespace, job, store, resource) (
@@ -337,7 +337,7 @@ groups:
         # One exporter reads the resource in Redis, while its lock clients report to another.
         or (max_over_time(redis_lock_resource_info[2m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[2m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[2m]))
       )
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_expiries
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -369,12 +369,12 @@ groups:
     annotations: &RedisLockLocksExpired
       summary: Redis locks expired instead of being released
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: several locks ended at their expiry. Their holders were killed, or worked on without the lock. Check whether they are alive. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-# Redis is down, or refuses.
+# Alerts about a Redis that is down, or refuses writes or logins.
 - name: redis-lock-starter-redis
   interval: 30s
   rules:
@@ -492,7 +492,7 @@ groups:
 - name: redis-lock-starter-states
   interval: 30s
   rules:
-  # Share of the calls that failed, among tries or among waits, from 20 calls in 5m.
+  # Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -502,19 +502,19 @@ groups:
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
-  # Locks that the exporter finds in trouble now, by reason. A failed scrape does not end it.
+  # Number of locks with a problem, by reason. The last value is kept during a failed scrape.
   - record: resource_reason:redis_lock_troubled_keys:max
     expr: |-
       max by (cluster, namespace, job, store, resource, reason) (
         redis_lock_troubled_keys
         or (max_over_time(redis_lock_troubled_keys[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
       )
-  # Keys without an expiry, where the policy requires one.
+  # Keys without an expiry, in resources with the setting expiry: required.
   - record: resource:redis_lock_required_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_states
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -742,12 +742,12 @@ groups:
 - name: redis-lock-starter-leases
   interval: 30s
   rules:
-  # P99 of hold time by lease, from 20 holds in 15m. Renewed locks are left out.
+  # P99 of the hold time divided by the lease. Needs at least 20 holds in 15m. Renewed locks are left out.
   - record: resource:redis_lock_hold_lease_ratio:p99_15m
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-  # Known locks without an expiry, where the policy neither requires one nor allows that.
+  # Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -812,13 +812,13 @@ groups:
     expr: |-
       sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]))
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # P99 of the renewals of a hold, from 20 holds in 15m. Leaders are left out.
+  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
   - record: resource:redis_lock_renewals_per_hold:p99_15m
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # Locks that each exporter finds held too long, unless by a leader, or left over. A failed scrape does not end it.
+  # Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.
   - record: instance:redis_lock_hanging_keys:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, instance) (
@@ -830,7 +830,7 @@ groups:
         or redis_lock_troubled_keys{reason="left_over"}
         or (max_over_time(redis_lock_troubled_keys{reason="left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
       )
-  # Hanging locks. Those of sidecars add up, and the central exporter sees them again.
+  # Hanging locks of a resource: the sum over its sidecars, or the count of the central exporter if that is higher.
   - record: resource:redis_lock_hanging_keys:sum
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -872,7 +872,7 @@ groups:
     annotations:
       summary: A Redis lock is held far longer than usual
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -936,7 +936,7 @@ groups:
 - name: redis-lock-starter-coverage
   interval: 30s
   rules:
-  # Share of the last 3m in which the best exporter was watching the locks.
+  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
   - record: store:redis_lock_watching:max_share3m
     expr: |-
       max by (cluster, namespace, job, store) (
@@ -944,7 +944,7 @@ groups:
         / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
         or 0 * count_over_time(redis_lock_watching[3m])
       )
-  # Share of the last 3m in which the best exporter was tracing the locks.
+  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
   - record: store:redis_lock_tracing:max_share3m
     expr: |-
       max by (cluster, namespace, job, store) (
@@ -952,10 +952,10 @@ groups:
         / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
         or 0 * count_over_time(redis_lock_tracing[3m])
       )
-  # Expiries in the last 15m for whose holders the trace did not wait.
+  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - record: store:redis_lock_unfollowed_expiries:max_increase15m
     expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
-  # Share of the last 10m in which a loss would have paged at the best exporter, or was not meant to.
+  # Share of the last 10m in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.
   - record: resource:redis_lock_loss_would_page:max_share10m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1120,7 +1120,7 @@ groups:
       description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
       dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
-# The pages about events once more, as tickets for resources with page: false.
+# Copies of the paging alerts about events. They open tickets instead, for resources with the setting page: false.
 - name: redis-lock-starter-no-page
   interval: 30s
   rules:
@@ -1285,7 +1285,7 @@ groups:
   # Losses that lock clients reported.
   - record: resource:redis_lock_lost_reported:increase30m
     expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-  # Losses that Redis showed beyond those that lock clients reported.
+  # Losses that an exporter saw in Redis, minus those that lock clients reported.
   - record: resource:redis_lock_lost_unreported:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1318,7 +1318,7 @@ groups:
         or ignoring (outcome) label_replace(resource_mode_reason:redis_lock_acquire_failures:rate5m or 0 * resource_mode:redis_lock_acquire:rate5m, "outcome", "failed", "", "")
       )
       / ignoring (outcome) group_left () (sum by (cluster, namespace, job, store, resource) (resource:redis_lock_acquire:rate5m) > 0)
-  # Whether a loss would page: 1 yes, 0.75 usually, 0.5 no by the policy, 0 no.
+  # Whether a loss would page: 1 yes, 0.75 usually, 0.5 turned off in the settings, 0 no.
   - record: resource:redis_lock_loss_would_page:level
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1329,7 +1329,7 @@ groups:
   # Tells the dashboards that these rules are loaded.
   - record: job:redis_lock_dashboard_rules:group
     expr: group by (cluster, namespace, job) (redis_lock_verdict)
-  # Series that one scrape of all exporters brings.
+  # Number of series in one scrape of all exporters.
   - record: job:redis_lock_samples:sum
     expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
 - name: redis-lock-recording-holds
@@ -1361,7 +1361,7 @@ groups:
   # Renewals a second.
   - record: resource:redis_lock_renewals:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
-  # Renewals a minute, with 0 only where a renewal would be seen.
+  # Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.
   - record: resource:redis_lock_renewals:per_minute5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1376,7 +1376,7 @@ groups:
       sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
       /
       (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
-  # Mean number of locks held. With one lock, that is its busy share.
+  # Mean number of locks held. If the resource has one lock, that is the share of the time for which it is held.
   - record: resource:redis_lock_busy:share_rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
@@ -1416,7 +1416,7 @@ groups:
           unless on (cluster, namespace, job, store, instance) redis_lock_store_info
         ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
       ))[30s:30s])
-  # Share of the attempts at each hot lock that met a holder.
+  # Share of the attempts at each hot lock that found it held.
   - record: resource_lock:redis_lock_hot_contended_ratio:mean
     expr: |-
       last_over_time(((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio * redis_lock_hot_attempts)
@@ -1429,12 +1429,12 @@ groups:
         last_over_time(redis_lock_resource_source_info{source="client"}[15m])
         and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])
       )
-  # Resources whose sidecars disagree about their shares, so that the sum decides.
+  # Resources whose sidecars disagree, such as about a high failure rate. Their status comes from the sum over all sidecars.
   - record: resource:redis_lock_verdict_overruled:group
     expr: |-
       group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
       and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
-  # Share of the reported calls that failed, among tries or among waits, from 20 calls.
+  # Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls.
   - record: resource:redis_lock_reported_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1449,7 +1449,7 @@ groups:
         and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
         unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
       )
-  # Part of the verdict: what the exporters say, where they see the locks.
+  # Part of the verdict: the status that the exporters report. One that cannot see the locks is ignored if another can.
   - record: resource:redis_lock_verdict_of_exporters:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1460,7 +1460,7 @@ groups:
         or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
           unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
       )
-  # Part of the verdict: events that page. One scrape is enough.
+  # Part of the verdict: events that page, read from their timestamps, which need only one scrape.
   - record: resource:redis_lock_verdict_of_events:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1475,7 +1475,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
       )
-  # Part of the verdict: damage that was counted, also by an exporter that is gone.
+  # Part of the verdict: counters of lost locks and other damage, also from exporters that have since stopped.
   - record: resource:redis_lock_verdict_of_damage:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1492,7 +1492,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
       )
-  # Part of the verdict: other counts, unless the policy expects them.
+  # Part of the verdict: counters of lesser problems, unless they are normal for a leader or a scheduled job.
   - record: resource:redis_lock_verdict_of_warnings:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1513,7 +1513,7 @@ groups:
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the verdict: what only the sum over sidecars shows.
+  # Part of the verdict: problems that show only in the sum over all sidecars.
   - record: resource:redis_lock_verdict_of_sums:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1529,7 +1529,7 @@ groups:
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-  # Part of the verdict: no loss seen, where the sum shows no trouble.
+  # Part of the verdict: "No loss seen" for resources whose sidecars disagree. A problem in another part outranks it.
   - record: resource:redis_lock_verdict_of_overruled:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1552,7 +1552,7 @@ groups:
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
       )
-  # The verdict of the dashboards: the rank of the most urgent reason of each resource.
+  # The verdict, which the dashboards show as the status of a resource. Each reason has a number, and the highest is the most urgent.
   - record: resource:redis_lock_verdict:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1567,42 +1567,42 @@ groups:
 - name: redis-lock-report
   interval: 10m
   rules:
-  # Histograms of all sidecars, for `report`. The 0 shows that a rule ran.
+  # Histograms summed over all sidecars, for the `report` command. An extra series with the value 0 shows that the rule ran.
   - record: sidecars:redis_lock_buckets:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, le) (
         increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their calls and holds. Ranges overlap by one step, to miss no event.
+  # Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.
   - record: sidecars:redis_lock_traffic:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (
         increase(label_replace({__name__=~"redis_lock_(acquire_total|acquire_failures_total|release_total|hold_seconds_sum|hold_lease_ratio_sum|renewals_total)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their losses and other rare events, in whole numbers.
+  # Losses and other rare events summed over all sidecars, in whole numbers.
   - record: sidecars:redis_lock_incidents:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, detected_by, absorbed) (
         round(increase(label_replace(last_over_time({__name__=~"redis_lock_(release_not_owned_total|lost_total|overruns_total|overlaps_total|abandoned_total|split_brains_total|fence_rejections_total|duplicate_executions_total|observed_unreported_expired_total)"}[2m]), "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615)
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # How often they showed each kind and source.
+  # Number of samples in which sidecars reported each kind of lock and each data source.
   - record: sidecars:redis_lock_info:count10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, source, kind) (
         count_over_time(label_replace({__name__=~"redis_lock_(resource_source_info|resource_info)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Their oldest hold.
+  # Age of the oldest hold at any sidecar.
   - record: sidecars:redis_lock_peaks:max10m
     expr: |-
       max by (cluster, namespace, job, store, resource, family) (
         max_over_time(label_replace({__name__=~"redis_lock_(oldest_hold_seconds)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s])
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Installations whose hot locks are recorded, or that have none.
+  # Tells the `report` command that it can use the recorded series of hot locks. Absent if a job has hot locks that are not recorded.
   - record: job:redis_lock_hot_recorded:group
     expr: |-
       group by (cluster, namespace, job) (redis_lock_store_info)

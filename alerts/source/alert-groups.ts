@@ -28,19 +28,20 @@ export const ALERT_GROUPS: readonly AlertGroup[] = [
   {
     name: FIRST_GROUP,
     comment:
-      'Pages about lost locks and the damage that they do. They mute each other, so they share a group.',
+      'Pages about lost locks and the damage that they do. They are evaluated together, because some inhibit others.',
     isFast: true,
     takes: ({ events }) => events !== undefined,
   },
   {
     name: 'expiries',
-    comment: 'The page about locks that expire where a late holder cannot be told from a dead one.',
+    comment:
+      'Pages for expired locks, in resources where the exporter cannot see whether the holder was still working.',
     isFast: true,
     takes: ({ severity, signal }) => severity === 'critical' && signal === 'event',
   },
   {
     name: 'redis',
-    comment: 'Redis is down, or refuses.',
+    comment: 'Alerts about a Redis that is down, or refuses writes or logins.',
     takes: ({ name, subject }) => name.startsWith('Redis') || subject === 'access',
   },
   {

@@ -41,7 +41,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       severity: 'warning',
       ...when(
         {
-          comment: `P99 of the wait for a lock, from ${floors.acquires} calls in ${duration(durations.ticketWindow)}.`,
+          comment: `P99 of the wait for a lock. Needs at least ${floors.acquires} calls in ${duration(durations.ticketWindow)}.`,
           record: 'resource:redis_lock_acquire_wait_seconds:p99_15m',
           expr: p99AtLeast(
             'acquire_wait_seconds_bucket',
@@ -72,7 +72,7 @@ function failureRatio(suffix: string, window: number, floor: number): RecordingR
   const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n)`;
   const share = `${failures}\n/ (${increases('acquire_total', window, byMode)} >= ${floor})`;
   return {
-    comment: `Share of the calls that failed, among tries or among waits, from ${floor} calls in ${duration(window)}.`,
+    comment: `Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least ${floor} calls in ${duration(window)}.`,
     record: `resource:redis_lock_acquire_failures:max_ratio${suffix}`,
     expr: `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
   };
@@ -94,7 +94,7 @@ function contentionHigh(
     severity: 'info',
     ...when(
       {
-        comment: `Share of the attempts that found the lock held, from ${floors.acquires} calls in ${duration(window)}, where that is not intended.`,
+        comment: `Share of the attempts that found the lock held. Needs at least ${floors.acquires} calls in ${duration(window)}. Resources in which contention is expected are left out.`,
         record: 'resource:redis_lock_contended:ratio15m',
         expr: [
           `${refused}\n/ (${attempts} > 0)`,

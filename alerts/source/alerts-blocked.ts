@@ -7,7 +7,7 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
   const { troubleFor: pending, troubleKeep: keep, bridge } = thresholds.durations;
   const trouble = { signal: 'state', scope: 'resource', pending, keep } as const;
   const keys = {
-    comment: 'Locks that the exporter finds in trouble now, by reason. A failed scrape does not end it.',
+    comment: 'Number of locks with a problem, by reason. The last value is kept during a failed scrape.',
     record: 'resource_reason:redis_lock_troubled_keys:max',
     expr: `max by (${RESOURCE}, reason) (\n  ${indent(lasting('troubled_keys', bridge, job))}\n)`,
   };

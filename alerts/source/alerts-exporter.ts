@@ -59,7 +59,7 @@ function unsureHolders({ durations, limits, floors }: Thresholds): AlertSpec {
     scope: 'store',
     ...when(
       {
-        comment: `Share of the holds that may or may not be live, from ${floors.holders} holds.`,
+        comment: `Share of the holds for which the exporter does not know whether they have ended. Needs at least ${floors.holders} holds.`,
         record: 'store:redis_lock_unsure_holders:ratio',
         expr: `${unsure}\n/ (${holders} >= ${floors.holders})`,
       },

@@ -33,7 +33,7 @@ const FIXED = '{renewed="false"}';
 function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const { pageWindow, ticketWindow } = durations;
   const holdByLease = (suffix: string, window: number) => ({
-    comment: `P99 of hold time by lease, from ${floors.holds} holds in ${duration(window)}. Renewed locks are left out.`,
+    comment: `P99 of the hold time divided by the lease. Needs at least ${floors.holds} holds in ${duration(window)}. Renewed locks are left out.`,
     record: `resource:redis_lock_hold_lease_ratio:p99_${suffix}`,
     expr: p99AtLeast(
       `hold_lease_ratio_bucket${FIXED}`,
@@ -73,7 +73,7 @@ function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] 
       severity: 'warning',
       ...when(
         {
-          comment: `P99 of the share of a lease used before its renewal, from ${floors.holds} holds in ${duration(ticketWindow)}. Libraries that renew late are left out.`,
+          comment: `P99 of the share of a lease used before its renewal. Needs at least ${floors.holds} holds in ${duration(ticketWindow)}. Libraries that renew late are left out.`,
           record: 'resource:redis_lock_lease_peak_use_ratio:p99_15m',
           expr: [
             p99AtLeast('lease_peak_use_ratio_bucket', 'renewals_per_hold_count', ticketWindow, floors.holds),
@@ -107,7 +107,7 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
     signal: 'event',
     ...when(
       {
-        comment: `Hold time by lease of a recent release, in resources with fewer than ${floors.holds} releases and no expiry.`,
+        comment: `Hold time divided by the lease for a recent release, in resources with fewer than ${floors.holds} releases and no expiry.`,
         record: 'resource:redis_lock_last_hold_lease_ratio:max',
         expr: `max by (${RESOURCE}) (\n  ${news}\n)\nand ${rare}\nunless ${expired}`,
       },
@@ -158,7 +158,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
       labels: { sign: 'renewals' },
       ...when(
         {
-          comment: `P99 of the renewals of a hold, from ${floors.holds} holds in ${duration(ticketWindow)}. Leaders are left out.`,
+          comment: `P99 of the renewals of a hold. Needs at least ${floors.holds} holds in ${duration(ticketWindow)}. Leaders are left out.`,
           record: 'resource:redis_lock_renewals_per_hold:p99_15m',
           expr: `${p99AtLeast('renewals_per_hold_bucket', 'renewals_per_hold_count', ticketWindow, floors.holds)}\n${noLeader}`,
         },
@@ -202,14 +202,15 @@ function hangingLocks(noLeader: string, bridge: number, job: string): [Recording
   const keys = `(\n  ${indent(troubled('=~"stuck|overdue"'))}\n)\n${noLeader}\nor ${troubled('="left_over"')}`;
   const atExporter = {
     comment:
-      'Locks that each exporter finds held too long, unless by a leader, or left over. A failed scrape does not end it.',
+      'Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.',
     record: 'instance:redis_lock_hanging_keys:sum',
     expr: `sum by (${RESOURCE_AT}) (\n  ${indent(keys)}\n)`,
   };
   return [
     atExporter,
     {
-      comment: 'Hanging locks. Those of sidecars add up, and the central exporter sees them again.',
+      comment:
+        'Hanging locks of a resource: the sum over its sidecars, or the count of the central exporter if that is higher.',
       record: 'resource:redis_lock_hanging_keys:sum',
       expr: keysOnce(atExporter.record, RESOURCE, `last_over_time(${PARTIAL}[${duration(bridge)}])`),
     },
@@ -236,7 +237,7 @@ function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {
     severity: 'warning',
     ...when(
       {
-        comment: `Share of the renewals that failed, from ${floors.renewals} renewals in ${duration(window)}.`,
+        comment: `Share of the renewals that failed. Needs at least ${floors.renewals} renewals in ${duration(window)}.`,
         record: 'resource:redis_lock_failed_renewals:ratio15m',
         expr: `${failed.record}\n/ on (${RESOURCE}) (${tries} >= ${floors.renewals})`,
       },

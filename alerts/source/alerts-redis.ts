@@ -171,7 +171,7 @@ function healthyScrapeShare(gauge: string, fine: string, by: string, window: num
 function mostlyUnhealthyAlert(gauge: string, fine: string, { durations }: Thresholds) {
   const { expr, lists } = healthyScrapeShare(gauge, fine, STORE, durations.watchWindow);
   const share = {
-    comment: `Share of the last ${duration(durations.watchWindow)} in which the best exporter was ${gauge} the locks.`,
+    comment: `Share of the last ${duration(durations.watchWindow)} in which an exporter was ${gauge} the locks. The highest share among the exporters counts.`,
     record: `store:redis_lock_${gauge}:max_share3m`,
     expr,
   };
@@ -228,7 +228,7 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
     scope: 'store',
     ...when(
       {
-        comment: `Expiries in the last ${duration(eventWindow)} for whose holders the trace did not wait.`,
+        comment: `Expiries in the last ${duration(eventWindow)} after which the exporter did not keep reading MONITOR to see whether the holder came back.`,
         record: 'store:redis_lock_unfollowed_expiries:max_increase15m',
         expr: `max by (${STORE}) (${counts('')})`,
       },
@@ -253,7 +253,7 @@ function cannotPage({ durations }: Thresholds): AlertSpec {
     durations.pagingWindow,
   );
   const able = {
-    comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged at the best exporter, or was not meant to.`,
+    comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.`,
     record: 'resource:redis_lock_loss_would_page:max_share10m',
     expr,
   };
@@ -291,7 +291,7 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
       severity: 'critical',
       ...when(
         {
-          comment: `Keys without an expiry, where the policy requires one.`,
+          comment: `Keys without an expiry, in resources with the setting expiry: required.`,
           record: 'resource:redis_lock_required_expiry_missing:max2m',
           expr: `max by (${RESOURCE}) (${bridged('keys_without_expiry', bridge)})\nand ${policy('expiry="required"', policyWindow)}`,
         },
@@ -307,7 +307,7 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
       // forever.
       ...when(
         {
-          comment: `Known locks without an expiry, where the policy neither requires one nor allows that.`,
+          comment: `Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.`,
           record: 'resource:redis_lock_expiry_missing:max2m',
           expr: [
             `max by (${RESOURCE}) (\n  ${bridged('reporting_keys_without_expiry', bridge)}`,
@@ -332,7 +332,7 @@ function strayKeys({ durations }: Thresholds): AlertSpec[] {
       needs: 'client',
       ...when(
         {
-          comment: `Keys whose lock clients have fallen silent.`,
+          comment: `Lock keys whose clients have stopped sending events.`,
           record: 'resource:redis_lock_orphan_keys:sum_max2m',
           expr: `sum by (${RESOURCE}) (${bridged('orphan_keys', durations.bridge)})`,
         },
@@ -373,7 +373,7 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
   // Both counters in the divisor are created when the resource is first sampled, so the sum cannot lack an operand.
   const share = `${ends('unreported_expired')}\n/ (${ends('expired')} + ${ends('released')} >= ${floors.foreignEnds})`;
   const expired = {
-    comment: `Share of the locks that expired, from ${floors.foreignEnds} in ${duration(foreignWindow)}. Resources whose policy expects expiries are left out.`,
+    comment: `Share of the locks that expired. Needs at least ${floors.foreignEnds} in ${duration(foreignWindow)}. Resources whose settings expect expiries are left out.`,
     record: 'resource:redis_lock_expired:max_ratio1h',
     expr: [
       `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
@@ -455,7 +455,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
   ];
   const toldApart = {
     comment:
-      'Resources in which a late holder has its own page: by overruns, the trace, an application or a sidecar.',
+      'Resources in which another alert pages if a holder works past its lease, so that a mere expiry needs no page.',
     record: 'resource:redis_lock_shows_late_holders:group',
     expr: `group by (${RESOURCE}) (\n  ${indent(sources.join('\n'))}\n)`,
   };
@@ -543,7 +543,7 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       severity: 'info',
       ...when(
         {
-          comment: `Share of the attempts that go to the hottest lock, from ${floors.hotAttempts} attempts at ${floors.hotLocks} locks. Leaders and scheduled jobs are left out.`,
+          comment: `Share of the attempts that go to the hottest lock. Needs at least ${floors.hotAttempts} attempts at ${floors.hotLocks} locks. Leaders and scheduled jobs are left out.`,
           record: 'resource:redis_lock_hot_attempts:max_share',
           expr: [
             `${ofResource('max')}\n/ (${ofResource('sum')} >= ${floors.hotAttempts})`,

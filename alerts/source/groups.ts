@@ -99,7 +99,8 @@ function alertGroups(
     });
   }
   groups.push({
-    comment: 'The pages about events once more, as tickets for resources with page: false.',
+    comment:
+      'Copies of the paging alerts about events. They open tickets instead, for resources with the setting page: false.',
     name: `${name}-${NO_PAGE_GROUP}`,
     interval: every(slowEvaluation),
     rules: tickets,

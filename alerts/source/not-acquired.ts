@@ -8,7 +8,7 @@ const LAST_GRANT = 'resource:redis_lock_last_acquired_timestamp_seconds:remember
 export function notAcquired(thresholds: Thresholds): AlertSpec {
   const { durations, limits } = thresholds;
   const interval = {
-    comment: 'Seconds between two runs of each scheduled job, from its policy.',
+    comment: 'Seconds between two runs of each scheduled job, as its settings state.',
     record: 'resource:redis_lock_cron_interval_seconds:max',
     expr: `${intervals(durations)}\nand ${policy('kind="cron"', durations.policyWindow)}`,
   };
@@ -49,7 +49,7 @@ function lastGrantRule({ durations }: Thresholds): RecordingRule {
   ].map(([source, expr]) => `label_replace(${expr}, "source", "${source}", "", "")`);
   const latest = `max by (${RESOURCE}) (\n  ${indent(known.join('\nor\n'))}\n)`;
   return {
-    comment: 'Time of the last grant of each scheduled job. It outlives the exporters.',
+    comment: 'Time of the last grant of each scheduled job. The value is kept when exporters restart.',
     record: LAST_GRANT,
     expr: `(\n  ${indent(`${latest}\nor\n0 * ${interval} + time()`)}\n)\nand\n${interval}`,
   };

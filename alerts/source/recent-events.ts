@@ -84,7 +84,7 @@ export function recentEventRules({ durations }: Thresholds): RecordingRule[] {
   return [
     eventsByInstance(durations),
     {
-      comment: 'The same for each resource, whichever exporters have seen the event.',
+      comment: 'Time of the last recent event of each kind in each resource, over all exporters.',
       record: EVENTS,
       expr: `max by (${RESOURCE}, kind) (${EVENTS_BY_INSTANCE})`,
     },
@@ -120,7 +120,7 @@ function eventsByInstance({ eventWindow }: Durations): RecordingRule {
     record: EVENTS_BY_INSTANCE,
     expr: [
       timesWithin(LAST_EVENT, eventWindow),
-      '# A counter is enough, and gets the present time. Applications publish no time, and a clock may be wrong.',
+      '# Without a recent timestamp, a rising counter counts as an event now. Applications publish no timestamps, and a clock may be wrong.',
       `or time() * group without (detected_by, certain, absorbed) (\n  ${indent(counters.join('\nor '))}\n)`,
     ].join('\n'),
   };
@@ -147,7 +147,7 @@ function lossTimes({ eventWindow, massLostWindow }: Durations): RecordingRule {
     `or on (${RESOURCE_AT}) time() * sgn(${risen('lost', massLostWindow)})`,
   ];
   return {
-    comment: `Time of the last loss outside a failover. A loss that is only counted has the present time, for ${duration(massLostWindow)}.`,
+    comment: `Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for ${duration(massLostWindow)}.`,
     record: LOSS_TIMES,
     expr: `max by (${RESOURCE}) (\n  ${indent(times.join('\n'))}\n)`,
   };

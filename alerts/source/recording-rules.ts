@@ -57,7 +57,7 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
       expr: `group by (${JOB}) (redis_lock_verdict)`,
     },
     {
-      comment: 'Series that one scrape of all exporters brings.',
+      comment: 'Number of series in one scrape of all exporters.',
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
     },
@@ -134,7 +134,7 @@ function pagingLevel(): RecordingRule {
     '0.75 * redis_lock_loss_would_page',
   ];
   return {
-    comment: 'Whether a loss would page: 1 yes, 0.75 usually, 0.5 no by the policy, 0 no.',
+    comment: 'Whether a loss would page: 1 yes, 0.75 usually, 0.5 turned off in the settings, 0 no.',
     record: RECORDED.paging,
     expr: `max by (${RESOURCE}) (\n  ${levels.join('\n  or ')}\n)`,
   };
@@ -151,7 +151,7 @@ function renewalsPerMinute(): RecordingRule {
     `0 * redis_lock_resource_source_info{source=~"trace_always|watch"}\n    unless on (${AT_EXPORTER}) redis_lock_watching{reason="overloaded"}`,
   ];
   return {
-    comment: 'Renewals a minute, with 0 only where a renewal would be seen.',
+    comment: 'Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.',
     record: RECORDED.renewalsPerMinute,
     expr: `max by (${RESOURCE}) (\n  ${rows.join('\n  or ')}\n)`,
   };
@@ -221,7 +221,7 @@ function unreportedLosses(): RecordingRule[] {
       expr: `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`,
     },
     {
-      comment: 'Losses that Redis showed beyond those that lock clients reported.',
+      comment: 'Losses that an exporter saw in Redis, minus those that lock clients reported.',
       record: UNREPORTED_RULE,
       expr: `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor '))}\n) - ${reported}`,
     },
@@ -268,7 +268,8 @@ function leaseRules(): RecordingRule[] {
       expr: mean('renewals_per_hold'),
     },
     {
-      comment: 'Mean number of locks held. With one lock, that is its busy share.',
+      comment:
+        'Mean number of locks held. If the resource has one lock, that is the share of the time for which it is held.',
       record: RECORDED.held,
       expr: rates('hold_seconds_sum', PAGE_WINDOW),
     },
@@ -293,7 +294,7 @@ function hotRules(): RecordingRule[] {
       expr: settled(hotTotal('hot_holds', LOCKS)),
     },
     {
-      comment: 'Share of the attempts at each hot lock that met a holder.',
+      comment: 'Share of the attempts at each hot lock that found it held.',
       record: RECORDED.hotContended,
       expr: settled(hotMean('hot_contended_ratio', LOCKS)),
     },

@@ -35,21 +35,30 @@ const increase = (series: string) => `increase(${steps(series)}) * ${RECORD_S} /
 export function reportRules(): RuleGroup<RecordingRule> {
   const unless = `unless on (${JOB})`;
   const rules = [
-    sumRule('buckets', 'Histograms of all sidecars, for `report`. The 0 shows that a rule ran.', increase),
-    sumRule('traffic', 'Their calls and holds. Ranges overlap by one step, to miss no event.', increase),
+    sumRule(
+      'buckets',
+      'Histograms summed over all sidecars, for the `report` command. An extra series with the value 0 shows that the rule ran.',
+      increase,
+    ),
+    sumRule(
+      'traffic',
+      'Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.',
+      increase,
+    ),
     sumRule(
       'incidents',
-      'Their losses and other rare events, in whole numbers.',
+      'Losses and other rare events summed over all sidecars, in whole numbers.',
       (series) => `round(${increase(`last_over_time(${series}[${duration(LINGER_S)}])`)})`,
     ),
     sumRule(
       'info',
-      'How often they showed each kind and source.',
+      'Number of samples in which sidecars reported each kind of lock and each data source.',
       (series) => `count_over_time(${steps(series)})`,
     ),
-    sumRule('peaks', 'Their oldest hold.', (series) => `max_over_time(${steps(series)})`),
+    sumRule('peaks', 'Age of the oldest hold at any sidecar.', (series) => `max_over_time(${steps(series)})`),
     {
-      comment: 'Installations whose hot locks are recorded, or that have none.',
+      comment:
+        'Tells the `report` command that it can use the recorded series of hot locks. Absent if a job has hot locks that are not recorded.',
       record: HOT_RECORDED_RULE,
       expr: `${INSTALLATIONS}\n${unless} (redis_lock_hot_holds offset 3m ${unless} last_over_time(${HOT_RULES.holds}[5m]))`,
     },

@@ -12,6 +12,8 @@ export function groupsText(groups: readonly RuleGroup<object>[]): string {
       const annotations = node.get('annotations');
       if (!isMap(annotations)) return;
       node.set('annotations', once(annotations, String(node.get('alert'))));
+      const library = annotations.get('library', true);
+      if (isScalar(library)) annotations.set('library', once(library, 'library'));
       const command = annotations.get('command', true);
       if (!isScalar(command)) return;
       annotations.set(

@@ -54,18 +54,39 @@ type Case = readonly [reason: keyof typeof ALL_REASONS, when: string];
 /** The most urgent reason of each resource: from the verdicts of its exporters, and from what only Prometheus knows. */
 export function verdictRules(job: string): RecordingRule[] {
   const parts = [
-    part('exporters', 'what the exporters say, where they see the locks', ofExporters()),
-    part('events', 'events that page. One scrape is enough', ranked(ofEvents())),
-    part('damage', 'damage that was counted, also by an exporter that is gone', ranked(ofCounters('damage'))),
-    part('warnings', 'other counts, unless the policy expects them', ofWarnings()),
-    part('sums', 'what only the sum over sidecars shows', ofSums()),
-    part('overruled', 'no loss seen, where the sum shows no trouble', ofOverruled()),
+    part(
+      'exporters',
+      'the status that the exporters report. One that cannot see the locks is ignored if another can',
+      ofExporters(),
+    ),
+    part(
+      'events',
+      'events that page, read from their timestamps, which need only one scrape',
+      ranked(ofEvents()),
+    ),
+    part(
+      'damage',
+      'counters of lost locks and other damage, also from exporters that have since stopped',
+      ranked(ofCounters('damage')),
+    ),
+    part(
+      'warnings',
+      'counters of lesser problems, unless they are normal for a leader or a scheduled job',
+      ofWarnings(),
+    ),
+    part('sums', 'problems that show only in the sum over all sidecars', ofSums()),
+    part(
+      'overruled',
+      '"No loss seen" for resources whose sidecars disagree. A problem in another part outranks it',
+      ofOverruled(),
+    ),
     part('monitoring', 'open pages, and exporters that are down, gone or old', ranked(ofPrometheus())),
   ];
   // `or` keeps only the first of two series with the same labels, so each part gets a label.
   const all = parts.map(({ record }, at) => `label_replace(${record}, "part", "${at}", "", "")`);
   const verdict = {
-    comment: 'The verdict of the dashboards: the rank of the most urgent reason of each resource.',
+    comment:
+      'The verdict, which the dashboards show as the status of a resource. Each reason has a number, and the highest is the most urgent.',
     record: VERDICT_RULE,
     expr: highest(all),
   };
@@ -118,7 +139,8 @@ function ofExporters(): string {
  */
 function overruled(): RecordingRule {
   return {
-    comment: 'Resources whose sidecars disagree about their shares, so that the sum decides.',
+    comment:
+      'Resources whose sidecars disagree, such as about a high failure rate. Their status comes from the sum over all sidecars.',
     record: OVERRULED,
     expr: `group by (${RESOURCE}) (${SIDECAR_SHARES})\nand on (${RESOURCE}) ${VERDICT}{reason=~"safe|safe_since_start"}`,
   };
@@ -200,7 +222,7 @@ function failingCalls(): RecordingRule {
   const { failingWindowMs, failingCalls: floor } = TROUBLE_LIMITS;
   const rise = (counter: string) => increases(counter, failingWindowMs / 1000, `${RESOURCE}, mode`);
   return {
-    comment: `Share of the reported calls that failed, among tries or among waits, from ${floor} calls.`,
+    comment: `Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least ${floor} calls.`,
     record: FAILING,
     expr: highest([
       `${rise(counted('failedCalls'))}\n/ (${rise('acquire_total{mode!="unknown"}')} >= ${floor})`,

@@ -31,7 +31,7 @@ export function eventExporterRules({ durations: { eventWindow } }: Thresholds): 
     },
     {
       comment:
-        'For the command in a page: the sidecars that saw an event, and above them the central exporter, by its Deployment.',
+        'Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.',
       record: EXPORTERS_TO_QUERY,
       expr: [
         `max by (${RESOURCE_AT}, pod, pod_namespace, kind) (\n  ${indent(sidecars)}\n)`,

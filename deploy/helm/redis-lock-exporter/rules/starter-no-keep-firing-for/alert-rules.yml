@@ -1,6 +1,6 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-# Pages about lost locks and the damage that they do. They mute each other, so they share a group.
+# Pages about lost locks and the damage that they do. They are evaluated together, because some inhibit others.
 - name: redis-lock-starter-events
   interval: 5s
   rules:
@@ -8,7 +8,7 @@ groups:
   - record: instance_kind:redis_lock_event:recent
     expr: |-
       max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900
-      # A counter is enough, and gets the present time. Applications publish no time, and a clock may be wrong.
+      # Without a recent timestamp, a rising counter counts as an event now. Applications publish no timestamps, and a clock may be wrong.
       or time() * group without (detected_by, certain, absorbed) (
         label_replace(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0, "kind", "lost", "", "")
         or label_replace(increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0, "kind", "failover", "", "")
@@ -18,7 +18,7 @@ groups:
         or label_replace(increase(redis_lock_fence_regressions_total[15m]) > 0, "kind", "fence_regression", "", "")
         or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0, "kind", "duplicate", "", "")
       )
-  # The same for each resource, whichever exporters have seen the event.
+  # Time of the last recent event of each kind in each resource, over all exporters.
   - record: resource_kind:redis_lock_event:recent
     expr: max by (cluster, namespace, job, store, resource, kind) (instance_kind:redis_lock_event:recent)
   # Resources that have lost a lock within 15m.
@@ -31,7 +31,7 @@ groups:
         max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"incident|failover"}[30m]) > time() - 1800)
         >= max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover"}[30m])) - 30
       ) / 1800))
-  # Time of the last loss outside a failover. A loss that is only counted has the present time, for 5m.
+  # Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for 5m.
   - record: resource:redis_lock_loss_time:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -51,7 +51,7 @@ groups:
         instance_kind:redis_lock_event:recent
         unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
       )
-  # For the command in a page: the sidecars that saw an event, and above them the central exporter, by its Deployment.
+  # Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.
   - record: instance:redis_lock_ask:recent
     expr: |-
       max by (cluster, namespace, job, store, resource, instance, pod, pod_namespace, kind) (
@@ -63,7 +63,7 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_events
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -172,7 +172,7 @@ groups:
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: &library "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
@@ -370,12 +370,12 @@ groups:
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-# The page about locks that expire where a late holder cannot be told from a dead one.
+# Pages for expired locks, in resources where the exporter cannot see whether the holder was still working.
 - name: redis-lock-starter-expiries
   interval: 5s
   rules:
@@ -387,7 +387,7 @@ groups:
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
       # A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.
       unless on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
-  # Resources in which a late holder has its own page: by overruns, the trace, an application or a sidecar.
+  # Resources in which another alert pages if a holder works past its lease, so that a mere expiry needs no page.
   - record: resource:redis_lock_shows_late_holders:group
     expr: |-
       group by (cluster, namespace, job, store, resource) (
@@ -396,7 +396,7 @@ groups:
         # One exporter reads the resource in Redis, while its lock clients report to another.
         or (max_over_time(redis_lock_resource_info[2m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[2m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[2m]))
       )
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_expiries
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -435,12 +435,12 @@ groups:
     annotations: &RedisLockLocksExpired
       summary: Redis locks expired instead of being released
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: several locks ended at their expiry. Their holders were killed, or worked on without the lock. Check whether they are alive. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-# Redis is down, or refuses.
+# Alerts about a Redis that is down, or refuses writes or logins.
 - name: redis-lock-starter-redis
   interval: 30s
   rules:
@@ -556,7 +556,7 @@ groups:
 - name: redis-lock-starter-states
   interval: 30s
   rules:
-  # Share of the calls that failed, among tries or among waits, from 20 calls in 5m.
+  # Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -566,19 +566,19 @@ groups:
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
-  # Locks that the exporter finds in trouble now, by reason. A failed scrape does not end it.
+  # Number of locks with a problem, by reason. The last value is kept during a failed scrape.
   - record: resource_reason:redis_lock_troubled_keys:max
     expr: |-
       max by (cluster, namespace, job, store, resource, reason) (
         redis_lock_troubled_keys
         or (max_over_time(redis_lock_troubled_keys[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
       )
-  # Keys without an expiry, where the policy requires one.
+  # Keys without an expiry, in resources with the setting expiry: required.
   - record: resource:redis_lock_required_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-  # Resources whose policy says page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. They get a ticket instead of a page.
   - record: resource:redis_lock_no_page:for_states
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -802,12 +802,12 @@ groups:
 - name: redis-lock-starter-leases
   interval: 30s
   rules:
-  # P99 of hold time by lease, from 20 holds in 15m. Renewed locks are left out.
+  # P99 of the hold time divided by the lease. Needs at least 20 holds in 15m. Renewed locks are left out.
   - record: resource:redis_lock_hold_lease_ratio:p99_15m
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-  # Known locks without an expiry, where the policy neither requires one nor allows that.
+  # Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -872,13 +872,13 @@ groups:
     expr: |-
       sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]))
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # P99 of the renewals of a hold, from 20 holds in 15m. Leaders are left out.
+  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
   - record: resource:redis_lock_renewals_per_hold:p99_15m
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # Locks that each exporter finds held too long, unless by a leader, or left over. A failed scrape does not end it.
+  # Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.
   - record: instance:redis_lock_hanging_keys:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, instance) (
@@ -890,7 +890,7 @@ groups:
         or redis_lock_troubled_keys{reason="left_over"}
         or (max_over_time(redis_lock_troubled_keys{reason="left_over"}[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
       )
-  # Hanging locks. Those of sidecars add up, and the central exporter sees them again.
+  # Hanging locks of a resource: the sum over its sidecars, or the count of the central exporter if that is higher.
   - record: resource:redis_lock_hanging_keys:sum
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -935,7 +935,7 @@ groups:
     annotations:
       summary: A Redis lock is held far longer than usual
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-      library: "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
@@ -998,7 +998,7 @@ groups:
 - name: redis-lock-starter-coverage
   interval: 30s
   rules:
-  # Share of the last 3m in which the best exporter was watching the locks.
+  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
   - record: store:redis_lock_watching:max_share3m
     expr: |-
       max by (cluster, namespace, job, store) (
@@ -1006,7 +1006,7 @@ groups:
         / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
         or 0 * count_over_time(redis_lock_watching[3m])
       )
-  # Share of the last 3m in which the best exporter was tracing the locks.
+  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
   - record: store:redis_lock_tracing:max_share3m
     expr: |-
       max by (cluster, namespace, job, store) (
@@ -1014,10 +1014,10 @@ groups:
         / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
         or 0 * count_over_time(redis_lock_tracing[3m])
       )
-  # Expiries in the last 15m for whose holders the trace did not wait.
+  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - record: store:redis_lock_unfollowed_expiries:max_increase15m
     expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
-  # Share of the last 10m in which a loss would have paged at the best exporter, or was not meant to.
+  # Share of the last 10m in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.
   - record: resource:redis_lock_loss_would_page:max_share10m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1183,7 +1183,7 @@ groups:
       description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
       dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
-# The pages about events once more, as tickets for resources with page: false.
+# Copies of the paging alerts about events. They open tickets instead, for resources with the setting page: false.
 - name: redis-lock-starter-no-page
   interval: 30s
   rules:
