@@ -6,7 +6,7 @@
 -- ARGV[1] token: the caller's owner token, secret, not empty
 -- REPLY expired <serverUs> <latestFence|-> <latestGrantUs|->: the lock key no longer exists
 -- REPLY stolen <serverUs> <latestFence|-> <latestGrantUs|->: the lock key holds somebody else's token
--- REPLY wrong_type <lock>: the lock key is not a string
+-- REPLY wrong_type <lock>: the lock key is neither a string nor a read or reentrant lock
 -- REPLY bad_argument <name>: the named argument is out of range
 --
 -- serverUs is Redis's time in microseconds. latestFence and latestGrantUs are the fencing token and the time of the
@@ -32,8 +32,10 @@ if #server_us ~= 16 then server_us = string.format('%010d%06d', time[1], time[2]
 local holder = redis.pcall('GET', lock)
 if holder ~= token then
   if type(holder) == 'table' then
-    if string.find(holder.err, 'WRONGTYPE', 1, true) then return 'wrong_type lock' end
-    return holder
+    if not string.find(holder.err, 'WRONGTYPE', 1, true) then return holder end
+    -- A read lock or a reentrant lock is stored as a sorted set. Report such a key as stolen, not as the wrong type.
+    local form = string.match(redis.pcall('ZRANGE', lock, 0, 0)[1] or '', '^[%w_~-]+%.(%l+)')
+    if form ~= 'read' and form ~= 'reentrant' then return 'wrong_type lock' end
   end
   -- Read the latest grant, and check that it has the format "<fence> <grantUs>" that acquire.lua writes.
   local latest = fence and redis.pcall('GET', fence)

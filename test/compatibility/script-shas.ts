@@ -4,7 +4,7 @@
 export const BATCH_SHAS = [
   'a95a72dd4db21e70bf71dc63dcdfa9b92204bac0',
   'ce27d42239a81bc670b5c8170d7b6f8963602cbc',
-  '2fa60df814d8d6b42c5a6cc26de8b057d619a709',
+  'e54fc447bbc3dc6827dfddd79fa43cc4a96beacb',
 ];
 export const STEP_SHAS = [
   '6eb97edbaf77335ded5d0d4da5b086eade684f92',

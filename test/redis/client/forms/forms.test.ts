@@ -69,6 +69,15 @@ describe.each(FORMS)('%s', (form) => {
     expect((await client.tryAcquire(KEY)).outcome).toBe('contended');
   });
 
+  it('is reported as an overlap to a plain holder who has lost the same key', async () => {
+    const work = locks().withLock(KEY, {}, async () => {
+      await redis.del(KEY);
+      await locks()[form].acquire(KEY);
+    });
+    await expect(work).rejects.toMatchObject({ name: 'LeaseLostError', overlapped: true });
+    expect(await redis.exists(KEY)).toBe(1);
+  });
+
   it('does not touch a sorted set of the application', async () => {
     await redis.zadd(KEY, 1, 'first prize');
     expect(await locks()[form].tryAcquire(KEY)).toMatchObject({ outcome: 'error', reason: 'wrong_type' });

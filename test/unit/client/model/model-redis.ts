@@ -170,10 +170,7 @@ export class ModelRedis {
   }
 
   #notOwned(args: LockArgs): NotOwned | WrongType {
-    const [holder = ''] = this.#live(args.key).keys();
-    // A shared lock is a sorted set, which the scripts of the plain lock cannot read.
-    if (holder === OTHER_TYPE || (!args.form && isShared(formOf(holder))))
-      return { word: 'wrong_type', of: 'lock' };
+    if (this.#live(args.key).has(OTHER_TYPE)) return { word: 'wrong_type', of: 'lock' };
     const { fence, grantUs } = this.#latest(args.fenceKey, LARGEST_INTEGER);
     const word = this.#isOpenTo(args) ? 'expired' : 'stolen';
     return { word, serverUs: this.#nowUs(), latestFence: fence, latestGrantUs: grantUs };
