@@ -1,9 +1,10 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
+# Hourly and daily figures for capacity reviews. A range of 23.5 hours covers exactly 24 hourly samples.
 - name: redis-lock-daily
   interval: 1h
   rules:
-  # Rise of redis_lock_acquire_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_acquire_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_acquire:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[1h])))
@@ -12,7 +13,7 @@ groups:
   # Rise of redis_lock_acquire_total in a day.
   - record: resource:redis_lock_acquire:increase1d
     expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
-  # Rise of redis_lock_lost_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_lost_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_lost:increase1h
     expr: |-
       (max by (cluster, namespace, job, store, resource) (
@@ -28,7 +29,7 @@ groups:
         sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
         or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h])), "from", "redis", "", "")
       )
-  # Rise of redis_lock_overlaps_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_overlaps_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_overlaps:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))
@@ -37,7 +38,7 @@ groups:
   # Rise of redis_lock_overlaps_total in a day.
   - record: resource:redis_lock_overlaps:increase1d
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[24h]))
-  # Rise of redis_lock_release_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_release_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_release:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[1h])))
@@ -46,7 +47,7 @@ groups:
   # Rise of redis_lock_release_total in a day.
   - record: resource:redis_lock_release:increase1d
     expr: sum_over_time(resource:redis_lock_release:increase1h[1410m])
-  # Rise of redis_lock_hold_seconds_bucket in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_hold_seconds_bucket in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource_le:redis_lock_hold_seconds_bucket:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource, le) (increase(redis_lock_hold_seconds_bucket[1h])))

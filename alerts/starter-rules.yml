@@ -24,21 +24,21 @@ groups:
   # Resources that have lost a lock within 15m.
   - record: resource:redis_lock_lost:recent
     expr: max by (cluster, namespace, job, store, resource) (instance_kind:redis_lock_event:recent{kind=~"lost|failover"})
-  # Resources whose last loss belongs to an incident of Redis. time_slot numbers the 30m with that loss, so that a later incident notifies again.
+  # Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of 30m, so that a later incident creates a new alert.
   - record: resource:redis_lock_lost_in_incident:recent
     expr: |-
       count_values by (cluster, namespace, job, store, resource) ("time_slot", floor((
         max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"incident|failover"}[30m]) > time() - 1800)
         >= max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover"}[30m])) - 30
       ) / 1800))
-  # Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for 5m.
+  # Time of the last loss outside a failover. Without a recent timestamp, it is the current time if the counter of losses rose in the last 5m.
   - record: resource:redis_lock_loss_time:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         max_over_time(redis_lock_last_event_timestamp_seconds{kind="lost"}[15m]) > time() - 900
         or on (cluster, namespace, job, store, resource, instance) time() * sgn(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m]) > 0)
       )
-  # Resources with an overrun: a known mutex expired, and the exporter infers that its holder was alive.
+  # Resources with an overrun: a configured or discovered mutex expired, and the exporter infers that its holder was alive.
   - record: resource:redis_lock_overrun:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or increase(redis_lock_overruns_total[15m]) > 0) > 0
@@ -51,7 +51,7 @@ groups:
         instance_kind:redis_lock_event:recent
         unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
       )
-  # Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.
+  # Exporters to name in the `findings` command of an alert: the sidecars that saw the event, and the central exporter. The factor 2 sorts the central one first.
   - record: instance:redis_lock_ask:recent
     expr: |-
       max by (cluster, namespace, job, store, resource, instance, pod, pod_namespace, kind) (
@@ -63,7 +63,7 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_events
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -320,13 +320,13 @@ groups:
 - name: redis-lock-starter-expiries
   interval: 5s
   rules:
-  # Known locks that expired unreported in the last 15m. Leaders and scheduled jobs are left out.
+  # Configured or discovered locks that expired in the last 15m, and whose clients send no events. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_expired:max_increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m]))
       and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-      # A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.
+      # Skip resources in which no release was seen, because their locks may be meant to expire. Keep those with page-on: overruns.
       unless on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
   # Resources in which another alert pages if a holder works past its lease, so that a mere expiry needs no page.
   - record: resource:redis_lock_shows_late_holders:group
@@ -334,10 +334,10 @@ groups:
       group by (cluster, namespace, job, store, resource) (
         max_over_time(redis_lock_resource_overruns_only[30m])
         or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m])
-        # One exporter reads the resource in Redis, while its lock clients report to another.
+        # Also resources whose lock clients report to another exporter, because that exporter pages for their losses.
         or (max_over_time(redis_lock_resource_info[2m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[2m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[2m]))
       )
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_expiries
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -492,7 +492,7 @@ groups:
 - name: redis-lock-starter-states
   interval: 30s
   rules:
-  # Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls in 5m.
+  # Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -502,7 +502,7 @@ groups:
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
-  # Number of locks with a problem, by reason. The last value is kept during a failed scrape.
+  # Number of locks with a problem, by reason. While scrapes fail, the highest recent value is used.
   - record: resource_reason:redis_lock_troubled_keys:max
     expr: |-
       max by (cluster, namespace, job, store, resource, reason) (
@@ -514,7 +514,7 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_states
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -747,7 +747,7 @@ groups:
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-  # Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
+  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -818,7 +818,7 @@ groups:
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.
+  # Hanging locks at each exporter: held too long (except by leaders) or never released. While scrapes fail, the highest recent value is used.
   - record: instance:redis_lock_hanging_keys:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, instance) (
@@ -955,7 +955,7 @@ groups:
   # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - record: store:redis_lock_unfollowed_expiries:max_increase15m
     expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
-  # Share of the last 10m in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.
+  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
   - record: resource:redis_lock_loss_would_page:max_share10m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1062,7 +1062,7 @@ groups:
 - name: redis-lock-starter-exporter
   interval: 30s
   rules:
-  # 0 if an exporter could not save its findings for 2m.
+  # 0 if an exporter failed to save its findings at any time in the last 2m.
   - record: instance_reason:redis_lock_state_file_up:max2m
     expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
   # The team of each store that this group may alert on. The label is missing where there is none.
@@ -1246,31 +1246,31 @@ groups:
     annotations: *RedisLockLocksExpired
 - name: redis-lock-recording
   rules:
-  # Calls a second that got no lock, by mode and reason.
+  # Acquire calls per second that got no lock, by mode and reason.
   - record: resource_mode_reason:redis_lock_acquire_failures:rate5m
     expr: sum by (cluster, namespace, job, store, resource, mode, reason) (rate(redis_lock_acquire_failures_total[5m]))
-  # Calls to acquire a second, by mode.
+  # Acquire calls per second, by mode.
   - record: resource_mode:redis_lock_acquire:rate5m
     expr: sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-  # Calls to acquire a second.
+  # Acquire calls per second.
   - record: resource:redis_lock_acquire:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m)
-  # Share of the calls to acquire that failed, by resource and mode.
+  # Share of the acquire calls that timed out or had an error, by resource and mode.
   - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource, mode) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource, mode) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by resource.
+  # Share of the acquire calls that timed out or had an error, by resource.
   - record: resource:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by store.
+  # Share of the acquire calls that timed out or had an error, by store.
   - record: store:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by job.
+  # Share of the acquire calls that timed out or had an error, by job.
   - record: job:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
@@ -1285,7 +1285,7 @@ groups:
   # Losses that lock clients reported.
   - record: resource:redis_lock_lost_reported:increase30m
     expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-  # Losses that an exporter saw in Redis, minus those that lock clients reported.
+  # Losses or overruns seen in Redis, minus the losses that lock clients reported. The offset and the longer range give their reports time to arrive.
   - record: resource:redis_lock_lost_unreported:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1340,10 +1340,10 @@ groups:
   # P99 of the hold time.
   - record: resource:redis_lock_hold_seconds:p99_rate5m
     expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
-  # P99 of hold time by lease, without renewed locks.
+  # P99 of the hold time divided by the lease, without renewed locks.
   - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
     expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
-  # Holds a second, by the largest share of a lease that they used.
+  # Holds per second, by the largest share of a lease that they used.
   - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
     expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
   # P99 of the largest share of a lease that a hold used.
@@ -1355,13 +1355,13 @@ groups:
       sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_sum[5m]))
       /
       (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_count[5m])) > 0)
-  # Holds a second.
+  # Holds per second.
   - record: resource:redis_lock_holds:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_count[5m]))
-  # Renewals a second.
+  # Renewals per second.
   - record: resource:redis_lock_renewals:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
-  # Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.
+  # Renewals per minute. Where the exporter cannot see renewals, the series is absent instead of 0.
   - record: resource:redis_lock_renewals:per_minute5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1381,7 +1381,7 @@ groups:
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
   rules:
-  # Share of the time for which each hot lock is held, over all exporters.
+  # Share of the time for which each hot lock is held, over all exporters. Here and in the next two rules, the last term estimates the final minute of a sidecar that has just stopped.
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
       last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
@@ -1434,14 +1434,14 @@ groups:
     expr: |-
       group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
       and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
-  # Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls.
+  # Share of the reported calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls.
   - record: resource:redis_lock_reported_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)
       )
-  # Jobs with an exporter that is down. A sidecar that has just ended may stay a target, and is left out.
+  # Jobs with an exporter that is down. A stopped sidecar is ignored for 1m, because service discovery may still list it.
   - record: job:redis_lock_exporter_down:group
     expr: |-
       group by (cluster, namespace, job) (
@@ -1449,7 +1449,7 @@ groups:
         and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
         unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
       )
-  # Part of the verdict: the status that the exporters report. One that cannot see the locks is ignored if another can.
+  # Part of the status that dashboards show: the status that the exporters report. An exporter that cannot see the locks is ignored if another can.
   - record: resource:redis_lock_verdict_of_exporters:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1460,7 +1460,7 @@ groups:
         or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
           unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
       )
-  # Part of the verdict: events that page, read from their timestamps, which need only one scrape.
+  # Part of the status that dashboards show: events that page. Their timestamps show them after one scrape, while increase() needs two.
   - record: resource:redis_lock_verdict_of_events:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1475,7 +1475,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
       )
-  # Part of the verdict: counters of lost locks and other damage, also from exporters that have since stopped.
+  # Part of the status that dashboards show: counters of lost locks and other damage, also from exporters that have since stopped.
   - record: resource:redis_lock_verdict_of_damage:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1492,7 +1492,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
       )
-  # Part of the verdict: counters of lesser problems, unless they are normal for a leader or a scheduled job.
+  # Part of the status that dashboards show: counters of lesser problems. `stuck` is ignored for leaders, and the others for scheduled jobs.
   - record: resource:redis_lock_verdict_of_warnings:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1513,7 +1513,7 @@ groups:
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the verdict: problems that show only in the sum over all sidecars.
+  # Part of the status that dashboards show: problems that show only in the sum over all sidecars.
   - record: resource:redis_lock_verdict_of_sums:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1529,7 +1529,7 @@ groups:
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-  # Part of the verdict: "No loss seen" for resources whose sidecars disagree. A problem in another part outranks it.
+  # Part of the status that dashboards show: "No loss seen" as the starting point where sidecars disagree. The rule that sums the sidecars can raise it.
   - record: resource:redis_lock_verdict_of_overruled:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1539,7 +1539,7 @@ groups:
         # safe
         or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
       )
-  # Part of the verdict: open pages, and exporters that are down, gone or old.
+  # Part of the status that dashboards show: firing pages about the state of a resource, and exporters that are down, gone or of too old a version.
   - record: resource:redis_lock_verdict_of_monitoring:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1574,7 +1574,7 @@ groups:
         increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.
+  # Calls and holds summed over all sidecars. The range is one step longer than the interval, so that no increase is missed, and the factor scales it back.
   - record: sidecars:redis_lock_traffic:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (
@@ -1607,10 +1607,11 @@ groups:
     expr: |-
       group by (cluster, namespace, job) (redis_lock_store_info)
       unless on (cluster, namespace, job) (redis_lock_hot_holds offset 3m unless on (cluster, namespace, job) last_over_time(resource_lock:redis_lock_hot_holds:sum[5m]))
+# Hourly and daily figures for capacity reviews. A range of 23.5 hours covers exactly 24 hourly samples.
 - name: redis-lock-daily
   interval: 1h
   rules:
-  # Rise of redis_lock_acquire_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_acquire_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_acquire:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[1h])))
@@ -1619,7 +1620,7 @@ groups:
   # Rise of redis_lock_acquire_total in a day.
   - record: resource:redis_lock_acquire:increase1d
     expr: sum_over_time(resource:redis_lock_acquire:increase1h[1410m])
-  # Rise of redis_lock_lost_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_lost_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_lost:increase1h
     expr: |-
       (max by (cluster, namespace, job, store, resource) (
@@ -1635,7 +1636,7 @@ groups:
         sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
         or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h])), "from", "redis", "", "")
       )
-  # Rise of redis_lock_overlaps_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_overlaps_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_overlaps:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[1h])))
@@ -1644,7 +1645,7 @@ groups:
   # Rise of redis_lock_overlaps_total in a day.
   - record: resource:redis_lock_overlaps:increase1d
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[24h]))
-  # Rise of redis_lock_release_total in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_release_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_release:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[1h])))
@@ -1653,7 +1654,7 @@ groups:
   # Rise of redis_lock_release_total in a day.
   - record: resource:redis_lock_release:increase1d
     expr: sum_over_time(resource:redis_lock_release:increase1h[1410m])
-  # Rise of redis_lock_hold_seconds_bucket in an hour, unless another copy of this rule has recorded it.
+  # Rise of redis_lock_hold_seconds_bucket in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource_le:redis_lock_hold_seconds_bucket:increase1h
     expr: |-
       (sum by (cluster, namespace, job, store, resource, le) (increase(redis_lock_hold_seconds_bucket[1h])))

@@ -72,7 +72,7 @@ function failureRatio(suffix: string, window: number, floor: number): RecordingR
   const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n)`;
   const share = `${failures}\n/ (${increases('acquire_total', window, byMode)} >= ${floor})`;
   return {
-    comment: `Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least ${floor} calls in ${duration(window)}.`,
+    comment: `Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least ${floor} calls in ${duration(window)}.`,
     record: `resource:redis_lock_acquire_failures:max_ratio${suffix}`,
     expr: `max by (${RESOURCE}) (\n  ${indent(share)}\n)`,
   };

@@ -7,7 +7,8 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
   const { troubleFor: pending, troubleKeep: keep, bridge } = thresholds.durations;
   const trouble = { signal: 'state', scope: 'resource', pending, keep } as const;
   const keys = {
-    comment: 'Number of locks with a problem, by reason. The last value is kept during a failed scrape.',
+    comment:
+      'Number of locks with a problem, by reason. While scrapes fail, the highest recent value is used.',
     record: 'resource_reason:redis_lock_troubled_keys:max',
     expr: `max by (${RESOURCE}, reason) (\n  ${indent(lasting('troubled_keys', bridge, job))}\n)`,
   };

@@ -146,7 +146,7 @@ function findingsNotSaved({ durations }: Thresholds): AlertSpec {
     scope: 'store',
     ...when(
       {
-        comment: `0 if an exporter could not save its findings for ${duration(durations.bridge)}.`,
+        comment: `0 if an exporter failed to save its findings at any time in the last ${duration(durations.bridge)}.`,
         record: 'instance_reason:redis_lock_state_file_up:max2m',
         expr: `max by (${STORE}, instance, reason) (${bridged('state_file_up', durations.bridge)})`,
       },

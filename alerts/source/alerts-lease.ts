@@ -202,7 +202,7 @@ function hangingLocks(noLeader: string, bridge: number, job: string): [Recording
   const keys = `(\n  ${indent(troubled('=~"stuck|overdue"'))}\n)\n${noLeader}\nor ${troubled('="left_over"')}`;
   const atExporter = {
     comment:
-      'Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.',
+      'Hanging locks at each exporter: held too long (except by leaders) or never released. While scrapes fail, the highest recent value is used.',
     record: 'instance:redis_lock_hanging_keys:sum',
     expr: `sum by (${RESOURCE_AT}) (\n  ${indent(keys)}\n)`,
   };

@@ -200,7 +200,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       severity: 'warning',
       ...happened(
         'resource:redis_lock_taken_over:increase15m',
-        'Silent holders whose lock went to another',
+        'Locks that somebody else took after their holder had stopped sending events,',
         'abandoned_total{taken_over="true"}',
       ),
       summary: 'A silent holder of a Redis lock was replaced',

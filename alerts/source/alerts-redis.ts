@@ -253,7 +253,7 @@ function cannotPage({ durations }: Thresholds): AlertSpec {
     durations.pagingWindow,
   );
   const able = {
-    comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.`,
+    comment: `Share of the last ${duration(durations.pagingWindow)} in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.`,
     record: 'resource:redis_lock_loss_would_page:max_share10m',
     expr,
   };
@@ -307,7 +307,7 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
       // forever.
       ...when(
         {
-          comment: `Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.`,
+          comment: `Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.`,
           record: 'resource:redis_lock_expiry_missing:max2m',
           expr: [
             `max by (${RESOURCE}) (\n  ${bridged('reporting_keys_without_expiry', bridge)}`,
@@ -437,20 +437,20 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
     `increase(redis_lock_observed_unreported_expired_total${matchers}[${duration(eventWindow)}])`;
   const overrunsOnly = bridged('resource_overruns_only', policyWindow);
   const expired = {
-    comment: `Known locks that expired unreported in the last ${duration(eventWindow)}. Leaders and scheduled jobs are left out.`,
+    comment: `Configured or discovered locks that expired in the last ${duration(eventWindow)}, and whose clients send no events. Leaders and scheduled jobs are left out.`,
     record: 'resource:redis_lock_expired:max_increase15m',
     expr: [
       `max by (${RESOURCE}) (${counts('')})`,
       `and ${listed(policyWindow)}`,
       `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
-      '# A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.',
+      '# Skip resources in which no release was seen, because their locks may be meant to expire. Keep those with page-on: overruns.',
       `unless on (${RESOURCE}) (${policyInfo('kind="unknown"', policyWindow)} unless on (${RESOURCE}) ${overrunsOnly})`,
     ].join('\n'),
   };
   const sources = [
     overrunsOnly,
     `or ${bridged('resource_source_info{source=~"trace|application"}', bridge)}`,
-    '# One exporter reads the resource in Redis, while its lock clients report to another.',
+    '# Also resources whose lock clients report to another exporter, because that exporter pages for their losses.',
     `or ${centralExporters(bridge)}`,
   ];
   const toldApart = {

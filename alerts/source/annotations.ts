@@ -6,7 +6,7 @@ import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
 import { EXPORTERS_TO_QUERY, REPORTERS, unlessOnlyReading } from './witnesses.js';
 
-/** The most exporters that an annotation lists, so that it stays readable when a failover hits every pod. */
+/** Maximum number of exporters that an annotation lists, so that it stays readable when a failover hits every pod. */
 const MAX_NAMED = 10;
 /** Name of the exporter's container in the Helm chart and in the Kubernetes manifests. */
 const CONTAINER = 'redis-lock-exporter';

@@ -32,7 +32,7 @@ function teamsOf(scope: Owned, group: string): string {
  */
 export function noPageRule(group: string, window: number): RecordingRule {
   return {
-    comment: 'Resources with the setting page: false. They get a ticket instead of a page.',
+    comment: 'Resources with the setting page: false. The alerts that read this rule do not page for them.',
     record: noPageOf(group),
     expr: `group by (${RESOURCE}) (${policyInfo('page="false"', window)})`,
   };

@@ -99,7 +99,7 @@ export function recentEventRules({ durations }: Thresholds): RecordingRule[] {
     lossTimes(durations),
     {
       comment:
-        'Resources with an overrun: a known mutex expired, and the exporter infers that its holder was alive.',
+        'Resources with an overrun: a configured or discovered mutex expired, and the exporter infers that its holder was alive.',
       record: OVERRUNS,
       expr: ofListedMutexes(overruns, policyWindow),
     },
@@ -135,7 +135,7 @@ function lostInIncident({ incidentMemory, sameLoss }: Durations): RecordingRule 
   const inIncident = `max by (${RESOURCE}) (${timesWithin(lastEvent(INCIDENT, 'failover'), incidentMemory)})`;
   const last = `max by (${RESOURCE}) (max_over_time(${lastEvent(...LOSS_EVENTS)}[${duration(incidentMemory)}]))`;
   return {
-    comment: `Resources whose last loss belongs to an incident of Redis. time_slot numbers the ${duration(incidentMemory)} with that loss, so that a later incident notifies again.`,
+    comment: `Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of ${duration(incidentMemory)}, so that a later incident creates a new alert.`,
     record: LOST_IN_INCIDENT,
     expr: `count_values by (${RESOURCE}) ("time_slot", floor((\n  ${inIncident}\n  >= ${last} - ${sameLoss}\n) / ${incidentMemory}))`,
   };
@@ -147,7 +147,7 @@ function lossTimes({ eventWindow, massLostWindow }: Durations): RecordingRule {
     `or on (${RESOURCE_AT}) time() * sgn(${risen('lost', massLostWindow)})`,
   ];
   return {
-    comment: `Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for ${duration(massLostWindow)}.`,
+    comment: `Time of the last loss outside a failover. Without a recent timestamp, it is the current time if the counter of losses rose in the last ${duration(massLostWindow)}.`,
     record: LOSS_TIMES,
     expr: `max by (${RESOURCE}) (\n  ${indent(times.join('\n'))}\n)`,
   };

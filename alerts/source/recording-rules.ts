@@ -74,17 +74,17 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
 function callRules(): RecordingRule[] {
   return [
     {
-      comment: 'Calls a second that got no lock, by mode and reason.',
+      comment: 'Acquire calls per second that got no lock, by mode and reason.',
       record: RECORDED.failures,
       expr: rates('acquire_failures_total', PAGE_WINDOW, `${RESOURCE}, mode, reason`),
     },
     {
-      comment: 'Calls to acquire a second, by mode.',
+      comment: 'Acquire calls per second, by mode.',
       record: RECORDED.callsByMode,
       expr: rates('acquire_total', PAGE_WINDOW, `${RESOURCE}, mode`),
     },
     {
-      comment: 'Calls to acquire a second.',
+      comment: 'Acquire calls per second.',
       record: RECORDED.calls,
       expr: `sum by (${RESOURCE}) (${RECORDED.callsByMode})`,
     },
@@ -99,7 +99,7 @@ function failureRules(): RecordingRule[] {
     ['job', JOB],
   ] as const;
   return levels.map(([level, by]) => ({
-    comment: `Share of the calls to acquire that failed, by ${level.replace('_', ' and ')}.`,
+    comment: `Share of the acquire calls that timed out or had an error, by ${level.replace('_', ' and ')}.`,
     record: `${level}:redis_lock_acquire_failures:ratio_rate5m`,
     expr: failureRatio(by),
   }));
@@ -151,7 +151,8 @@ function renewalsPerMinute(): RecordingRule {
     `0 * redis_lock_resource_source_info{source=~"trace_always|watch"}\n    unless on (${AT_EXPORTER}) redis_lock_watching{reason="overloaded"}`,
   ];
   return {
-    comment: 'Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.',
+    comment:
+      'Renewals per minute. Where the exporter cannot see renewals, the series is absent instead of 0.',
     record: RECORDED.renewalsPerMinute,
     expr: `max by (${RESOURCE}) (\n  ${rows.join('\n  or ')}\n)`,
   };
@@ -221,7 +222,8 @@ function unreportedLosses(): RecordingRule[] {
       expr: `sum by (${RESOURCE}) (round(increase(redis_lock_lost_total[${wider}])) and ${clients})`,
     },
     {
-      comment: 'Losses that an exporter saw in Redis, minus those that lock clients reported.',
+      comment:
+        'Losses or overruns seen in Redis, minus the losses that lock clients reported. The offset and the longer range give their reports time to arrive.',
       record: UNREPORTED_RULE,
       expr: `max by (${RESOURCE}) (\n  ${indent(counts.join('\nor '))}\n) - ${reported}`,
     },
@@ -242,10 +244,10 @@ function leaseRules(): RecordingRule[] {
     p99(
       'hold_lease_ratio',
       'hold_lease_ratio_bucket{renewed="false"}',
-      'hold time by lease, without renewed locks',
+      'the hold time divided by the lease, without renewed locks',
     ),
     {
-      comment: 'Holds a second, by the largest share of a lease that they used.',
+      comment: 'Holds per second, by the largest share of a lease that they used.',
       record: RECORDED.leaseUse,
       expr: rates(`${LEASE_USE.metric}_bucket`, PAGE_WINDOW, `${RESOURCE}, le`),
     },
@@ -255,9 +257,9 @@ function leaseRules(): RecordingRule[] {
       expr: `histogram_quantile(0.99, ${RECORDED.leaseUse})`,
     },
     { comment: 'Mean wait for a lock.', record: RECORDED.meanWait, expr: mean('acquire_wait_seconds') },
-    { comment: 'Holds a second.', record: RECORDED.holds, expr: rates('hold_seconds_count', PAGE_WINDOW) },
+    { comment: 'Holds per second.', record: RECORDED.holds, expr: rates('hold_seconds_count', PAGE_WINDOW) },
     {
-      comment: 'Renewals a second.',
+      comment: 'Renewals per second.',
       record: RECORDED.renewals,
       expr: rates('renewals_total', PAGE_WINDOW),
     },
@@ -279,7 +281,8 @@ function leaseRules(): RecordingRule[] {
 function hotRules(): RecordingRule[] {
   return [
     {
-      comment: 'Share of the time for which each hot lock is held, over all exporters.',
+      comment:
+        'Share of the time for which each hot lock is held, over all exporters. Here and in the next two rules, the last term estimates the final minute of a sidecar that has just stopped.',
       record: HOT_BUSY_RULE,
       expr: settled(BUSY),
     },
@@ -312,7 +315,7 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
   // sample at the very start of the window, and Prometheus 3 would not.
   const day = duration((HOURS_A_DAY - 0.5) * hour);
   const hourly = (family: string, counter: string, level = 'resource', by = RESOURCE) => ({
-    comment: `Rise of redis_lock_${counter} in an hour, unless another copy of this rule has recorded it.`,
+    comment: `Rise of redis_lock_${counter} in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.`,
     record: `${level}:redis_lock_${family}:increase1h`,
     expr: increaseOf(counter, hour, by),
   });
@@ -338,7 +341,13 @@ export function dailyRules(hour = HOUR): RuleGroup<RecordingRule> {
     },
     ...peakHours(hour, day),
   ];
-  return { name: 'redis-lock-daily', interval: duration(hour), rules };
+  return {
+    comment:
+      'Hourly and daily figures for capacity reviews. A range of 23.5 hours covers exactly 24 hourly samples.',
+    name: 'redis-lock-daily',
+    interval: duration(hour),
+    rules,
+  };
 }
 
 function peakHours(hour: number, day: string): RecordingRule[] {

@@ -42,7 +42,7 @@ export function reportRules(): RuleGroup<RecordingRule> {
     ),
     sumRule(
       'traffic',
-      'Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.',
+      'Calls and holds summed over all sidecars. The range is one step longer than the interval, so that no increase is missed, and the factor scales it back.',
       increase,
     ),
     sumRule(

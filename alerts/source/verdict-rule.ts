@@ -56,12 +56,12 @@ export function verdictRules(job: string): RecordingRule[] {
   const parts = [
     part(
       'exporters',
-      'the status that the exporters report. One that cannot see the locks is ignored if another can',
+      'the status that the exporters report. An exporter that cannot see the locks is ignored if another can',
       ofExporters(),
     ),
     part(
       'events',
-      'events that page, read from their timestamps, which need only one scrape',
+      'events that page. Their timestamps show them after one scrape, while increase() needs two',
       ranked(ofEvents()),
     ),
     part(
@@ -71,16 +71,20 @@ export function verdictRules(job: string): RecordingRule[] {
     ),
     part(
       'warnings',
-      'counters of lesser problems, unless they are normal for a leader or a scheduled job',
+      'counters of lesser problems. `stuck` is ignored for leaders, and the others for scheduled jobs',
       ofWarnings(),
     ),
     part('sums', 'problems that show only in the sum over all sidecars', ofSums()),
     part(
       'overruled',
-      '"No loss seen" for resources whose sidecars disagree. A problem in another part outranks it',
+      '"No loss seen" as the starting point where sidecars disagree. The rule that sums the sidecars can raise it',
       ofOverruled(),
     ),
-    part('monitoring', 'open pages, and exporters that are down, gone or old', ranked(ofPrometheus())),
+    part(
+      'monitoring',
+      'firing pages about the state of a resource, and exporters that are down, gone or of too old a version',
+      ranked(ofPrometheus()),
+    ),
   ];
   // `or` keeps only the first of two series with the same labels, so each part gets a label.
   const all = parts.map(({ record }, at) => `label_replace(${record}, "part", "${at}", "", "")`);
@@ -95,7 +99,7 @@ export function verdictRules(job: string): RecordingRule[] {
 
 function part(name: string, what: string, expr: string): RecordingRule {
   return {
-    comment: `Part of the verdict: ${what}.`,
+    comment: `Part of the status that dashboards show: ${what}.`,
     record: `resource:redis_lock_verdict_of_${name}:max`,
     expr,
   };
@@ -222,7 +226,7 @@ function failingCalls(): RecordingRule {
   const { failingWindowMs, failingCalls: floor } = TROUBLE_LIMITS;
   const rise = (counter: string) => increases(counter, failingWindowMs / 1000, `${RESOURCE}, mode`);
   return {
-    comment: `Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least ${floor} calls.`,
+    comment: `Share of the reported calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least ${floor} calls.`,
     record: FAILING,
     expr: highest([
       `${rise(counted('failedCalls'))}\n/ (${rise('acquire_total{mode!="unknown"}')} >= ${floor})`,
@@ -238,7 +242,7 @@ function exporterDown(job: string): RecordingRule {
   ];
   return {
     comment:
-      'Jobs with an exporter that is down. A sidecar that has just ended may stay a target, and is left out.',
+      'Jobs with an exporter that is down. A stopped sidecar is ignored for 1m, because service discovery may still list it.',
     record: DOWN,
     expr: `group by (${JOB}) (\n  ${down.join('\n  ')}\n)`,
   };

@@ -31,7 +31,7 @@ export function eventExporterRules({ durations: { eventWindow } }: Thresholds): 
     },
     {
       comment:
-        'Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.',
+        'Exporters to name in the `findings` command of an alert: the sidecars that saw the event, and the central exporter. The factor 2 sorts the central one first.',
       record: EXPORTERS_TO_QUERY,
       expr: [
         `max by (${RESOURCE_AT}, pod, pod_namespace, kind) (\n  ${indent(sidecars)}\n)`,

@@ -6,7 +6,7 @@
  */
 export const MINUTES = 150;
 
-/** The minute in which the fault of a proof begins. Before it, an hour of calm. */
+/** The minute in which the fault of a proof begins, after more than an hour without problems. */
 export const ONSET = 70;
 
 /** One series, with its sample at each minute. */

@@ -2,31 +2,31 @@
 groups:
 - name: redis-lock-recording
   rules:
-  # Calls a second that got no lock, by mode and reason.
+  # Acquire calls per second that got no lock, by mode and reason.
   - record: resource_mode_reason:redis_lock_acquire_failures:rate5m
     expr: sum by (cluster, namespace, job, store, resource, mode, reason) (rate(redis_lock_acquire_failures_total[5m]))
-  # Calls to acquire a second, by mode.
+  # Acquire calls per second, by mode.
   - record: resource_mode:redis_lock_acquire:rate5m
     expr: sum by (cluster, namespace, job, store, resource, mode) (rate(redis_lock_acquire_total[5m]))
-  # Calls to acquire a second.
+  # Acquire calls per second.
   - record: resource:redis_lock_acquire:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m)
-  # Share of the calls to acquire that failed, by resource and mode.
+  # Share of the acquire calls that timed out or had an error, by resource and mode.
   - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource, mode) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource, mode) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by resource.
+  # Share of the acquire calls that timed out or had an error, by resource.
   - record: resource:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by store.
+  # Share of the acquire calls that timed out or had an error, by store.
   - record: store:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the calls to acquire that failed, by job.
+  # Share of the acquire calls that timed out or had an error, by job.
   - record: job:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
@@ -41,7 +41,7 @@ groups:
   # Losses that lock clients reported.
   - record: resource:redis_lock_lost_reported:increase30m
     expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
-  # Losses that an exporter saw in Redis, minus those that lock clients reported.
+  # Losses or overruns seen in Redis, minus the losses that lock clients reported. The offset and the longer range give their reports time to arrive.
   - record: resource:redis_lock_lost_unreported:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -96,10 +96,10 @@ groups:
   # P99 of the hold time.
   - record: resource:redis_lock_hold_seconds:p99_rate5m
     expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
-  # P99 of hold time by lease, without renewed locks.
+  # P99 of the hold time divided by the lease, without renewed locks.
   - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
     expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
-  # Holds a second, by the largest share of a lease that they used.
+  # Holds per second, by the largest share of a lease that they used.
   - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
     expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
   # P99 of the largest share of a lease that a hold used.
@@ -111,13 +111,13 @@ groups:
       sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_sum[5m]))
       /
       (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_wait_seconds_count[5m])) > 0)
-  # Holds a second.
+  # Holds per second.
   - record: resource:redis_lock_holds:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_count[5m]))
-  # Renewals a second.
+  # Renewals per second.
   - record: resource:redis_lock_renewals:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_total[5m]))
-  # Renewals a minute. Where the exporter cannot see renewals, the series is absent instead of 0.
+  # Renewals per minute. Where the exporter cannot see renewals, the series is absent instead of 0.
   - record: resource:redis_lock_renewals:per_minute5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -137,7 +137,7 @@ groups:
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
   rules:
-  # Share of the time for which each hot lock is held, over all exporters.
+  # Share of the time for which each hot lock is held, over all exporters. Here and in the next two rules, the last term estimates the final minute of a sidecar that has just stopped.
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
       last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
@@ -190,14 +190,14 @@ groups:
     expr: |-
       group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
       and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
-  # Share of the reported calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls.
+  # Share of the reported calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls.
   - record: resource:redis_lock_reported_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)
       )
-  # Jobs with an exporter that is down. A sidecar that has just ended may stay a target, and is left out.
+  # Jobs with an exporter that is down. A stopped sidecar is ignored for 1m, because service discovery may still list it.
   - record: job:redis_lock_exporter_down:group
     expr: |-
       group by (cluster, namespace, job) (
@@ -205,7 +205,7 @@ groups:
         and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
         unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
       )
-  # Part of the verdict: the status that the exporters report. One that cannot see the locks is ignored if another can.
+  # Part of the status that dashboards show: the status that the exporters report. An exporter that cannot see the locks is ignored if another can.
   - record: resource:redis_lock_verdict_of_exporters:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -216,7 +216,7 @@ groups:
         or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
           unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
       )
-  # Part of the verdict: events that page, read from their timestamps, which need only one scrape.
+  # Part of the status that dashboards show: events that page. Their timestamps show them after one scrape, while increase() needs two.
   - record: resource:redis_lock_verdict_of_events:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -231,7 +231,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
       )
-  # Part of the verdict: counters of lost locks and other damage, also from exporters that have since stopped.
+  # Part of the status that dashboards show: counters of lost locks and other damage, also from exporters that have since stopped.
   - record: resource:redis_lock_verdict_of_damage:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -248,7 +248,7 @@ groups:
         # fence_regression
         or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
       )
-  # Part of the verdict: counters of lesser problems, unless they are normal for a leader or a scheduled job.
+  # Part of the status that dashboards show: counters of lesser problems. `stuck` is ignored for leaders, and the others for scheduled jobs.
   - record: resource:redis_lock_verdict_of_warnings:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -269,7 +269,7 @@ groups:
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the verdict: problems that show only in the sum over all sidecars.
+  # Part of the status that dashboards show: problems that show only in the sum over all sidecars.
   - record: resource:redis_lock_verdict_of_sums:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -285,7 +285,7 @@ groups:
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-  # Part of the verdict: "No loss seen" for resources whose sidecars disagree. A problem in another part outranks it.
+  # Part of the status that dashboards show: "No loss seen" as the starting point where sidecars disagree. The rule that sums the sidecars can raise it.
   - record: resource:redis_lock_verdict_of_overruled:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -295,7 +295,7 @@ groups:
         # safe
         or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
       )
-  # Part of the verdict: open pages, and exporters that are down, gone or old.
+  # Part of the status that dashboards show: firing pages about the state of a resource, and exporters that are down, gone or of too old a version.
   - record: resource:redis_lock_verdict_of_monitoring:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -330,7 +330,7 @@ groups:
         increase(label_replace({__name__=~"redis_lock_(acquire_wait_seconds_bucket|hold_seconds_bucket|hold_lease_ratio_bucket|lease_peak_use_ratio_bucket)"}, "family", "$1", "__name__", "redis_lock_(.+)")[615s:15s]) * 600 / 615
         and on (cluster, namespace, job, store, instance, pod) last_over_time(redis_lock_store_info{mode="held"}[12m])
       ) or 0 * group by (cluster, namespace, job) (redis_lock_store_info)
-  # Calls and holds summed over all sidecars. Successive ranges overlap by one step, so that no event is missed.
+  # Calls and holds summed over all sidecars. The range is one step longer than the interval, so that no increase is missed, and the factor scales it back.
   - record: sidecars:redis_lock_traffic:increase10m
     expr: |-
       sum by (cluster, namespace, job, store, resource, family, mode, reason, renewed) (

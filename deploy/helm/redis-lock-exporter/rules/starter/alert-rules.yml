@@ -24,21 +24,21 @@ groups:
   # Resources that have lost a lock within 15m.
   - record: resource:redis_lock_lost:recent
     expr: max by (cluster, namespace, job, store, resource) (instance_kind:redis_lock_event:recent{kind=~"lost|failover"})
-  # Resources whose last loss belongs to an incident of Redis. time_slot numbers the 30m with that loss, so that a later incident notifies again.
+  # Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of 30m, so that a later incident creates a new alert.
   - record: resource:redis_lock_lost_in_incident:recent
     expr: |-
       count_values by (cluster, namespace, job, store, resource) ("time_slot", floor((
         max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"incident|failover"}[30m]) > time() - 1800)
         >= max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover"}[30m])) - 30
       ) / 1800))
-  # Time of the last loss outside a failover. A loss that has a counter but no timestamp gets the current time, for 5m.
+  # Time of the last loss outside a failover. Without a recent timestamp, it is the current time if the counter of losses rose in the last 5m.
   - record: resource:redis_lock_loss_time:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         max_over_time(redis_lock_last_event_timestamp_seconds{kind="lost"}[15m]) > time() - 900
         or on (cluster, namespace, job, store, resource, instance) time() * sgn(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[5m]) > 0)
       )
-  # Resources with an overrun: a known mutex expired, and the exporter infers that its holder was alive.
+  # Resources with an overrun: a configured or discovered mutex expired, and the exporter infers that its holder was alive.
   - record: resource:redis_lock_overrun:recent
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or increase(redis_lock_overruns_total[15m]) > 0) > 0
@@ -51,7 +51,7 @@ groups:
         instance_kind:redis_lock_event:recent
         unless on (cluster, namespace, job, store, resource, instance) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~"client|application"})
       )
-  # Exporters that the command in a page queries: the sidecars that saw the event, and the central exporter, whose doubled value sorts it first.
+  # Exporters to name in the `findings` command of an alert: the sidecars that saw the event, and the central exporter. The factor 2 sorts the central one first.
   - record: instance:redis_lock_ask:recent
     expr: |-
       max by (cluster, namespace, job, store, resource, instance, pod, pod_namespace, kind) (
@@ -63,7 +63,7 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_events
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -320,13 +320,13 @@ groups:
 - name: redis-lock-starter-expiries
   interval: 5s
   rules:
-  # Known locks that expired unreported in the last 15m. Leaders and scheduled jobs are left out.
+  # Configured or discovered locks that expired in the last 15m, and whose clients send no events. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_expired:max_increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m]))
       and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-      # A lock that was never seen released may be meant to expire. With page-on: overruns it gets the ticket.
+      # Skip resources in which no release was seen, because their locks may be meant to expire. Keep those with page-on: overruns.
       unless on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{kind="unknown"}[30m]) unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_overruns_only[30m]))
   # Resources in which another alert pages if a holder works past its lease, so that a mere expiry needs no page.
   - record: resource:redis_lock_shows_late_holders:group
@@ -334,10 +334,10 @@ groups:
       group by (cluster, namespace, job, store, resource) (
         max_over_time(redis_lock_resource_overruns_only[30m])
         or max_over_time(redis_lock_resource_source_info{source=~"trace|application"}[2m])
-        # One exporter reads the resource in Redis, while its lock clients report to another.
+        # Also resources whose lock clients report to another exporter, because that exporter pages for their losses.
         or (max_over_time(redis_lock_resource_info[2m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[2m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[2m]))
       )
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_expiries
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -492,7 +492,7 @@ groups:
 - name: redis-lock-starter-states
   interval: 30s
   rules:
-  # Share of the calls that failed, for calls that wait or for those that do not, whichever is higher. Needs at least 20 calls in 5m.
+  # Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -502,7 +502,7 @@ groups:
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
-  # Number of locks with a problem, by reason. The last value is kept during a failed scrape.
+  # Number of locks with a problem, by reason. While scrapes fail, the highest recent value is used.
   - record: resource_reason:redis_lock_troubled_keys:max
     expr: |-
       max by (cluster, namespace, job, store, resource, reason) (
@@ -514,7 +514,7 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-  # Resources with the setting page: false. They get a ticket instead of a page.
+  # Resources with the setting page: false. The alerts that read this rule do not page for them.
   - record: resource:redis_lock_no_page:for_states
     expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
@@ -747,7 +747,7 @@ groups:
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-  # Known locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
+  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -818,7 +818,7 @@ groups:
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # Hanging locks at each exporter: held too long (except by leaders) or never released. The last value is kept during a failed scrape.
+  # Hanging locks at each exporter: held too long (except by leaders) or never released. While scrapes fail, the highest recent value is used.
   - record: instance:redis_lock_hanging_keys:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, instance) (
@@ -955,7 +955,7 @@ groups:
   # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - record: store:redis_lock_unfollowed_expiries:max_increase15m
     expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
-  # Share of the last 10m in which a loss would have paged, or the settings turned paging off. The highest share among the exporters counts.
+  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
   - record: resource:redis_lock_loss_would_page:max_share10m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1062,7 +1062,7 @@ groups:
 - name: redis-lock-starter-exporter
   interval: 30s
   rules:
-  # 0 if an exporter could not save its findings for 2m.
+  # 0 if an exporter failed to save its findings at any time in the last 2m.
   - record: instance_reason:redis_lock_state_file_up:max2m
     expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
   # The team of each store that this group may alert on. The label is missing where there is none.
