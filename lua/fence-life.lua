@@ -3,12 +3,13 @@
 --
 -- The fence key stores the fencing token and the time of a lock's latest grant. A holder whose lease has expired may
 -- still be working, and its late release reads this key to find out whether somebody else got the lock meanwhile. So
--- the key stays for an hour (LONG_MS) after a lease expires, even if later holders release normally. If every holder
--- has released, it stays for only 20 s (SHORT_MS), to save memory. A client that sets `fenceTtlMs` uses none of this.
+-- the key stays for at least an hour (LONG_MS) after a lease expires, even if later holders release normally. If every
+-- holder has released, it stays for only 20 s (SHORT_MS), to save memory. A client that sets `fenceTtlMs` gets that
+-- fixed TTL instead.
 --
--- The scripts must therefore remember how much of that hour was left at the grant: the inherited time. It cannot go
--- into the key's value, whose format clients of all versions parse. It is encoded in the difference of two TTLs, which
--- stays constant while both run down:
+-- A new holder may get the lock during that hour. The rest of the hour is then its inherited time, which its release
+-- must preserve. That time cannot be stored in the key's value, whose format clients of all versions parse. It is
+-- encoded in the difference between the TTLs of the fence key and the lock key, which stays constant while both run down:
 --
 --   acquire:  inherited = fence TTL before the grant, at most 1 h, and 0 if it is 20 s or less
 --             fence TTL = lease + 1 h + inherited

@@ -4,7 +4,7 @@
 -- ARGV[1] reads: JSON list of { command, reply }, where reply is the expected reply as a list of strings. A TTL is given
 --   as the Unix time of the expiry in ms, because that does not change while the TTL runs down
 -- ARGV[2] writes: JSON list of { command, isOptional }. If Redis refuses an optional write, the script continues
--- REPLY read <reply>: the current reply of the first read whose expected reply differs or was not given; nothing was written
+-- REPLY read <reply>: one of the reads returned <reply>, but something else or nothing was expected; nothing was written
 -- REPLY refused <index>: the ACL user may not run this write, counted from 0; nothing was written
 -- REPLY done: all writes have run
 -- REPLY bad_argument <name>: the list of reads is empty, so the writes would free the lock whoever holds it

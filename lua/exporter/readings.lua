@@ -92,7 +92,7 @@ local function check_size(name, key)
 end
 
 -- Reads about PART_ITEMS items of a collection, enough for the holders of a usual lock. Also returns whether there may
--- be more.
+-- be more. In a hash of the task queue huey, which mixes locks with results, it scans all fields for the locks.
 local function read_items(name, key)
   if name == 'zset' then
     local items = optional('contents', 'ZRANGE', key, '0', PART_ITEMS - 1, 'WITHSCORES')
@@ -153,9 +153,8 @@ local function read_keys(keys, max_value_bytes)
     return true, type(value) == STRING and (#value <= longest and value or TOO_LARGE), left
   end
 
-  -- Most locks are strings, so the loop saves a command by trying GETRANGE without asking for the TYPE. On another type
-  -- that fails, and shows in Redis's error statistics. So it asks for the TYPE of the first key, and of all keys once it
-  -- has met one that is not a string. One run then causes at most one such error.
+  -- If the first key is a string, as most locks are, skip TYPE for the following keys until a GETRANGE fails. That saves
+  -- one command for each key, and adds at most one WRONGTYPE error per run to Redis's statistics.
   local is_first, asks_type = true, true
   local readings, count = {}, 0
   for i = 1, #keys do

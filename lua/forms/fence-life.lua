@@ -7,7 +7,8 @@
 --
 --   unreleased entries = (sharers TTL - fence TTL) / 1 s, rounded
 --
--- Example with two entries of one owner and a lease of 5 s. Times are seconds, and the TTLs are those after the step:
+-- In this example, A and B are two nested acquires by one owner, each with a lease of 5 s. Times are seconds, and the
+-- TTLs are those after the step:
 --
 --   time  step               lock TTL  fence TTL  sharers TTL  unreleased
 --      0  A acquires                5       3605         3606           1
@@ -30,7 +31,7 @@ local ENTRY_MS = 1000
 local function lock_left_ms() return math.max(0, call('PTTL', lock)) end
 
 -- Decodes the number of unreleased entries and the inherited time from the TTLs, so call it before the lease changes.
--- Returns nil if this client, or another that shares the hold, has set a fixed TTL for the fence key.
+-- Returns nil if this client uses a fixed TTL for the fence key, or another holder has set one with over an hour left.
 local function read_fence_life()
   if fence_life ~= 'auto' and fence_life ~= 'last' then return nil end
   local left = call('PTTL', fence_key)
@@ -39,7 +40,8 @@ local function read_fence_life()
     if unreleased < 1 then return nil end
     return { unreleased = unreleased, inherited_ms = math.max(0, left - LONG_MS - lock_left_ms()) }
   end
-  -- If the caller joins an existing hold, add the time since that hold's grant, because the release subtracts it again.
+  -- The release subtracts the time since the first holder's grant from inherited_ms. A caller that joins later therefore
+  -- adds the time that has already passed.
   local held_ms = holder and math.max(0, now_us - (latest_grant_us or now_us)) / 1000 or 0
   return { unreleased = 0, inherited_ms = left > SHORT_MS and math.min(left, LONG_MS) + held_ms or 0 }
 end
@@ -55,8 +57,8 @@ local function hold_fence(life, unreleased)
 end
 
 local function release_fence(life)
-  -- Do nothing if all entries are released already. A release with holdAtLeastMs keeps the key, so it can succeed
-  -- twice.
+  -- Do nothing if all entries are released already. With holdAtLeastMs the lock key outlives its release, so a repeated
+  -- release can get here.
   if life.unreleased == 0 then return end
   if life.unreleased > 1 then return hold_fence(life, life.unreleased - 1) end
   local life_ms = life_after_release(fence_key, life.inherited_ms, now_us)

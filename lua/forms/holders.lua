@@ -1,8 +1,9 @@
 -- Reads and writes the holders and the fencing token of a reentrant, fair, read/write or Redlock lock. The code calls
 -- these lock types forms. This file is the first part of one script, which ends with operations.lua.
 --
--- A lock with one holder is a string, as a plain lock is. Readers, or the entries of a reentrant owner, are a sorted set: each
--- has its own token, scored by the end of its lease. Unlike a counter, a set stays right when a command arrives twice or a holder dies.
+-- A lock with one holder is a string, as a plain lock is. A read or reentrant lock is a sorted set with one token for
+-- each acquire, scored by the end of its lease. Unlike a counter, a set stays right when a command arrives twice or a
+-- holder dies.
 --
 -- KEYS[1] lock
 -- KEYS[2] fence: "<fence> <grantUs>", as acquire.lua writes it
@@ -106,7 +107,7 @@ local function store_fence(fence)
 end
 
 -- Returns the fencing token for a new grant. Holders that may work together share one: all readers between two writers,
--- or the nested entries of one owner. So a higher token always proves that a conflicting holder got the lock.
+-- or the nested entries of one owner. So a holder that joins others does not make their token outdated.
 local function grant_fence()
   if fence_ttl_ms == 0 then return nil end
   -- A Redlock master only proposes a token. The client stores it with `confirm` once a majority has granted the lock.

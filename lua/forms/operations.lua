@@ -1,11 +1,11 @@
--- Operations on a reentrant, fair, read/write or Redlock lock. They are one script, so that a server knows all of them or none,
--- and a retry after NOSCRIPT does not change their order.
+-- Operations on a reentrant, fair, read/write or Redlock lock. They share one script, because otherwise a call that is
+-- retried after NOSCRIPT could be overtaken by a later call whose script Redis already knows.
 --
 -- ARGV[1] operation: acquire, renew, release, check, or confirm (stores the fencing token that a majority of masters agreed on)
 -- ARGV[7] fence: the fencing token that confirm stores
 -- ARGV[9] joinedToken: for a nested acquire, the token of the outer hold. The acquire is refused if that hold has ended (optional)
 -- The replies are those of acquire.lua, own.lua, renew.lua, release.lua and check.lua. `granted` and `own` end with the number
--- of holders, and there is one more:
+-- of holders. This script can also reply:
 -- REPLY queued <serverUs> <leftMs|-> <position|->: not the caller's turn; position is - when the queue is full
 
 local operation = ARGV[1]
