@@ -12,7 +12,7 @@ import { ANY } from './steps.js';
 import { ofTeam, unlessOtherRecordedTeam, unlessOtherTeam } from './teams.js';
 import { CAUSES, NEXT_STEPS, NO_VERDICT, VERDICTS, verdict } from './verdict.js';
 
-/** The most lines that fit into a tile. The overview's table lists all resources. */
+/** Maximum number of lines that fit into a tile. The overview's table lists all resources. */
 const LINES = 3;
 const LIST = { lists: true, textPx: 15, link: SERIES_LINK } as const;
 

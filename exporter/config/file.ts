@@ -12,11 +12,14 @@ import { describeYamlErrors, scalarText, scalarValue } from './yaml.js';
 const MAX_LENGTH = 262_144;
 
 /**
- * Most entries in `stores:`. Each store (one monitored Redis database) needs connections, timers and about a megabyte.
+ * Maximum number of entries in `stores:`. Each store (one monitored Redis database) needs connections, timers and about
+ * a megabyte.
  */
 const MAX_STORES = 256;
 
-/** Most entries in `resources:`. Comfortably above the number of resources that can have their own series. */
+/**
+ * Maximum number of entries in `resources:`. Comfortably above the number of resources that can have their own series.
+ */
 const MAX_POLICIES = 1000;
 
 const DATABASE = count(0, MAX_DB);

@@ -48,10 +48,11 @@ const FLAG = /^(--?[^=]+)(?:=(.*))?$/s;
 /**
  * Reads the command line of the exporter, or the arguments after the name of a command. `--flag=value` and
  * `--flag value` are the same; a switch needs no value. When a flag with one value is repeated, the last one counts, so
- * that a wrapper's flags can be overridden. A command's arguments after `--` are positional. No problem repeats a
- * value, which may be a misplaced secret.
+ * that a wrapper's flags can be overridden. A command's arguments after `--` are positional. Error messages never
+ * quote a value, because it may be a misplaced secret.
  *
- * Node's `parseArgs` reads the flag in `--store --redis-url x` as a value, and does not report which words belong to no flag.
+ * We do not use Node's `parseArgs`, because it reads the second flag in `--store --redis-url x` as a value, and does not
+ * report which words belong to no flag.
  */
 export function readArguments(
   argv: readonly string[],

@@ -2,7 +2,7 @@ import { kindRow, SEVERITIES } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 import { entryOfGrant, type Timeline, type TimelineEntry } from './timeline.js';
 
-/** Maximum number of timeline entries that one finding keeps. */
+/** Maximum timeline entries that one finding keeps. */
 export const MAX_EVIDENCE = 160;
 
 /**

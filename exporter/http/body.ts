@@ -137,7 +137,7 @@ function overloaded(): RequestRefused {
   return new RequestRefused('overloaded', message, { 'retry-after': '1' });
 }
 
-/** Most buffers kept in the pool. More large bodies than this seldom arrive at the same time. */
+/** Maximum number of buffers kept in the pool. More large bodies than this seldom arrive at the same time. */
 const MAX_SPARE = 4;
 /** Bodies up to this size get a buffer of their own. */
 const SMALL_BYTES = 65_536;

@@ -25,7 +25,7 @@ interface ListenOptions {
   onInternalError(error: unknown): void;
   /** Counts a connection that was closed at once, or on which no request could be read. */
   countRefusal(reason: ConnectionRefusal | 'forbidden' | 'unauthorized' | 'too_many_connections'): void;
-  /** Most connections at a time; more are closed at once. Default: no limit. */
+  /** Maximum number of connections at a time; more are closed at once. Default: no limit. */
   readonly maxConnections?: number;
   /** The TLS settings in force. Left out: plain HTTP. */
   readonly tls?: (() => ServerTls) | undefined;

@@ -4,8 +4,8 @@ import type { Clock } from '../../contract/clock.js';
 import { RequestRefused } from './refusals.js';
 
 /**
- * Most cached logins. A limit is needed because bcrypt ignores everything after 72 bytes, so one user can have many
- * valid passwords.
+ * Maximum number of cached logins. A limit is needed because bcrypt ignores everything after 72 bytes, so one user can
+ * have many valid passwords.
  */
 const MAX_REMEMBERED = 1000;
 export const MAX_PENDING_CHECKS = 8;

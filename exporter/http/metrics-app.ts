@@ -29,7 +29,7 @@ export interface MetricsAppOptions extends AppContext {
   readonly logins?: Logins | undefined;
 }
 
-/** Most concurrent scrapes; more are refused. Two Prometheus servers and a person need only three. */
+/** Maximum number of concurrent scrapes; more are refused. Two Prometheus servers and a person need only three. */
 const MAX_SCRAPES = 16;
 /** Time after which a scrape may be aborted if all slots are taken. It is Prometheus's default scrape timeout. */
 const SCRAPE_TURN_MS = 10_000;

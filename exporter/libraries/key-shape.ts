@@ -24,7 +24,7 @@ const MAX_SHAPE_LENGTH = 120;
  * Django's cache version and escapes such as `%40` are excluded, because their digits do affect the shape.
  */
 const NUMBER = /(?<![A-Za-z\d%]|^:)\d+(?![A-Za-z\d])/g;
-/** Most parts into which `namesOfKey` splits a key. This bounds the work for a key with very many ids. */
+/** Maximum number of parts into which `namesOfKey` splits a key. This bounds the work for a key with very many ids. */
 const MAX_NAMING_PARTS = 32;
 const MAX_CACHED = 5000;
 

@@ -23,7 +23,10 @@ import { createLockClassifier, type SelectionSettings, selectedPatterns } from '
 // Combines two sets of settings that select lock keys and name their resources. In this file, "given" means set by the
 // user, and "found" means added by `--discover` while the exporter runs.
 
-/** Most discovered resources that get series of their own. They do not count toward the limit for other resources. */
+/**
+ * Maximum number of discovered resources that get series of their own. They do not count toward the limit for other
+ * resources.
+ */
 export const MAX_FOUND_RESOURCES = 100;
 /** Size of the caches of resource names. It covers the keys of about one second at the highest lock rates. */
 const MAX_CACHED = 4096;

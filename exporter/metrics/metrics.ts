@@ -9,7 +9,7 @@ import { createProcessRegistry } from './process.js';
 import { createStoreMetrics, type Policies, type StoreMetrics } from './recorder.js';
 import type { Series } from './series.js';
 
-/** The most resources that get series of their own, over all stores (monitored Redis databases). */
+/** Maximum number of resources that get series of their own, over all stores (monitored Redis databases). */
 const MAX_RESOURCES = 1000;
 /**
  * Each store may have this many resources even after `MAX_RESOURCES` is reached, so that one cannot starve the others.
@@ -21,7 +21,7 @@ export interface MetricsOptions {
   readonly version: string;
   /** How long a new counter or histogram shows 0. At least the longest scrape interval; 0 turns it off. */
   readonly firstIncrementHoldMs: number;
-  /** The most resources of one store that get series of their own. */
+  /** Maximum number of resources of one store that get series of their own. */
   readonly resourceCap?: number;
   /** Whether to export Node's default process metrics. Each call with true starts observers that run until exit. */
   readonly processMetrics: boolean;

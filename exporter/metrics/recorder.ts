@@ -283,7 +283,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
       policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),
     /**
-     * Replaces all series of the gauge that shows whether failed calls seen in MONITOR are harmless, as for standbys.
+     * Replaces all series of the gauge `refusals_expected`. It is 1 if a resource's failed acquires in MONITOR are
+     * normal, such as those of processes that wait to become the leader.
      */
     publishExpectedRefusals: (all: readonly (readonly [resource: string, isExpected: boolean])[]) =>
       policy.refusals_expected.publish(

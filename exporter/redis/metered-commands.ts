@@ -12,7 +12,7 @@ export interface Answers {
   readonly isServerTime: boolean;
 }
 
-/** Replies, with the server's clock after them; `null` if TIME is not allowed. */
+/** Replies to some commands. `endUs` is Redis's time after the last one, or null if TIME is not allowed. */
 interface TimedReplies {
   readonly replies: readonly unknown[];
   readonly endUs: number | null;

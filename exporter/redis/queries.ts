@@ -66,7 +66,9 @@ export interface Queries {
   ): Promise<{ readonly replies: readonly unknown[]; readonly costUs: number }>;
 }
 
-/** Most keys in one query. Keeps each query short, so that the server can serve other clients in between. */
+/**
+ * Maximum number of keys in one query. Keeps each query short, so that the server can serve other clients in between.
+ */
 export const KEYS_PER_QUERY = 100;
 
 /** Longest value that is read to find the holder. Libraries write far shorter ones. */

@@ -4,7 +4,7 @@ import type { HotLock } from '../model/figures.js';
 import { shortPartyText } from './names.js';
 import { countText, keyText, percentText, plainText, shellWord } from './plain.js';
 
-/** The most waiters that are listed by name. */
+/** Maximum number of waiters that are listed by name. */
 const NAMED = 3;
 
 /** Ends the description of a deadlock that has only one lock. */

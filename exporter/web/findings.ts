@@ -14,7 +14,7 @@ type Context = Pick<Scene, 'findings' | 'stores' | 'nowMs'>;
 interface Listing {
   /** With `resource`, all findings of a resource share one line, so that a burst of them does not fill the list. */
   readonly linePer: 'resource' | 'finding';
-  /** The most lines to show for each kind of finding. */
+  /** Maximum number of lines to show for each kind of finding. */
   readonly limit: number;
   /** Text or link that is shown after "N more:" when lines are left out. */
   readonly rest: Part;

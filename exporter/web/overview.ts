@@ -21,7 +21,8 @@ import { traceNotes } from './trace.js';
 import { leadingAnswer, verdictSection } from './verdict.js';
 
 /**
- * The most lines for each kind of finding: with a line per resource, with a line per finding, and after "show more".
+ * Maximum number of lines for each kind of finding: with a line per resource, with a line per finding, and after "show
+ * more".
  */
 const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 

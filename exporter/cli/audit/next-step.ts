@@ -24,7 +24,7 @@ export interface NextStep {
 type Flag = readonly [flag: string, value: string];
 
 const START = 'redis-lock-exporter --trace auto';
-/** Most flags in a one-line command. With more, each flag gets a line of its own. */
+/** Maximum number of flags in a one-line command. With more, each flag gets a line of its own. */
 const FLAGS_IN_LINE = 4;
 
 /**

@@ -64,7 +64,7 @@ export interface AuditScope {
   /** The audited database; null for all databases. */
   readonly database: number | null;
   readonly hasSelection: boolean;
-  /** The most lost locks that are listed. */
+  /** Maximum number of lost locks that are listed. */
   readonly limit: number;
   /** The histories of individual holds; undefined if the report does not list them. */
   readonly stories: HoldHistories | undefined;

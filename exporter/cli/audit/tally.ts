@@ -8,11 +8,11 @@ import type {
 } from '../../inference/trace/events.js';
 import { stuckMsOf } from '../../model/verdict.js';
 
-/** Most resources that are counted separately. Any further ones are counted together as `(others)`. */
+/** Maximum number of resources that are counted separately. Any further ones are counted together as `(others)`. */
 const MAX_RESOURCES = 1000;
 const MAX_COMMAND_NAME = 32;
 const OTHER_RESOURCES = '(others)';
-/** Most example keys kept for each resource. The report derives its suggested exporter flags from them. */
+/** Maximum number of example keys kept for each resource. The report derives its suggested exporter flags from them. */
 const MAX_EXAMPLE_KEYS = 10;
 /** Keys that differ only in their digits count as one example. */
 const ID = /\d+/g;

@@ -25,7 +25,8 @@ type HoldToFreeState = 'same' | 'renewed' | 'ended';
 export type Freed = 'free' | 'others' | 'in_part' | Exclude<HoldToFreeState, 'same'>;
 
 /**
- * Most attempts to free a lock. An attempt fails if other holders or waiters change the lock between read and write.
+ * Maximum number of attempts to free a lock. An attempt fails if other holders or waiters change the lock between read
+ * and write.
  */
 const MAX_ATTEMPTS = 5;
 const NO_KEY = '-2';

@@ -36,7 +36,7 @@ export interface LockContext {
   readonly nowMs: number;
 }
 
-/** Most keys that an exporter accepts in one request. */
+/** Maximum number of keys that an exporter accepts in one request. */
 const KEYS_PER_REQUEST = 1000;
 
 /** @throws CommandError */

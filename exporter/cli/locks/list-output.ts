@@ -7,7 +7,7 @@ import { holderText, type LockRow, locksText } from './rows.js';
 
 export interface ListFormat {
   readonly form: 'text' | 'json' | 'csv';
-  /** Most rows to print; undefined prints all. */
+  /** Maximum number of rows to print; undefined prints all. */
   readonly limit: number | undefined;
   readonly hasStores: boolean;
   /** Terminal width in columns. */
@@ -121,7 +121,7 @@ export interface RowChoice {
   readonly olderThanMs: number;
 }
 
-/** Most resource names kept for the "did you mean" suggestion. */
+/** Maximum number of resource names kept for the "did you mean" suggestion. */
 const MAX_RESOURCES = 1000;
 
 /** Applies `--holder`, `--resource` and `--older-than`, and explains what they left out. */

@@ -17,7 +17,10 @@ const MIN_OBSERVE_MS = 16_000;
 const DEFAULT_OBSERVE = `${MIN_OBSERVE_MS / 1000}s`;
 /** Shortest prefix of an owner digest that `--owner` accepts. A shorter one could match two holders. */
 const MIN_OWNER_DIGITS = 8;
-/** Most attempts with `--force --yes`. An attempt fails if the live holder renews between the read and the unlock. */
+/**
+ * Maximum number of attempts with `--force --yes`. An attempt fails if the live holder renews between the read and the
+ * unlock.
+ */
 const FORCED_ATTEMPTS = 3;
 
 const FLAGS = {

@@ -14,8 +14,8 @@ interface Status {
 }
 
 /**
- * Most ranked hot locks in the report, over all databases. The request fetches more, because saturated locks are kept
- * whatever their rank.
+ * Maximum number of ranked hot locks in the report, over all databases. The request fetches more, because saturated
+ * locks are kept whatever their rank.
  */
 const HOT_LOCKS = 20;
 const THIS_HOST = /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1?\])$/;

@@ -28,7 +28,10 @@ import { DAY_S, type Period, SCRAPE_S, stepOf, windowsOf } from './windows.js';
 type Choice = { readonly [Label in (typeof SCOPE)[number]]: readonly string[] };
 
 const LONGEST_BOUND_S = Math.max(...HOLD_SECONDS);
-/** Most sidecar scrapes that one query may read, so that it does not time out. This is six hours of 100 pods. */
+/**
+ * Maximum number of sidecar scrapes that one query may read, so that it does not time out. This is six hours of 100
+ * pods.
+ */
 const MAX_SCRAPES = 144_000;
 const MIN_RAW_S = 1800;
 const STORE = [...SCOPE, 'store'];
@@ -64,7 +67,10 @@ export async function readFromPrometheus(
   };
 }
 
-/** Adds for each report row (one resource) when each instance had data, and for how long holds were measured. */
+/**
+ * Adds two things to the samples of each resource: the period for which each exporter has data (`spans`), and the total
+ * time during which holds were being measured (`measuredMs`).
+ */
 async function withTimes(
   samples: readonly CountedSample[],
   readers: readonly CountReader[],

@@ -16,7 +16,7 @@ export interface TextLayout {
   readonly isOfPeriod: boolean;
 }
 
-/** Most locks in the overview table. Saturated locks are shown even beyond this limit. */
+/** Maximum number of locks in the overview table. Saturated locks are shown even beyond this limit. */
 const MAX_ROWS = 5;
 /**
  * The overview omits a lock that was held for less than this fraction of the hottest lock's time, unless its busiest

@@ -21,10 +21,13 @@ import { hotDetails, hotOverview, LOCK, type TextLayout } from './hot-text.js';
 import type { ResourceReport } from './review.js';
 import type { ReportNumbers } from './series.js';
 
-/** Most resources in the overview table. Resources that need attention are shown even beyond this limit. */
+/**
+ * Maximum number of resources in the overview table. Resources that need attention are shown even beyond this limit.
+ */
 const MAX_ROWS = 15;
 /**
- * Most resource names listed with advice that needs no action. Also the most fixed-name locks listed in the overview.
+ * Maximum number of resource names listed with advice that needs no action. Also the limit for fixed-name locks listed
+ * in the overview.
  */
 const MAX_NAMED = 8;
 /**

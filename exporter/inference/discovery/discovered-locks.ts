@@ -52,8 +52,8 @@ const PROBATION_MS = 30_000;
  */
 const LEARNING_MS = 600_000;
 /**
- * Most groups of lock keys, such as `order:*`, that discovery remembers. It is far above the limit of key patterns,
- * because the locks of a known library need no pattern of their own.
+ * Maximum number of groups of lock keys, such as `order:*`, that discovery remembers. It is far above the limit of key
+ * patterns, because the locks of a known library need no pattern of their own.
  */
 const MAX_LOCKS = 500;
 const MAX_IGNORED = 200;

@@ -29,7 +29,10 @@ export interface Plan extends Naming, Teams, Omit<Choice, 'others'> {
   readonly ignore: readonly string[];
 }
 
-/** Most key patterns that discovery creates. If it is ever reached, the user can replace several with a wider one. */
+/**
+ * Maximum number of key patterns that discovery creates. If it is ever reached, the user can replace several with a
+ * wider one.
+ */
 export const MAX_PATTERNS = 100;
 export const TOO_MANY_PATTERNS = 'there are too many patterns';
 export const MAX_IGNORED_EACH = 10;

@@ -64,14 +64,14 @@ type Traits = Pick<KeyFamily, 'category' | 'library'> & { readonly hasNoExpiry: 
 export const KEYS_PER_FAMILY = 100;
 export const DATA_KEYS_PER_FAMILY = 3;
 /**
- * Most key families (groups such as `order:*`) and most keys in the sample. Each category of key has its own limits, so
- * that data and tokens cannot crowd out locks.
+ * Maximum number of key families (groups such as `order:*`) and of keys in the sample. Each category of key has its own
+ * limits, so that data and tokens cannot crowd out locks.
  */
 export const MAX_FAMILIES = 3000;
 const MAX_KEYS = 10_000;
 /**
- * Most key families whose names have the same first segment. If discovery fails to recognise the ids in some names,
- * each of those keys is a family of its own, and they must not crowd out the others.
+ * Maximum number of key families whose names have the same first segment. If discovery fails to recognise the ids in
+ * some names, each of those keys is a family of its own, and they must not crowd out the others.
  */
 const FAMILIES_PER_SEGMENT = 300;
 /**

@@ -32,8 +32,8 @@ const REQUEST_US = 100;
 /** Discovery unsubscribes from change notifications above this rate, because sending them costs Redis too much. */
 const MAX_CHANGES_PER_SECOND = 20_000;
 /**
- * Most keys that Redis has reported as changed and discovery has not read yet. Further keys would be read too late to
- * be useful, and are left to the full SCANs.
+ * Maximum number of keys that Redis has reported as changed and discovery has not read yet. Further keys would be read
+ * too late to be useful, and are left to the full SCANs.
  */
 const MAX_UNREAD_CHANGES = 500;
 

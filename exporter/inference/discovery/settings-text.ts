@@ -43,8 +43,8 @@ const LOGIN_OPTIONS = [
 ] as const;
 
 /**
- * Most uncertain locks that the settings file lists; further ones are only counted. `MAX_STUCK` applies to keys that
- * are named like locks and have no TTL.
+ * Maximum number of uncertain locks that the settings file lists; further ones are only counted. `MAX_STUCK` applies to
+ * keys that are named like locks and have no TTL.
  */
 const MAX_GUESSES = 20;
 const MAX_STUCK = 200;

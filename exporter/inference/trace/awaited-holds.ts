@@ -25,7 +25,8 @@ const LAG_MS = 5000;
  */
 const FAILOVER_MS = 45_000;
 /**
- * After a late holder's renewal or check, the window stays open for up to this long, because its release often follows.
+ * How long MONITOR stays on after the holder of an expired lock has tried to renew or check it. That holder's release
+ * often follows, and should be seen too.
  */
 const RELEASE_WAIT_MS = 5000;
 /** Reasons for a missing stream that mean only that it is being opened or reopened, and not that tracing is off. */

@@ -5,7 +5,7 @@ import { drainInWorker, type StartDrain, workerError } from './drain-worker.js';
 import type { Words } from './lease.js';
 import { connectionFailed, internalError, MB, OVERLOADED, type Stopped, tooMuchTraffic } from './stopped.js';
 
-/** Most bytes that may wait for a busy event loop. */
+/** Maximum number of bytes that may wait for a busy event loop. */
 export const MAX_BACKLOG_BYTES = 32 * MB;
 const MAX_REPLY_BYTES = 64 * 1024;
 const NO_TIME = { monoMs: () => 0 };

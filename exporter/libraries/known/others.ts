@@ -5,7 +5,10 @@ import { PLAIN, removeHolder, removeMembers } from '../unlock.js';
 
 const DISTRIBUTED_LOCK = new RegExp(`^(?<host>.+)_(?<process>\\d+)_${HEX_32}$`, 's');
 
-/** Most keys of one rueidislock lock that are unlocked. This covers a `KeyMajority` of up to 8; the default is 2. */
+/**
+ * Maximum number of keys of one rueidislock lock that are unlocked. This covers a `KeyMajority` of up to 8; the default
+ * is 2.
+ */
 const MAX_RUEIDIS_KEYS = 15;
 const SYMFONY_WRITER = '__write__';
 

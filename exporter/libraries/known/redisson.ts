@@ -44,7 +44,10 @@ const readPermits: ReadHolders = (content) => {
  */
 const [UNLOCKED, WRITER_UNLOCKED] = ['0', '1'];
 
-/** Most items that an unlock reads: waiters in a fair lock's queue, or reentrant acquisitions of one reader. */
+/**
+ * Maximum number of items that an unlock reads: waiters in a fair lock's queue, or reentrant acquisitions of one
+ * reader.
+ */
 const MAX_ITEMS = 1000;
 
 export const REDISSON_UNLOCK: Unlock = {

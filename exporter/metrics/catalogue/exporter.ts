@@ -249,7 +249,7 @@ export const POLICY_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: RESOURCE,
-    help: '1 for each resource that has a policy of its own in the settings file.',
+    help: '1 for each resource that has a policy of its own, from the settings or from discovery.',
   },
   resource_overruns_only: {
     ...POLICY,

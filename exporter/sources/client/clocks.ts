@@ -3,8 +3,8 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { BatchFacts } from './read-batch.js';
 
 /**
- * Most time that one call of `AwakeTime.advance` adds. It is called at least every second, so a longer interval means
- * that the exporter's process was paused.
+ * Maximum time that one call of `AwakeTime.advance` adds. It is called at least every second, so a longer interval
+ * means that the exporter's process was paused.
  */
 const MAX_STEP_MS = 2500;
 
@@ -91,7 +91,10 @@ const UNKNOWN: Offset = Object.freeze({
 const ROUNDING_MS = 1;
 /** Assumed drift of a clock, in ms for each ms. It is the fastest rate at which NTP slews a clock. */
 const DRIFT = 0.0005;
-/** Most Redis servers that are remembered. More server ids than this in one deployment suggest forged events. */
+/**
+ * Maximum number of Redis servers that are remembered. More server ids than this in one deployment suggest forged
+ * events.
+ */
 const MAX_SERVERS = 256;
 
 /**

@@ -18,7 +18,10 @@ import type { Producer } from './producers.js';
 
 const NOTHING: readonly Finding[] = Object.freeze([]);
 
-/** Merges events and reported holds into the table, in any order, and runs the detectors on each change. */
+/**
+ * Updates the `HoldTable` from what lock clients send: their events, and their lists of currently held locks. These may
+ * arrive in any order. Each change is passed to the detectors, which look for problems such as overlaps.
+ */
 export class HoldReports {
   readonly #table: HoldTable;
   readonly #overlaps: Overlaps;

@@ -6,9 +6,9 @@ import type { Producer } from './producers.js';
 
 /** Limits on the holds and lock clients that the exporter remembers. Above a limit, the oldest entry is evicted. */
 export interface LedgerLimits {
-  /** Most holds that have not ended. */
+  /** Maximum number of holds that have not ended. */
   readonly maxHolds: number;
-  /** Most holds that have ended, and are kept for reports that come late. */
+  /** Maximum number of holds that have ended, and are kept for reports that come late. */
   readonly maxEnded: number;
   readonly maxProducers: number;
 }
@@ -20,7 +20,7 @@ export interface Evicted {
   producers: number;
 }
 
-/** Most holds that are remembered for one lock, including those that have ended. */
+/** Maximum number of holds that are remembered for one lock, including those that have ended. */
 export const HOLDS_PER_LOCK = 12;
 /**
  * Higher limit for a lock that has many holds at once (readers or reentrant holds). It applies while none has ended.
@@ -33,10 +33,10 @@ const SHARED_HOLDS_PER_LOCK = 128;
 const EVICT_SHARE = 1 / 16;
 /** An ended hold is remembered this long after its lease, unless it is evicted: late reports and samples refer to it. */
 const KEEP_ENDED_MS = 600_000;
-/** Most ended holds that one call of `age` checks. It is called once a second. */
+/** Maximum number of ended holds that one call of `age` checks. It is called once a second. */
 const MAX_CHECKS = 1000;
 
-/** Most resource names that are interned. More distinct names than this suggest forged events. */
+/** Maximum number of resource names that are interned. More distinct names than this suggest forged events. */
 const MAX_INTERNED = 1024;
 
 const NO_HOLDS: readonly Hold[] = Object.freeze([]);
@@ -267,7 +267,8 @@ export class HoldTable {
 
 const NONE: Others = Object.freeze({ others: [], moreOthers: 0 });
 /**
- * Most evicted grants of which only the time is kept, after the first `MAX_OTHERS` that keep their holder's details.
+ * Maximum number of evicted grants of which only the time is kept, after the first `MAX_OTHERS` that keep their
+ * holder's details.
  */
 const MAX_TIMES = 256;
 

@@ -62,7 +62,7 @@ export type IngestResult =
   | { readonly status: 400; readonly refusal: Refusal };
 
 const DEFAULT_LIMITS = {
-  /** Most producers that are remembered. Each takes about 3 KB. */
+  /** Maximum number of producers that are remembered. Each takes about 3 KB. */
   maxProducers: 10_000,
   /**
    * A producer is forgotten after this long without a batch, when it can no longer be resending any. It need not be

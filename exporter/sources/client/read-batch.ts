@@ -73,8 +73,8 @@ type Reader<T> = (value: unknown) => Read<T>;
 type EnvelopeRead = { envelope: Envelope } | { message: string };
 
 /**
- * Most entries in a batch's `dropped` counts. Real clients have few reasons to drop events, and validating very many
- * entries would be costly.
+ * Maximum number of entries in a batch's `dropped` counts. Real clients have few reasons to drop events, and validating
+ * very many entries would be costly.
  */
 const MAX_DROP_REASONS = 64;
 const MAX_LISTED_PROBLEMS = 3;

@@ -21,8 +21,8 @@ interface Lookup {
 }
 
 /**
- * Most bytes to read from a key in which a library stores a lock's expiry time. The limit keeps a huge unrelated string
- * of the same name from blocking Redis.
+ * Maximum number of bytes to read from a key in which a library stores a lock's expiry time. The limit keeps a huge
+ * unrelated string of the same name from blocking Redis.
  */
 const TIME_BYTES = 64;
 

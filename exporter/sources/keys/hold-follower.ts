@@ -32,7 +32,10 @@ type HoldEnd = 'released' | 'expired';
  */
 const MIN_RENEWED_SHARE = 0.1;
 
-/** Most free locks whose last owner is remembered. At the limit all are forgotten; busy locks are soon added again. */
+/**
+ * Maximum number of free locks whose last owner is remembered. At the limit all are forgotten; busy locks are soon
+ * added again.
+ */
 const MAX_LAST_OWNERS = 10_000;
 
 /**

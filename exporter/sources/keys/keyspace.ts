@@ -43,8 +43,8 @@ import { restoreHold, type SavedHold } from './saved-hold.js';
 /** Longest time from a lock's expiry until the exporter has handled Redis's change notification for it. */
 const WATCH_LAG_MS = 5000;
 /**
- * Most held locks to remember while change notifications are interrupted, because all are read at once when
- * notifications resume. Further locks are left to the periodic SCAN.
+ * Maximum number of held locks to remember while change notifications are interrupted, because all are read at once
+ * when notifications resume. Further locks are left to the periodic SCAN.
  */
 const MAX_INTERRUPTED = 10_000;
 /** Placeholder for a grant's replication offset until the real offset is read. It is higher than any real offset. */

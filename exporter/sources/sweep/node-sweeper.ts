@@ -71,8 +71,8 @@ export class NodeSweeper {
   }
 
   /**
-   * Keeps the keys that the last sweep no longer found from counting as released or expired. Called when another node
-   * failed, or slots moved.
+   * Marks the last scan so that keys missing from it do not count as released or expired. Called when another node
+   * failed or slots moved, because those keys may only have moved to another node.
    */
   ignoreVanishedKeys(): void {
     const { end } = this.part;

@@ -30,7 +30,10 @@ interface SweepContext {
   readonly port: SamplePort;
   readonly heldPort: HeldSamplePort & LeaseEndPort;
   readonly duty: ServerShare['duty'];
-  /** Most lock keys to remember for this Redis database: its current share of the limit for the whole process. */
+  /**
+   * Maximum number of lock keys to remember for this Redis database: its current share of the limit for the whole
+   * process.
+   */
   readonly maxKeys: () => number;
   readonly isFound?: SweepLimits['isFound'];
   /** Text of the last connection error. */

@@ -32,7 +32,10 @@ export function heldMsOf(key: KnownKey, sources: PartySources, monoMs: number): 
   return Math.min(monoMs - key.heldSince.monoMs, tracedHolderOf(key, sources)?.heldMs ?? Infinity);
 }
 
-/** The key's current hold in MONITOR. It has an address once MONITOR has shown its grant or a renewal. */
+/**
+ * Returns the key's current holder according to MONITOR. The holder's client address is known only if MONITOR has shown
+ * its acquire or a renewal.
+ */
 export function tracedHolderOf(
   key: KnownKey,
   { tracing }: PartySources,

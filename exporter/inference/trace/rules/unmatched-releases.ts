@@ -12,8 +12,8 @@ import type { Step } from './step.js';
 import { isRandom } from './tokens.js';
 
 /**
- * Most bytes that a serializer adds around a token. A longer value that contains the token may be a packed argument
- * list.
+ * Maximum number of bytes that a serializer adds around a token. A longer value that contains the token may be a packed
+ * argument list.
  */
 const MAX_WRAPPING = 16;
 /** A library that releases after a refusal tries again within this time. */

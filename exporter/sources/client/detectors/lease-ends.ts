@@ -13,7 +13,7 @@ const READ_MS = 1500;
 const READ_SHARE = 1 / 2;
 /** If a key still exists with at most this TTL left, its holder is assumed not to have released it. */
 const KEPT_TO_END_MS = 250;
-/** Most keys that are read in one poll. */
+/** Maximum number of keys that are read in one poll. */
 const MAX_KEYS = 1000;
 
 /** When a key expires, by the clock of its server. */

@@ -23,7 +23,8 @@ const REPORTS_MS = 2000;
  */
 const WAIT_MS = 30_000;
 /**
- * Most overlaps that may wait for their length to be known. Above it, the oldest is closed with an approximate length.
+ * Maximum number of overlaps that may wait for their length to be known. Above it, the oldest is closed with an
+ * approximate length.
  */
 const MAX_OPEN = 2000;
 const MAX_OPEN_MS = 3_600_000;

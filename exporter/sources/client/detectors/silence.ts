@@ -13,8 +13,8 @@ const SILENT_BEATS = 3;
 const KEEP_SILENT_MS = 600_000;
 
 /**
- * Most abandoned holds that one tick reports; later ticks report the rest. This bounds the work when a network failure
- * silences all clients at once.
+ * Maximum number of abandoned holds that one tick reports; later ticks report the rest. This bounds the work when a
+ * network failure silences all clients at once.
  */
 const MAX_ABANDONED_IN_TICK = 1000;
 

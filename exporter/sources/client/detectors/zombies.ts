@@ -6,8 +6,8 @@ import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
 
 /**
- * Most keys tracked at a time, at 200 bytes each. Keys are added only after a failed release, or a shutdown without
- * one.
+ * Maximum number of keys tracked at a time, at 200 bytes each. Keys are added only after a failed release, or a
+ * shutdown without one.
  */
 const MAX_WATCHED = 10_000;
 /**
