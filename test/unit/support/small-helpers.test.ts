@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { freePort, onFreePort } from '../../support/free-port.js';
+import { freePort, onFreePort, reservePort } from '../../support/free-port.js';
 import { httpGet, httpPost } from '../../support/http.js';
 import { promtoolCheckMetrics } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
@@ -52,6 +52,10 @@ describe('ports and folders', () => {
     expect(await onFreePort(launch)).toBe(ports[2]);
     await expect(onFreePort(() => Promise.reject(new Error('other')))).rejects.toThrow('other');
     expect(await freePort()).toBeGreaterThan(1023);
+  });
+
+  it('keeps a port reserved while nothing listens on it, so that a server can restart there', async () => {
+    expect(await reservePort(await freePort())).toBe(false);
   });
 
   it('makes short folders inside that of the run', () => {
