@@ -17,7 +17,9 @@ const defaults = { leaseMs: 60_000, waitMs: 20_000 };
 let server: RedisServer;
 let redis: Redis;
 beforeAll(async () => {
-  server = await startRedis({ acl: [`app on >pw ${CLIENT_RIGHTS} ${FORM_RIGHTS}`] });
+  server = await startRedis({
+    acl: [`app on >pw ${CLIENT_RIGHTS} ${FORM_RIGHTS}`, `plain on >pw ${CLIENT_RIGHTS}`],
+  });
   redis = server.client();
 });
 afterEach(async () => {
@@ -94,6 +96,21 @@ describe.each(FORMS)('%s', (form) => {
     expect(await redis.pttl(KEY)).toBeLessThan(31_000);
   });
 });
+
+it.each([
+  ['belongs to the application', 'app', 'first prize'],
+  ['it has no permission to read', 'plain', 'token.read'],
+])(
+  'a plain holder reports its loss to a sorted set that %s, and leaves the set alone',
+  async (_, username, member) => {
+    const connection = server.client({ username, password: 'pw', enableReadyCheck: false });
+    const { client, log } = realClient({ redis: connection }, { defaults, commandTimeoutMs: 10_000 });
+    const work = client.withLock(KEY, {}, () => redis.multi().del(KEY).zadd(KEY, 1, member).exec());
+    await expect(work).rejects.toBeInstanceOf(LeaseLostError);
+    expect(log.events.find(({ kind }) => kind === 'release')).toMatchObject({ reason: 'wrong_type' });
+    expect(await redis.zcard(KEY)).toBe(1);
+  },
+);
 
 describe('a reentrant lock', () => {
   it('is entered again inside its work, with the same fence and no shorter lease', async () => {
