@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
 import { lockId } from '../../contract/index.js';
@@ -48,8 +49,12 @@ beforeAll(async () => {
   await waitFor(() => central.value('redis_lock_tracing'), { what: 'the trace' });
   const [a, b] = [startPod('pod-a', sidecar.localUrl), startPod('pod-b', `unix:${join(dir.path, 'b.sock')}`)];
   await Promise.all([a, b].map(({ redis }) => once(redis, 'ready')));
+  const askedMs = performance.now();
   const late = await a.locks.acquire(KEY, { leaseMs: 3000, watchdog: false });
+  const roundTripMs = performance.now() - askedMs;
   const next = await b.locks.acquire(KEY, { leaseMs: 600_000, waitMs: 100_000 });
+  // Pod a knows Redis's clock only to within a round trip, so it can prove only an overlap that lasts longer.
+  await sleep(roundTripMs + 100);
   await late.release();
   await next.release();
   await waitFor(async () => / lost .*pod-b/.test((await findings(central.localUrl)).out), {
