@@ -104,8 +104,19 @@ async function release(named: NamedLock, request: Request, tools: CommandTools, 
       return release({ ...named, lock: now }, request, tools, attempt + 1);
   }
   report(freed, lock, grant, tools);
-  // Notify the exporter of the manual release, so that it does not page when the holder finds its lock gone.
-  await exporter.ask((client) => client.ask('/api/v1/releases', { owner: holder.owner }));
+  await notifyExporter(named, holder);
+}
+
+/** Notifies the exporter of the manual release, so that it does not page when the holder finds its lock gone. */
+async function notifyExporter({ exporter }: NamedLock, { owner }: FoundHolder): Promise<void> {
+  try {
+    await exporter.ask((client) => client.ask('/api/v1/releases', { owner }));
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    throw new CommandError(
+      `the hold was freed, but the exporter was not notified, so it may page for it: ${error.message}`,
+    );
+  }
 }
 
 /**

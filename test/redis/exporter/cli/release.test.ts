@@ -57,6 +57,19 @@ describe('release', () => {
     expect(await redis.exists('k')).toBe(0);
   });
 
+  it('says that the lock was freed if the named exporter fails afterwards', async () => {
+    await redis.set('lock:a', ONE);
+    const ask = async ({ path }: { path: string }) =>
+      path === '/api/v1/releases' ? { status: 503, text: '' } : { status: 200, text: '{"locks":[]}' };
+    const argv = ['release', 'lock:a', '--owner', ownerDigest(ONE), '--yes', '--exporter', 'exporter:9723'];
+    expect(await runCommand(server.url, argv, { ask })).toMatchObject({
+      status: 1,
+      out: 'lock:a is free.\n',
+      error: expect.stringMatching(/was freed, but the exporter was not notified.*may page.*status 503/),
+    });
+    expect(await redis.exists('lock:a')).toBe(0);
+  });
+
   it('frees all keys that the holder has of a lock of rueidis, and no other', async () => {
     await redis.mset('rueidislock:0:a:1', ONE, 'rueidislock:1:a:1', OTHER, 'rueidislock:2:a:1', ONE);
     expect(await release('rueidislock:0:a:1', ONE)).toMatchObject({ status: 0 });
