@@ -86,12 +86,15 @@ test('a lost answer whose command is resent is a grant, with the lease from the 
   const { client, log } = realClient(proxy);
   await warmUp(client);
   const cut = proxy.cutAfterRequest({ matches: SCRIPT });
-  const startMs = performance.now();
-  const result = await client.tryAcquire('lock:a', { leaseMs: 2000 });
+  const acquiring = client.tryAcquire('lock:a', { leaseMs: 60_000 });
   await cut;
+  // The first send came before this moment, and the second comes after it.
+  const cutMs = performance.now();
+  const result = await acquiring;
   expect(result.outcome).toBe('acquired');
   if (result.outcome !== 'acquired') return;
-  expect(result.lease.remainingMs()).toBeLessThanOrEqual(2000 - (performance.now() - startMs) + 20);
+  const sinceCutMs = performance.now() - cutMs;
+  expect(result.lease.remainingMs()).toBeLessThanOrEqual(60_000 - sinceCutMs);
   await expectNotBehind(result.lease);
   expect(log.last('acquire')).toMatchObject({ outcome: 'acquired', attempts: 1 });
   expect(await result.lease.release()).toEqual({ outcome: 'released' });
