@@ -3,6 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { seededUuid } from '../support/ids.js';
 import { startRedis } from '../support/redis-server.js';
+import { untilWatching } from '../support/until-watching.js';
 import { waitFor } from '../support/wait-for.js';
 
 const KEY = 'lock:stock:9';
@@ -25,7 +26,7 @@ async function watchHeldLock(url: string, redis: Redis) {
     await redis.set(key, seededUuid(), 'PX', LEASE_MS, 'NX');
     await waitFor(async () => (await get('locks')).matching === 1, { what: 'the grant' });
   };
-  await exporter.process.stdout.next(/every change of a lock is seen/);
+  await untilWatching(exporter);
   for (const [at, resource] of ['stock', 'stock', 'stock', 'other'].entries()) {
     await take(`lock:${resource}:1`);
     await redis.del(`lock:${resource}:1`);

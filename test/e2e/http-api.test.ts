@@ -7,6 +7,7 @@ import { judgeStore } from '../../exporter/store/answers/verdict.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
+import { untilWatching } from '../support/until-watching.js';
 import { waitFor } from '../support/wait-for.js';
 import { documentedFields } from '../unit/docs/http-fields.js';
 import { acquired, BATCH } from '../unit/exporter/sources/client/events.js';
@@ -32,7 +33,7 @@ describe('the fields of the JSON pages', () => {
       ...[redis.url, '--discover=false', '--watch-connections=false', '--sample-schedule', '* * * * * *'],
       ...['--trace-link', 'https://traces.example.com/{traceId}'],
     ]);
-    await exporter.process.stdout.next(/every change of a lock is seen/);
+    await untilWatching(exporter);
     await redis.client().multi().hset(BINARY_KEY, HOLDER, 1).pexpire(BINARY_KEY, 4000).exec();
     await overlapOnce(redis, exporter);
     await exporter.process.stdout.next(/"msg":"expired/);

@@ -13,6 +13,7 @@ import { httpGet } from '../support/http.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { requireBinary } from '../support/require-binary.js';
 import { makeTempDir } from '../support/temp-dir.js';
+import { untilWatching } from '../support/until-watching.js';
 import { waitFor } from '../support/wait-for.js';
 
 const PROCESS = '285475da-9152-4c83-822a-67ee2f116a79';
@@ -33,7 +34,7 @@ async function start(dir: string, program?: ExporterProgram, more: string[] = []
   ];
   const exporter = await startExporterProcess([...flags, ...more, '--state-dir', dir], program);
   onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
-  await exporter.process.stdout.next(/every change of a lock is seen/);
+  await untilWatching(exporter);
   return exporter;
 }
 

@@ -9,6 +9,7 @@ import { seededUuid } from './ids.js';
 import { LiveMonitor } from './live-monitor.js';
 import { startSentinel } from './redis-sentinel.js';
 import type { RedisServer } from './redis-server.js';
+import { untilWatching } from './until-watching.js';
 import { waitFor } from './wait-for.js';
 
 export const KEY = 'lock:stock:9';
@@ -72,7 +73,9 @@ export async function watch(url: string, redis: Client, ...flags: string[]) {
   const granted = (key: string, token: string) => {
     const path = flags.includes('--trace') ? 'locks' : `timeline?lock=${lockId('default', key)}`;
     return waitFor(async () => JSON.stringify(await get(path)).includes(ownerDigest(token)), {
-      what: 'the grant',
+      what: `the grant of ${key}`,
+    }).catch((error: Error) => {
+      throw new Error(`${error.message}. The exporter's log:\n${exporter.process.stdout.text()}`);
     });
   };
   const take = async (client: Client, key = KEY, leaseMs = LEASE_MS) => {
@@ -87,7 +90,7 @@ export async function watch(url: string, redis: Client, ...flags: string[]) {
     waitFor(async () => (await findings()).find((one: { kind: string }) => one.kind === kind), {
       what: kind,
     });
-  await exporter.process.stdout.next(/every change of a lock is seen/);
+  await untilWatching(exporter);
   const beganMs = performance.now();
   for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:stock:3'])
     await counted('observed_released', await take(redis, key));
