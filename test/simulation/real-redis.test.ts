@@ -65,16 +65,13 @@ function lowerSubscribe(text: string): string {
 
 /**
  * A line of MONITOR without its times, and with the address that its client has in the model. A fence key's TTL is
- * rounded to 10 s, because it is computed from two calls of PTTL, and Redis's clock runs on between them.
+ * rounded to seconds, because it is computed from two calls of PTTL, and Redis's clock runs on between them.
  */
 function comparableLine(line: string, addresses = new Map<string, string>()): string {
   return lowerSubscribe(line)
     .replace(/^\+\d+\.\d{6} \[0 (\S+)\]/, (_, source: string) => addresses.get(source) ?? source)
     .replace(/\b\d{16}\b/g, 'TIME')
-    .replace(
-      /(?<=^lua "\w+" "redis-lock-fence:.*")\d+(?="$)/,
-      (ms) => `${Math.round(Number(ms) / 10_000) * 10} s`,
-    );
+    .replace(/(?<=^lua "\w+" "redis-lock-fence:.*")\d+(?="$)/, (ms) => `${Math.round(Number(ms) / 1000)} s`);
 }
 
 /** Sends the model's requests to the real server, each on a connection that stands for its own, and compares. */
