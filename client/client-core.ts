@@ -16,6 +16,7 @@ import { noEmitter } from './emitter/emitter.js';
 import { EventSink } from './events/event-sink.js';
 import { createChosenClassifier, type LockName, LockNames } from './events/lock-name.js';
 import { HoldRegistry } from './hold/hold-registry.js';
+import { abortIdleWorkAtExit } from './hold/idle-work.js';
 import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
 import { holdingClients } from './hold/overdue-holds.js';
 import { SleepWatch } from './hold/sleep-watch.js';
@@ -207,6 +208,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const pacing = servers.connections.map((one) =>
     ReconnectPace.follow(one, () => holds.findShortestValidMs()),
   );
+  const stopListening = abortIdleWorkAtExit();
   return {
     ...commands,
     queue,
@@ -228,6 +230,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     traceId: traceIdHook(options.traceId),
     detach: () => {
       for (const stop of pacing) stop();
+      stopListening();
       servers.onEnd?.();
     },
   };

@@ -39,7 +39,7 @@ export const ERRORS = {
     remedy: 'Do not start the work. Try again; an orphaned key expires with its lease.',
   },
   client_closed: {
-    meaning: 'The lock client was closed.',
+    meaning: 'The lock client was closed, or its process is about to exit.',
     remedy: 'Make a new client, or close it after the last lock.',
   },
   bad_reply: {

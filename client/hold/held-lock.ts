@@ -69,5 +69,6 @@ export interface HeldLock extends RosterMember {
   reportLoss(found: FoundLoss): void;
   forgetAtExpiry(): void;
   notifyClosing(): void;
+  abortIdleWork(): void;
   ended(): void;
 }

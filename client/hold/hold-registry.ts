@@ -82,6 +82,10 @@ export class HoldRegistry implements HoldingClient {
     this.#nextSearchMs = first.now() + SEARCH_GAP_MS;
   }
 
+  abortIdleWork(): void {
+    for (const hold of this.#holds) hold.abortIdleWork();
+  }
+
   has(hold: HeldLock): boolean {
     return this.#holds.has(hold);
   }

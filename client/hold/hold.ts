@@ -54,9 +54,8 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly #context: ClientContext;
   readonly serverClock = new ServerClock();
   #state: HoldState = 'held';
-  #forgetAfterMs = FORGET_AFTER_MS;
+  #isClientClosed = false;
   #hasOutlivedKey = false;
-  #keepsAlive = false;
   #loss: LeaseLostError | undefined;
   #controller: AbortController | undefined;
   #renewals: Renewals | undefined;
@@ -79,9 +78,6 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.loopDelay.start(this.grant.time.receivedMs);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#renewals?.planNext();
-    // Keep the process alive during `withLock`. Otherwise, once the connection has closed, Node would exit before work
-    // that only waits for the abort signal gets it.
-    if (this.grant.plan.isScoped) this.#keepAlive();
     // The machine may have slept while the grant was in flight.
     if (this.isInDoubt) void this.resolveDoubt();
   }
@@ -201,7 +197,6 @@ export class Hold implements DeadlineItem, HeldLock {
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void {
     if (!this.isHeld) return;
     this.#state = 'lost';
-    this.#letExit();
     this.#stopTimers(nowMs);
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
@@ -210,7 +205,8 @@ export class Hold implements DeadlineItem, HeldLock {
     // A listener of the signal may have released the hold.
     if (this.isSettled) return;
     const expiryMs = Math.max(nowMs, this.term.leaseEndMs);
-    if (!this.grant.plan.isScoped) this.#context.deadlines.set(this, expiryMs + this.#forgetAfterMs);
+    const forgetMs = expiryMs + (this.#isClientClosed ? 0 : FORGET_AFTER_MS);
+    if (!this.grant.plan.isScoped) this.#context.deadlines.set(this, forgetMs);
     else if (by === 'max_hold') this.#context.deadlines.set(this, expiryMs);
   }
 
@@ -246,13 +242,9 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.deadlines.set(this, this.term.endMs);
   }
 
-  /**
-   * Called when the client closes. From then on the hold is forgotten as soon as its lease expires, and running work no
-   * longer keeps the process alive.
-   */
+  /** Called when the client closes. From then on the hold is forgotten as soon as its lease expires. */
   forgetAtExpiry(): void {
-    this.#forgetAfterMs = 0;
-    if (this.isHeld) this.#letExit();
+    this.#isClientClosed = true;
     if (this.#state === 'lost' && !this.grant.plan.isScoped) this.#onLostDue(this.now());
   }
 
@@ -314,7 +306,7 @@ export class Hold implements DeadlineItem, HeldLock {
   /** Called when the result of the release has been reported. Removes the hold from the client. */
   ended(): void {
     this.#state = 'ended';
-    this.#letExit();
+    this.#context.deadlines.unref();
     this.#context.holds.delete(this);
   }
 
@@ -327,9 +319,29 @@ export class Hold implements DeadlineItem, HeldLock {
     );
   }
 
+  /** Aborts the signal of a running `withLock`, without a loss. After `close()`, the application ends its own work. */
+  abortIdleWork(): void {
+    const controller = this.#controller;
+    if (
+      !this.grant.plan.isScoped ||
+      this.#isClientClosed ||
+      !this.isHeld ||
+      controller?.signal.aborted !== false
+    )
+      return;
+    // This gives the event loop another turn, after which the emitter can flush the event of the release.
+    setImmediate(() =>
+      controller.abort(
+        new RedisLockError('client_closed', 'The process is about to exit', {
+          remedy: 'End the work and call close() before you close the connection.',
+        }),
+      ),
+    );
+  }
+
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
     this.#state = 'settling';
-    this.#keepAlive();
+    this.#context.deadlines.ref();
     // Register a forgotten hold again, so that `close()` waits for the reply to its release.
     if (this.rosterIndex === NOT_LISTED) this.#context.holds.add(this);
     this.term.recordUse(nowMs);
@@ -358,16 +370,6 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.deadlines.ref();
     void result.then(() => this.#context.deadlines.unref());
     return result;
-  }
-
-  #keepAlive(): void {
-    if (!this.#keepsAlive) this.#context.deadlines.ref();
-    this.#keepsAlive = true;
-  }
-
-  #letExit(): void {
-    if (this.#keepsAlive) this.#context.deadlines.unref();
-    this.#keepsAlive = false;
   }
 
   #stopTimers(nowMs: number): void {

@@ -8,6 +8,8 @@ import { Roster, type RosterMember } from '../roster.js';
 export interface HoldingClient extends RosterMember {
   /** Reports the loss of each hold whose lease is over. */
   reportOverdue(): void;
+  /** Aborts the signal of each running `withLock`, because the process is about to exit. */
+  abortIdleWork(): void;
 }
 
 const BY_CLOCK = new WeakMap<Clock, Roster<HoldingClient>>();

@@ -1,4 +1,5 @@
 // Each script runs in its own process, which nothing else keeps alive. Node fails one whose `await` never settles.
+import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { runNodeScript } from '../../support/node-script.js';
@@ -17,7 +18,7 @@ async function run(script: string, connect = 'createLockConnection'): Promise<st
     const locks = new LockClient({ redis, ...patient });
     const LONG = { leaseMs: 600_000, waitMs: 600_000 };
     const report = (error) => console.log(error.name, error.reason ?? '');`;
-  const imports = { 'client/index.ts': 'LockClient, Redlock, createLockConnection' };
+  const imports = { 'client/index.ts': 'AcquireError, LockClient, Redlock, createLockConnection' };
   return runNodeScript(`${start}\n${script}`, imports).trim().split('\n');
 }
 
@@ -40,12 +41,52 @@ test('waiting calls of every lock type reject when the connection ends, however 
   expect(lines).toEqual(Array(7).fill(expect.stringMatching(/Error connection$/)));
 });
 
-test('work that only waits for its signal gets it after the connection has ended', async () => {
+test('work of every lock type that only waits for its signal ends without a loss when the process is about to exit', async () => {
+  const script = `const redlock = new Redlock({ masters, ...patient });
+    const types = [locks, locks.fair, locks.read, locks.write, locks.reentrant, locks.multi, redlock];
+    let left = types.length;
+    const lead = async (lease) => {
+      if (--left === 0) for (const one of masters) one.quit();
+      await once(lease.signal, 'abort');
+      return lease.signal.reason.id + ' ' + lease.loss;
+    };
+    const keyOf = (type, at) => (type === locks.multi ? ['a', 'b'] : 'key' + at);
+    const calls = types.map((type, at) => type.withLock(keyOf(type, at), { ...LONG, watchdog: true }, lead));
+    for (const result of await Promise.all(calls)) console.log(result);`;
+  expect(await run(script)).toEqual(Array(7).fill('client_closed undefined'));
+});
+
+test('work that goes on after the connection has ended loses its lock at the end of the lease', async () => {
   const script = `await locks.withLock('a', { ...LONG, leaseMs: 2000, watchdog: true }, ({ signal }) => {
+      const work = setInterval(() => {}, 1000);
       for (const one of masters) one.disconnect();
-      return once(signal, 'abort');
+      return once(signal, 'abort').then(() => clearInterval(work));
     }).catch(report);`;
   expect(await run(script)).toEqual(['LeaseLostError']);
+});
+
+test('idle work that ignores its aborted signal does not keep the process alive', async () => {
+  const script = `void locks.withLock('a', LONG, ({ signal }) => {
+      signal.addEventListener('abort', () => console.log('aborted'));
+      for (const one of masters) one.disconnect();
+      return new Promise(() => {});
+    });`;
+  expect(await run(script)).toEqual(['aborted']);
+});
+
+test("the guide's retry loop ends in the leader and in a standby when the connection quits", async () => {
+  const guide = readFileSync(new URL('../../../docs/client.md', import.meta.url), 'utf8');
+  const [loop] = /^while \(!isStopping.*?^}/ms.exec(guide) ?? [];
+  const script = `const { setTimeout: sleep } = await import('node:timers/promises');
+    let isStopping = false;
+    const lead = ({ signal }) => {
+      isStopping = true;
+      for (const one of masters) one.quit();
+      return once(signal, 'abort').then(() => console.log('resigned'));
+    };
+    await Promise.all([1, 2].map(async () => { ${loop} }));
+    console.log('ended');`;
+  expect(await run(script)).toEqual(['resigned', 'ended']);
 });
 
 test('calls settle if ioredis 5 is disconnected while it reconnects, and never says that it has ended', async () => {
