@@ -21,8 +21,8 @@ x-exporter: &exporter
   <<: *hardened
   build: .
   image: redis-lock-exporter:local
-  # The exporter waits up to 45 s for its last scrape, and then needs a few seconds to end.
-  stop_grace_period: 55s
+  # After SIGTERM the exporter would wait for a last scrape, but Compose stops Prometheus too.
+  stop_signal: SIGINT
   ports: ['127.0.0.1:9722:9722', '127.0.0.1:9723:9724']
   networks:
     default:

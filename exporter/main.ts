@@ -251,7 +251,7 @@ class Exporter implements RunningExporter {
     const waitMs = how === 'after-scrape' ? this.#settings.finalScrapeWaitMs : 0;
     finalScrape.beginEnd({
       waitMs: Math.max(graceMs, waitMs),
-      expectsScraper: stores.all().every(({ settings }) => sampledBy(settings) !== 'sweep'),
+      isCentral: stores.all().some(({ settings }) => sampledBy(settings) === 'sweep'),
     });
     await this.#reloaded;
     await stores.stopDiscovery();

@@ -10,6 +10,8 @@ const LONGEST_INTERVAL_MS = 150_000;
  * and `docker stop` kills the process after 10 s.
  */
 const FIRST_SCRAPE_MS = 8000;
+/** A scraper that is overdue by more than this may never return. */
+const OVERDUE_MS = 2000;
 
 interface ShownPage {
   readonly startMs: number;
@@ -31,10 +33,10 @@ export interface FinalWait {
   /** The longest wait for a last scrape, counted from the start of the shutdown. */
   readonly waitMs: number;
   /**
-   * If true, wait the full `waitMs` for a lost lock to be scraped, even if nobody seems to scrape. Prometheus may not
-   * have discovered this pod yet.
+   * Whether this exporter reads all locks from Redis. A sidecar or shard waits the full `waitMs` for a lost lock to be
+   * scraped, even if nobody seems to scrape, because Prometheus may not have discovered its pod yet.
    */
-  readonly expectsScraper: boolean;
+  readonly isCentral: boolean;
 }
 
 /**
@@ -43,13 +45,16 @@ export interface FinalWait {
  *
  * A scraper is identified by its open connection. Prometheus keeps its connection between scrapes, so two servers are
  * two scrapers. A client that reconnects for each scrape is served too, but the shutdown does not wait for it to
- * return. Nor does it wait for a scraper that is due only after the deadline, because no lock is monitored during the
- * wait.
+ * return. Nor does it wait for a scraper that is due only after the deadline.
+ *
+ * A sidecar or shard stops counting at the first scrape of the wait, because its clients keep their events. Nobody keeps
+ * the changes in Redis for a central exporter. So it works on until the last of its scrapers arrives, and ends with that
+ * scrape.
  *
  * A new counter normally shows 0 for a while, because `increase()` sees a rise only after a scrape of the 0. During the
  * shutdown, that delay is cut short:
  * - A counter that this scraper has seen as 0 shows its value at once.
- * - A counter created since the last scrape shows 0, if another scrape is expected before the deadline.
+ * - A counter created since the last scrape shows 0, if the exporter will wait for this scraper's next scrape.
  * - Otherwise it shows its value. `increase()` misses that, but the value is stored, whereas a 0 would lose it.
  */
 export class FinalScrape {
@@ -63,7 +68,10 @@ export class FinalScrape {
   #seenMs: number;
   /** Undefined until the shutdown begins. `usualMs` is the normal wait: `waitMs`, or less if nobody seems to scrape. */
   #end: (FinalWait & { readonly beganMs: number; readonly usualMs: number }) | undefined;
-  #onBegin: () => void = () => {};
+  /** Set while the exporter waits. */
+  #wait: { readonly sinceMs: number; readonly stopCounting: () => void } | undefined;
+  /** The scrape with which a central exporter ends. */
+  #final: { readonly scraper: Socket; isOver: boolean } | undefined;
   #onChange: () => void = () => {};
 
   constructor(options: FinalScrapeOptions) {
@@ -73,7 +81,7 @@ export class FinalScrape {
 
   render(scraper: Socket): AsyncIterable<string> {
     const startMs = this.#options.clock.monoMs();
-    this.#onBegin();
+    this.#onScrapeBegun(scraper, startMs);
     const last = this.#scrapers.get(scraper);
     const page = {
       startMs,
@@ -93,7 +101,7 @@ export class FinalScrape {
     this.#seenMs = page.startMs;
     if (!this.#scrapers.has(scraper)) scraper.once('close', () => this.#forget(scraper));
     if (!scraper.destroyed) this.#scrapers.set(scraper, page);
-    this.#onChange();
+    this.#onScrapeOver(scraper);
   }
 
   /** Starts the shutdown. From now on, new counters show their true values as early as possible. */
@@ -102,29 +110,25 @@ export class FinalScrape {
     const isScraped = nowMs - this.#seenMs < LONGEST_INTERVAL_MS;
     const usualMs = isScraped ? Math.min(wait.waitMs, this.#latest ? Infinity : FIRST_SCRAPE_MS) : 0;
     this.#end = { ...wait, beganMs: nowMs, usualMs };
-    // If there are regular scrapers, do not wait for clients that fetched only one page, such as a browser. They may
-    // never return, and Redis is not monitored during the wait.
-    const visitors = [...this.#scrapers].filter(([, { nextMs }]) => nextMs === undefined);
-    if (!wait.expectsScraper && visitors.length < this.#scrapers.size)
-      for (const [visitor] of visitors) this.#scrapers.delete(visitor);
   }
 
   /**
    * Resolves when every scraper has received all counts, when there is no scraper to wait for, or at the deadline.
    *
-   * @param onBegin called when a scrape begins during the wait. Anything counted after that would need another scrape
+   * @param stopCounting called just before the scrape that shows the final counts
    */
-  async untilShown(onBegin: () => void): Promise<void> {
+  async untilShown(stopCounting: () => void): Promise<void> {
     const { clock, log } = this.#options;
-    const leftMs = () => (this.#isAllShown() ? 0 : Math.round(this.#deadlineMs() - clock.monoMs()));
+    const leftMs = () =>
+      this.#final?.isOver || this.#isAllShown() ? 0 : Math.round(this.#deadlineMs() - clock.monoMs());
     if (leftMs() <= 0) return;
     log.info(MESSAGES.awaitingScrape, { atMostMs: leftMs() });
     // Warn before the wait, because a short grace period may kill the process before it can log the outcome.
     if (!this.#showsAllPagingEvents(this.#latest))
       log.warn('a lost lock is not scraped yet', { atMostMs: leftMs() });
-    this.#onBegin = onBegin;
+    this.#wait = { sinceMs: clock.monoMs(), stopCounting };
     for (let ms = leftMs(); ms > 0; ms = leftMs()) await this.#untilChange(ms);
-    this.#onBegin = () => {};
+    this.#wait = undefined;
   }
 
   /** Logs the counts that no finished scrape has included. They are lost when the process exits. */
@@ -138,11 +142,34 @@ export class FinalScrape {
       });
   }
 
+  #onScrapeBegun(scraper: Socket, nowMs: number): void {
+    if (!this.#wait || this.#final) return;
+    const { sinceMs, stopCounting } = this.#wait;
+    if (this.#end?.isCentral) {
+      const isAwaited = ({ startMs, nextMs = Infinity }: ShownPage) =>
+        startMs <= sinceMs && nextMs > nowMs - OVERDUE_MS && nextMs <= this.#deadlineMs();
+      if (
+        [...this.#scrapers].some(
+          ([other, page]) => other !== scraper && isAwaited(this.#begun.get(other) ?? page),
+        )
+      )
+        return;
+      this.#final = { scraper, isOver: false };
+      scraper.once('close', () => this.#onScrapeOver(scraper));
+    }
+    stopCounting();
+  }
+
+  #onScrapeOver(scraper: Socket): void {
+    if (this.#final?.scraper === scraper) this.#final.isOver = true;
+    this.#onChange();
+  }
+
   /** The time at which the wait ends at the latest. */
   #deadlineMs(): number {
     if (this.#end === undefined) return Number.NEGATIVE_INFINITY;
-    const { beganMs, waitMs, usualMs, expectsScraper } = this.#end;
-    return beganMs + (expectsScraper && !this.#showsAllPagingEvents(this.#latest) ? waitMs : usualMs);
+    const { beganMs, waitMs, usualMs, isCentral } = this.#end;
+    return beganMs + (!isCentral && !this.#showsAllPagingEvents(this.#latest) ? waitMs : usualMs);
   }
 
   /**
@@ -184,6 +211,7 @@ export class FinalScrape {
    */
   #asOfMs(scraper: Socket, nowMs: number): number {
     if (this.#end === undefined) return nowMs;
+    if (this.#end.isCentral && this.#wait) return Number.POSITIVE_INFINITY;
     const last = this.#scrapers.get(scraper) ?? this.#latest;
     const nextMs = last === undefined ? Number.POSITIVE_INFINITY : nowMs + (nowMs - last.startMs);
     if (last === undefined || nextMs > this.#end.beganMs + this.#end.usualMs) return Number.POSITIVE_INFINITY;

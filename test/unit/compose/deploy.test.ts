@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { exporterFaults, ROOT, readAsExporter, readYaml } from './yaml-files.js';
 
 interface Container {
@@ -117,10 +118,12 @@ it('the systemd unit starts the exporter with flags that it takes, and is harden
   expect(unit).toContain('RuntimeDirectory=redis-lock-exporter');
   const reading = readAsExporter(args);
   const settings = reading.ok ? reading.config.settings : expect.fail();
-  const compose = readFileSync(join(ROOT, 'docker-compose.yml'), 'utf8');
-  const [, unitS] = /^TimeoutStopSec=(\d+)$/m.exec(unit) ?? [];
-  const [, composeS] = /stop_grace_period: (\d+)s$/m.exec(compose) ?? [];
-  for (const stopS of [unitS, composeS]) {
-    expect(Number(stopS) * 1000).toBeGreaterThanOrEqual(settings.finalScrapeWaitMs + END_MS);
-  }
+  const [, stopS] = /^TimeoutStopSec=(\d+)$/m.exec(unit) ?? [];
+  expect(Number(stopS) * 1000).toBeGreaterThanOrEqual(settings.finalScrapeWaitMs + END_MS);
+});
+
+it('Compose stops both exporters with SIGINT, which waits for no scrape', () => {
+  const { services } = parse(readFileSync(join(ROOT, 'docker-compose.yml'), 'utf8'), { merge: true });
+  for (const name of ['exporter-demo', 'exporter-own-redis'])
+    expect(services[name].stop_signal).toBe('SIGINT');
 });

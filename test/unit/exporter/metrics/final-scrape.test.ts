@@ -26,7 +26,7 @@ function makeBench() {
     return /redis_lock_lost_total\{.*detected_by="deadline"\} (\d+)/.exec(text)?.[1];
   };
   const end = (waitMs: number, waits: Partial<FinalWait> = {}) => {
-    last.beginEnd({ waitMs, expectsScraper: false, ...waits });
+    last.beginEnd({ waitMs, isCentral: false, ...waits });
     const state = { isOver: false, begun: 0 };
     const wait = last.untilShown(() => {
       state.begun += 1;
@@ -76,7 +76,7 @@ describe('the end of an exporter waits for', () => {
     alone.lose();
     await alone.clock.advance(150_000);
     for (const { clock, end } of [shown, empty, alone]) {
-      const state = end(20_000);
+      const state = end(20_000, { isCentral: true });
       await clock.settle();
       expect(state.isOver).toBe(true);
     }
@@ -85,7 +85,7 @@ describe('the end of an exporter waits for', () => {
   it('a first scrape, when the exporter is young, but not as long as for a known scraper', async () => {
     const { clock, last, lines, end, lose } = makeBench();
     lose();
-    const state = end(20_000);
+    const state = end(20_000, { isCentral: true });
     await clock.advance(7999);
     expect(state.isOver).toBe(false);
     await clock.advance(1);
@@ -112,7 +112,7 @@ describe('the end of an exporter waits for', () => {
   it('a loss that comes while a sidecar waits for its first scrape', async () => {
     const { clock, metrics, end, lose } = makeBench();
     for (const event of EXAMPLE_EVENTS.acquire) metrics.recordEvent(event);
-    const state = end(45_000, { expectsScraper: true });
+    const state = end(45_000);
     await clock.advance(6000);
     lose();
     await clock.advance(30_000);
@@ -136,20 +136,17 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(true);
   });
 
-  it.each([
-    ['no connection with a single page beside a regular scraper', false],
-    ['that connection too in a sidecar, which a second server may just have found', true],
-  ])('%s', async (_, expectsScraper) => {
+  it('a connection with a single scrape too, because a second server may just have found the sidecar', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const prometheus = connection();
     lose();
     await clock.advance(HOLD_MS);
     for (const scraper of [prometheus, prometheus, connection()]) await scrape(scraper);
     lose();
-    const state = end(45_000, { expectsScraper });
+    const state = end(45_000);
     await scrape(prometheus);
     await clock.settle();
-    expect(state.isOver).toBe(!expectsScraper);
+    expect(state.isOver).toBe(false);
   });
 
   it('no scraper that is due only after the end', async () => {
@@ -176,6 +173,59 @@ describe('the end of an exporter waits for', () => {
     for await (const _ of last.render(connection())) break;
     await clock.settle();
     expect(state.isOver).toBe(false);
+  });
+});
+
+describe('a stopping central exporter', () => {
+  /** The servers have scraped every 15 s. A lock is lost after that, and the next scrape is due. */
+  async function stopWith(...servers: Socket[]) {
+    const bench = makeBench();
+    for (const server of servers) await bench.scrape(server);
+    await bench.clock.advance(15_000);
+    for (const server of [...servers, connection()]) await bench.scrape(server);
+    await bench.clock.advance(5000);
+    bench.lose();
+    const state = bench.end(45_000, { isCentral: true });
+    await bench.clock.advance(10_000);
+    return { ...bench, state };
+  }
+
+  it("shows a new counter's true value in the next scrape, and then ends", async () => {
+    const prometheus = connection();
+    const { clock, scrape, state } = await stopWith(prometheus);
+    expect(await scrape(prometheus)).toBe('1');
+    await clock.settle();
+    expect(state).toEqual({ isOver: true, begun: 1 });
+  });
+
+  it('keeps counting until the second of two servers scrapes, whoever else fetches the metrics', async () => {
+    const [one, other] = [connection(), connection()];
+    const { clock, scrape, state, lose } = await stopWith(one, other);
+    for (const scraper of [connection(), one]) expect(await scrape(scraper)).toBe('1');
+    await clock.settle();
+    expect(state).toEqual({ isOver: false, begun: 0 });
+    lose();
+    expect(await scrape(other)).toBe('2');
+    await clock.settle();
+    expect(state).toEqual({ isOver: true, begun: 1 });
+  });
+
+  it('does not wait for a server that has missed its scrape', async () => {
+    const prometheus = connection();
+    const { clock, scrape, state } = await stopWith(prometheus, connection());
+    await clock.advance(15_000);
+    await scrape(prometheus);
+    await clock.settle();
+    expect(state.isOver).toBe(true);
+  });
+
+  it('ends if its last scrape breaks off, because it has stopped watching Redis', async () => {
+    const prometheus = connection();
+    const { clock, last, state } = await stopWith(prometheus);
+    for await (const _ of last.render(prometheus)) break;
+    close(prometheus);
+    await clock.settle();
+    expect(state.isOver).toBe(true);
   });
 });
 
@@ -221,7 +271,7 @@ describe.each([
       await bench.scrape(prometheus);
     }
     await bench.clock.advance(idleMs);
-    return { ...bench, prometheus, end: () => bench.end(45_000, { expectsScraper: true }) };
+    return { ...bench, prometheus, end: () => bench.end(45_000) };
   }
 
   it('waits for one scrape of a loss, also of one that no counter has', async () => {
