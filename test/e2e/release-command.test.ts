@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, LockClient, ownerDigest } from '../../client/index.js';
 import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { spawnNode } from '../support/holder-process.js';
+import { httpGet } from '../support/http.js';
 import { spawnChild } from '../support/processes.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { waitFor } from '../support/wait-for.js';
@@ -46,7 +47,9 @@ it('refuses a client that reports, and needs no --force once that client is dead
   expect(await release(key, await redis.get(key))).toContain('its client still reports this hold');
   await holder.process.kill('SIGKILL');
   await untilWho(key, /it has stopped reporting/);
-  expect(await release(key, await redis.get(key))).toContain(`${key} is free.`);
+  const text = await release(key, await redis.get(key));
+  expect(text).toContain(`${key} is free.`);
+  expect(text).not.toContain('may follow');
 });
 
 it('names the client of each reader, and refuses each', async () => {
@@ -59,4 +62,25 @@ it('names the client of each reader, and refuses each', async () => {
   for (const token of await redis.zrangebyscore(key, '-inf', '+inf'))
     expect(await release(key, token)).toContain('its client still reports this hold');
   await locks.close({ workMs: 0 });
+});
+
+it('warns that a holder which reports to a sidecar may be alive, and that a page may follow', async () => {
+  const key = 'lock:export:1';
+  const sidecar = await startExporterProcess(['--redis-url', server.url, '--sample-mode=held']);
+  onTestFinished(async () => void (await sidecar.process.stop()));
+  const redis = server.client();
+  const locks = new LockClient({
+    redis,
+    emitter: createHttpEmitter({ app: 'shop', url: sidecar.localUrl }),
+    onWarning() {},
+  });
+  const lease = await locks.acquire(key, { leaseMs: 600_000 });
+  // Without an expiry, the command does not watch for renewals.
+  await redis.persist(key);
+  expect(await release(key, await redis.get(key))).toMatch(
+    /is free.*may be alive.*a page for a lost lock may follow/s,
+  );
+  await lease.release();
+  await locks.close();
+  expect((await httpGet(`${sidecar.metricsUrl}/metrics`)).body).toMatch(/last_event.*"export",kind="lost"/);
 });

@@ -23,6 +23,11 @@ const MIN_OWNER_DIGITS = 8;
  */
 const FORCED_ATTEMPTS = 3;
 
+const REPORTS_ELSEWHERE = `This holder may report to an exporter that was not asked, such as its sidecar. So it may be alive, even if it does
+not renew. If it is alive, a page for a lost lock may follow.
+
+`;
+
 const FLAGS = {
   owner: valueFlag('--owner DIGEST', anyText('the digest of an owner'), {
     description: 'the digits after "owner" in `who`; needed with --yes, and where several hold the lock',
@@ -87,8 +92,10 @@ async function release(named: NamedLock, request: Request, tools: CommandTools, 
   const context = lockContext(lock, knowledge, tools.clock);
   if (store !== undefined) tools.writeError(`In store ${store}:\n`);
   tools.writeError(`${lockDetails(lock, context).join('\n')}\n\n`);
+  const client = clientOf(context.known, holder.owner);
+  if (lock.isReporting && client === undefined) tools.writeError(REPORTS_ELSEWHERE);
   if (!isForced) {
-    refuseLiveClient(clientOf(context.known, holder.owner));
+    refuseLiveClient(client);
     if (await hasEnded({ lock, holder, grant, inspection, observeMs }, tools)) return;
   }
   if (!isConfirmed) await confirm(lock, holder, tools);
