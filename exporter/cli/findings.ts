@@ -1,6 +1,6 @@
 import { suggest } from '../config/values.js';
 import { judgeFinding } from '../findings/kinds.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
+import { resourcesOf, type ShownFinding } from '../findings/shown-finding.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import { NOT_SEEN } from '../model/verdict.js';
@@ -63,7 +63,9 @@ ${GROUP_HELP}`,
     }
     const answers = await exporters.ask<FindingsAnswer>('/api/v1/findings');
     const all = answers.length === 1 ? answers[0] : mergeFindings(answers);
-    const findings = all.findings.filter((one) => resource === undefined || one.resource === resource);
+    const findings = all.findings.filter(
+      (one) => resource === undefined || resourcesOf(one).includes(resource),
+    );
     const answer = { ...all, findings };
     if (json) writeJson(answer);
     else {

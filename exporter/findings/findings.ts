@@ -374,7 +374,13 @@ export class Findings {
     const id = replaced?.shown.id ?? this.#newId();
     const identity = { id, foundAtMs, store, ...keepKey(keyOf(finding.lock)) };
     const usualHoldMs = this.#options.usualHoldMs?.(finding.resource);
-    const shown = Object.assign(showFinding(finding, identity), usualHoldMs && { usualHoldMs }, facts);
+    const publishedAs = replaced?.shown.publishedAs;
+    const shown = Object.assign(
+      showFinding(finding, identity),
+      usualHoldMs && { usualHoldMs },
+      publishedAs && { publishedAs },
+      facts,
+    );
     if (replaced?.shown.report) {
       // Keep the resource under which the report was counted, because the alert names that resource.
       const { report, holder, resource } = replaced.shown;

@@ -1,5 +1,6 @@
 import { senderOf } from '../../contract/connection-name.js';
 import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
+import type { EventKind } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
 import {
   type Expiry,
@@ -74,10 +75,25 @@ export interface ShownFinding extends ShownKey {
   readonly trace?: TraceFacts;
   /** Set if an application has reported this loss to `/v1/losses`. */
   readonly report?: ReportFacts;
+  /** Set for a proven loss. It has several entries if its sources gave the resource different names. */
+  readonly publishedAs?: readonly Publication[];
   /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
   readonly takenOver: boolean | null;
   readonly timeline: string;
+}
+
+/** One name under which a loss is published in the timestamp gauge, on which the alerts fire. */
+export interface Publication {
+  readonly resource: string;
+  readonly kinds: readonly EventKind[];
+  /** The published wall time. */
+  readonly atMs: number;
+}
+
+/** The finding's own resource, and then any other under which an alert may name it. */
+export function resourcesOf({ resource, publishedAs = [] }: ShownFinding): string[] {
+  return [...new Set([resource, ...publishedAs.map((one) => one.resource)])];
 }
 
 /** An application's report of a lost lock. */

@@ -57,6 +57,9 @@ const findingSchema = z.looseObject({
     .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })
     .optional(),
   report: z.looseObject({ atMs: time, serverUs: time, holdMs: number, leaseMs: number }).optional(),
+  publishedAs: z
+    .array(z.looseObject({ resource: z.string(), kinds: z.array(z.string()), atMs: time }))
+    .optional(),
   entries: z.array(entry),
 });
 

@@ -3,7 +3,7 @@ import { lockId } from '../../contract/lock-id.js';
 import type { Settings } from '../config/settings.js';
 import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
-import type { KeptFinding } from '../findings/list.js';
+import type { KeptFinding, WholeFinding } from '../findings/list.js';
 import { FindingLog } from '../findings/log.js';
 import { amendEntries, entryOfFinding, type TimelineEntry, Timelines } from '../findings/timeline.js';
 import { type FoundSelection, NOTHING_FOUND } from '../libraries/live-selection.js';
@@ -104,7 +104,7 @@ export class StoreState {
     this.metrics = metrics;
     this.onInternalError = context.onInternalError;
     this.sinceAtMs = clock.wallMs();
-    this.incidents = new Incidents(clock, metrics);
+    this.incidents = new Incidents(clock);
     this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     this.reports = context.reports ?? new ClientReports();
     this.clientNames = new ClientNames(settings);
@@ -157,6 +157,12 @@ export class StoreState {
     }
     const news = this.findings.add(finding, wallMs);
     if (news) this.findingLog.write(news, this.clock.monoMs());
+  }
+
+  /** Takes over a finding that an earlier run has saved. */
+  restoreFinding(finding: WholeFinding): void {
+    this.findings.restore(finding);
+    this.losses.restore(finding);
   }
 
   /** Adds an entry to a lock's timeline, and to the copies of that timeline which the lock's findings keep. */

@@ -218,7 +218,7 @@ function stateFileOf(state: StoreState, watch: SavedWatch): StateFile | undefine
     revealKeys: settings.revealKeys,
     clock,
     log,
-    findings,
+    findings: { list: findings.list, restore: (finding) => state.restoreFinding(finding) },
     watch,
     onState: metrics.publishSaving,
     onUnsaved: metrics.countUnsaved,

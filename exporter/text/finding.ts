@@ -3,7 +3,12 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
 import { judgeFinding, rowOf } from '../findings/kinds.js';
-import type { FindingPaging, ReportFacts, ShownFinding } from '../findings/shown-finding.js';
+import {
+  type FindingPaging,
+  type ReportFacts,
+  resourcesOf,
+  type ShownFinding,
+} from '../findings/shown-finding.js';
 import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
@@ -19,7 +24,7 @@ export function findingFacts(
   finding: ShownFinding & { readonly paging?: FindingPaging },
   nowMs: number,
 ): [label: string, text: string][] {
-  const { kind, foundAtMs, resource, lock, library, holder, other, lengthMs, approximate, paging } = finding;
+  const { kind, foundAtMs, lock, library, holder, other, lengthMs, approximate, paging } = finding;
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
@@ -30,7 +35,7 @@ export function findingFacts(
     'What to do': judgeFinding(finding).advice,
     Alert: paging && plainText(alertText(paging, finding)),
     Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
-    Resource: plainText(resource),
+    Resource: plainText(resourcesOf(finding).join(', also named ')),
     'Lock id': lock,
     Library: library && libraryText(finding),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),

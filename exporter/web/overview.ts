@@ -1,6 +1,7 @@
 // The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
 // record of one lock that expired, was lost or had two holders.
 
+import { resourcesOf } from '../findings/shown-finding.js';
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/answers/answers.js';
@@ -54,7 +55,8 @@ export function overviewPage(
     items.filter((one) => resource === undefined || one.resource === resource);
   const { findings: allFindings, keysRevealed, saving } = answers.findings();
   const { resources: allResources } = answers.resources();
-  const [findings, resources] = [chosen(allFindings), chosen(allResources)];
+  const findings = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
+  const resources = chosen(allResources);
   const verdict = answers.verdict(resource);
   const scene: Scene = {
     stores: status.stores,

@@ -1,3 +1,4 @@
+import type { Publication } from '../../findings/shown-finding.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
@@ -22,7 +23,8 @@ const CLOCK_SKEW_MS = 1000;
 export type Reported = 'nothing' | 'grant' | 'given_up' | 'end';
 
 export interface LossRecord {
-  readonly countedBy?: 'post' | 'note' | 'sample' | 'report' | 'redis';
+  readonly countedBy?: 'post' | 'note' | 'sample' | 'report' | 'redis' | 'earlier_run';
+  readonly publishedAs?: readonly Publication[];
   /** The lock client itself has reported the loss, over HTTP (`post`) or by a record in Redis (`note`). */
   readonly isConfirmed?: true;
   readonly isSampled?: true;

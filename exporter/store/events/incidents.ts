@@ -1,7 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { Cause } from '../../findings/causes.js';
-import type { StoreMetrics } from '../../metrics/recorder.js';
-import { INCIDENT } from '../../model/paging-events.js';
 
 /** Causes of a loss that hit all locks of a server at once. */
 const INCIDENT_CAUSES: readonly string[] = [
@@ -14,8 +12,7 @@ const INCIDENT_CAUSES: readonly string[] = [
 const TOLERANCE_MS = 5000;
 const MAX_REMEMBERED = 32;
 
-interface PublishedLoss {
-  readonly resource: string;
+export interface LossCircumstances {
   readonly cause: string | null | undefined;
   /** The lease of the lost hold, if it is known. */
   readonly leaseMs?: number | undefined;
@@ -29,13 +26,11 @@ interface PublishedLoss {
  */
 export class Incidents {
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
-  readonly #metrics: Pick<StoreMetrics, 'markEvent'>;
   /** Monotonic times at which incidents began, the oldest first. */
   #beganMs: number[] = [];
 
-  constructor(clock: Pick<Clock, 'monoMs' | 'wallMs'>, metrics: Pick<StoreMetrics, 'markEvent'>) {
+  constructor(clock: Pick<Clock, 'monoMs' | 'wallMs'>) {
     this.#clock = clock;
-    this.#metrics = metrics;
   }
 
   /**
@@ -46,15 +41,10 @@ export class Incidents {
     this.#beganMs = [...this.#beganMs.slice(1 - MAX_REMEMBERED), this.#clock.monoMs()];
   }
 
-  /**
-   * Also publishes a loss under the event kind `incident`, if its cause is in `INCIDENT_CAUSES` or an incident began
-   * during the hold's last lease. Call it in the same turn of the event loop that publishes the loss, so that no scrape
-   * has the timestamp of the loss without that of the incident.
-   */
-  classify({ resource, cause, leaseMs = 0, atMs }: PublishedLoss): void {
+  /** Whether a loss's cause is in `INCIDENT_CAUSES`, or an incident began during the hold's last lease. */
+  includes({ cause, leaseMs = 0, atMs }: LossCircumstances): boolean {
     const lostMs = this.#clock.monoMs() - (atMs === undefined ? 0 : this.#clock.wallMs() - atMs);
     const isInLease = (ms: number) => ms >= lostMs - leaseMs - TOLERANCE_MS && ms <= lostMs + TOLERANCE_MS;
-    if ((cause && INCIDENT_CAUSES.includes(cause)) || this.#beganMs.some(isInLease))
-      this.#metrics.markEvent(resource, INCIDENT, atMs);
+    return INCIDENT_CAUSES.includes(cause ?? '') || this.#beganMs.some(isInLease);
   }
 }

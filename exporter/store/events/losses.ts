@@ -4,14 +4,19 @@ import type { GhostHolder, Loss } from '../../findings/finding.js';
 import type { Findings, ReportedLoss } from '../../findings/findings.js';
 import type { FindingLog } from '../../findings/log.js';
 import { isCountedAsLost, spanOfLoss } from '../../findings/loss-report.js';
-import type { ShownFinding } from '../../findings/shown-finding.js';
+import type { Publication, ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfEvent, type TimelineEntry } from '../../findings/timeline.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { FailoverEffect } from '../../model/events.js';
+import { RECENT_MS } from '../../model/figures.js';
+import { INCIDENT } from '../../model/paging-events.js';
 import type { HoldEvidence, UnreleasedHold } from '../unreleased/hold.js';
 import { causeOf, failoverOf } from '../unreleased/outcome.js';
 import type { ClientReports, LossRecord } from './client-reports.js';
-import type { Incidents } from './incidents.js';
+import type { Incidents, LossCircumstances } from './incidents.js';
+
+/** Maximum number of names that are remembered for one loss: one for each source. */
+const MAX_NAMES = 5;
 
 interface LossState {
   readonly clock: Clock;
@@ -35,6 +40,16 @@ interface NoteFacts {
   readonly failover: FailoverEffect | undefined;
 }
 
+/** One source's account of a loss. */
+interface Proof extends LossCircumstances {
+  /** The name that this source gives the resource. */
+  readonly resource: string;
+  /** Undefined if the source does not know the hold's token. */
+  readonly owner: string | undefined;
+  /** This source has counted the loss. */
+  readonly counts: boolean;
+}
+
 /**
  * Counts each lost hold once, logs it, and lists it in the API as a finding. Five sources can prove a loss, in any
  * order, and each has a method here:
@@ -44,7 +59,8 @@ interface NoteFacts {
  * - `report`: an application calls `/v1/losses`.
  * - `redis`: change notifications or MONITOR show the loss.
  *
- * The first source counts the loss, and the later ones only add their details to its finding.
+ * The first source counts the loss, and the later ones add their details to its finding. The loss's time is
+ * published once under each name that a source gives its resource, because the name decides which team is paged.
  */
 export class Losses {
   readonly #state: LossState;
@@ -77,22 +93,24 @@ export class Losses {
     const { findings, metrics } = this.#state;
     // A hold that reached `maxHoldMs` was given up on purpose. Another source may still prove that its work went on.
     const isLoss = event.by !== 'max_hold';
-    const proven = isLoss ? findings.provenLoss(event, spanOfLoss(event, loss?.holder.grantUs)) : undefined;
+    const span = spanOfLoss(event, loss?.holder.grantUs);
+    const proven = isLoss ? findings.provenLoss(event, span) : undefined;
     const counts = !this.#isCounted('post', event.owner, proven);
     if (isLoss) this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'post' }) });
     if (counts) metrics.recordEvent(event);
-    if (loss === undefined) return;
-    if (counts && isLoss) this.#state.incidents.classify({ ...loss, leaseMs: event.leaseMs });
-    if (counts) this.#state.addFinding(loss);
-    else findings.join(loss, proven);
+    if (loss && counts) this.#state.addFinding(loss);
+    else if (loss) findings.join(loss, proven);
+    const { resource, owner, leaseMs } = event;
+    if (isLoss)
+      this.#publish(
+        { resource, owner, leaseMs, counts, cause: loss?.cause },
+        findings.provenLoss(event, span),
+      );
   }
 
-  /**
-   * Adds the note that a lock client has left in Redis. Even if the note does not increment the loss counter, it sets
-   * the timestamp gauge on which the alert fires.
-   */
+  /** Adds the note that a lock client has left in Redis. */
   addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew, failover }: NoteFacts): void {
-    const { clock, findings, findingLog, incidents, metrics } = this.#state;
+    const { clock, findings, findingLog } = this.#state;
     const proven = findings.provenLoss({ ...event, lock: loss.lock }, spanOfLoss(event, loss.holder.grantUs));
     const counts = isNew && !event.isAfterMaxHold && !this.#isCounted('note', event.owner, proven);
     this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'note' }) });
@@ -103,23 +121,22 @@ export class Losses {
       ? (findings.join(loss, proven) ?? proven)
       : findings.addNote(loss, atMs, failover && { failover, cause: 'failover' });
     if (counts) this.#countFinding(finding, 'note', atMs);
-    else metrics.markEvent(finding.resource, finding.failover ? 'failover' : 'lost', atMs);
-    incidents.classify({ ...finding, leaseMs: event.leaseMs, atMs });
+    const { owner, leaseMs } = event;
+    this.#publish({ resource: loss.resource, owner, leaseMs, counts, atMs, cause: loss.cause }, finding);
     if (!proven && isRecent) findingLog.write(finding, clock.monoMs());
   }
 
   /** Adds a hold whose key a sample found gone, while its client still reports it as held. */
   addSample(ghost: GhostHolder, leaseMs: number | undefined): void {
-    const { findings, incidents } = this.#state;
+    const { findings } = this.#state;
     const { owner = '', grantUs: sinceUs = ghost.seenUs } = ghost.holder;
-    const proven = findings.provenLoss({ lock: ghost.lock, owner }, { sinceUs, endUs: ghost.seenUs });
+    const find = () => findings.provenLoss({ lock: ghost.lock, owner }, { sinceUs, endUs: ghost.seenUs });
+    const proven = find();
     const counts = !this.isConfirmed(owner) && !this.#isCounted('sample', owner, proven);
     this.#record(owner, { isSampled: true, ...(counts && { countedBy: 'sample' }) });
-    if (!counts) findings.join(ghost, proven);
-    else {
-      this.#state.addFinding(ghost);
-      incidents.classify({ ...ghost, leaseMs });
-    }
+    if (counts) this.#state.addFinding(ghost);
+    else findings.join(ghost, proven);
+    this.#publish({ resource: ghost.resource, cause: ghost.cause, owner, leaseMs, counts }, find());
   }
 
   /**
@@ -127,13 +144,17 @@ export class Losses {
    * @param known the existing finding of the same hold, matched by time
    */
   addReport(report: ReportedLoss, known: ShownFinding | undefined): ShownFinding {
-    const { clock, findings, findingLog, incidents } = this.#state;
+    const { clock, findings, findingLog } = this.#state;
     const finding = findings.addReport(report, known?.id);
     // Only the owner of an overlap identifies a hold for certain, because it is a lock client, whose tokens are unique.
     if (this.#isCounted('report', known?.kind === 'overlap' ? known.holder.owner : undefined, known))
       return finding;
     this.#countFinding(finding, 'report');
-    incidents.classify({ ...finding, leaseMs: report.facts.leaseMs });
+    const { resource, cause } = finding;
+    this.#publish(
+      { resource, cause, owner: undefined, leaseMs: report.facts.leaseMs, counts: true },
+      finding,
+    );
     findingLog.write(finding, clock.monoMs());
     return finding;
   }
@@ -143,12 +164,63 @@ export class Losses {
    * like that of every hold that ended without a release.
    */
   addSeen({ owner, facts, finding, lostAs: resource }: UnreleasedHold, { late }: HoldEvidence): void {
-    const { incidents, metrics } = this.#state;
-    if (this.#isCounted('redis', owner, finding)) return;
-    if (owner !== undefined) this.#record(owner, { countedBy: 'redis' });
-    if (late && !failoverOf(facts)) metrics.tracedLosses.record({ ...late, resource });
-    else metrics.countLost(resource, failoverOf(facts) ? 'failover' : 'watch');
-    incidents.classify({ resource, cause: causeOf(facts) });
+    const { findings, metrics } = this.#state;
+    const counts = !this.#isCounted('redis', owner, finding);
+    if (counts) {
+      if (owner !== undefined) this.#record(owner, { countedBy: 'redis' });
+      if (late && !failoverOf(facts)) metrics.tracedLosses.record({ ...late, resource });
+      else metrics.countLost(resource, failoverOf(facts) ? 'failover' : 'watch');
+    }
+    this.#publish(
+      { resource, owner, counts, cause: causeOf(facts) },
+      findings.list.find(finding?.id ?? '')?.shown ?? finding,
+    );
+  }
+
+  /**
+   * Takes over a loss from a saved finding, so that no source counts it again. A recent loss is published again with its
+   * old time, because the earlier run may have ended before a scrape.
+   */
+  restore(finding: ShownFinding): void {
+    if (!showsCount(finding)) return;
+    const {
+      holder: { owner },
+      source,
+      resource,
+      foundAtMs,
+    } = finding;
+    // An older exporter did not save what it had published.
+    const { publishedAs = [{ resource, atMs: foundAtMs, kinds: [finding.failover ? 'failover' : 'lost'] }] } =
+      finding;
+    // Another library may use the same token again, and the source `redis` must then count that loss too.
+    const countedBy = source === 'client' ? 'earlier_run' : 'redis';
+    if (owner !== undefined) this.#record(owner, { countedBy, publishedAs });
+    for (const one of publishedAs) if (this.#state.clock.wallMs() - one.atMs < RECENT_MS) this.#mark(one);
+  }
+
+  /**
+   * Publishes the time of a loss, unless it is already published under this name. A later time would page again once
+   * the first alert has ended.
+   */
+  #publish(proof: Proof, finding: ShownFinding | undefined): void {
+    const { clock, findings, incidents, reports } = this.#state;
+    const { resource, owner = '', counts, atMs = clock.wallMs() } = proof;
+    const earlier = finding?.publishedAs ?? (counts ? [] : reports.losses.get(owner)?.publishedAs) ?? [];
+    if (!counts && (reports.freed.has(owner) || earlier.some((one) => one.resource === resource))) return;
+    const kind = finding?.failover ? 'failover' : 'lost';
+    const isInIncident = incidents.includes(proof) || incidents.includes({ ...proof, cause: finding?.cause });
+    const publication: Publication = { resource, atMs, kinds: isInIncident ? [kind, INCIDENT] : [kind] };
+    this.#mark(publication);
+    const publishedAs = [...earlier.filter((one) => one.resource !== resource), publication].slice(
+      -MAX_NAMES,
+    );
+    // The record outlasts an evicted finding, and the finding outlasts a restart.
+    if (proof.owner !== undefined) this.#record(owner, { publishedAs });
+    if (finding) findings.amend(finding.id, { publishedAs });
+  }
+
+  #mark({ resource, kinds, atMs }: Publication): void {
+    for (const kind of kinds) this.#state.metrics.markEvent(resource, kind, atMs);
   }
 
   /**
@@ -161,10 +233,8 @@ export class Losses {
     // A report has no token, so it is not in `losses`, which is keyed by owner. Only the finding shows that a report
     // came.
     if (finding?.report) return true;
-    // A note or report may repeat a loss that the exporter counted before a restart. `losses` is not saved, so check
-    // the restored finding.
-    if ((source === 'note' || source === 'report') && finding && isCountedAsLost(finding))
-      if (finding.kind !== 'overlap' || finding.loss) return true;
+    // A note or report may come after the record in `losses` was evicted, or without an owner.
+    if ((source === 'note' || source === 'report') && finding && showsCount(finding)) return true;
     if (owner === undefined) return false;
     return (source !== 'redis' && freed.has(owner)) || (losses.get(owner)?.countedBy ?? source) !== source;
   }
@@ -179,4 +249,10 @@ export class Losses {
     // `admit` publishes the resource's policy and team as metrics, which the alert rule needs.
     metrics.countLost(metrics.names.admit(resource), failover ? 'failover' : by, 1, atMs);
   }
+}
+
+/** Whether a finding shows that its hold was counted as lost. An overlap may be proven before the loss is. */
+function showsCount(finding: ShownFinding): boolean {
+  const { kind, loss, publishedAs } = finding;
+  return isCountedAsLost(finding) && (kind !== 'overlap' || Boolean(loss ?? publishedAs));
 }

@@ -39,10 +39,11 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
     state.note(hold.lock, entryOfObserved(end, state.clock.wallMs()), end.key);
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
   const isListed = state.losses.isListed(hold.owner);
-  if (!isListed) countOutcome(state, hold, evidence);
+  if (!isListed) countOutcome(state, hold);
   countHoldTime(state, hold, evidence);
   if (isListed) state.findings.amendNote(hold.lock, hold.owner, observedFields(hold, evidence));
   else updateFinding(state, hold, evidence);
+  if (!isListed && outcome === 'lost' && isFirst(hold, 'lost')) state.losses.addSeen(hold, evidence);
 }
 
 /**
@@ -71,11 +72,10 @@ function isFirst({ counted }: UnreleasedHold, tally: Tally): boolean {
   return true;
 }
 
-function countOutcome(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
+function countOutcome(state: StoreState, hold: UnreleasedHold): void {
   const outcome = outcomeOf(hold.facts);
   const { metrics } = state;
   const { facts, resource } = hold;
-  if (outcome === 'lost' && isFirst(hold, 'lost')) state.losses.addSeen(hold, evidence);
   // Do not count a likely loss for keys that may be ordinary data. A cache entry that is deleted just after its expiry
   // looks like a late release, and must not raise an alert.
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !state.policies.mayBeData(resource));

@@ -10,11 +10,9 @@ it.each([
   { loss: 'from before the incident, whose note is read afterwards', afterS: -20, isPart: false },
 ])('a loss $loss: $isPart', ({ afterS, cause = 'deleted', isPart }) => {
   const clock = new FakeClock(1_700_000_000_000);
-  const marked: unknown[] = [];
-  const incidents = new Incidents(clock, { markEvent: (...event) => void marked.push(event) });
+  const incidents = new Incidents(clock);
   const atMs = clock.wallMs() + afterS * 1000;
   incidents.begin();
   clock.stall(600_000);
-  incidents.classify({ resource: 'stock', cause, leaseMs: 30_000, atMs });
-  expect(marked).toEqual(isPart ? [['stock', 'incident', atMs]] : []);
+  expect(incidents.includes({ cause, leaseMs: 30_000, atMs })).toBe(isPart);
 });

@@ -90,7 +90,7 @@ describe('a note from before the start', () => {
     first.redis.failoverMs = first.clock.monoMs();
     await first.play('note');
     for (const kept of first.store.state.findings.list.all())
-      next.store.state.findings.restore(wholeFinding(kept));
+      next.store.state.restoreFinding(wholeFinding(kept));
     next.write(noteOf(), 60_000);
     await next.wait();
     expect([next.findings(), Object.keys(await next.times()), next.lines]).toEqual([

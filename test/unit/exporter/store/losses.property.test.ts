@@ -1,5 +1,8 @@
-import { expect, it } from 'vitest';
-import { bench } from './lost-hold.js';
+import { describe, expect, it } from 'vitest';
+import { wholeFinding } from '../../../../exporter/findings/list.js';
+import { resourcesOf } from '../../../../exporter/findings/shown-finding.js';
+import { readFinding } from '../../../../exporter/findings/state-format.js';
+import { bench, noteOf } from './lost-hold.js';
 import { HOLD } from './marked-hold.js';
 
 /** All but the expiry prove the loss. */
@@ -48,3 +51,71 @@ it('an overlap joins the finding of its hold in every order, and adds no count',
     expect(seen, order.join()).toEqual([[1], ['overlap']]);
   }
 });
+
+const PROOFS = ['post', 'note', 'sample', 'report', 'trace'];
+const SETTINGS = { argv: ['--resource-rule', 'stock:*=stock'] };
+const TIME = 'last_event_timestamp_seconds';
+
+/** Starts another store with the saved findings of the first, that many minutes after the first has ended. */
+async function restart(first: Awaited<ReturnType<typeof bench>>, minutes: number) {
+  const next = await bench(SETTINGS);
+  await next.clock.advance(first.clock.monoMs() - next.clock.monoMs() + minutes * 60_000);
+  for (const kept of first.store.state.findings.list.all()) {
+    const saved = readFinding(JSON.stringify(wholeFinding(kept))) ?? expect.fail('not readable');
+    next.store.state.restoreFinding(saved);
+  }
+  return next;
+}
+
+describe.each(PROOFS)('a loss that was proven by its %s', (proof) => {
+  it('pages with its old time after a restart, and no other evidence counts or lists it again', async () => {
+    const first = await bench(SETTINGS);
+    await first.play(proof);
+    for (const later of ['post', 'note', 'sample', 'report']) {
+      const next = await restart(first, 0);
+      await next.play(later);
+      expect([await next.counts(), await next.times(), next.findings().length], later).toEqual([
+        {},
+        await first.times(),
+        1,
+      ]);
+    }
+  });
+
+  it('does not page again for evidence that comes 40 minutes later, with or without a restart', async () => {
+    for (const later of ['post', 'note', 'sample'].filter((one) => one !== proof)) {
+      const first = await bench(SETTINGS);
+      await first.play(proof);
+      const next = await restart(first, 40);
+      await first.clock.advance(40 * 60_000);
+      for (const { play, metrics } of [first, next]) {
+        await play(later);
+        expect(metrics.lastEvents.recentOf('stock'), later).toEqual([]);
+      }
+    }
+  });
+});
+
+it.each(['trace', 'report'])(
+  "a loss that the %s has named after its key also pages, once, under the application's name",
+  async (proof) => {
+    const first = await bench(SETTINGS);
+    await first.play(proof);
+    await first.clock.advance(20 * 60_000);
+    const restarted = await restart(first, 0);
+    for (const run of [first, restarted]) {
+      run.write(noteOf({ resource: 'payout' }));
+      await run.wait();
+      expect([...run.metrics.lastEvents.recent().keys()]).toEqual(['payout']);
+      expect(run.findings().map(resourcesOf)).toEqual([['stock', 'payout']]);
+    }
+    expect([await first.values('lost_total', 'resource'), await restarted.counts()]).toEqual([
+      { stock: 1 },
+      {},
+    ]);
+    const later = await restart(first, 40);
+    later.write(noteOf({ resource: 'payout' }));
+    await later.wait();
+    expect(await later.values(TIME, 'resource')).toEqual({});
+  },
+);

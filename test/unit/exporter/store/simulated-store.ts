@@ -75,7 +75,7 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
     uptimeS: 60,
   });
   let reloads = Promise.resolve();
-  for (const finding of earlier?.findings ?? []) store.state.findings.restore(finding);
+  for (const finding of earlier?.findings ?? []) store.state.restoreFinding(finding);
   if (earlier) new SavedWatch(store.state).restore(JSON.parse(earlier.watch), { isStillWatched: false });
   store.start();
   return {
