@@ -5,7 +5,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient } from '../../client/index.js';
 import { lockId } from '../../contract/index.js';
 import { askExporter } from '../../exporter/cli/ask.js';
+import { CLIENT_RIGHTS } from '../support/client-rights.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
+import { httpGet } from '../support/http.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { startTcpProxy } from '../support/tcp-proxy.js';
 import { makeTempDir } from '../support/temp-dir.js';
@@ -140,4 +142,25 @@ it('counts no unknown end for another library that took a key just before a samp
   await lease.release();
   await expect.poll(async () => (await sidecar.value('redis_lock_keys', labels)) ?? 0).toBe(0);
   expect(await sidecar.value('redis_lock_observed_unknown_ends_total', labels)).toBe(0);
+});
+
+it("finds a deleted key by sampling when the holder has only the manual's ACL permissions", async () => {
+  const server = await startRedis({ acl: [`app on >secret ${CLIENT_RIGHTS}`] });
+  onTestFinished(() => server.stop());
+  const exporter = await startExporterProcess(['--redis-url', server.url, '--sample-mode=held']);
+  onTestFinished(async () => void (await exporter.process.stop()));
+  const redis = createLockConnection({ url: `redis://app:secret@127.0.0.1:${server.port}` });
+  onTestFinished(() => redis.disconnect());
+  const locks = new LockClient({
+    redis,
+    emitter: createHttpEmitter({ app: 'shop', url: exporter.localUrl }),
+  });
+  const lease = await locks.acquire('lock:export:1', { leaseMs: 600_000, waitMs: 60_000 });
+  await server.client().del('lock:export:1');
+  await expect
+    .poll(async () => (await httpGet(`${exporter.metricsUrl}/metrics`)).body, { interval: 500 })
+    .toMatch(/last_event.*"export",kind="lost"/);
+  expect(lease.loss).toBeUndefined();
+  await lease.release();
+  await locks.close();
 });

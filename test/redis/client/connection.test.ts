@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
 import { createLockConnection } from '../../../client/index.js';
+import { CLIENT_RIGHTS } from '../../support/client-rights.js';
 import { startCluster } from '../../support/redis-cluster.js';
 import { startSentinel } from '../../support/redis-sentinel.js';
 import { startRedis } from '../../support/redis-server.js';
@@ -20,9 +21,7 @@ function connected<Connection extends { disconnect(): void }>(redis: Connection)
 
 test('an ACL user with the rights of locks only, a database, and a url with an odd password', async () => {
   const server = await startRedis({
-    acl: [
-      'app on >p@ss:w/o#r%d ~lock:* ~redis-lock-fence:* -@all +evalsha +eval +set +get +del +pexpire +pttl +time +select +client|setname +hello +auth',
-    ],
+    acl: [`app on >p@ss:w/o#r%d ${CLIENT_RIGHTS}`],
   });
   cleanUps.push(() => server.stop());
   const url = `redis://app:${encodeURIComponent('p@ss:w/o#r%d')}@127.0.0.1:${server.port}/3`;
