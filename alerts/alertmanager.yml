@@ -36,7 +36,9 @@ route:
           # shorter than a scrape interval of 15 s, so that a page is out within two.
           group_wait: 8s
           group_interval: 30s
-          repeat_interval: 4h
+          # Alertmanager does not notice that a muted alert has ended, and takes the next loss for a repeat. So this is as
+          # short as it can be: the alert for a single loss fires for almost an hour.
+          repeat_interval: 1h
           routes:
             # The losses of a restart, failover, flush or outage of Redis are one page for each team.
             - matchers: ['after_incident="true"']
@@ -51,7 +53,7 @@ route:
           group_by: [cluster, namespace, store, team]
           group_wait: 8s
           group_interval: 30s
-          repeat_interval: 4h
+          repeat_interval: 1h
           routes:
             - { matchers: ['team="example"'], receiver: example-page-states }
         - matchers: ['severity=~"critical|warning"', 'signal="event"']

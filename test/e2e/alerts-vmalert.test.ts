@@ -1,7 +1,7 @@
 // Debian's vmalert evaluates the rules, and fills in the templates of every alert. Unlike Prometheus, it adds its own
 // labels to what it records, and has no empty text for a missing label.
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -105,8 +105,12 @@ it.each([
   },
 );
 
-/** VictoriaMetrics, and a vmalert that evaluates all alerts as they are shipped. */
-async function startRuler(externalLabel: string) {
+const MANUAL = readFileSync(new URL('../../docs/reference/alerts.md', import.meta.url), 'utf8');
+/** The manual's filter for the replica `a`. */
+const [OWN_SERIES = ''] = /\?extra_filters[^`]+/.exec(MANUAL) ?? [];
+
+/** VictoriaMetrics, and for each external label a vmalert that evaluates all alerts as they are shipped. */
+async function startRulers(externalLabels: string[]) {
   const { path, remove } = makeTempDir('vmalert');
   onTestFinished(remove);
   const start = async (program: string, args: string[]) => {
@@ -125,27 +129,33 @@ async function startRuler(externalLabel: string) {
     '-search.latencyOffset=1s',
     '-memory.allowedBytes=100MB',
   ]);
-  const ruler = await start(requireBinary('vmalert', 'victoria-metrics'), [
-    `-rule=${path}/rules.yml`,
-    `-datasource.url=${store}`,
-    '-datasource.queryStep=5m',
-    `-remoteWrite.url=${store}`,
-    '-remoteWrite.flushInterval=500ms',
-    `-notifier.url=http://${manager.target}`,
-    `-external.label=${externalLabel}`,
-  ]);
-  return { store, ruler, manager };
+  const filterOf = (label: string) =>
+    new Set(externalLabels).size > 1 ? OWN_SERIES.replace('a\\|', `${label.at(-1)}|`) : '';
+  const startRuler = (externalLabel: string) =>
+    start(requireBinary('vmalert', 'victoria-metrics'), [
+      `-rule=${path}/rules.yml`,
+      `-datasource.url=${store}${filterOf(externalLabel)}`,
+      '-datasource.queryStep=5m',
+      `-remoteWrite.url=${store}`,
+      '-remoteWrite.flushInterval=500ms',
+      `-notifier.url=http://${manager.target}`,
+      `-external.label=${externalLabel}`,
+    ]);
+  return { store, rulers: await Promise.all(externalLabels.map(startRuler)), manager };
 }
 
 it.each([
   { label: 'replica=a', target: {}, expected: { team: 'shop' } },
+  { label: 'replica=a and replica=b', target: {}, expected: { team: 'shop' } },
+  { label: 'env=prod and env=prod', target: {}, expected: { team: 'shop' } },
   { label: 'cluster=east', target: { cluster: 'east' }, expected: { team: 'shop' } },
   // The manual asks for the same label on the targets. Without it the team may be missing, but no page.
   { label: 'cluster=east', target: {}, expected: {} },
 ])(
   'vmalert with the label $label pages for each loss of the target $target',
   async ({ label, target, expected }) => {
-    const { store, ruler, manager } = await startRuler(label);
+    const externalLabels = label.split(' and ');
+    const { store, rulers, manager } = await startRulers(externalLabels);
     for (const [resource, kinds] of Object.entries({ stock: ['lost'], invoice: ['lost', 'incident'] })) {
       const labels = { ...target, job: 'redis-lock', instance: 'one', store: 'main', resource };
       const lost = series('lost_total', { ...labels, detected_by: 'renew' });
@@ -158,15 +168,21 @@ it.each([
         ),
       ];
       await httpPost(`${store}/api/v1/import/prometheus`, lines.join('\n'));
-      const page = async () => (await manager.alerts()).find((alert) => alert.labels.resource === resource);
-      expect((await waitFor(page, { what: `the page of ${resource}`, everyMs: 200 })).labels).toMatchObject({
-        alertname: 'RedisLockLost',
-        page: 'true',
-        after_incident: String(kinds.includes('incident')),
-        ...expected,
-      });
+      const pages = async () =>
+        (await manager.alerts()).filter((alert) => alert.labels.resource === resource);
+      const isSent = async () => (await pages()).length >= new Set(externalLabels).size;
+      await waitFor(isSent, { what: `the page of ${resource}`, everyMs: 200 });
+      for (const page of await pages())
+        expect(page.labels).toMatchObject({
+          alertname: 'RedisLockLost',
+          page: 'true',
+          after_incident: String(kinds.includes('incident')),
+          ...expected,
+        });
     }
-    const errors = (await httpGet(`${ruler}/api/v1/rules`)).body.match(/"lastError":"[^"]*/g);
-    expect(new Set(errors)).toEqual(new Set(['"lastError":"']));
+    for (const ruler of rulers) {
+      const errors = (await httpGet(`${ruler}/api/v1/rules`)).body.match(/"lastError":"[^"]*/g);
+      expect(new Set(errors)).toEqual(new Set(['"lastError":"']));
+    }
   },
 );

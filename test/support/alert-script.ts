@@ -10,7 +10,7 @@ import { waitFor } from './wait-for.js';
 
 /** Divides `keep_firing_for`: 15 minutes become 3 s. */
 const KEEP_FACTOR = 300;
-/** Divides the times of the routes. The shortest `repeat_interval` stays longer than a test. */
+/** Divides the waits of the routes. */
 const ROUTE_FACTOR = 30;
 /** Shortened, the first two would turn a failed scrape into an alert, and the last would end before what it mutes. */
 const UNCHANGED = ['exporterDownFor', 'exporterAbsentFor', 'redisWasDownKeep'];

@@ -24,8 +24,10 @@ export interface AlertmanagerServer {
   readonly target: string;
   /** The alerts that are firing now, muted ones included. */
   alerts(): Promise<HeldAlert[]>;
-  /** Silences every alert. @returns a function that ends the silence */
-  silence(): Promise<() => Promise<void>>;
+  /** Silences the matching alerts, by default all. @returns a function that ends the silence */
+  silence(matchers?: readonly string[]): Promise<() => Promise<void>>;
+  /** The lines of its log. */
+  log(): readonly string[];
   /** Log lines of level warn and error. */
   complaints(): string[];
   /** Ends the server and removes its folder. May be repeated. */
@@ -39,17 +41,22 @@ export interface AlertmanagerServer {
  * @param config YAML text
  * @throws Error when it is missing, refuses its configuration, or never gets ready (with its log).
  */
-export async function startAlertmanager(config: string): Promise<AlertmanagerServer> {
+export async function startAlertmanager(config: string, flags: string[] = []): Promise<AlertmanagerServer> {
   const dir = makeTempDir('alertmanager');
   try {
-    return await onFreePort((port) => launch(config, dir, port));
+    return await onFreePort((port) => launch(config, flags, dir, port));
   } catch (error) {
     dir.remove();
     throw error;
   }
 }
 
-async function launch(config: string, dir: TempDir, port: number): Promise<AlertmanagerServer> {
+async function launch(
+  config: string,
+  flags: string[],
+  dir: TempDir,
+  port: number,
+): Promise<AlertmanagerServer> {
   const program = requireBinary('prometheus-alertmanager', 'prometheus-alertmanager');
   const configFile = join(dir.path, 'alertmanager.yml');
   writeFileSync(configFile, config);
@@ -60,6 +67,7 @@ async function launch(config: string, dir: TempDir, port: number): Promise<Alert
     '--cluster.listen-address=',
     // Alertmanager warns unless it keeps notifications as long as the longest `repeat_interval`.
     '--data.retention=168h',
+    ...flags,
   ];
   const child = await spawnChild(program, { args, cwd: dir.path });
   child.endInput();
@@ -90,19 +98,23 @@ function served(child: ChildHandle, port: number, stop: () => Promise<void>): Al
     port,
     target: `127.0.0.1:${port}`,
     alerts: async () => toAlerts((await httpGet(`http://127.0.0.1:${port}/api/v2/alerts`)).body),
-    silence: () => silence(`http://127.0.0.1:${port}/api/v2`),
+    silence: (matchers = ['alertname=~".+"']) => silence(`http://127.0.0.1:${port}/api/v2`, matchers),
+    log: () => child.stderr.lines,
     complaints: () => child.stderr.lines.filter((line) => /\blevel=(warn|error)\b/.test(line)),
     stop,
   };
 }
 
-async function silence(api: string): Promise<() => Promise<void>> {
+async function silence(api: string, matchers: readonly string[]): Promise<() => Promise<void>> {
   const created = await httpPost(`${api}/silences`, {
-    matchers: [{ name: 'alertname', value: '.+', isRegex: true }],
+    matchers: matchers.map((text) => {
+      const [, name, operator, value] = /^(\w+)(=~?)"(.*)"$/.exec(text) ?? [];
+      return { name, value, isRegex: operator === '=~' };
+    }),
     startsAt: new Date().toISOString(),
     endsAt: new Date(Date.now() + 3_600_000).toISOString(),
     createdBy: 'test',
-    comment: 'all alerts',
+    comment: 'test',
   });
   if (created.status !== 200) throw new Error(`alertmanager refused the silence: ${created.body}`);
   const { silenceID } = JSON.parse(created.body) as { silenceID: string };

@@ -103,7 +103,9 @@ function routing({ routes, routeFactor }: MonitoringOptions, url: string): strin
   const shipped = routes ?? readShipped('alertmanager.yml');
   if (!shipped.includes(RECEIVERS)) throw new Error(`alertmanager.yml has no receiver at ${RECEIVERS}`);
   const text = shipped.replaceAll(RECEIVERS, url);
-  return routeFactor === undefined ? text : scaleRouting(text, routeFactor);
+  if (routeFactor === undefined) return text;
+  // No notification may be repeated while a test runs.
+  return scaleRouting(text, routeFactor).replaceAll(/repeat_interval: \w+/g, 'repeat_interval: 1h');
 }
 
 /** Text of a file in `alerts/`. */

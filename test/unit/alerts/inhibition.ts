@@ -32,14 +32,18 @@ export function mutes(
 
 const SHIPPED: readonly Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;
 
-/** Whether one firing alert mutes another, by the shipped inhibition rules. */
-export function inhibits(source: Record<string, string>, target: Record<string, string>): boolean {
-  return SHIPPED.some(
+/** Whether one firing alert mutes another. The rules default to the shipped ones. */
+export function inhibits(
+  source: Record<string, string>,
+  target: Record<string, string>,
+  rules = SHIPPED,
+): boolean {
+  return rules.some(
     (rule) => rule.equal.every((name) => source[name] === target[name]) && mutes(rule, source, target),
   );
 }
 
-function fits(labels: Record<string, string>): (matcher: string) => boolean {
+export function fits(labels: Record<string, string>): (matcher: string) => boolean {
   return (matcher) => {
     const [, name = '', op, value = ''] = /^(\w+)(=~|=)"(.*)"$/.exec(matcher) ?? [];
     const actual = labels[name] ?? '';
