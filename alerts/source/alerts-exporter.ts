@@ -11,10 +11,12 @@ export function exporterAlerts(thresholds: Thresholds, job: string): AlertSpec[]
     reloadFailed(thresholds),
     findingsNotSaved(thresholds),
     ...targets(thresholds, job),
+    centralAbsent(thresholds, job),
   ];
 }
 
 const WARNING = { severity: 'warning', signal: 'state' } as const;
+const ABSENT_SUMMARY = 'A redis-lock-exporter is missing from the targets of Prometheus';
 
 function eventsMissing({ durations }: Thresholds): AlertSpec {
   const { ticketWindow, policyWindow } = durations;
@@ -181,9 +183,41 @@ function targets({ durations }: Thresholds, job: string): AlertSpec[] {
       scope: 'job',
       expr: `absent_over_time(up{job="${job}",${EXPORTERS_ONLY}}[${duration(durations.pageWindow)}]) == 1`,
       pending: durations.exporterAbsentFor,
-      summary: 'Prometheus knows no redis-lock-exporter at all',
+      summary: ABSENT_SUMMARY,
       says: 'this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard.',
       next: 'Check the scrape configuration.',
     },
   ];
+}
+
+function centralAbsent({ durations }: Thresholds, job: string): AlertSpec {
+  const { centralMemory, pageWindow } = durations;
+  const seen = (mode: string, window: number) =>
+    `last_over_time(redis_lock_store_info{${mode}}[${duration(window)}])`;
+  const earlier = seen('mode="sweep"', centralMemory);
+  return {
+    ...WARNING,
+    name: 'ExporterAbsent',
+    needs: 'exporter',
+    subject: 'exporter',
+    scope: 'store',
+    ...when(
+      {
+        comment: `Stores that had a central exporter within ${duration(centralMemory)}, and now have only sidecars or shards.`,
+        record: 'store:redis_lock_central_absent:recent',
+        expr: [
+          `group by (${STORE}) (${earlier})`,
+          `and on (${STORE}) ${seen('mode!="sweep"', pageWindow)}`,
+          `unless on (${STORE}) ${seen('mode="sweep"', pageWindow)}`,
+          '# RedisLockExporterDown covers an exporter that is still a target.',
+          `unless on (${STORE}) (${earlier} and on (${INSTANCE}) up{job="${job}"} == 0)`,
+        ].join('\n'),
+      },
+      '> 0',
+    ),
+    pending: durations.exporterAbsentFor,
+    summary: ABSENT_SUMMARY,
+    says: 'its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page.',
+    next: 'Start the central exporter again.',
+  };
 }

@@ -100,7 +100,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       extraLabels: 'time_slot',
       labels: { after_incident: 'true' },
       coversStore: true,
-      says: 'a lock was lost in a restart, failover, flush or outage of Redis.',
+      says: 'a lock was lost around the time of a restart, failover, flush or outage of Redis.',
       next: 'Check what its holder wrote afterwards.',
     },
     { ...failover('unless'), severity: 'critical', keep: eventPageKeep, labels: { after_incident: 'true' } },

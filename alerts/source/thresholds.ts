@@ -193,6 +193,8 @@ export const THRESHOLDS = {
     findingsNotSavedFor: 10 * MINUTE,
     exporterDownFor: 5 * MINUTE,
     exporterAbsentFor: 10 * MINUTE,
+    /** How long a central exporter is missed after its last scrape. It may have been removed on purpose. */
+    centralMemory: 24 * HOUR,
     contentionHighFor: 30 * MINUTE,
     hotLockSkewFor: 30 * MINUTE,
   },

@@ -29,12 +29,22 @@ export function countWhere(set: string, condition: string): string {
 
 /**
  * Seconds since the last successful sample of each Redis. Sidecars and shards sample only the locks of their own
- * clients, so they are used only if no exporter scans that whole Redis.
+ * clients, so they are used only if that Redis has had no central exporter for a day.
  */
 export function sampleAge(): string {
   const latest = family('sample_timestamp_seconds');
   const sweeps = `on (cluster, namespace, job, instance, store) ${lookup('store_info', 'mode="sweep"')}`;
-  return `time() - (max by (store) (${latest} and ${sweeps}) or max by (store) (${latest}))`;
+  return `time() - (max by (store) (${latest} and ${sweeps}) or max by (store) (${latest}) unless on (store) ${centralWithin('1d')})`;
+}
+
+function centralWithin(range: string): string {
+  return `last_over_time(${family('store_info', 'mode="sweep"')}[${range}])`;
+}
+
+/** For each monitored Redis that had a central exporter within a day: 1 if it is missing now, otherwise 0. */
+export function isCentralMissing(): string {
+  const stores = (series: string) => `group by (cluster, namespace, job, store) (${series})`;
+  return `(0 * ${stores(centralWithin('90s'))} or ${stores(centralWithin('1d'))} and ${stores(family('store_info'))})`;
 }
 
 /** Calls to acquire per second. This is the denominator of ratios such as the failure rate. */

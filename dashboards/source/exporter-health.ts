@@ -1,4 +1,4 @@
-import { countWhere, exporterTargets, sampleAge } from './common-queries.js';
+import { countWhere, exporterTargets, isCentralMissing, sampleAge } from './common-queries.js';
 import { cost } from './exporter-cost.js';
 import { events, sampling } from './exporter-sampling.js';
 import { tracing } from './exporter-trace.js';
@@ -71,7 +71,7 @@ function spots(): PanelSource {
   return stat({
     title: 'Blind spots',
     description:
-      'Good: all 0. What is counted here cannot be judged and may hide a loss: exporters that are down, stores whose last sample failed, samples that are old or cut short, stores that are watched or traced less than was asked, and resources folded into one.',
+      'Good: all 0. What is counted here cannot be judged and may hide a loss: exporters that are down or missing, stores whose last sample failed, samples that are old or cut short, stores that are watched or traced less than was asked, and resources folded into one.',
     noData: NOTHING.exporter,
     unit: 'locale',
     decimals: 0,
@@ -79,6 +79,7 @@ function spots(): PanelSource {
     steps: ANY('warn'),
     queries: [
       { legend: 'Exporters down', expr: countWhere(`(${exporterTargets()})`, '== 0'), due: 'alive' },
+      { legend: 'Central exporters missing', expr: `sum${isCentralMissing()}` },
       {
         legend: 'Stores not sampled',
         expr: countWhere(maxBy(['store'], family('up')), '== 0'),

@@ -64,6 +64,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
   findingsNotSaved(),
   exporterDown(),
   exporterAbsent(),
+  centralAbsent(),
 ];
 
 interface Incomplete extends Pick<Proof, 'alert' | 'notYet' | 'firesAt' | 'says'> {
@@ -242,5 +243,44 @@ function exporterAbsent(): Proof {
       traffic: 'likewise',
       cluster: 'absent keeps only the labels it asks for',
     },
+  };
+}
+
+function centralAbsent(): Proof {
+  const pod = (instance: string, mode: string, there: (now: number) => boolean = () => true): Line[] =>
+    [
+      gauge('redis_lock_store_info', { ...AT_STORE, instance, mode }, () => 1),
+      gauge('up', { ...TARGET, instance }, () => 1),
+    ].map((line) => during(line, there));
+  const before = (now: number) => now < ONSET;
+  const [sidecar, gone] = [pod('web-1', 'held'), pod('central-1', 'sweep', before)];
+  const down = (instance: string) => gauge('up', { ...TARGET, instance }, fault(1, 0));
+  return {
+    alert: 'ExporterAbsent',
+    variant: 'central',
+    why: 'The central exporter vanishes in minute 70, and a sidecar stays: unseen for 5 minutes, then for 10.',
+    lines: [...sidecar, ...gone],
+    notYet: 83,
+    firesAt: 87,
+    labels: { ...WARNING, subject: 'exporter' },
+    scope: 'store',
+    says: 'its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page.',
+    alsoFires: { 'another sidecar is down': [...sidecar, ...gone, down('web-2')] },
+    silent: {
+      'there never was a central exporter': sidecar,
+      'an upgrade replaces it within ten minutes': [
+        ...sidecar,
+        ...gone,
+        ...pod('central-2', 'sweep', (now) => now >= ONSET + 10),
+      ],
+      'a sidecar leaves in a scale-down': [
+        ...sidecar,
+        ...pod('central-1', 'sweep'),
+        ...pod('web-2', 'held', before),
+      ],
+      'it is still a target, and down': [...sidecar, ...gone.slice(0, 1), down('central-1')],
+      'its store is no longer monitored at all': [...sidecar.slice(1), ...gone],
+    },
+    skip: { traffic: 'it looks at a state' },
   };
 }

@@ -203,7 +203,7 @@ groups:
     annotations: &RedisLockLost1
       summary: A Redis lock was lost while its work went on
       description: |-
-        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost in a restart, failover, flush or outage of Redis. Check what its holder wrote afterwards. Run:
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost around the time of a restart, failover, flush or outage of Redis. Check what its holder wrote afterwards. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
@@ -1716,6 +1716,14 @@ groups:
   # 0 if an exporter failed to save its findings at any time in the last 2m.
   - record: instance_reason:redis_lock_state_file_up:max2m
     expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
+  # Stores that had a central exporter within 24h, and now have only sidecars or shards.
+  - record: store:redis_lock_central_absent:recent
+    expr: |-
+      group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
+      and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode!="sweep"}[5m])
+      unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
+      # RedisLockExporterDown covers an exporter that is still a target.
+      unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, job, instance) up{job="redis-lock"} == 0)
   # The team of each store that this group may alert on. The label is missing where there is none.
   - record: store:redis_lock_team:for_exporter
     expr: |-
@@ -1728,6 +1736,7 @@ groups:
           store:redis_lock_unreported_handovers:max_increase15m
           or store:redis_lock_unsure_holders:ratio
           or instance_reason:redis_lock_state_file_up:max2m
+          or store:redis_lock_central_absent:recent
         )
       )
   - alert: RedisLockEventsMissing
@@ -1868,10 +1877,27 @@ groups:
       subject: exporter
       signal: state
     annotations:
-      summary: Prometheus knows no redis-lock-exporter at all
+      summary: A redis-lock-exporter is missing from the targets of Prometheus
       description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
       dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+  - alert: RedisLockExporterAbsent
+    expr: |-
+      (store:redis_lock_central_absent:recent > 0)
+      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+    for: 10m
+    labels:
+      severity: warning
+      page: "false"
+      subject: exporter
+      signal: state
+    annotations:
+      summary: A redis-lock-exporter is missing from the targets of Prometheus
+      description: "Store {{ $labels.store }}: its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page. Start the central exporter again."
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
 # Copies of the paging alerts about events. They open tickets instead, for resources with the setting page: false.
 - name: redis-lock-alerts-no-page
   interval: 30s
