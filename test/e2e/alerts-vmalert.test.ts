@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { ruleGroups } from '../../alerts/source/groups.js';
 import { DEFAULT_OPTIONS } from '../../alerts/source/rule.js';
 import { groupsText } from '../../alerts/source/rule-text.js';
@@ -110,7 +110,7 @@ const MANUAL = readFileSync(new URL('../../docs/reference/alerts.md', import.met
 const [OWN_SERIES = ''] = /\?extra_filters[^`]+/.exec(MANUAL) ?? [];
 
 /** VictoriaMetrics, and for each external label a vmalert that evaluates all alerts as they are shipped. */
-async function startRulers(externalLabels: string[]) {
+async function startRulers({ onTestFinished }: TestContext, externalLabels: string[]) {
   const { path, remove } = makeTempDir('vmalert');
   onTestFinished(remove);
   const start = async (program: string, args: string[]) => {
@@ -144,7 +144,7 @@ async function startRulers(externalLabels: string[]) {
   return { store, rulers: await Promise.all(externalLabels.map(startRuler)), manager };
 }
 
-it.each([
+it.concurrent.for([
   { label: 'replica=a', target: {}, expected: { team: 'shop' } },
   { label: 'replica=a and replica=b', target: {}, expected: { team: 'shop' } },
   { label: 'env=prod and env=prod', target: {}, expected: { team: 'shop' } },
@@ -153,9 +153,9 @@ it.each([
   { label: 'cluster=east', target: {}, expected: {} },
 ])(
   'vmalert with the label $label pages for each loss of the target $target',
-  async ({ label, target, expected }) => {
+  async ({ label, target, expected }, context) => {
     const externalLabels = label.split(' and ');
-    const { store, rulers, manager } = await startRulers(externalLabels);
+    const { store, rulers, manager } = await startRulers(context, externalLabels);
     for (const [resource, kinds] of Object.entries({ stock: ['lost'], invoice: ['lost', 'incident'] })) {
       const labels = { ...target, job: 'redis-lock', instance: 'one', store: 'main', resource };
       const lost = series('lost_total', { ...labels, detected_by: 'renew' });
