@@ -10,8 +10,6 @@ const LONGEST_INTERVAL_MS = 150_000;
  * and `docker stop` kills the process after 10 s.
  */
 const FIRST_SCRAPE_MS = 8000;
-/** A scraper that is overdue by more than this may never return. */
-const OVERDUE_MS = 2000;
 
 interface ShownPage {
   readonly startMs: number;
@@ -47,9 +45,8 @@ export interface FinalWait {
  * two scrapers. A client that reconnects for each scrape is served too, but the shutdown does not wait for it to
  * return. Nor does it wait for a scraper that is due only after the deadline.
  *
- * A sidecar or shard stops counting at the first scrape of the wait, because its clients keep their events. Nobody keeps
- * the changes in Redis for a central exporter. So it works on until the last of its scrapers arrives, and ends with that
- * scrape.
+ * Counting stops at the first scrape of the wait. The clients of a sidecar or shard keep their events meanwhile, but nobody
+ * keeps the changes in Redis for a central exporter. So it ends with that scrape, and its successor can start.
  *
  * A new counter normally shows 0 for a while, because `increase()` sees a rise only after a scrape of the 0. During the
  * shutdown, that delay is cut short:
@@ -69,7 +66,7 @@ export class FinalScrape {
   /** Undefined until the shutdown begins. `usualMs` is the normal wait: `waitMs`, or less if nobody seems to scrape. */
   #end: (FinalWait & { readonly beganMs: number; readonly usualMs: number }) | undefined;
   /** Set while the exporter waits. */
-  #wait: { readonly sinceMs: number; readonly stopCounting: () => void } | undefined;
+  #stopCounting: (() => void) | undefined;
   /** The scrape with which a central exporter ends. */
   #final: { readonly scraper: Socket; isOver: boolean } | undefined;
   #onChange: () => void = () => {};
@@ -81,7 +78,7 @@ export class FinalScrape {
 
   render(scraper: Socket): AsyncIterable<string> {
     const startMs = this.#options.clock.monoMs();
-    this.#onScrapeBegun(scraper, startMs);
+    this.#onScrapeBegun(scraper);
     const last = this.#scrapers.get(scraper);
     const page = {
       startMs,
@@ -126,9 +123,9 @@ export class FinalScrape {
     // Warn before the wait, because a short grace period may kill the process before it can log the outcome.
     if (!this.#showsAllPagingEvents(this.#latest))
       log.warn('a lost lock is not scraped yet', { atMostMs: leftMs() });
-    this.#wait = { sinceMs: clock.monoMs(), stopCounting };
+    this.#stopCounting = stopCounting;
     for (let ms = leftMs(); ms > 0; ms = leftMs()) await this.#untilChange(ms);
-    this.#wait = undefined;
+    this.#stopCounting = undefined;
   }
 
   /** Logs the counts that no finished scrape has included. They are lost when the process exits. */
@@ -142,22 +139,16 @@ export class FinalScrape {
       });
   }
 
-  #onScrapeBegun(scraper: Socket, nowMs: number): void {
-    if (!this.#wait || this.#final) return;
-    const { sinceMs, stopCounting } = this.#wait;
+  #onScrapeBegun(scraper: Socket): void {
+    if (!this.#stopCounting || this.#final) return;
     if (this.#end?.isCentral) {
-      const isAwaited = ({ startMs, nextMs = Infinity }: ShownPage) =>
-        startMs <= sinceMs && nextMs > nowMs - OVERDUE_MS && nextMs <= this.#deadlineMs();
-      if (
-        [...this.#scrapers].some(
-          ([other, page]) => other !== scraper && isAwaited(this.#begun.get(other) ?? page),
-        )
-      )
-        return;
+      // A single request, as from a browser, must not take the last scrape from Prometheus.
+      const isDue = ({ nextMs = 0 }: ShownPage) => nextMs > this.#options.clock.monoMs();
+      if (!this.#scrapers.has(scraper) && [...this.#scrapers.values()].some(isDue)) return;
       this.#final = { scraper, isOver: false };
       scraper.once('close', () => this.#onScrapeOver(scraper));
     }
-    stopCounting();
+    this.#stopCounting();
   }
 
   #onScrapeOver(scraper: Socket): void {
@@ -211,7 +202,7 @@ export class FinalScrape {
    */
   #asOfMs(scraper: Socket, nowMs: number): number {
     if (this.#end === undefined) return nowMs;
-    if (this.#end.isCentral && this.#wait) return Number.POSITIVE_INFINITY;
+    if (this.#end.isCentral && this.#stopCounting) return Number.POSITIVE_INFINITY;
     const last = this.#scrapers.get(scraper) ?? this.#latest;
     const nextMs = last === undefined ? Number.POSITIVE_INFINITY : nowMs + (nowMs - last.startMs);
     if (last === undefined || nextMs > this.#end.beganMs + this.#end.usualMs) return Number.POSITIVE_INFINITY;

@@ -54,6 +54,8 @@ const OTHERS = [
   '--max-tasks-per-child',
   '--alertmanager',
   '--annotation',
+  '--duration',
+  '--comment',
   '--pack-destination',
   '--output',
   '--env-file',

@@ -186,7 +186,7 @@ describe('a stopping central exporter', () => {
     await bench.clock.advance(5000);
     bench.lose();
     const state = bench.end(45_000, { isCentral: true });
-    await bench.clock.advance(10_000);
+    await bench.clock.advance(9000);
     return { ...bench, state };
   }
 
@@ -198,25 +198,16 @@ describe('a stopping central exporter', () => {
     expect(state).toEqual({ isOver: true, begun: 1 });
   });
 
-  it('keeps counting until the second of two servers scrapes, whoever else fetches the metrics', async () => {
-    const [one, other] = [connection(), connection()];
-    const { clock, scrape, state, lose } = await stopWith(one, other);
-    for (const scraper of [connection(), one]) expect(await scrape(scraper)).toBe('1');
+  it('keeps counting after a single request, and ends with the first of two servers', async () => {
+    const prometheus = connection();
+    const { clock, scrape, state, lose } = await stopWith(prometheus, connection());
+    await scrape(connection());
     await clock.settle();
     expect(state).toEqual({ isOver: false, begun: 0 });
     lose();
-    expect(await scrape(other)).toBe('2');
+    expect(await scrape(prometheus)).toBe('2');
     await clock.settle();
     expect(state).toEqual({ isOver: true, begun: 1 });
-  });
-
-  it('does not wait for a server that has missed its scrape', async () => {
-    const prometheus = connection();
-    const { clock, scrape, state } = await stopWith(prometheus, connection());
-    await clock.advance(15_000);
-    await scrape(prometheus);
-    await clock.settle();
-    expect(state.isOver).toBe(true);
   });
 
   it('ends if its last scrape breaks off, because it has stopped watching Redis', async () => {
