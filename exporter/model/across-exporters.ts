@@ -49,6 +49,10 @@ export const RECORDED = {
   hotAttempts: 'resource_lock:redis_lock_hot_attempts:sum',
   hotHolds: 'resource_lock:redis_lock_hot_holds:sum',
   hotContended: 'resource_lock:redis_lock_hot_contended_ratio:mean',
+  hotLongest: 'resource_lock:redis_lock_hot_longest_hold_seconds:max',
+  hotLevel: 'resource_lock:redis_lock_hot_advice:level',
+  hotUsualBusy: 'resource_lock:redis_lock_hot_busy_ratio:unstalled',
+  hotGaveUp: 'resource_lock:redis_lock_hot_gave_up_calls:unstalled',
 } as const;
 
 /**
@@ -76,13 +80,13 @@ export interface HotScope {
  * so the maximum is taken instead.
  */
 export function hotTotal(
-  gauge: 'hot_busy_ratio' | 'hot_holds' | 'hot_attempts',
+  gauge: 'hot_busy_ratio' | 'hot_holds' | 'hot_attempts' | 'hot_gave_up_calls',
   { by, select, isMeasuredOnly }: HotScope,
 ): string {
   const each = select(gauge);
   const attempts = select('hot_attempts');
   const running =
-    gauge === 'hot_attempts'
+    gauge === 'hot_attempts' || gauge === 'hot_gave_up_calls'
       ? [each]
       : [`${each} and ${attempts}`, `max by (${by}) (${each} unless ${attempts})`];
   const parts = isMeasuredOnly ? running : [...running, stoppedSidecarEstimate(each)];

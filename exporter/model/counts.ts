@@ -109,3 +109,9 @@ export function matchersOf({ where }: Count): string[] {
     ];
   return [`${where.label}${where.isNot.length > 1 ? '!~' : '!='}"${where.isNot.join('|')}"`];
 }
+
+/** In resources of these kinds, the calls that fail for these reasons are standbys, which are meant to get no lock. */
+export const STANDBYS = {
+  kinds: ['leader', 'cron'],
+  reasons: ['contended', 'wait_limit', 'deadline'],
+} as const;

@@ -114,6 +114,10 @@ export interface HotLock {
   readonly headroomRatio: number;
   /** Mean duration of the holds that ended in the window; `null` if none did. */
   readonly meanHoldMs: number | null;
+  /** Calls that ended without the lock because it was held. 0 for `kind: try`. Known only from lock clients. */
+  readonly gaveUpCalls?: number | undefined;
+  /** The longest hold that ran in the window, counted from its grant. Known only from lock clients. */
+  readonly longestHoldMs?: number | undefined;
 }
 
 /**

@@ -70,6 +70,10 @@ export const HOT_RULES = {
   attempts: RECORDED.hotAttempts,
   holds: RECORDED.hotHolds,
   contended: RECORDED.hotContended,
+  longest: RECORDED.hotLongest,
+  level: RECORDED.hotLevel,
+  usualBusy: RECORDED.hotUsualBusy,
+  gaveUp: RECORDED.hotGaveUp,
 } as const;
 
 /**

@@ -238,7 +238,8 @@ export const TROUBLES = {
   failing_calls: {
     statement: 'most calls to acquire a lock failed',
     brief: 'most calls failed',
-    advice: 'If Redis is down, check it first. Otherwise look for a holder that keeps the lock.',
+    advice:
+      'If Redis is down, check it first. Otherwise look for a holder that keeps the lock, or for bursts of calls.',
   },
   blocking: {
     statement: 'a lock may be left over, because nothing shows that its holder lives',

@@ -114,7 +114,7 @@ export const LEDGER_FAMILIES = {
   hot_busy_ratio: {
     ...HOT_OR_WATCHED,
     unit: 'ratio',
-    help: 'Share of the last full minute in which a hot lock was held, running holds counted up to its end. The ten hot locks are chosen in turn by this share, by attempts or grants, and by refused attempts.',
+    help: 'Share of the last full minute in which a hot lock was held, running holds counted up to its end. The ten hot locks are chosen in turn by this share, by attempts or grants, by refused attempts, and by calls that gave up.',
     value: { hotLock: ({ busyRatio }) => busyRatio },
   },
   hot_key_info: {
@@ -128,5 +128,16 @@ export const LEDGER_FAMILIES = {
     unit: 'seconds',
     help: 'Mean work of the holds of a hot lock that ended in the last full minute. Absent when none did.',
     value: { hotLock: ({ meanHoldMs }) => (meanHoldMs === null ? undefined : meanHoldMs / MS_PER_SECOND) },
+  },
+  hot_gave_up_calls: {
+    ...HOT,
+    help: 'Calls in the last full minute that did not get a hot lock because it was held, with or without waiting. Always 0 for a resource of the kind try.',
+    value: { hotLock: ({ gaveUpCalls }) => gaveUpCalls },
+  },
+  hot_longest_hold_seconds: {
+    ...HOT,
+    unit: 'seconds',
+    help: 'The longest hold of a hot lock that ran in the last full minute, counted from its grant. One that was not released counts only from 5 s on.',
+    value: { hotLock: ({ longestHoldMs }) => longestHoldMs && longestHoldMs / MS_PER_SECOND },
   },
 } as const satisfies FamilyTable;

@@ -82,11 +82,22 @@ function addHot(a: ShownHotLock, b: ShownHotLock): ShownHotLock {
     holds,
     busyRatio,
     headroomRatio: 1 - busyRatio,
+    gaveUpCalls: ifBoth(a.gaveUpCalls, b.gaveUpCalls, (one, other) => one + other),
+    longestHoldMs: ifBoth(a.longestHoldMs, b.longestHoldMs, Math.max),
     attemptsError: sumBy(both, (one) => one.attemptsError ?? 0),
     contendedRatio:
       sumBy(both, (one) => (one.contendedRatio ?? 0) * (one.attempts ?? 0)) / Math.max(1, attempts),
     meanHoldMs: holds === 0 ? null : sumBy(both, (one) => (one.meanHoldMs ?? 0) * one.holds) / holds,
   };
+}
+
+/** Joins two figures. The result is unknown if an older exporter lacks its part. */
+function ifBoth(
+  a: number | undefined,
+  b: number | undefined,
+  join: (a: number, b: number) => number,
+): number | undefined {
+  return a === undefined || b === undefined ? undefined : join(a, b);
 }
 
 /**

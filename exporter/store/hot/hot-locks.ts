@@ -48,6 +48,8 @@ export interface HotContext {
   readonly isHeldByDesign: (resource: string, lock: string) => boolean;
   /** Whether MONITOR shows the failed attempts to acquire this resource's locks. */
   readonly knowsAttempts: (resource: string) => boolean;
+  /** Whether callers of this resource are meant to skip their work if the lock is held. Default: no. */
+  readonly isSkippingMeant?: (resource: string) => boolean;
 }
 
 const NO_CONTEXT: HotContext = {
@@ -203,19 +205,19 @@ export class HotKeys {
 }
 
 function candidateOf({ facts, heldMs }: CountedLock, hot: HotLock, endMs: number): Candidate {
-  const { grants, holds, carriedMs, running, contended, hadWaiters } = facts;
+  const { grants, holds, carriedMs, running, contended, hadWaiters, gaveUp } = facts;
   const runningMs = running && running.untilMs >= endMs ? endMs - running.sinceMs : 0;
   return {
     hot,
     holds: Math.max(holds, grants + Number(carriedMs > 0)),
     heldMs,
     lastingMs: Math.max(carriedMs, runningMs),
-    hadWaiters: hadWaiters || contended > 0,
+    hadWaiters: hadWaiters || contended + gaveUp > 0,
   };
 }
 
 function describeLock(
-  { key: lock, count, error, facts, heldMs }: CountedLock,
+  { key: lock, count, error, facts, heldMs, longestMs }: CountedLock,
   windowMs: number,
   context: HotContext,
 ): HotLock {
@@ -236,6 +238,10 @@ function describeLock(
     busyRatio,
     headroomRatio: 1 - busyRatio,
     meanHoldMs: holds === 0 ? null : workMs / holds,
+    ...(isReported && {
+      gaveUpCalls: context.isSkippingMeant?.(resource) ? 0 : facts.gaveUp,
+      longestHoldMs: longestMs,
+    }),
   };
 }
 
@@ -243,6 +249,25 @@ function describeLock(
 interface CountedLock extends KeyCount<Readonly<LockCounts>> {
   /** Time for which the lock was held within the window. */
   readonly heldMs: number;
+  /** The longest hold, including the one that still runs. */
+  readonly longestMs: number;
+}
+
+/** Whether a call ended without the lock because somebody else held it, and not because of Redis or its own options. */
+function hasGivenUp(event: AcquireEvent): boolean {
+  if (!('reason' in event)) return event.outcome === 'contended';
+  if (event.reason === 'deadline') return event.attempts > 0;
+  // A caller's signal may be its time limit. The call was waiting for the lock if it had already tried again.
+  return event.reason === 'wait_limit' || (event.reason === 'signal' && event.attempts > 1);
+}
+
+/** A hold without a release is timed by the arrival of its events, which is too inexact below this length. */
+const MIN_ESTIMATED_MS = 5000;
+
+/** The time from a hold's grant until now, or until the end of its lease. 0 if that is too short to estimate. */
+function ageOf(hold: RunningHold | undefined, nowMs: number): number {
+  const ageMs = hold ? Math.min(nowMs, hold.untilMs) - hold.sinceMs : 0;
+  return ageMs < MIN_ESTIMATED_MS ? 0 : ageMs;
 }
 
 /** When a hold of at least this length ends, its lock is added to the window's counters if it is not in them. */
@@ -277,6 +302,9 @@ class LockCounts {
   isReported = false;
   attempts = 0;
   contended = 0;
+  gaveUp = 0;
+  /** The longest of the holds that have ended. */
+  longestMs = 0;
   hadWaiters = false;
   grants = 0;
   /** If the lock was already held when the window began: the age of that hold at that time. */
@@ -417,9 +445,11 @@ class HotWindow {
    * @param endMs running holds count up to this time
    */
   list(endMs: number): CountedLock[] {
-    return this.#heaviest
-      .top(Infinity)
-      .map((one) => ({ ...one, heldMs: one.facts.heldMs + this.#runningMs(one.facts, endMs) }));
+    return this.#heaviest.top(Infinity).map((one) => ({
+      ...one,
+      heldMs: one.facts.heldMs + this.#runningMs(one.facts, endMs),
+      longestMs: Math.max(one.facts.longestMs, ageOf(one.facts.running, endMs)),
+    }));
   }
 
   /** Creates the next window. Running holds carry over, so that a held lock is tracked even without new attempts. */
@@ -440,8 +470,10 @@ class HotWindow {
 
   #tried(event: AcquireEvent, nowMs: number): void {
     const { attempts, outcome, resource } = event;
-    if (attempts === 0) return;
-    const counts = this.#heaviest.add(event.lock, attempts).facts;
+    const gaveUp = hasGivenUp(event);
+    if (attempts === 0 && !gaveUp) return;
+    const counts = this.#heaviest.add(event.lock, attempts || NO_ATTEMPT).facts;
+    if (gaveUp) counts.gaveUp += 1;
     counts.resource = resource;
     counts.isReported = true;
     counts.attempts += attempts;
@@ -484,6 +516,7 @@ class HotWindow {
     counts.isReported = true;
     counts.holds += 1;
     counts.workMs += holdMs;
+    if (!event.lost) counts.longestMs = Math.max(counts.longestMs, holdMs);
     // Use the duration that the lock client measured, because events arrive in batches, so their arrival times do not
     // show how long the hold took.
     if (counts.running?.owner === owner) {
@@ -523,6 +556,7 @@ class HotWindow {
   /** Ends the running hold, if any, and adds its duration. */
   #stop(counts: LockCounts, nowMs: number): void {
     counts.heldMs += this.#runningMs(counts, nowMs);
+    counts.longestMs = Math.max(counts.longestMs, ageOf(counts.running, nowMs));
     counts.running = undefined;
   }
 

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { HotLock } from '../../model/figures.js';
+import { STALL_S } from '../../model/hot-advice.js';
 import { chooseHot } from '../../model/hot-choice.js';
 
 /**
@@ -91,7 +92,9 @@ export class SeriesChoice {
   }
 }
 
-function isBrieflyUsed({ holds, heldMs, lastingMs, hadWaiters }: Candidate, earlierHolds = 0): boolean {
+function isBrieflyUsed({ hot, holds, heldMs, lastingMs, hadWaiters }: Candidate, earlierHolds = 0): boolean {
   if (hadWaiters || lastingMs >= LASTING_MS) return false;
+  // A pod's only hold may have stalled the callers of all other pods.
+  if ((hot.longestHoldMs ?? 0) > STALL_S * 1000) return false;
   return holds <= 1 || (earlierHolds + holds <= BRIEF_USE.holds && heldMs < BRIEF_USE.totalMs);
 }

@@ -121,6 +121,7 @@ function contextOf(state: HotState, isChosen: (key: KnownKey) => boolean): HotCo
   return {
     longestHeld: () => longestHeld(sampledStore(state), (key) => isWatched(key.resource) && isChosen(key)),
     knowsAttempts: (resource) => state.inference?.reach.knowsAttempts(resource) ?? false,
+    isSkippingMeant: (resource) => state.policies.of(resource).kind === 'try',
     isHeldByDesign: (resource, lock) => isMeantToStay(state, resource, lock),
   };
 }

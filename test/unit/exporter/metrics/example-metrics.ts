@@ -60,6 +60,14 @@ export function fillWithEverything(metrics: Metrics): void {
   metrics.recordFinding({ kind: 'overlap_end', resource: 'stock', lengthMs: 1500 });
   metrics.publishHolders([{ resource: 'stock', holders: 3, unsure: 1 }]);
   metrics.publishStandings([{ resource: 'stock', unreported: 2, orphans: 1, reportingWithoutExpiry: 0 }]);
-  const hot = { attempts: 12, holds: 4, contendedRatio: 0.5, busyRatio: 0.75, meanHoldMs: 1500 };
+  const hot = {
+    attempts: 12,
+    holds: 4,
+    contendedRatio: 0.5,
+    busyRatio: 0.75,
+    meanHoldMs: 1500,
+    gaveUpCalls: 2,
+    longestHoldMs: 2500,
+  };
   metrics.publishHotLocks([{ resource: 'stock', lock: 'ffffffffffffffff', ...hot }]);
 }

@@ -32,7 +32,8 @@ const times = (count: number, holds: (n: number) => Timed[]) =>
 
 it.each([
   ['one short hold', hold('a', 0, 40), [0, 0]],
-  ['one long hold that has ended', hold('a', 0, 30_000), [0, 0]],
+  ['one long hold that has ended', hold('a', 0, 20_000), [0, 0]],
+  ['one hold that may have stalled other pods', hold('a', 0, 30_000), [1, 0]],
   ['one short hold across two minutes', hold('a', MINUTE - 500, 1000), [0, 0]],
   ['five short holds', times(5, (n) => hold('a', n * 1000, 200)), [0, 0]],
   ['more passing keys than counters', times(20_000, (n) => hold(`${n}`, n * 5, 20)), [0, 0]],

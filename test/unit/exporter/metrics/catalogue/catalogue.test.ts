@@ -128,7 +128,15 @@ describe('the page and the catalogue agree', () => {
     metrics.publishTracing({ mode: 'always', reason: 'ok' });
     metrics.publishHolders([{ resource: 'stock', holders: 3, unsure: 1 }]);
     metrics.publishStandings([{ resource: 'stock', unreported: 2, orphans: 1, reportingWithoutExpiry: 0 }]);
-    const hot = { attempts: 12, holds: 4, contendedRatio: 0.5, busyRatio: 0.75, meanHoldMs: 1500 };
+    const hot = {
+      attempts: 12,
+      holds: 4,
+      contendedRatio: 0.5,
+      busyRatio: 0.75,
+      meanHoldMs: 1500,
+      gaveUpCalls: 2,
+      longestHoldMs: 2500,
+    };
     metrics.publishSources(
       [['stock', 'watch']],
       () => 'redis-py',
