@@ -9,7 +9,9 @@ import {
   UNREPORTED_RULE,
   unfiltered,
 } from '../../exporter/model/across-exporters.js';
-import { COUNTS, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
+import { COUNTS, LEASE_USE, matchersOf, STANDBYS } from '../../exporter/model/counts.js';
+import { ADVICE, levelQuery } from '../../exporter/model/hot-advice.js';
+import { HOT_RULES } from '../../exporter/model/report-series.js';
 import {
   duration,
   EXPORTERS_ONLY,
@@ -66,7 +68,7 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
     { name: 'redis-lock-recording', rules },
     { name: 'redis-lock-recording-holds', rules: leaseRules() },
     // The hot-lock rules come first in this group, because the verdict rules read their busy share.
-    { name: 'redis-lock-verdict', rules: [...hotRules(), ...verdictRules(job)] },
+    { name: 'redis-lock-verdict', rules: [...hotRules(), ...adviceRules(), ...verdictRules(job)] },
     reportRules(),
   ];
 }
@@ -110,7 +112,7 @@ function outcomes(): RecordingRule {
   const cases = [
     [
       'standby',
-      `${failures}{reason=~"contended|wait_limit|deadline"}\nand on (${RESOURCE}) ${resources}{kind=~"leader|cron"}`,
+      `${failures}{reason=~"${STANDBYS.reasons.join('|')}"}\nand on (${RESOURCE}) ${resources}{kind=~"${STANDBYS.kinds.join('|')}"}`,
     ],
     ['refused', `${failures}{${matchersOf(COUNTS.refusedCalls)}}`],
     ['standby', `${failures}\nand on (${RESOURCE}, mode) redis_lock_refusals_expected == 1`],
@@ -300,6 +302,35 @@ function hotRules(): RecordingRule[] {
       comment: 'Share of the attempts at each hot lock that found it held.',
       record: RECORDED.hotContended,
       expr: settled(hotMean('hot_contended_ratio', LOCKS)),
+    },
+  ];
+}
+
+/** Judges each minute of a hot lock while its figures belong together. Maxima over a week may be of different minutes. */
+function adviceRules(): RecordingRule[] {
+  const { giving_up: _, ...levels } = ADVICE;
+  const meanings = Object.values(levels).map(({ level, finding }) => `${level} ${finding}`);
+  const unlessStalled = `unless ${HOT_RULES.level} == ${ADVICE.long_hold.level}`;
+  return [
+    {
+      comment: 'The longest hold of each hot lock, at any exporter.',
+      record: HOT_RULES.longest,
+      expr: settled(`max by (${LOCKS.by}) (redis_lock_hot_longest_hold_seconds)`),
+    },
+    {
+      comment: `The last minute of each hot lock: ${meanings.join(', ')}. The first case is a queue of long holds.`,
+      record: HOT_RULES.level,
+      expr: levelQuery(HOT_RULES),
+    },
+    {
+      comment: 'The busy share, unless one long hold caused it.',
+      record: HOT_RULES.usualBusy,
+      expr: `${HOT_BUSY_RULE} ${unlessStalled}`,
+    },
+    {
+      comment: 'Calls that gave up in a minute, unless one long hold caused that.',
+      record: HOT_RULES.gaveUp,
+      expr: `${settled(hotTotal('hot_gave_up_calls', LOCKS))}\n${unlessStalled}`,
     },
   ];
 }

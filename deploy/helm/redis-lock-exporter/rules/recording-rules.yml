@@ -178,6 +178,35 @@ groups:
       last_over_time(((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio * redis_lock_hot_attempts)
       / (sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_attempts) > 0)
       or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_contended_ratio)))[30s:30s])
+  # The longest hold of each hot lock, at any exporter.
+  - record: resource_lock:redis_lock_hot_longest_hold_seconds:max
+    expr: last_over_time((max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_longest_hold_seconds))[30s:30s])
+  # The last minute of each hot lock: 6 saturated, 4 nearly full, 3 one long hold, 2 has room, 1 below 70 %; failed calls not known. The first case is a queue of long holds.
+  - record: resource_lock:redis_lock_hot_advice:level
+    expr: |-
+      6 + 0 * (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8 and count_over_time((resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8 and resource_lock:redis_lock_hot_contended_ratio:mean > 0
+        and resource_lock:redis_lock_hot_holds:sum > 0)[60m:1m]) >= 5)
+      or 3 + 0 * ((resource_lock:redis_lock_hot_longest_hold_seconds:max > 20) / 60 > resource_lock:redis_lock_hot_busy_ratio:sum / 2)
+      or 3 + 0 * (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.7 and resource_lock:redis_lock_hot_holds:sum <= 1)
+      or 6 + 0 * (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8 and resource_lock:redis_lock_hot_contended_ratio:mean > 0)
+      or 4 + 0 * (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.7)
+      or 2 + 0 * (resource_lock:redis_lock_hot_longest_hold_seconds:max)
+      or 1 + 0 * (resource_lock:redis_lock_hot_busy_ratio:sum)
+  # The busy share, unless one long hold caused it.
+  - record: resource_lock:redis_lock_hot_busy_ratio:unstalled
+    expr: resource_lock:redis_lock_hot_busy_ratio:sum unless resource_lock:redis_lock_hot_advice:level == 3
+  # Calls that gave up in a minute, unless one long hold caused that.
+  - record: resource_lock:redis_lock_hot_gave_up_calls:unstalled
+    expr: |-
+      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_gave_up_calls
+        or last_over_time(redis_lock_hot_gave_up_calls[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      ))[30s:30s])
+      unless resource_lock:redis_lock_hot_advice:level == 3
   # Resources whose lock clients report to sidecars or shards.
   - record: resource:redis_lock_split_over_sidecars:group
     expr: |-
