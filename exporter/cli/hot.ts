@@ -1,7 +1,9 @@
 import { DEFAULT_HOT_LIMIT, MAX_HOT_LIMIT } from '../http/api.js';
 import { shortTime } from '../model/durations.js';
+import { adviceOfMinute, gaveUpShare } from '../model/hot-advice.js';
 import type { HotAnswer, ShownHotLock } from '../store/answers/answers.js';
 import { mergeHot } from '../store/answers/merge-answers.js';
+import { actionLines, findingOf } from '../text/hot-advice.js';
 import { PARTIAL_HINT, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
@@ -32,7 +34,7 @@ const COLUMNS: readonly Column<ShownHotLock>[] = [
     text: ({ meanHoldMs }) => (meanHoldMs === null ? '' : `${Math.round(meanHoldMs)}ms`),
     align: 'right',
   },
-  { title: 'NOTE', text: ({ isSaturated }) => (isSaturated ? 'saturated' : '') },
+  { title: 'GAVE UP', text: (one) => percentText(gaveUpShare(one) ?? null), align: 'right' },
 ];
 
 /** Lists the most used locks. */
@@ -69,11 +71,15 @@ function hotText(
     return `The first ${shortTime(windowMs)} are not over yet: ask again in ${shortTime(nextAtMs - nowMs)}.\n`;
   if (locks.length === 0) return `No lock was reported or seen in the last ${shortTime(windowMs)}.\n`;
   const head = `${attempts === null ? 'The hot locks' : `${attempts.toLocaleString('en')} attempts`} in the last ${shortTime(windowMs)}`;
+  const adviceOf = (one: ShownHotLock) => adviceOfMinute(one, { isPartial });
+  const note: Column<ShownHotLock> = { title: 'NOTE', text: (one) => findingOf(adviceOf(one)) };
+  const columns = [...(store === null ? [STORE_COLUMN] : []), ...COLUMNS, note];
   const hints = [
+    ...actionLines(locks.map(adviceOf)),
     locks.some((one) => one.contendedRatio === null) &&
       'Refusals are known from the lock client, and from --trace auto while it traces all the time and can read the library’s commands.',
     isPartial === true && PARTIAL_HINT,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);
-  return `${[head, '', ...tableLines(locks, store === null ? [STORE_COLUMN, ...COLUMNS] : COLUMNS, width), ...(hints.length > 0 ? ['', ...hints] : [])].join('\n')}\n`;
+  return `${[head, '', ...tableLines(locks, columns, width), ...(hints.length > 0 ? ['', ...hints] : [])].join('\n')}\n`;
 }

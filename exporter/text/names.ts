@@ -14,7 +14,7 @@ export const REVEAL_HINT =
 
 /** The line below the figures of a sidecar or shard. */
 export const PARTIAL_HINT =
-  'A sidecar or shard knows only the calls that are reported to it, so these figures are lower bounds. The dashboards and `report --prometheus` add up all of them.';
+  'A sidecar or shard knows only the calls that are reported to it, which for a sidecar are those of one pod. So these figures are lower bounds. The dashboards and `report --prometheus` add up all of them.';
 
 /** A revealed key, ready to print; empty if it is not revealed. */
 export function revealedKeyText(shown: ShownKey): string {

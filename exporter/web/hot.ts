@@ -1,6 +1,8 @@
 import { measuredTime, shortTime } from '../model/durations.js';
+import { ADVICE, adviceOfMinute, gaveUpShare } from '../model/hot-advice.js';
 import { chooseHot } from '../model/hot-choice.js';
-import type { HotAnswer } from '../store/answers/answers.js';
+import type { HotAnswer, ShownHotLock } from '../store/answers/answers.js';
+import { actionLines } from '../text/hot-advice.js';
 import { PARTIAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText } from '../text/plain.js';
 import { html, type Part } from './html.js';
@@ -22,18 +24,19 @@ export function hotSection(
   if (locks.length === 0) return undefined;
   const limit = ROWS[view?.all ? 'all' : 'short'];
   const hasAttempts = locks.some(({ contendedRatio }) => contendedRatio !== null);
+  const rows = view?.sort?.includes('hot.') ? locks : chooseHot(locks, limit);
+  const notes = [
+    ...actionLines(rows.map((hot) => adviceOfMinute(hot))),
+    ...(isPartial ? [PARTIAL_HINT] : []),
+  ];
   const list = table(
-    view?.sort?.includes('hot.') ? locks : chooseHot(locks, limit),
+    rows,
     [
       {
         title: 'Lock',
         kind: 'wide',
         by: (hot) => revealedKeyText(hot) || hot.lock,
-        cell: (hot) => [
-          lockLink(hot),
-          hot.isSaturated &&
-            html` <span class="badge trouble">! ${hot.holds > 0 ? 'saturated' : 'held throughout'}</span>`,
-        ],
+        cell: (hot) => [lockLink(hot), badge(hot)],
       },
       { title: 'Resource', by: ({ resource }) => resource, cell: (hot) => placeLink(hot, storesOf(scene)) },
       {
@@ -60,11 +63,22 @@ export function hotSection(
         by: ({ contendedRatio }) => contendedRatio,
         cell: ({ contendedRatio }) => percentText(contendedRatio) || NOT_KNOWN,
       },
+      rows.some(({ gaveUpCalls }) => gaveUpCalls) && {
+        title: 'Gave up',
+        kind: 'number',
+        by: (hot) => gaveUpShare(hot) ?? null,
+        cell: (hot) => percentText(gaveUpShare(hot) ?? null) || NOT_KNOWN,
+      },
     ],
     { limit, sorting: view && { name: 'hot', view } },
   );
-  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${isPartial && html`<p class="note">${withCode(PARTIAL_HINT)}</p>`}
+  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
 ${!hasAttempts && html`<p class="note">Not measured: “Attempts refused” needs ${withCode(needOfAttempts(scene))}.</p>`}</section>`;
+}
+
+function badge(hot: ShownHotLock): Part {
+  const { finding, action } = ADVICE[adviceOfMinute(hot) ?? 'room'];
+  return action !== '' && html` <span class="badge trouble">! ${finding}</span>`;
 }
 
 function needOfAttempts({ stores }: Scene): string {

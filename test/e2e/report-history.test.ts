@@ -72,10 +72,11 @@ function hotScrapes(): string[] {
       return Object.entries({
         [`acquire_total{${at}}`]: minute,
         [`resource_info{${at},kind="${resource === 'leader' && minute > 0 ? 'leader' : 'mutex'}"}`]: 1,
-        ...(share > 0 && {
+        // Imported samples have no staleness markers, so a 0 ends the job.
+        ...((share > 0 || minute === 2) && {
           [`hot_busy_ratio{${at},lock="${resource}"}`]: share,
           [`hot_contended_ratio{${at},lock="${resource}"}`]: 0.5,
-          [`hot_holds{${at},lock="${resource}"}`]: share < 1 ? 10 : 1,
+          [`hot_holds{${at},lock="${resource}"}`]: share % 1 > 0 ? 10 : share,
         }),
       }).map(([series, value]) =>
         line(`redis_lock_${series}`, 'hot', minute < 30 ? 'a' : 'b', value, minute),

@@ -171,9 +171,9 @@ describe.each(Object.keys(LAYOUTS))('with %s', (job) => {
     expect(lines.filter((line) => line.length > width)).toEqual([]);
     const rows = lines.filter((line) => /^(lock:|[0-9a-f]{16})/.test(line));
     expect(rows).toEqual([
-      expect.stringMatching(/^lock:sale:1 +sale +6\d% +94% +\+6\.4% +saturated$/),
-      expect.stringMatching(/^lock:stock:42 +stock +4\d% +55% +\+82%/),
-      expect.stringMatching(/^lock:cart:.* cart +20% +20% +\+400%/),
+      expect.stringMatching(/^lock:sale:1 +sale +6\d% +94% +- +saturated$/),
+      expect.stringMatching(/^lock:stock:42 +stock +4\d% +55% +\+27% +below 70 %/),
+      expect.stringMatching(/^lock:car.* cart +20% +20% +\+2(49|50)%/),
     ]);
     expect(lines.filter((line) => line.includes('lengthen'))).toEqual([
       expect.stringMatching(/^ {2}stock, cart, export: /),

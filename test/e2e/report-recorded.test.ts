@@ -57,7 +57,7 @@ function hot(
   );
 }
 
-/** Calls of `sale` follow the time of day, those of `growing` rise by half, and `new` begins late. */
+/** Calls of `sale` follow the time of day. */
 function sidecar(job: string, pod: number, from: number, to: number): WrittenSeries[] {
   const target = { job, instance: `${from}-${pod}`, pod: `shop-${from}-${pod}` };
   const series = scraped(target, from, to);
@@ -75,16 +75,6 @@ function sidecar(job: string, pod: number, from: number, to: number): WrittenSer
     series('hold_seconds_bucket', { ...sale, le: '1' }, (minute) => calls(minute) - losses(minute)),
     series('hold_seconds_bucket', { ...sale, le: '+Inf' }, calls),
     series('lost_total', { ...sale, detected_by: 'renew' }, losses),
-    series(
-      'acquire_total',
-      { resource: 'growing' },
-      since((minute) => 10 * minute + 5 * Math.max(0, minute - DAY)),
-    ),
-    ...['acquire_total', 'hold_seconds_sum'].map((name) =>
-      series(name, { resource: 'new' }, (minute) =>
-        minute < 200 ? undefined : minute - Math.max(200, from),
-      ),
-    ),
     ...hot(series, 'steady', 0.1, 10, 0),
     ...(from === FIRST ? hot(scraped(target, 701, 702), 'rush', 0.45, 20, 0.5) : []),
   ];
@@ -188,15 +178,6 @@ describe.each(Object.keys(RULES))('sidecars with %s', (job) => {
     expect(shown.rows).toMatchObject({ sale: { lost: LOSSES.length }, java: { calls: END } });
   });
 
-  it('show growth only where calls grew', () => {
-    expect(shown.rows).toMatchObject({
-      sale: { growth: 0 },
-      java: { growth: 0 },
-      growing: { growth: expect.closeTo(0.5, 2) },
-      new: { growth: null },
-    });
-  });
-
   it('have a key that two pods saturated for one minute', () => {
     expect(shown.hotLocks).toMatchObject([
       { lock: 'steady', meanBusyRatio: expect.closeTo(0.2, 2), holds: 20, isSaturated: false },
@@ -205,11 +186,9 @@ describe.each(Object.keys(RULES))('sidecars with %s', (job) => {
   });
 });
 
-it('shows no growth for less than two days', async () => {
-  expect((await json('all rules', '1.9')).rows).toMatchObject({
-    sale: { growth: null },
-    growing: { growth: null },
-  });
+it('shows no growth for two days of data, and says why', async () => {
+  const { out } = await report('--job', 'all rules');
+  expect(out.match(/GROWTH.*/g)).toEqual([expect.stringContaining('two whole weeks')]);
 });
 
 it('gives each installation its own figures where only some have the rules', async () => {

@@ -8,14 +8,14 @@ export type Steps = Readonly<Record<'start' | 'end' | 'step', number>>;
 
 interface QueryData {
   readonly result: readonly { metric: Record<string, string>; values: [number, string][] }[];
-  readonly stats: { readonly samples: { readonly totalQueryableSamples: number } };
+  readonly stats: { readonly samples: Readonly<Record<'totalQueryableSamples' | 'peakSamples', number>> };
 }
 
 const SERIES_PER_WRITE = 50;
 
-/** Starts a Prometheus that accepts samples of the last two weeks, which is half of its block. */
+/** Starts a Prometheus that accepts samples of the last 16 days, which is half of its block. */
 export function startHistory(): Promise<PrometheusServer> {
-  const blocks = ['min', 'max'].map((end) => `--storage.tsdb.${end}-block-duration=28d`);
+  const blocks = ['min', 'max'].map((end) => `--storage.tsdb.${end}-block-duration=32d`);
   return startPrometheus({
     config: {},
     args: ['--web.enable-remote-write-receiver', '--query.timeout=10m', ...blocks],

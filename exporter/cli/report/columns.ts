@@ -17,11 +17,11 @@ export const RESOURCE: Column<{ readonly resource: string }> = {
   minWidth: 16,
 };
 const CALLS = number('CALLS', ({ calls }) => calls);
-const FAILURE_RATE = percent('FAILURE\nRATE', ({ refusedRatio, gaveUpRatio }) =>
-  refusedRatio === null || gaveUpRatio === null ? null : Math.min(1, refusedRatio + gaveUpRatio),
+const FAILURE_RATE = percent('FAILURE\nRATE', failureRate);
+const REFUSED = percent('REFUSED', ({ refusedRatio, standbyRatio }) => (standbyRatio ? null : refusedRatio));
+const FAILED = percent('FAILED', (report) =>
+  report.standbyRatio ? failureRate(report) : report.gaveUpRatio,
 );
-const REFUSED = percent('REFUSED', ({ refusedRatio }) => refusedRatio);
-const FAILED = percent('FAILED', ({ gaveUpRatio }) => gaveUpRatio);
 const WAIT = orBound(
   time('WAIT\nP99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
   'waitP99AtMostMs',
@@ -110,15 +110,22 @@ export function overviewColumns(
 }
 
 const MEANINGS: Readonly<Record<string, string>> = {
-  [FAILURE_RATE.title]: 'FAILURE RATE is the share of calls that got no lock.',
+  [FAILURE_RATE.title]: 'FAILURE RATE is the share of calls that got no lock, without standbys.',
   REFUSED: 'REFUSED calls were turned away at once; FAILED calls gave up or had an error.',
-  GROWTH: 'GROWTH compares the calls of the last days with those of as many days before.',
+  GROWTH: 'GROWTH compares the calls of the last whole weeks with those of as many weeks before.',
   [USED.title]: 'LEASE USED is the hold time against the lease.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   [EXPIRED.title]: 'UNREPORTED EXPIRIES are locks that expired without a report from a lock client.',
   LOST: 'LOST locks ended while their holder was alive.',
   NOTE: 'Where leases are renewed, LEASE USED counts from the last renewal. Where they are mixed, LEASE is their mean.',
 };
+
+/** The share of the calls that got no lock, without standbys. `null` if only standbys got none. */
+function failureRate({ refusedRatio, gaveUpRatio, standbyRatio, calls }: ResourceReport): number | null {
+  if (refusedRatio === null || gaveUpRatio === null) return null;
+  const share = Math.min(1, refusedRatio + gaveUpRatio) - (standbyRatio ?? 0);
+  return standbyRatio && Math.round(share * (calls ?? 0)) <= 0 ? null : share;
+}
 
 /** Explains the columns that have a value. */
 export function legendText(reports: readonly ResourceReport[], columns: readonly Figure[]): string {

@@ -1,4 +1,5 @@
-import { COUNTS, type CountName, LEASE_USE } from '../../model/counts.js';
+import { sumBy } from '../../model/basics.js';
+import { COUNTS, type CountName, LEASE_USE, STANDBYS } from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
 import { type Quantiles, quantilesOf } from './quantiles.js';
 import type { CountedSeries } from './series.js';
@@ -20,6 +21,8 @@ export interface ResourceNumbers extends Quantiles {
   /** Share of the calls that were refused at once. `gaveUpRatio` is the share that got no lock for any other reason. */
   readonly refusedRatio: number | null;
   readonly gaveUpRatio: number | null;
+  /** For a leader or a cron job: the share of the calls that found the lock held. It is part of the two shares above. */
+  readonly standbyRatio: number | null;
   readonly holds: number | null;
   readonly holdsBeyondLease: number | null;
   /**
@@ -105,7 +108,7 @@ export function numbersOf(
 function callNumbers(
   counted: CountedSeries,
   sources: readonly ReportSource[],
-): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio'> {
+): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio' | 'standbyRatio'> {
   const isKnown = (name: string) =>
     sources.includes('client') ||
     counted.has(name, { mode: 'unknown' }) ||
@@ -113,11 +116,14 @@ function callNumbers(
   const calls = counted.largest('calls');
   const share = (name: CountName) =>
     calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, counted.largest(name) / calls) : null;
+  const hasStandbys = STANDBYS.kinds.some((kind) => counted.has('resource_info', { kind }));
+  const standbys = sumBy(STANDBYS.reasons, (reason) => counted.sum('acquire_failures_total', { reason }));
   return {
     calls: countIf(isKnown('acquire_total'), calls),
     failedRatio: share('failedCalls'),
     refusedRatio: share('refusedCalls'),
     gaveUpRatio: share('gaveUpCalls'),
+    standbyRatio: hasStandbys && calls > 0 ? Math.min(1, standbys / calls) : null,
   };
 }
 

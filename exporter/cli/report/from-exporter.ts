@@ -1,5 +1,6 @@
 import { METRIC_PREFIX } from '../../metrics/catalogue/spec.js';
 import type { ResourceFigures } from '../../model/figures.js';
+import { adviceOfMinute, gaveUpShare } from '../../model/hot-advice.js';
 import { REPORT_FAMILIES } from '../../model/report-series.js';
 import { type FixedNames, listFixedNames } from '../../text/fixed-names.js';
 import { originOf } from '../ask.js';
@@ -36,7 +37,14 @@ export async function readFromExporter(exporter: ExporterClient): Promise<Report
     source: `the exporter at ${exporter.address}, since its start`,
     periodMs: uptimeS * 1000,
     samples: [...parseMetrics(page), ...unpublished],
-    hotLocks: limitHot(locks, HOT_LOCKS),
+    hotLocks: limitHot(
+      locks.map((hot) => ({
+        ...hot,
+        advice: adviceOfMinute(hot, { isPartial }),
+        gaveUpRatio: gaveUpShare(hot),
+      })),
+      HOT_LOCKS,
+    ),
     isPartial,
   };
 }

@@ -3,13 +3,12 @@ import type { Select } from '../../model/across-exporters.js';
 import { groupBy, sumBy } from '../../model/basics.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import { HOT_RECORDED_RULE, REPORT_FAMILIES, sidecars } from '../../model/report-series.js';
-import { comparedMs } from './growth.js';
+import { comparedMs, MIN_COVERAGE } from './growth.js';
 import { readHotLocks } from './hot-series.js';
 import { type CountReader, ProcessCounts } from './process-counts.js';
 import { inTurn, merged, type Prometheus, twoAtOnce, valuesBy } from './prometheus.js';
 import { anyOf, BY_ROW, BY_SCOPE, exactly, inBatches, selecting } from './promql.js';
 import {
-  COMPARED_CALLS,
   type CountedSample,
   LATER_CALLS,
   type Labels,
@@ -51,33 +50,35 @@ export async function readFromPrometheus(
   const withEarlier = wanted < LONGEST_BOUND_S ? await queries.secondsWithData(LONGEST_BOUND_S) : seconds;
   const fleets = await queries.fleets(seconds);
   const readers = await queries.readers({ endS, seconds }, fleets);
-  const samples = await inTurn(readers, (reader) => readSamples(reader, seconds));
+  const samples = await inTurn(readers, (reader) =>
+    twoAtOnce(Object.keys(REPORT_FAMILIES), (name) => readSamples(reader, name, seconds)),
+  );
   if (samples.length === 0) throw prometheus.error(await queries.whyEmpty(wanted));
-  const [counts, hotLocks] = await Promise.all([
-    withTimes(samples, readers),
+  const [times, hotLocks] = await Promise.all([
+    readTimes(readers),
     queries.hotLocks({ endS, seconds }, fleets, samples),
   ]);
   return {
     source: `Prometheus at ${prometheus.address}`,
     periodMs: seconds * 1000,
     earlierMs: Math.max(0, withEarlier - seconds) * 1000,
-    ...counts,
+    samples: await withCommonBounds(samples, readers),
+    ...times,
     hotLocks,
+    weeks: await readWeeks(queries, { endS, seconds: (2 * comparedMs(seconds * 1000)) / 1000 }),
     ...prometheus.remarks,
   };
 }
 
 /**
- * Adds two things to the samples of each resource: the period for which each exporter has data (`spans`), and the total
- * time during which holds were being measured (`measuredMs`).
+ * Reads two times for each resource: the period for which each exporter has data (`spans`), and the total time during
+ * which holds were being measured (`measuredMs`).
  */
-async function withTimes(
-  samples: readonly CountedSample[],
+async function readTimes(
   readers: readonly CountReader[],
-): Promise<Pick<ReportNumbers, 'samples' | 'spans' | 'measuredMs'>> {
+): Promise<Pick<ReportNumbers, 'spans' | 'measuredMs'>> {
   const spans = groupBy(await inTurn(readers, (reader) => reader.spans()), ({ labels }) => rowKey(labels));
   return {
-    samples: await withCommonBounds(samples, readers),
     spans: new Map(
       [...spans].map(([key, all]) => [
         key,
@@ -88,17 +89,26 @@ async function withTimes(
   };
 }
 
-async function readSamples(reader: CountReader, seconds: number): Promise<CountedSample[]> {
-  const read = async (name: string, family = name, range = seconds) =>
-    (await reader.counts(family, range)).map((series) => ({ name, ...series }));
-  const samples = await twoAtOnce(Object.keys(REPORT_FAMILIES), read);
-  const comparedS = comparedMs(seconds * 1000) / 1000;
-  if (comparedS === 0) return samples;
-  return [
-    ...samples,
-    ...(await read(LATER_CALLS, 'acquire_total', comparedS)),
-    ...(await read(COMPARED_CALLS, 'acquire_total', 2 * comparedS)),
-  ];
+async function readSamples(
+  reader: CountReader,
+  family: string,
+  seconds: number,
+  name = family,
+): Promise<CountedSample[]> {
+  return (await reader.counts(family, seconds)).map((series) => ({ name, ...series }));
+}
+
+/** Reads the calls that growth compares. It chooses its own readers, because other pods ran in the earlier weeks. */
+async function readWeeks(queries: ReportQueries, period: Period): Promise<ReportNumbers['weeks']> {
+  const { seconds } = period;
+  if ((await queries.secondsWithData(seconds)) < MIN_COVERAGE * seconds) return undefined;
+  const readers = await queries.readers(period, await queries.fleets(seconds));
+  const samples = await inTurn(readers, async (reader) => [
+    ...(await readSamples(reader, 'resource_source_info', seconds)),
+    ...(await readSamples(reader, 'acquire_total', seconds)),
+    ...(await readSamples(reader, 'acquire_total', seconds / 2, LATER_CALLS)),
+  ]);
+  return { periodMs: seconds * 1000, samples, ...(await readTimes(readers)) };
 }
 
 /**

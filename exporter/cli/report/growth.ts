@@ -1,9 +1,9 @@
-import { MS_PER_DAY } from '../../model/basics.js';
-import { COMPARED_CALLS, type CountedSeries, LATER_CALLS } from './series.js';
+import { groupBy, MS_PER_DAY } from '../../model/basics.js';
+import { CountedSeries, LATER_CALLS, markApplications, type ReportNumbers, rowKey } from './series.js';
 
 const MS_PER_WEEK = 7 * MS_PER_DAY;
 /** Share of the compared time that must have data, because time without data would count as idle. */
-const MIN_COVERAGE = 0.995;
+export const MIN_COVERAGE = 0.995;
 const MIN_CALLS = 100;
 /**
  * A difference of up to this many standard deviations (of Poisson counts) is treated as noise, and reported as no
@@ -16,28 +16,30 @@ const NOISE_DEVIATIONS = 3;
  */
 const PRECISION = 0.015;
 
+export const GROWTH_NEEDS = `GROWTH is known only with two whole weeks of data in Prometheus, and ${MIN_CALLS} calls.`;
+
 /**
- * Length of each of the two consecutive intervals whose calls are compared. It is whole days or weeks, because traffic
- * repeats daily and weekly. 0 if the period is shorter than two days.
+ * Length of each of the two consecutive intervals whose calls are compared. It is whole weeks, because weekends differ
+ * from weekdays. So a report on less than two weeks reads further back than its period.
  */
 export function comparedMs(periodMs: number): number {
-  const unit = periodMs >= 2 * MS_PER_WEEK ? MS_PER_WEEK : MS_PER_DAY;
-  return unit * Math.floor(periodMs / 2 / unit);
+  return MS_PER_WEEK * Math.max(1, Math.floor(periodMs / 2 / MS_PER_WEEK));
 }
 
-interface History {
-  /** The period of the report. */
-  readonly periodMs: number;
-  /** The part of `periodMs` since the first data of the resource. */
-  readonly ageMs: number;
-  /** The part of `ageMs` for which there is data. */
-  readonly seenMs: number;
+/** Growth of the calls by `rowKey`: 0.1 is a tenth more. `null` if the history is too short, or has gaps or few calls. */
+export function growthByRow(weeks: ReportNumbers['weeks']): Map<string, number | null> {
+  if (weeks === undefined) return new Map();
+  const rows = [...groupBy(weeks.samples, ({ labels }) => rowKey(labels))].map(([key, samples]) => {
+    const spans = weeks.spans?.get(key);
+    const ageMs = Math.max(0, ...[...(spans?.values() ?? [])].map(({ firstAgeS }) => firstAgeS * 1000));
+    const isWhole = Math.min(ageMs, weeks.measuredMs?.get(key) || ageMs) >= MIN_COVERAGE * weeks.periodMs;
+    return [key, isWhole ? growthOf(new CountedSeries(markApplications(samples), spans)) : null] as const;
+  });
+  return new Map(rows);
 }
 
-/** Growth of the calls: 0.1 is a tenth more. `null` if the history is too short, or has gaps or few calls. */
-export function growthOf(counted: CountedSeries, { periodMs, ageMs, seenMs }: History): number | null {
-  if (ageMs < MIN_COVERAGE * 2 * comparedMs(periodMs) || seenMs < MIN_COVERAGE * ageMs) return null;
-  const [later, both] = [counted.sum(LATER_CALLS), counted.sum(COMPARED_CALLS)];
+function growthOf(counted: CountedSeries): number | null {
+  const [later, both] = [counted.sum(LATER_CALLS), counted.sum('acquire_total')];
   const earlier = both - later;
   if (both < MIN_CALLS || earlier < 1) return null;
   const isSteady =

@@ -1,3 +1,4 @@
+import { adviceOfMinute } from '../../model/hot-advice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import type { HotAnswer } from '../../store/answers/answers.js';
 import type { ShownTimeline } from '../../text/timeline.js';
@@ -24,7 +25,15 @@ export async function withKeys(
           `/api/v1/timeline?${new URLSearchParams({ lock: lock.lock })}`,
         )) as ShownTimeline)
       : (hot ?? {});
-    named.push({ ...lock, key, keyBase64, maskedKey, isSaturated: lock.isSaturated || hot?.isSaturated });
+    // Prometheus does not know of callers that wait for another library's lock without trying again.
+    const hasWaiters = lock.advice === 'nearly_full' && hot && adviceOfMinute(hot) === 'saturated';
+    named.push({
+      ...lock,
+      key,
+      keyBase64,
+      maskedKey,
+      ...(hasWaiters && { isSaturated: true, advice: 'saturated' }),
+    });
   }
   return named;
 }

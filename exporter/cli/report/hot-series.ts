@@ -1,18 +1,25 @@
 // Reads the hottest locks of a period from Prometheus. Exporters publish gauges about their hottest locks of the last
 // full minute, so Prometheus may have millions of locks that were once hot. They are therefore ranked in PromQL, and
 // only the top few are read in full.
-//
-// The period is split into windows. A recorded window is read from recording rules, and a raw window from the scraped
-// series. A lock is saturated if it was held for nearly a whole minute while attempts were refused.
 
-import { hotMean, hotTotal, settled } from '../../model/across-exporters.js';
 import { groupBy } from '../../model/basics.js';
+import {
+  ADVICE,
+  ADVICE_NAMES,
+  type Advice,
+  adviceOfMinute,
+  gaveUpShare,
+  isGivingUp,
+  type MinuteFigures,
+  NEARLY_FULL,
+} from '../../model/hot-advice.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
-import { HOT_RULES } from '../../model/report-series.js';
 import { HOT_LIMITS, limitHot } from './hot-limit.js';
+import { judgeMinutes } from './hot-minutes.js';
+import { type Figure, LockQueries, lockKey, MINUTE_S } from './hot-queries.js';
 import { inTurn, merged, type Prometheus, type Series, twoAtOnce, valuesBy } from './prometheus.js';
-import { anyOf, BY_ROW, inBatches, selecting } from './promql.js';
-import { type Labels, type ReportedHotLock, rowKey, scopeOf } from './series.js';
+import { anyOf, inBatches, selecting } from './promql.js';
+import { type ReportedHotLock, scopeOf } from './series.js';
 import type { Period, Window } from './windows.js';
 
 /** The query scope for one store (monitored Redis database) in one cluster, namespace and job. */
@@ -24,18 +31,9 @@ interface HotStore {
   readonly heldByDesign: readonly string[];
 }
 
-const MINUTE_S = 60;
 /** Lag of the gauges. Read at the start of a minute, they describe the minute whose middle was this long ago. */
 const LAG_S = 90;
 const FEW_LOCKS = 15;
-const BY_LOCK = `${BY_ROW}, lock`;
-const GAUGES = {
-  busy: 'hot_busy_ratio',
-  attempts: 'hot_attempts',
-  holds: 'hot_holds',
-  contended: 'hot_contended_ratio',
-} as const;
-type Figure = keyof typeof GAUGES;
 
 /** Reads the hottest locks of a store, and all that were saturated. @throws CommandError */
 export async function readHotLocks(prometheus: Prometheus, store: HotStore): Promise<ReportedHotLock[]> {
@@ -55,6 +53,8 @@ async function candidates(prometheus: Prometheus, store: HotStore): Promise<Seri
   const rankings: [limit: number, score: (window: Window) => string][] = [
     [ranked, (window) => `${new LockQueries(mutexes, window).held()} unless ${ofFull(window).longHolds()}`],
     [ranked / 2, (window) => new LockQueries(mutexes, window).used()],
+    [ranked, (window) => new LockQueries(mutexes, window).givingUp()],
+    [ranked, (window) => new LockQueries(mutexes, window).nearlyFull()],
     [named, (window) => `${ofFull(window).held()} and ${ofFull(window).longHolds()}`],
   ];
   if (store.heldByDesign.length > 0)
@@ -105,29 +105,50 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
   const attemptsOf = valuesBy(await peaks('attempts'), lockKey);
   const holdsOf = valuesBy(await peaks('holds'), lockKey);
   const contendedOf = valuesBy(await peaks('contended'), lockKey);
+  const longestOf = valuesBy(await peaks('longest'), lockKey);
+  const judgedOf = await judgeMinutes(prometheus, store.matchers, store.windows);
   const meanOf = valuesBy(await meanBusy(prometheus, store), lockKey);
-  return (await peaks('busy')).map(({ labels, value }) => {
+  return (await peaks('busy')).map(({ labels, value: peak }) => {
     const key = lockKey(labels);
-    const mean = meanOf.get(key) ?? 0;
-    const busyRatio = Math.min(1, value);
+    const [holds = null, contendedRatio = null, longestS = 0] = [holdsOf, contendedOf, longestOf].map((of) =>
+      of.get(key),
+    );
     const isHeldByDesign = store.heldByDesign.includes(labels.resource ?? '');
-    // An occasional long hold, such as one run of a nightly job, also fills a minute, but does not count as saturation.
-    const isRareLongHold = Number(holdsOf.get(key)) <= 1 && mean < SATURATED_BUSY;
+    const judged = judgedOf.get(key) ?? {};
+    // A hold of this length either stalls its minute or makes it nearly full, also if that minute is too new to be judged.
+    const level = Math.max(judged.level ?? 0, longestS > 30 * NEARLY_FULL ? ADVICE.long_hold.level : 0);
+    const calls = { gaveUpCalls: judged.gaveUp, holds: judged.holds };
+    const worst = worstMinute(level, {
+      busyRatio: peak,
+      holds,
+      isSaturated: peak >= SATURATED_BUSY && Boolean(contendedRatio),
+    });
+    const advice = worst !== 'saturated' && isGivingUp(calls) ? 'giving_up' : worst;
+    const usualPeak = level >= ADVICE.long_hold.level && !isHeldByDesign ? judged.usualBusy : undefined;
     return {
       store: labels.store ?? '',
       lock: labels.lock ?? '',
       resource: labels.resource ?? '',
       attempts: attemptsOf.get(key) ?? null,
-      holds: holdsOf.get(key) ?? null,
-      busyRatio,
-      meanBusyRatio: Math.min(busyRatio, mean),
-      contendedRatio: contendedOf.get(key) ?? null,
+      holds,
+      busyRatio: Math.min(1, usualPeak || peak),
+      meanBusyRatio: Math.min(1, peak, meanOf.get(key) ?? 0),
+      contendedRatio,
       isHeldByDesign,
-      isSaturated:
-        !isHeldByDesign && busyRatio >= SATURATED_BUSY && !isRareLongHold && (contendedOf.get(key) ?? 0) > 0,
+      isSaturated: !isHeldByDesign && advice === 'saturated',
       ...scopeOf(labels),
+      ...(!isHeldByDesign && { advice, gaveUpRatio: gaveUpShare(calls) }),
     };
   });
+}
+
+/**
+ * The advice for a lock's worst minute. Older rules recorded no levels. So if no level explains a high peak, the maxima of
+ * the period are judged as if they were of one minute.
+ */
+function worstMinute(level: number, maxima: MinuteFigures): Advice | undefined {
+  const ofMaxima = level >= ADVICE.long_hold.level ? undefined : adviceOfMinute(maxima);
+  return ADVICE_NAMES.find((advice) => ADVICE[advice].level === level || advice === ofMaxima);
 }
 
 /**
@@ -164,113 +185,4 @@ async function withPublishedKeys(
     }
   }
   return locks.map((lock) => ({ ...lock, publishedKey: keys.get(lock.lock) }));
-}
-
-/** Builds PromQL queries that return one value for each selected lock in one window. */
-class LockQueries {
-  readonly #matchers: readonly string[];
-  readonly #window: Window;
-
-  constructor(matchers: readonly string[], window: Window) {
-    this.#matchers = matchers;
-    this.#window = window;
-  }
-
-  /** A ranking score that is proportional to the time for which the lock was held. */
-  held(): string {
-    return `sum by (${BY_LOCK}) (sum_over_time(${this.#samples('busy')}))`;
-  }
-
-  used(): string {
-    return this.#most('holds', 'sum');
-  }
-
-  longHolds(): string {
-    return `(${this.#most('busy')} >= ${SATURATED_BUSY} and ${this.#most('holds')} <= 1)`;
-  }
-
-  /**
-   * Selects the candidates for saturation, which include every saturated lock. It leaves out locks that never changed
-   * hands, such as a leader with standbys, and locks that a single hold kept busy for only part of the window.
-   */
-  maybeSaturated(): string {
-    const total = `sum by (${BY_LOCK}) (${this.#raw('busy')})`;
-    const peak = this.#window.isRecorded
-      ? this.#most('busy')
-      : largest(...this.#peaks(total), this.#most('busy'));
-    const holds = this.#most('holds', 'sum');
-    const isBrief = `${this.held()} < scalar(max(${this.held()})) / 2`;
-    return `${peak} >= ${SATURATED_BUSY} and ${this.#most('contended')} > 0 unless ${holds} == 0 unless (${holds} <= 1 and ${isBrief})`;
-  }
-
-  /**
-   * A figure's value in its highest minute, over all exporters. In a raw window, the highest value of a single exporter
-   * serves as a lower bound of the total. That does not hold for the ratio `contended`, where a single exporter's value
-   * is used only if the overall ratio is missing or 0.
-   */
-  peak(figure: Figure): string {
-    const own = this.#most(figure);
-    if (this.#window.isRecorded) return own;
-    const totals = this.#peaks(this.#total(figure));
-    return figure === 'contended' ? `${largest(...totals)} > 0 or ${own}` : largest(...totals, own);
-  }
-
-  /**
-   * Minutes for which each lock was held. The recording rule is preferred even in a raw window, because it also
-   * estimates the last minute of a pod that has ended.
-   */
-  heldMinutes(): string {
-    const recorded = `max by (${BY_LOCK}) (${this.#recorded('busy')})`;
-    const busy = this.#window.isRecorded ? recorded : `${recorded} or ${this.#total('busy')}`;
-    return `sum_over_time(${this.#eachMinute(`clamp_max(${busy}, 1)`)})`;
-  }
-
-  latestBusy(): string {
-    return `clamp_max(${settled(this.#total('busy'))} or ${this.#total('busy')}, 1)`;
-  }
-
-  #peaks(total: string): string[] {
-    return [`max_over_time(${this.#eachMinute(total)})`, settled(total)];
-  }
-
-  #total(figure: Figure): string {
-    const scope = { by: BY_LOCK, select: selecting(this.#matchers), isMeasuredOnly: true } as const;
-    return figure === 'contended' ? hotMean(GAUGES[figure], scope) : hotTotal(GAUGES[figure], scope);
-  }
-
-  #most(figure: Figure, join: 'max' | 'sum' = 'max'): string {
-    return `${join} by (${BY_LOCK}) (max_over_time(${this.#samples(figure)}))`;
-  }
-
-  /**
-   * A subquery with one step per minute. Its range is 1 ms short, because Prometheus 2 includes the start of a range,
-   * and would count that step in the previous window too.
-   */
-  #eachMinute(figure: string): string {
-    return `(${figure})[${this.#window.seconds * 1000 - 1}ms:${MINUTE_S}s]`;
-  }
-
-  #samples(figure: Figure): string {
-    return `${this.#window.isRecorded ? this.#recorded(figure) : this.#raw(figure)}[${this.#window.seconds}s]`;
-  }
-
-  #raw(figure: Figure): string {
-    return selecting(this.#matchers)(GAUGES[figure]);
-  }
-
-  #recorded(figure: Figure): string {
-    return `${HOT_RULES[figure]}{${this.#matchers.join(',')}}`;
-  }
-}
-
-/**
- * The maximum of several expressions for each lock. The temporary label `part` keeps `or` from dropping any of them.
- */
-function largest(...values: readonly string[]): string {
-  const apart = values.map((value, at) => `label_replace(${value}, "part", "${at}", "", "")`);
-  return `max by (${BY_LOCK}) (${apart.join(' or ')})`;
-}
-
-function lockKey(labels: Labels): string {
-  return `${rowKey(labels)}${labels.lock}`;
 }

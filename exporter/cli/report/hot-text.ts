@@ -1,11 +1,13 @@
+import { growthFactor, NEARLY_FULL, needsChange } from '../../model/hot-advice.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
+import { actionLines, findingOf } from '../../text/hot-advice.js';
 import { revealedKeyText } from '../../text/names.js';
-import { namesText, paragraph } from '../../text/paragraphs.js';
+import { fits, namesText, paragraph } from '../../text/paragraphs.js';
 import { percentText, plainText } from '../../text/plain.js';
 import { type Column, shorten, tableLines } from '../../text/table.js';
 import { type Place, RESOURCE } from './columns.js';
-import { hasLongHolds, isRanked, showsSaturated } from './hot-limit.js';
+import { hasLongHolds, isRanked } from './hot-limit.js';
 import type { ReportedHotLock } from './series.js';
 
 /** How to print the parts of a report. */
@@ -16,7 +18,7 @@ export interface TextLayout {
   readonly isOfPeriod: boolean;
 }
 
-/** Maximum number of locks in the overview table. Saturated locks are shown even beyond this limit. */
+/** Maximum number of locks in the overview table. Locks that need a change are shown even beyond this limit. */
 const MAX_ROWS = 5;
 /**
  * The overview omits a lock that was held for less than this fraction of the hottest lock's time, unless its busiest
@@ -35,6 +37,8 @@ export const LOCK: Column<NamedLock> = {
   minWidth: 16,
 };
 
+const NOTE: Column<ReportedHotLock> = { title: 'NOTE', text: noteText };
+
 const CALLS: readonly Column<ReportedHotLock>[] = [
   { title: 'ATTEMPTS', text: ({ attempts }) => countOf(attempts), align: 'right' },
   { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio ?? null), align: 'right' },
@@ -49,16 +53,14 @@ export function hotOverview(all: readonly ReportedHotLock[], form: TextLayout): 
   const ranked = chooseHot(all, Infinity);
   const contested = ranked.filter(isRanked);
   const busyOf = (hot?: ReportedHotLock) => hot?.meanBusyRatio ?? hot?.busyRatio ?? 0;
-  const shown = contested
+  const warm = contested
     .filter((hot) => busyOf(hot) >= COLD_PART * busyOf(contested[0]) || hot.busyRatio >= BUSY_MINUTE)
-    .filter((hot, at) => at < MAX_ROWS || hot.isSaturated);
+    .slice(0, MAX_ROWS);
+  const shown = contested.filter((hot) => warm.includes(hot) || needsChange(hot.advice));
   const shortName = (hot: ReportedHotLock) =>
     `${shorten(LOCK.text(hot), MAX_NAME_WIDTH)} (${percentText(busyOf(hot))})`;
-  const named = (words: string, locks: readonly ReportedHotLock[]) => {
-    const saturated = locks.filter(showsSaturated);
-    const names = [...new Set([...saturated, ...locks])].map(shortName);
-    return names.length > 0 ? [`${words}: ${namesText(names, Math.max(MAX_NAMED, saturated.length))}`] : [];
-  };
+  const named = (words: string, locks: readonly ReportedHotLock[]) =>
+    locks.length > 0 ? [`${words}: ${namesText(locks.map(shortName), MAX_NAMED)}`] : [];
   return hotLines(shown, [], form, [
     ...named(
       'Held by design, so not ranked',
@@ -97,34 +99,44 @@ function hotLines(
       text: ({ busyRatio }) => percentText(busyRatio),
       align: 'right',
     },
+    { title: 'GAVE UP', text: ({ gaveUpRatio }) => percentText(gaveUpRatio ?? null), align: 'right' },
     { title: 'CAN GROW', text: growthText, align: 'right' },
-    { title: 'NOTE', text: noteText },
   ];
   const legend = [
-    isOfPeriod
-      ? 'BUSY is the share of time held, in the period (MEAN) and in the busiest minute (PEAK). CAN GROW is the extra traffic that would fill that minute.'
-      : 'BUSY is the share of time held. CAN GROW is the extra traffic that would fill the minute.',
-    ...(locks.some((hot) => noteText(hot) === 'saturated')
-      ? ['Split a saturated lock or shorten its work, unless it is a leader or its holder hung.']
+    `BUSY is the share of time held${isOfPeriod ? ', in the period (MEAN) and in the busiest minute without one long hold (PEAK)' : ''}.`,
+    `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds.`,
+    ...(locks.some(({ advice }) => advice === 'calls_unknown')
+      ? ['Failed calls are known only where lock clients report them.']
       : []),
   ].join(' ');
-  const table = locks.length > 0 ? [...tableLines(locks, columns, width), ...paragraph(legend, width)] : [];
-  const lines = [...table, ...notes.flatMap((note) => paragraph(note, width))];
+  const table = locks.length > 0 ? [...fittingTable(locks, columns, width), ...paragraph(legend, width)] : [];
+  const actions = actionLines(locks.map(({ advice }) => advice));
+  const lines = [...table, ...[...actions, ...notes].flatMap((note) => paragraph(note, width))];
   return lines.length > 0
     ? ['', `The hottest locks${isOfPeriod ? '' : ' of the last full minute'}`, ...lines]
     : [];
 }
 
-function noteText(hot: ReportedHotLock): string {
-  if (hot.isHeldByDesign) return 'held by design';
-  if (showsSaturated(hot)) return 'saturated';
-  return hasLongHolds(hot) ? 'long holds' : '';
+/** On a narrow terminal, the titles take two lines, and a note keeps only its first clause. */
+function fittingTable(
+  locks: readonly ReportedHotLock[],
+  columns: readonly Column<ReportedHotLock>[],
+  width?: number,
+): string[] {
+  const lines = tableLines(locks, [...columns, NOTE], width);
+  if (lines.every((line) => fits(line, width ?? Infinity))) return lines;
+  const narrow = columns.map((column) => ({ ...column, title: column.title.replace(' ', '\n') }));
+  return tableLines(locks, [...narrow, { ...NOTE, text: (hot) => noteText(hot).replace(/;.*/, '') }], width);
 }
 
-function growthText(hot: ReportedHotLock): string {
-  if (hot.isHeldByDesign || hasLongHolds(hot)) return '';
-  const growth = Math.max(0, 1 / hot.busyRatio - 1);
-  return growth > 10 ? '>1000%' : `+${percentText(growth)}`;
+function noteText(hot: ReportedHotLock): string {
+  return hot.isHeldByDesign ? 'held by design' : findingOf(hot.advice);
+}
+
+function growthText({ advice, busyRatio }: ReportedHotLock): string {
+  const factor = growthFactor(advice, busyRatio);
+  if (factor === undefined) return '';
+  return factor > 11 ? '>1000%' : `+${Math.floor(100 * factor) - 100}%`;
 }
 
 function keyHint(locks: readonly ReportedHotLock[], { isOfPeriod }: TextLayout): string[] {

@@ -112,6 +112,7 @@ export function leaseAdvice(
   };
   const advice =
     onHungHolds(counted, holds) ??
+    onScheduledJob(counted, holds) ??
     noSingleLease(counted, holds) ??
     adviceToLengthen(holds) ??
     adviceToShorten(holds, evidence);
@@ -200,6 +201,15 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   const words = (who: string) =>
     `${cameBack ? 'no suggestion' : 'no unlock arrived in time'}: ${who} ${what}, while all others used at most a quarter of the lease`;
   return action(words(countText(cut, 'holder')), words('one or more holders'));
+}
+
+/** Judges a `cron` resource by its released holds. Its other locks expire by design. */
+function onScheduledJob(counted: CountedSeries, holds: Holds): Advice | undefined {
+  // The long holds may be the expired ones, unless there are more of them.
+  const isReleased = Math.round(counted.above(1 / MARGIN, USE)) > (holds.expired ?? 0);
+  if (!isReleased || holds.leases !== 'same' || !counted.has('resource_info', { kind: 'cron' }))
+    return undefined;
+  return adviceToLengthen({ ...holds, expired: 0 });
 }
 
 /**

@@ -106,10 +106,18 @@ export class Prometheus {
 
   /** The Unix times of the selected samples, ascending. @throws CommandError */
   async sampleTimes(selector: string, { endS, seconds }: Period): Promise<number[]> {
-    return (await this.#results({ query: `${selector}[${seconds}s]`, time: String(endS) }))
-      .flatMap((one) => one?.values ?? [])
-      .map((sample) => Number(sample?.[0]))
-      .sort((a, b) => a - b);
+    return (await this.samples(`${selector}[${seconds}s]`, endS)).map(({ atS }) => atS).sort((a, b) => a - b);
+  }
+
+  /** All samples of a range or a subquery, each with its Unix time. @throws CommandError */
+  async samples(range: string, atS: number): Promise<(Series & { readonly atS: number })[]> {
+    return (await this.#results({ query: range, time: String(atS) })).flatMap((one) =>
+      (one?.values ?? []).map((sample) => ({
+        labels: one.metric ?? {},
+        atS: Number(sample?.[0]),
+        value: Number(sample?.[1]),
+      })),
+    );
   }
 
   async #results(parameters: Labels): Promise<readonly Result[]> {

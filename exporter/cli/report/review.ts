@@ -2,7 +2,7 @@ import { groupBy } from '../../model/basics.js';
 import { leaseTime } from '../../model/durations.js';
 import { countText } from '../../text/plain.js';
 import { MEASURING, numbersOf, REPORT_SOURCES, type ReportSource, type ResourceNumbers } from './figures.js';
-import { growthOf } from './growth.js';
+import { growthByRow } from './growth.js';
 import { type AdviceSummary, type LeaseAdvice, leaseAdvice } from './lease-advice.js';
 import { longestText } from './quantiles.js';
 import {
@@ -20,7 +20,7 @@ import {
 export interface ResourceReport extends ResourceNumbers, LeaseAdvice, Scope {
   readonly store: string;
   readonly resource: string;
-  /** Calls in the last days, compared with as many days before: 0.1 is a tenth more. */
+  /** Calls in the last whole weeks, compared with as many weeks before: 0.1 is a tenth more. */
   readonly growth: number | null;
   readonly review: readonly ReviewAnswer[];
   /** Short form of the lease advice. Used only in the text output, not in JSON or CSV. */
@@ -36,9 +36,10 @@ export interface ReviewAnswer {
 /** One report for each resource that was used, those with most calls and holds first. */
 export function resourceReports(input: ReportNumbers): ResourceReport[] {
   const ofResources = input.samples.filter(({ labels }) => labels.resource !== undefined);
+  const growth = growthByRow(input.weeks);
   const use = ({ calls, holds }: ResourceReport) => (calls ?? 0) + (holds ?? 0);
   return [...groupBy(ofResources, ({ labels }) => rowKey(labels))]
-    .map(([key, samples]) => resourceReport(key, markApplications(samples), input))
+    .map(([key, samples]) => resourceReport(key, markApplications(samples), input, growth.get(key) ?? null))
     .filter((report) => use(report) > 0 || (report.lost ?? 0) > 0)
     .sort((a, b) => use(b) - use(a));
 }
@@ -47,6 +48,7 @@ function resourceReport(
   key: string,
   samples: readonly CountedSample[],
   input: ReportNumbers,
+  growth: number | null,
 ): ResourceReport {
   const labels = samples[0]?.labels ?? {};
   const spans = input.spans?.get(key);
@@ -72,6 +74,7 @@ function resourceReport(
     lostWhileAlive,
     unmatchedReleases,
     renewalsPerMinute,
+    standbyRatio,
     sources,
     periodMs: _,
     ...rest
@@ -82,7 +85,7 @@ function resourceReport(
     store: labels.store ?? '',
     resource: labels.resource ?? '',
     ...first,
-    growth: growthOf(counted, { periodMs: input.periodMs, ageMs: periodMs, seenMs: measuredMs || periodMs }),
+    growth,
     ...advice,
     ...scopeOf(labels),
     sources,
@@ -98,6 +101,7 @@ function resourceReport(
     gaveUpRatio,
     unmatchedReleases,
     renewalsPerMinute,
+    standbyRatio,
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

@@ -4,6 +4,7 @@
 
 import { groupBy, sumBy } from '../../model/basics.js';
 import { COUNTS, type Count, type CountName, isCounted } from '../../model/counts.js';
+import type { Advice } from '../../model/hot-advice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import type { FixedNames } from '../../text/fixed-names.js';
 
@@ -59,6 +60,10 @@ export interface ReportedHotLock extends Partial<Scope>, ShownKey {
   readonly meanBusyRatio?: number | undefined;
   /** The key as `--publish-hot-keys` shows it. Only for people, because it may be masked, escaped or cut. */
   readonly publishedKey?: string | undefined;
+  /** Absent for a lock that is held by design, and where one pod's figures show no problem. */
+  readonly advice?: Advice | undefined;
+  /** Share of its calls that gave up because it was held. Absent if that is not known. */
+  readonly gaveUpRatio?: number | undefined;
 }
 
 /** Input of a report. */
@@ -77,18 +82,16 @@ export interface ReportNumbers {
   readonly warnings?: readonly string[];
   readonly infos?: readonly string[];
   readonly hotLocks: readonly ReportedHotLock[];
+  /** The calls of the weeks that growth compares. Absent if the data does not reach back that far. */
+  readonly weeks?: Pick<ReportNumbers, 'periodMs' | 'samples' | 'spans' | 'measuredMs'> | undefined;
   /** The numbers come from one sidecar or shard, which sees only some of the locks. */
   readonly isPartial?: true | undefined;
   /** The locks whose keys contain no id. Available only from a running exporter. */
   readonly fixedNames?: FixedNames | undefined;
 }
 
-/**
- * Names of two synthetic samples for computing growth, which compares two consecutive intervals: the acquire calls in
- * the later interval, and the calls in both together.
- */
+/** Name of a synthetic sample: the acquire calls in the later half of the weeks that growth compares. */
 export const LATER_CALLS = 'later_calls';
-export const COMPARED_CALLS = 'compared_calls';
 
 /**
  * The counts of one resource from one process. The role decides how the counts of several processes combine:
@@ -110,7 +113,6 @@ const TRACED_LOSSES = ['renew', 'check', 'release'];
 const APPLICATION_COUNTS = [
   'acquire_total',
   LATER_CALLS,
-  COMPARED_CALLS,
   'acquire_failures_total',
   'release_total',
   'release_not_owned_total',

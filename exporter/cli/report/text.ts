@@ -17,6 +17,7 @@ import {
   RESOURCE,
   USAGE_COLUMNS,
 } from './columns.js';
+import { GROWTH_NEEDS } from './growth.js';
 import { hotDetails, hotOverview, LOCK, type TextLayout } from './hot-text.js';
 import type { ResourceReport } from './review.js';
 import type { ReportNumbers } from './series.js';
@@ -100,6 +101,7 @@ function overviewLines(reports: readonly ResourceReport[], form: TextLayout): st
       ...tableLines(shown, columns, width),
       ...(omitted > 0 ? [`Not shown: ${countText(omitted, 'less used resource')}. --csv lists all.`] : []),
       ...paragraph(legendText(shown, columns), width),
+      ...growthNote(shown, form),
     ]),
     ...section('Lease advice', adviceLines(reports, form)),
     '',
@@ -131,8 +133,15 @@ function detailLines(reports: readonly ResourceReport[], form: TextLayout): stri
       : []),
     '',
     ...paragraph(legendText(reports, [...USAGE_COLUMNS, ...LEASES, ...LOSSES]), width),
+    ...growthNote(reports, form),
     ...reports.flatMap((report) => section(`Review of ${nameOf(report, form)}`, reviewLines(report, width))),
   ];
+}
+
+function growthNote(reports: readonly ResourceReport[], { isOfPeriod, width }: TextLayout): string[] {
+  return isOfPeriod && reports.some(({ calls, growth }) => calls && growth === null)
+    ? paragraph(GROWTH_NEEDS, width)
+    : [];
 }
 
 function reviewLines({ review }: ResourceReport, width: number | undefined): string[] {

@@ -87,7 +87,9 @@ it('hot locks are a table, once a minute is over', async () => {
   };
   const { out, asked } = await runWith(['hot', '--limit', '5'], answer);
   expect(asked).toMatchObject([{ path: '/api/v1/hot?limit=5' }]);
-  expect(out).toMatch(/^0123456789abcdef {2}stock +1,151 +75% +66% +34% +136ms$/m);
+  expect(out).toMatch(
+    /^0123456789abcdef {2}stock +1,151 +75% +66% +34% +136ms +below 70 %; failed calls not known$/m,
+  );
   expect((await runWith(['hot'], { ...answer, windowComplete: false })).out).toContain('ask again in 20s');
 });
 

@@ -95,7 +95,7 @@ describe('a report of one exporter', () => {
   it('has the numbers of each resource', async () => {
     const { out } = await runCli(['report', '--json'], tools);
     const { periodMs, resources, hotLocks } = JSON.parse(out);
-    expect([periodMs, hotLocks]).toEqual([HOUR_MS, [HOT]]);
+    expect([periodMs, hotLocks]).toEqual([HOUR_MS, [{ ...HOT, advice: 'calls_unknown' }]]);
     expect(resources[0]).toMatchObject({
       resource: 'stock',
       calls: 1100,
@@ -148,7 +148,7 @@ describe('a report of one exporter', () => {
     const { out } = await runCli(['report', '--csv'], tools);
     expect(out).toContain(`default,"'=a ""b""",3,`);
     expect(out.split('\r\n')[0]).toMatch(
-      /^store,resource,calls,failedRatio,.*,gaveUpRatio,unmatchedReleases,renewalsPerMinute$/,
+      /^store,resource,calls,failedRatio,.*,gaveUpRatio,unmatchedReleases,renewalsPerMinute,standbyRatio$/,
     );
   });
 });
@@ -164,14 +164,14 @@ const answering = (textOf: (url: string, headers: Readonly<Record<string, string
 describe('a report of Prometheus', () => {
   const answer = (result: unknown) => JSON.stringify({ status: 'success', data: { result } });
 
-  it('logs in, and compares the two days of the period', async () => {
+  it('logs in, and gives no growth for two days of data', async () => {
     const asked: { query: string | null; login: string | undefined }[] = [];
     const fetchText = async (url: string, headers?: Readonly<Record<string, string>>) => {
       const { pathname, searchParams, username } = new URL(url);
       expect([pathname, username]).toEqual(['/prom/api/v1/query', '']);
       const query = searchParams.get('query') ?? '';
       asked.push({ query, login: headers?.authorization });
-      const calls = query.includes('[172800s]') ? '150' : query.includes('[86400s]') ? '100' : '0';
+      const calls = query.includes('[172800s]') ? '150' : '0';
       if (!query.includes('increase(redis_lock_acquire_total')) return answer([]);
       return answer([{ metric: { store: 's', resource: 'stock' }, value: [0, calls] }]);
     };
@@ -179,7 +179,7 @@ describe('a report of Prometheus', () => {
     const { out, error } = await runCli(argv, answering(fetchText));
     expect(error).toBe('');
     const { resources, source } = JSON.parse(out);
-    expect(resources).toMatchObject([{ calls: 150, growth: 1 }]);
+    expect(resources).toMatchObject([{ calls: 150, growth: null }]);
     expect(source).toBe('Prometheus at mon.example/prom');
     expect(new Set(asked.map(({ login }) => login))).toEqual(new Set([`Basic ${btoa('me:p@ss')}`]));
   });

@@ -102,6 +102,12 @@ describe('lease advice', () => {
       'may take longer',
     ],
     [
+      'lengthens the lease of a cron job that usually releases',
+      [...held([9, 55, 60]), expired(1), one('resource_info', 1, { kind: 'cron' })],
+      120_000,
+      'lengthen',
+    ],
+    [
       'leaves a cron lock',
       [...held([9, 1, 60], [3, 60, 60]), expired(3), one('resource_info', 1, { kind: 'cron' })],
       null,

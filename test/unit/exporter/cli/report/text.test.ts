@@ -43,15 +43,17 @@ describe('the hot locks', () => {
     expect(keysOf(linesOf(locks, undefined, 'sale'))).toEqual(['top', 'cold', 'rush']);
   });
 
-  it('are five, and any that was saturated', () => {
-    const locks = [1, 2, 3, 4, 5, 6, 7].map((n) => hot(`lock:${n}`, 1 / n, { isSaturated: n === 7 }));
+  it('are five, and any that needs a change, however cold it is', () => {
+    const locks = [1, 2, 3, 4, 5, 6, 7].map((n) =>
+      hot(`lock:${n}`, n === 7 ? 0.001 : 1 / n, { advice: n === 7 ? 'giving_up' : 'room' }),
+    );
     expect(keysOf(linesOf(locks))).toEqual(['1', '2', '3', '4', '5', '7']);
   });
 
   it.each([
     [{ isHeldByDesign: true }, 'Held by design'],
-    [{ holds: 0, isSaturated: true }, 'Long holds'],
-    [{ holds: 1, isSaturated: true }, 'Long holds'],
+    [{ holds: 0, advice: 'long_hold' as const }, 'Long holds'],
+    [{ holds: 1, advice: 'long_hold' as const }, 'Long holds'],
   ])('only name a leader with %o', (more, words) => {
     const lines = linesOf([hot('lock:leader', 1, more), hot('lock:top', 0.03)]);
     expect(keysOf(lines)).toEqual(['top']);
