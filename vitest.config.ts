@@ -51,7 +51,7 @@ const PROJECTS: readonly Project[] = [
     include: [
       'test/layouts/*.test.ts',
       'test/simulation/breaks.test.ts',
-      'test/unit/**/{capacity-queries,hosted,mutation,one-verdict,promtool,verdict-queries}.test.ts',
+      'test/unit/**/{capacity-queries,hosted,mutation,one-verdict,pod-and-health-queries,promtool,verdict-queries}.test.ts',
       'test/unit/**/{accounts.property,examples,grafana-types,histories,public-api,world.property}.test.ts',
     ],
     maxWorkers: 2,

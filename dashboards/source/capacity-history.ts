@@ -1,7 +1,7 @@
 import { RECORDED } from '../../exporter/model/across-exporters.js';
 import { NAMED } from './common-queries.js';
 import { BY_RESOURCE, maxBy, sumBy } from './expressions.js';
-import { fullestOverTime, lastMinute } from './fullest-keys.js';
+import { fullestOverTime } from './fullest-keys.js';
 import { timeseries } from './graph-panel.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
@@ -44,7 +44,6 @@ export function busyLocks(): Section {
           { legend: `${NAMED}, refused`, expr: `${worst(outcomeShare('refused'))} > 0` },
         ],
       }),
-      lastMinute(),
     ],
   };
 }
@@ -83,9 +82,9 @@ function growth(): PanelSource {
   // Require data from 14 days ago. If the earlier week was only partly monitored, the difference would look like
   // growth.
   const monitored = `last_over_time(${RECORDED.calls}[1h] offset 14d)`;
-  const [now, before] = [calls(), `(${calls(' offset 7d')} and on (store) ${monitored})`];
+  const [now, before] = [calls(), `(${calls(' offset 7d')} and on (store, resource) ${monitored})`];
   return table({
-    title: 'Growth in a week',
+    title: 'Growth in a week: known after 14 days of data',
     description:
       'Good: less growth than the fullest key of the resource can take. Calls to get a lock in the last seven days against the seven before, whatever time is shown. Growth needs 14 days of data.',
     noData: NOTHING.traffic,
@@ -94,7 +93,6 @@ function growth(): PanelSource {
     links: [RESOURCE_LINK],
     columns: [
       { title: 'Calls in 7 days', unit: 'locale', decimals: 0, expr: now },
-      { title: '7 days before', unit: 'locale', decimals: 0, expr: before, due: 'weeks' },
       { title: 'Growth', unit: 'suffix:×', decimals: 2, expr: `${now} / (${before} > 0)`, due: 'weeks' },
     ],
   });
@@ -105,7 +103,7 @@ const DAILY_STEP = '2h';
 
 /** Graphs of the daily recording rules, with one value a day. */
 export function lastDays(): Section {
-  const shown = { width: 12, timeFrom: '90d', noData: NO_DAYS, minStep: DAILY_STEP } as const;
+  const shown = { width: 8, timeFrom: '90d', noData: NO_DAYS, minStep: DAILY_STEP } as const;
   const daily = (name: `resource:${string}`) => perPoint('max', recorded(name));
   const each = (name: `resource:${string}`) => maxBy(BY_RESOURCE, ofTeam(daily(name)));
   const peak = maxBy(BY_RESOURCE, mutexesOfTeam(daily('resource:redis_lock_hot_busy_ratio:peak_hour1d')));
@@ -118,9 +116,9 @@ export function lastDays(): Section {
     panels: [
       timeseries({
         ...shown,
-        title: 'Busy share of the fullest key in the peak hour of each day',
+        title: 'Busy share in each day’s peak hour',
         description:
-          'Good: flat, and below 70 %. Where the trend meets 100 % is when the lock is full: plan the split before.',
+          'Good: flat, and below 70 %. It shows the fullest key of each resource. Split that key before its trend reaches 70 %.',
         unit: 'percentunit',
         softMax: 1,
         steps: BUSY,
@@ -135,15 +133,9 @@ export function lastDays(): Section {
         bars: true,
         barEvery: '1d',
         noData: 'None recorded',
-        queries: [{ legend: NAMED, expr: `${maxBy(BY_RESOURCE, ofTeam(lost))} > 0`, due: 'daily' }],
-      }),
-      timeseries({
-        ...shown,
-        title: 'Hold P99 of each day, estimated from buckets',
-        description:
-          'Good: flat. A slow rise is a lease that will be too short one day: compare with the leases above.',
-        unit: 's',
-        queries: [{ legend: NAMED, expr: each('resource:redis_lock_hold_seconds:p99_1d'), due: 'daily' }],
+        queries: [
+          { legend: NAMED, meaning: 'bad', expr: `${maxBy(BY_RESOURCE, ofTeam(lost))} > 0`, due: 'daily' },
+        ],
       }),
       timeseries({
         ...shown,

@@ -1,5 +1,5 @@
 import { busyLocks, growing, lastDays } from './capacity-history.js';
-import { fullestKeys, fullestLocks, keysToSplit } from './fullest-keys.js';
+import { fullestKeys, hiddenLocks, keysToSplit } from './fullest-keys.js';
 import { leases, leasesToLengthen } from './leases.js';
 import type { DashboardSource } from './panel-source.js';
 
@@ -13,7 +13,7 @@ export function capacityReview(): DashboardSource {
       'For the review: which keys are fullest, how much more traffic each can take, and which lease should change.',
     from: 'now-7d',
     refresh: '',
-    hiddenVariables: [fullestLocks()],
+    hiddenVariables: hiddenLocks(),
     sections: [
       { panels: [keysToSplit(), leasesToLengthen(), fullestKeys(), leases()] },
       busyLocks(),

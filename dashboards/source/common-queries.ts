@@ -1,6 +1,5 @@
-import { AT_EXPORTER } from '../../exporter/model/across-exporters.js';
 import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
-import { anyOf, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { sumBy } from './expressions.js';
 import { family, lookup, target } from './metrics.js';
 
 /** Legend of a resource's line. All graphs use the same one, because Grafana derives the line's colour from it. */
@@ -50,18 +49,4 @@ export function isCentralMissing(): string {
 /** Calls to acquire per second. This is the denominator of ratios such as the failure rate. */
 export function attempts(by: readonly string[] = []): string {
   return sumBy(by, `rate(${family('acquire_total')}[$__rate_interval])`);
-}
-
-/**
- * Renewals per minute of each resource. The counter exists only after the first renewal, so the query fills in 0, but
- * only for resources whose renewals the exporter would see and count.
- */
-export function renewalsPerMinute(perSecond: string): string {
-  const overloaded = lookup('watching', 'reason="overloaded"');
-  const sources = anyOf(
-    family('resource_source_info', 'source="client"'),
-    `${family('resource_source_info', 'source=~"trace_always|watch"')} unless on (${AT_EXPORTER}) ${overloaded}`,
-  );
-  const renewals = `60 * ${sumBy(ONE_RESOURCE, perSecond)} > 0`;
-  return `(${anyOf(renewals, `0 * ${maxBy(ONE_RESOURCE, sources)}`)})`;
 }

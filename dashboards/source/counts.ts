@@ -7,7 +7,7 @@
 import { PARTIAL, UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
-import { anyOf, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
+import { anyOf, type By, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { family, lookup } from './metrics.js';
 
 /**
@@ -114,6 +114,18 @@ export function lost(period: Period): string {
     // `last_over_time` includes the counters of sidecars that have stopped since.
     `${exact(`last_over_time(${counter}[$__range])`)}\nunless on (instance, store, detected_by) (${repeats})`,
   );
+}
+
+/** Keeps the series of the processes to which lock clients report, and of applications. They stand for pods. */
+export function ofReporters(series: string): string {
+  return `${series}\nand ${REPORTERS}`;
+}
+
+/** The losses that each pod has reported in the time shown. A pod that was scraped only once has at least 1. */
+export function lostBy(pod: By): string {
+  const counter = family('lost_total', ...matchersOf(COUNTS.lost));
+  const exact = `(last_over_time(${counter}[$__range]) and ${STARTED_IN_RANGE}\nor ${events('lost', 'shown')})`;
+  return maxBy(pod, anyOf(sumBy(pod, ofReporters(exact)), ofReporters(`sgn(${LOSS_TIMES_SHOWN})`)));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { increase, maxBy, perBar, rate, sumBy } from './expressions.js';
+import { maxBy, perBar, rate, sumBy } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
 import { family, lookup, target } from './metrics.js';
@@ -10,6 +10,7 @@ export function cost(): Section {
   const byTarget = (name: string) => maxBy(['instance'], target(name));
   return {
     title: 'What do they cost?',
+    collapsed: true,
     panels: [
       timeseries({
         title: 'Series of each scrape',
@@ -22,20 +23,6 @@ export function cost(): Section {
         width: 8,
         queries: [
           line('{{instance}}', `${byTarget('scrape_samples_scraped')} and on (instance) ${byBuild()}`),
-        ],
-      }),
-      timeseries({
-        title: 'Resources and overflow',
-        description:
-          'Good: no overflow. The line adds up the stores of an exporter; the limit is 200 resources in each, or 1,000 in all. Above, further ones are counted together as __other__ and cannot be told apart: write a resource rule.',
-        noData: NOTHING.exporter,
-        steps: [[200, 'warn']],
-        softMax: 220,
-        unit: 'locale',
-        width: 8,
-        queries: [
-          line('resources of {{instance}}', maxBy(['instance'], family('exporter_resources')), 'load'),
-          line('folded by {{label}}', sumBy(['label'], increase(family('exporter_label_overflow_total')))),
         ],
       }),
       timeseries({
@@ -99,8 +86,7 @@ export function cost(): Section {
           'Good: no bars. An internal error, a refused value or a family that could not be rendered is a bug of the exporter. Report it with the stack from the log, or the name of the family.',
         noData: 'None seen',
         unit: 'locale',
-        width: 24,
-        height: 5,
+        width: 8,
         bars: true,
         queries: [
           line(

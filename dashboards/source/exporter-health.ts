@@ -3,36 +3,42 @@ import { cost } from './exporter-cost.js';
 import { events, sampling } from './exporter-sampling.js';
 import { tracing } from './exporter-trace.js';
 import { increaseShown, maxBy, sumBy } from './expressions.js';
+import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
-import { family, target } from './metrics.js';
+import { family } from './metrics.js';
 import type { DashboardSource, PanelSource } from './panel-source.js';
-import { timeline } from './panels.js';
-import { perPoint, RULE_STEP } from './recorded-sums.js';
 import { stat } from './stat-panel.js';
 import { ANY } from './steps.js';
+import { culpritTiles, wouldPageTiles } from './would-page.js';
 
-/** Whether the other dashboards can be trusted. */
+/** The first screen says whether a lost lock would page now, and if not, why. */
 export function exporterHealth(): DashboardSource {
   return {
     uid: 'redis-lock-exporter',
     description:
-      'Can the other dashboards be trusted? Whether exporters are scraped, sample their Redis, hear from their clients, lose nothing on the way, and stay small.',
+      'Would a loss page now? Whether exporters are scraped, read their Redis and hear from their clients.',
     from: 'now-3h',
     refresh: '30s',
-    sections: [{ panels: [spots(), targets(), versions()] }, sampling(), tracing(), cost(), events()],
+    sections: [
+      { panels: [...wouldPageTiles(), spots(), ...culpritTiles(), versions(), targets()] },
+      sampling(),
+      events(),
+      tracing(),
+      cost(),
+    ],
   };
 }
 
 function versions(): PanelSource {
   return stat({
-    title: 'Versions',
-    description: 'Good: one version. Two for long mean that a rollout did not end.',
+    title: 'Exporters by version',
+    description:
+      'Good: one version. The number of exporters that run each. Two for long mean that a rollout did not end.',
     noData: NOTHING.exporter,
     unit: 'locale',
     width: 6,
-    height: 5,
-    textPx: 22,
-    names: true,
+    textPx: 15,
+    lists: true,
     queries: [
       {
         legend: '{{version}}',
@@ -43,22 +49,29 @@ function versions(): PanelSource {
   });
 }
 
+/** How many exporters were scraped. A line for each would be unreadable with many sidecars. */
 function targets(): PanelSource {
-  return timeline({
-    title: 'Targets',
+  const exporters = (mode: string) => `count(${maxBy(['job', 'instance'], family('store_info', mode))})`;
+  // Lets a line fall to 0 instead of ending, so that a step with a gap does not look whole.
+  const orZero = (mode: string) =>
+    `${exporters(mode)}\nor 0 * group(last_over_time(${family('store_info', mode)}[$__range] @ end()))`;
+  return timeseries({
+    title: 'Since when? Exporters that are scraped',
     description:
-      'Good: up throughout. Down: Prometheus cannot scrape it; nothing of that exporter is known meanwhile. See the target’s error in Prometheus and the exporter’s log.',
+      'Good: the central exporters never fall, and the sidecars follow the number of pods. Each point is the lowest number since the point before.',
     noData: NOTHING.exporter,
-    unit: 'none',
-    width: 18,
-    height: 5,
-    words: { '0': ['down', 'bad'], '1': ['up', 'line'] },
-    minStep: RULE_STEP,
+    unit: 'locale',
+    decimals: 0,
+    width: 24,
+    height: 6,
     queries: [
+      { legend: 'central', meaning: 'line', drawn: 'min', expr: orZero('mode="sweep"'), due: 'alive' },
       {
-        legend: '{{instance}}',
-        expr: maxBy(['job', 'instance'], exporterTargets(perPoint('min', target('up')))),
-        due: 'alive',
+        legend: 'sidecars and shards',
+        meaning: 'otherLine',
+        drawn: 'min',
+        expr: orZero('mode!="sweep"'),
+        due: 'trouble',
       },
     ],
   });
@@ -79,7 +92,7 @@ function spots(): PanelSource {
     steps: ANY('warn'),
     queries: [
       { legend: 'Exporters down', expr: countWhere(`(${exporterTargets()})`, '== 0'), due: 'alive' },
-      { legend: 'Central exporters missing', expr: `sum${isCentralMissing()}` },
+      { legend: 'Central exporters missing', expr: countWhere(isCentralMissing(), '== 1') },
       {
         legend: 'Stores not sampled',
         expr: countWhere(maxBy(['store'], family('up')), '== 0'),

@@ -5,14 +5,12 @@ import { NOTHING } from './meaning.js';
 import { family } from './metrics.js';
 import type { Section } from './panel-source.js';
 import { timeline } from './panels.js';
+import { perPoint, RULE_STEP } from './recorded-sums.js';
 
 const BY_STORE = ['store'] as const;
 
 /** Whether exporters see their Redis. */
 export function sampling(): Section {
-  // Count samples by the changes of their timestamp. This undercounts if several samples fall between two scrapes.
-  const samples = `changes(${family('sample_timestamp_seconds')}[5m])`;
-  const spent = `${samples} * avg_over_time(${family('sample_duration_seconds')}[5m])`;
   return {
     title: 'Do they see Redis?',
     panels: [
@@ -37,29 +35,12 @@ export function sampling(): Section {
         unit: 's',
         width: 8,
         queries: [
-          { legend: '{{store}}', expr: maxBy(BY_STORE, family('sample_duration_seconds')), due: 'alive' },
+          {
+            legend: '{{store}}',
+            expr: maxBy(BY_STORE, family('sample_duration_seconds')),
+            due: 'alive',
+          },
         ],
-      }),
-      timeseries({
-        title: 'Sample duty: time spent in 5 min',
-        description:
-          'Good: below the limit given by --sample-duty; its default of 1 % is 3 s in 5 minutes. How long each exporter spent sampling; an estimate from below when it samples more often than it is scraped.',
-        noData: NOTHING.sample,
-        steps: [[3, 'warn']],
-        softMax: 3.5,
-        unit: 's',
-        width: 8,
-        queries: [{ legend: '{{store}} {{instance}}', expr: spent, due: 'alive' }],
-      }),
-      timeline({
-        title: 'Samples cut short',
-        description:
-          'Good: whole. Cut short: the sample ran into a budget and did not read every key, so counts of keys lag behind. Raise the interval, or narrow the key prefixes.',
-        noData: NOTHING.sample,
-        unit: 'none',
-        width: 12,
-        words: { '0': ['whole', 'line'], '1': ['cut short', 'warn'] },
-        queries: [{ legend: '{{store}}', expr: maxBy(BY_STORE, family('sample_truncated')), due: 'alive' }],
       }),
       timeseries({
         title: 'Sample errors',
@@ -67,14 +48,30 @@ export function sampling(): Section {
           'Good: no bars. Why samples, or parts of one, failed. connection, command_timeout: the way to Redis. no_permission, no_auth: the account’s ACL permissions, see the documented minimum.',
         noData: NOTHING.sample,
         unit: 'locale',
-        width: 12,
-        height: 6,
+        width: 8,
         bars: true,
         stacked: true,
         queries: [
           {
             legend: '{{store}}: {{reason}}',
             expr: sumBy(['store', 'reason'], perBar(family('sample_errors_total'))),
+            due: 'alive',
+          },
+        ],
+      }),
+      timeline({
+        title: 'Change notifications',
+        description:
+          'Good: ok or learned. With learned, the prefixes of all locks discovered so far get change notifications. With any other reason some or all locks are only scanned; the exporter’s log says what to change.',
+        noData: 'Change notifications are off',
+        unit: 'none',
+        width: 24,
+        height: 4,
+        words: { '0': ['limited', 'warn'], '1': ['watching', 'line'] },
+        queries: [
+          {
+            legend: '{{store}} {{reason}}',
+            expr: `group by (store, reason) (${maxBy(['store', 'reason'], family('watching', 'reason="learned"'))}) or ${maxBy(['store', 'reason'], family('watching'))}`,
             due: 'alive',
           },
         ],
@@ -87,7 +84,6 @@ export function sampling(): Section {
 export function events(): Section {
   return {
     title: 'With the lock client: are its events heard?',
-    collapsed: true,
     panels: [
       timeseries({
         title: 'Batches by answer',
@@ -95,7 +91,7 @@ export function events(): Section {
           'Good: accepted, a few duplicates after resends. overloaded: too many events for one exporter. Anything that starts with bad_, unauthorized, wrong_store: a client is set up wrongly; its log says what to change.',
         noData: NOTHING.exporter,
         unit: 'ops',
-        width: 12,
+        width: 6,
         queries: [
           {
             legend: '{{result}}',
@@ -110,7 +106,7 @@ export function events(): Section {
           'Good: acquire and release in step. Only acquires: clients end without their last batch. Nothing: no client reports, or nobody takes locks.',
         noData: NOTHING.exporter,
         unit: 'ops',
-        width: 12,
+        width: 6,
         queries: [
           {
             legend: '{{kind}}',
@@ -125,7 +121,7 @@ export function events(): Section {
           'Good: no bars. dropped: the client’s queue was full or the exporter away for too long. gap: a batch never came. refused: the event breaks the contract, as with a client of another version. Each makes the counts too low.',
         noData: NOTHING.exporter,
         unit: 'locale',
-        width: 12,
+        width: 6,
         bars: true,
         stacked: true,
         queries: [
@@ -144,21 +140,22 @@ export function events(): Section {
       }),
       timeseries({
         title: 'Clients and holders',
+        minStep: RULE_STEP,
         description:
           'Good: steady but for rollouts. Forgotten: clients silent for too long, or too many of them for the table. Unsure: holders that cannot be judged after a restart or a gap; they must go back to 0 within seconds.',
         noData: NOTHING.exporter,
         unit: 'locale',
-        width: 12,
+        width: 6,
         queries: [
-          { legend: 'clients of {{instance}}', expr: sumBy(['instance'], family('exporter_producers')) },
+          { legend: 'clients', expr: sumBy([], family('exporter_producers')) },
           {
-            legend: 'forgotten by {{instance}}',
-            expr: sumBy(['instance'], increase(family('exporter_producers_forgotten_total'))),
+            legend: 'forgotten',
+            expr: sumBy([], increase(family('exporter_producers_forgotten_total'))),
             due: 'alive',
           },
           {
             legend: 'unsure holders',
-            expr: sumBy([], family('unsure_holders')),
+            expr: sumBy([], perPoint('max', family('unsure_holders'))),
             due: 'load',
           },
         ],

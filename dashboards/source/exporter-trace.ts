@@ -6,37 +6,22 @@ import { timeline } from './panels.js';
 
 const OFF = 'The trace is off';
 
-/** The section with the state of change notifications ("Watch"), and the state and cost of MONITOR ("Trace"). */
+/** The section with the state and the cost of MONITOR. */
 export function tracing(): Section {
   const graph = { noData: OFF, width: 12 } as const;
   const state = (...more: string[]) => maxBy(['store', 'mode', 'reason'], family('tracing', ...more));
   const each = (name: string) => sumBy(['store', 'instance'], rate(family(name)));
   return {
-    title: 'Do they see changes and trace, and what does MONITOR cost?',
+    title: 'With --trace: does it run, and what does MONITOR cost?',
+    collapsed: true,
     panels: [
-      timeline({
-        title: 'Watch',
-        description:
-          'Good: ok or learned. With learned, the prefixes of all locks discovered so far get change notifications. With any other reason some or all locks are only scanned; the exporter’s log says what to change.',
-        noData: 'Change notifications are off',
-        unit: 'none',
-        width: 12,
-        words: { '0': ['limited', 'warn'], '1': ['watching', 'line'] },
-        queries: [
-          {
-            legend: '{{store}} {{reason}}',
-            expr: `group by (store, reason) (${maxBy(['store', 'reason'], family('watching', 'reason="learned"'))}) or ${maxBy(['store', 'reason'], family('watching'))}`,
-            due: 'alive',
-          },
-        ],
-      }),
       timeline({
         title: 'Trace',
         description:
           'Good: as asked throughout. Limited: the name has the mode that the trace fell back to, and the reason. Follow the runbook of RedisLockNotTraced.',
         noData: OFF,
         unit: 'none',
-        width: 12,
+        width: 24,
         words: { '0': ['limited', 'warn'], '1': ['as asked', 'line'] },
         queries: [
           {

@@ -1,4 +1,3 @@
-import { keysOnce } from '../../exporter/model/across-exporters.js';
 import { buckets, type FamilyName, largestBucket } from './metrics.js';
 
 /** The labels of a `by (…)` clause. A graph has one line for each combination of their values. */
@@ -68,11 +67,6 @@ export function groupBy(by: By, expression: string): string {
  */
 export function sampledOnce(selector: string): string {
   return maxBy(['cluster', 'namespace', 'job', ...BY_RESOURCE], selector);
-}
-
-/** Like {@link sampledOnce}, for a count of keys. Sidecars are added up first, because each sees only its own keys. */
-export function sampledKeys(selector: string, ...labels: string[]): string {
-  return keysOnce(selector, [...ONE_RESOURCE, ...labels].join(', '));
 }
 
 /** A quantile of a histogram. Without observations the quantile is NaN, which `>= 0` turns into an empty result. */

@@ -1,4 +1,15 @@
 import { HOT_BUSY_RULE, meanRecordedBusy, RECORDED } from '../../exporter/model/across-exporters.js';
+import {
+  ADVICE,
+  ADVICE_NAMES,
+  type Advice,
+  adviceText,
+  callsQuery,
+  GIVING_UP,
+  IF_SKIPPING,
+  NEARLY_FULL,
+  needsChange,
+} from '../../exporter/model/hot-advice.js';
 import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { anyOf, maxBy, timeShare } from './expressions.js';
 import type { Variable } from './grafana-types.js';
@@ -9,9 +20,9 @@ import { lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { perPoint, RULE_STEP } from './recorded-sums.js';
 import { orNoneSeen, stat } from './stat-panel.js';
-import { BUSY, NEARLY_FULL } from './steps.js';
+import { BUSY } from './steps.js';
 import { table } from './table-panel.js';
-import { everMutexesOfTeam, mutexesOfTeam, onlyMutexes } from './teams.js';
+import { everMutexesOfTeam } from './teams.js';
 import { hiddenList } from './variables.js';
 
 const NO_HOT_LOCKS = 'No busy key seen. Needs the recording rules';
@@ -32,18 +43,31 @@ const BUSY_SHARE = recorded(HOT_BUSY_RULE, FULLEST);
 const PEAK = most(BUSY_SHARE);
 /** {@link PEAK} without the dashboard's filters, for the right side of a join. */
 const ANY_PEAK = most(lookupRecorded(HOT_BUSY_RULE, FULLEST));
-const everAbove = (least: number, rule: `resource${string}`) =>
-  `and ${most(lookupRecorded(rule, FULLEST))} > ${least}`;
-/**
- * Requires more than one hold in a minute. A single long hold also fills a minute, but splitting the key would not
- * help.
- */
-const MANY_HOLDS = everAbove(1, RECORDED.hotHolds);
-const CONTENDED = everAbove(0, RECORDED.hotContended);
-const SATURATED = [`${PEAK} >= ${SATURATED_BUSY}`, MANY_HOLDS, CONTENDED].join('\n');
+const ofFullest = (rule: `resource${string}`) => lookupRecorded(rule, FULLEST);
+/** The level of each lock's worst minute. Older rules recorded none. */
+const LEVEL = most(ofFullest(RECORDED.hotLevel));
+/** Selects the locks with a stalled or a full minute. A high peak of any other lock dates from older rules. */
+const JUDGED = `${LEVEL} >= ${ADVICE.long_hold.level}`;
+const MOST_HOLDS = most(ofFullest(RECORDED.hotHolds));
+/** {@link PEAK} without stalled minutes, if the lock had any others. */
+const USUAL_PEAK = `(${most(recorded(RECORDED.hotUsualBusy, FULLEST))} and ${JUDGED}\nor ${PEAK})`;
+/** Selects the locks that one of the {@link hiddenLocks} lists. */
+const listedAs = (advice: Advice) => most(lookupRecorded(HOT_BUSY_RULE, `lock=~"$${advice}"`));
 
-/** Aggregates by lock, for mutexes only. It needs no team filter, because {@link fullestLocks} has applied that. */
-const ofEachLock = (figure: string) => maxBy(BY_LOCK, onlyMutexes(figure));
+const GAVE_UP = callsQuery(
+  (offset) => recorded(RECORDED.hotGaveUp, FULLEST) + offset,
+  ofFullest(RECORDED.hotLevel),
+  '$__range',
+);
+const CALLS = callsQuery(
+  (offset) => `${ofFullest(RECORDED.hotGaveUp)}${offset} + ${ofFullest(RECORDED.hotHolds)}${offset}`,
+  ofFullest(RECORDED.hotLevel),
+  '$__range',
+);
+const perCall = (count: string) => `${count}\n/ on (job, ${ONE_LOCK.join(', ')}) (${CALLS} > 0)`;
+
+/** Aggregates by lock. {@link fullestLocks} has already filtered by team and kind. */
+const ofEachLock = (figure: string) => maxBy(BY_LOCK, figure);
 
 const KEY_TABLE = {
   width: 24,
@@ -54,27 +78,40 @@ const KEY_TABLE = {
 const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
 
 /**
- * A hidden variable that lists the locks to show: the ten that were held longest in total, and the ten with the highest
- * peak, because a short peak hardly changes a weekly mean. A week can have series of many thousand locks, so they are
- * ranked once here, instead of in each column's query.
+ * Hidden variables that list the locks to show, and those of them that get the two most urgent kinds of advice. A week
+ * can have series of many thousand locks, so they are ranked and judged once here, instead of in each column's query.
  */
-export function fullestLocks(): Variable {
+export function hiddenLocks(): Variable[] {
+  const saturated = anyOf(
+    `${most(recorded(RECORDED.hotLevel, FULLEST))} == ${ADVICE.saturated.level}`,
+    `${PEAK} >= ${SATURATED_BUSY} and ${MOST_HOLDS} > 1 and ${most(ofFullest(RECORDED.hotContended))} > 0 unless ${JUDGED}`,
+  );
+  const givingUp = `${perCall(`(${GAVE_UP} >= ${GIVING_UP.calls})`)} > ${GIVING_UP.share}`;
+  return [
+    hiddenList('fullest', 'lock', fullestLocks()),
+    hiddenList('saturated', 'lock', saturated),
+    hiddenList('giving_up', 'lock', givingUp),
+  ];
+}
+
+/** Ten locks from each of three rankings, because neither a short rush nor failing calls change a weekly mean. */
+function fullestLocks(): string {
   const all = recorded(HOT_BUSY_RULE);
   const holds = (how: string) => `${how}_over_time(${RECORDED.hotHolds}[$__range])`;
-  const rankings = [
-    `sum_over_time(${all}[$__range]) > 0 unless ${ON} ${holds('avg')} < ${LEAST_HOLDS}`,
-    `${most(all)} >= ${NEARLY_FULL} unless ${ON} ${holds('max')} <= 1`,
-  ];
-  const locks = anyOf(...rankings.map((ranking) => `topk(10, ${everMutexesOfTeam(ranking)})`));
-  return hiddenList('fullest', 'lock', locks);
+  const rankings = Object.entries({
+    time: `sum_over_time(${all}[$__range]) > 0 unless ${ON} ${holds('avg')} < ${LEAST_HOLDS}`,
+    peak: `${most(recorded(RECORDED.hotLevel))} >= ${ADVICE.nearly_full.level} or ${most(all)} >= ${NEARLY_FULL} unless ${ON} ${holds('max')} <= 1`,
+    calls: `sum_over_time(${recorded(RECORDED.hotGaveUp)}[$__range]) > on (job, ${ONE_LOCK.join(', ')}) ${GIVING_UP.share} * ${holds('sum')}`,
+  }).map(([name, score]) => `label_replace(${score}, "ranking", "${name}", "", "")`);
+  return `topk by (ranking) (10, ${everMutexesOfTeam(`(${anyOf(...rankings)})`)})`;
 }
 
 /** A tile with the keys that were saturated. If their peak was short, the table may list them far down. */
 export function keysToSplit(): PanelSource {
-  const fullest = `topk(3, ${ofEachLock(SATURATED)})`;
+  const fullest = `topk(3, ${ofEachLock(most(recorded(HOT_BUSY_RULE, 'lock=~"$saturated"')))})`;
   return stat({
     title: 'Keys to split, and how busy they were at their peak',
-    description: `Good: none. Up to three keys that were saturated in the time shown: held for at least 80 % of a minute, with callers that had to wait or were refused. Split such a key into several, or shorten the work under it. ${ABOUT_KEYS}`,
+    description: `Good: none. Up to three keys that were saturated in the time shown: held for at least 80 % of a minute, with callers that had to wait or were refused, and not by one long hold. Split such a key into several, or shorten the work under it. ${ABOUT_KEYS}`,
     noData: 'Not known: needs the rules, and a busy key',
     words: { '0': ['none', 'plain'] },
     unit: 'percentunit',
@@ -89,7 +126,7 @@ export function keysToSplit(): PanelSource {
         expr: orNoneSeen(
           `sort_desc(${withKeys(fullest, ANY_PEAK)})`,
           'key',
-          most(lookupRecorded(RECORDED.hotHolds, FULLEST)),
+          most(recorded(RECORDED.hotHolds, FULLEST)),
         ),
         due: 'trouble',
       },
@@ -100,48 +137,65 @@ export function keysToSplit(): PanelSource {
 /** One row for each of the fullest keys of the time shown, with the same figures as the report. */
 export function fullestKeys(): PanelSource {
   const mean = timeShare(ofEachLock(meanRecordedBusy(BUSY_SHARE, '$__range')));
-  const from = (busy: number) => `sgn(${ANY_PEAK} >= ${busy})`;
-  const levels = anyOf(
-    `(4 * ${from(SATURATED_BUSY)} ${CONTENDED}\nor 3 * ${from(NEARLY_FULL)})\n${MANY_HOLDS}`,
-    `1 + (${ANY_PEAK} >= bool ${NEARLY_FULL})`,
-  );
+  const limited = `${most(recorded(HOT_BUSY_RULE, FULLEST, 'lock!~"$giving_up"'))} < ${NEARLY_FULL}\nunless ${JUDGED}`;
+  const colourOf = (advice: Advice) =>
+    advice === 'saturated' ? 'bad' : needsChange(advice) ? 'warn' : 'plain';
   return table({
     ...KEY_TABLE,
     title: 'Which keys are fullest, and how much more traffic can they take?',
-    description: `Good: below 70 % at the peak. Busy is the share of the time in which a key was held. The table has the ten fullest keys of the time shown, and up to ten more that were nearly full for a short time. The peak is the busiest minute; at 50 %, traffic can grow to 2 × before the key is always held. A key counts as idle while it is not among an exporter’s ten hottest. Leaders, throttles and keys whose holds last over ten minutes are left out. ${ABOUT_KEYS}`,
+    description: `Good: has room. The most urgent first. Busy is the share of the time in which a key was held, and the peak is its busiest minute. Calls gave up because the key was held. Minutes that one long hold filled count for neither the peak nor these calls. Traffic can grow until the peak is 70 %, if callers can wait for ten holds. ${IF_SKIPPING} Leaders and throttles are left out. ${ABOUT_KEYS}`,
     noData: NO_HOT_LOCKS,
+    height: 10,
+    sortColumns: 2,
     widths: {
-      resource: 120,
-      store: 90,
-      'Busy on average': 150,
-      'Busy at its peak': 135,
-      'Traffic can grow': 130,
-      Advice: 215,
+      resource: 110,
+      store: 80,
+      Advice: 350,
+      'Busy on average': 145,
+      'Busy at its peak': 125,
+      'Gave up': 80,
+      'Can grow': 90,
     },
     columns: [
-      { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, ANY_PEAK) },
-      { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofEachLock(PEAK) },
-      {
-        title: 'Traffic can grow',
-        unit: 'suffix:×',
-        decimals: 1,
-        expr: `1 / (${ofEachLock(PEAK)} > 0)`,
-        due: 'minutes',
-      },
       {
         title: 'Advice',
         unit: 'locale',
-        words: {
-          '4': ['Saturated: split this key', 'bad'],
-          '3': ['Nearly full: plan a split', 'warn'],
-          '2': ['Filled by a single long hold', 'plain'],
-          '1': ['Has room', 'plain'],
-        },
-        expr: ofEachLock(`(${levels})\nand ${PEAK}`),
+        words: Object.fromEntries(
+          ADVICE_NAMES.map((name) => [ADVICE[name].level, [adviceText(name), colourOf(name)]]),
+        ),
+        expr: ofEachLock(`(${advice()})\nand ${PEAK}`),
+        due: 'minutes',
+      },
+      { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, ANY_PEAK) },
+      { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofEachLock(USUAL_PEAK) },
+      {
+        ...SHARE,
+        title: 'Gave up',
+        decimals: 1,
+        steps: [[GIVING_UP.share, 'warn']],
+        expr: ofEachLock(perCall(GAVE_UP)),
+      },
+      {
+        title: 'Can grow',
+        unit: 'suffix:×',
+        decimals: 1,
+        expr: `${NEARLY_FULL} / (${ofEachLock(limited)} > 0)`,
         due: 'minutes',
       },
     ],
   });
+}
+
+/** The level of each lock's advice. The first matching case wins. */
+function advice(): string {
+  return anyOf(
+    ...(['saturated', 'giving_up'] as const).map((name) => `${ADVICE[name].level} + 0 * ${listedAs(name)}`),
+    JUDGED,
+    // A peak from older rules is one long hold, or the next level if the lock changed hands.
+    `${ADVICE.long_hold.level} + (${MOST_HOLDS} > bool 1) and ${ANY_PEAK} >= ${NEARLY_FULL}`,
+    LEVEL,
+    `${ADVICE.calls_unknown.level} + 0 * ${ANY_PEAK}`,
+  );
 }
 
 /** When the keys of the table were busy. */
@@ -158,22 +212,5 @@ export function fullestOverTime(): PanelSource {
     steps: BUSY,
     minStep: RULE_STEP,
     queries: [{ legend: '{{key}}', expr: withKeys(ofEachLock(peaks), peaks), due: 'minutes' }],
-  });
-}
-
-/** The hot locks of the last full minute. */
-export function lastMinute(): PanelSource {
-  const now = (rule: `resource${string}`) => maxBy(BY_LOCK, mutexesOfTeam(recorded(rule)));
-  return table({
-    ...KEY_TABLE,
-    title: 'Hot keys of the last minute',
-    description: `Good: busy below 70 %. Near 100 % more callers only wait longer: split the key, or shorten the work under it. ${LOWER_BOUND} ${ABOUT_KEYS}`,
-    noData: NO_HOT_LOCKS,
-    widths: { resource: 140, store: 90, Busy: 90, Holds: 90, Refused: 90 },
-    columns: [
-      { ...SHARE, title: 'Busy', steps: BUSY, expr: withKeys(now(HOT_BUSY_RULE), HOT_BUSY_RULE, '[1d]') },
-      { title: 'Holds', unit: 'locale', decimals: 0, expr: now(RECORDED.hotHolds), due: 'minutes' },
-      { ...SHARE, title: 'Refused', expr: now(RECORDED.hotContended) },
-    ],
   });
 }

@@ -10,7 +10,7 @@ import { total } from './recorded-sums.js';
 import { orNoneSeen, stat } from './stat-panel.js';
 import { LEASE_USE } from './steps.js';
 import { table } from './table-panel.js';
-import { everMutexesOfTeam, onlyMutexes } from './teams.js';
+import { everMutexesOfTeam, ofTeam } from './teams.js';
 
 /**
  * Shares of the lease from which the table advises a change. As in the `report` command, a hold should use at most half
@@ -21,20 +21,26 @@ const NEARLY_ALL = 0.8;
 /** Fewer holds than this say little about their 99th percentile. */
 const ENOUGH: Steps = [[1000, 'plain']];
 
-const ON = `on (${ONE_RESOURCE.join(', ')})`;
+const ON = `on (${BY_RESOURCE.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
 const RENEWED = `${most(RECORDED.renewals)} > 0`;
-const leaseUse = (buckets: string) =>
-  `histogram_quantile(${LEASE.quantile}, sum_over_time(${buckets}[$__range]))`;
+/** The quantile of the longest hold. With 1, a rounding error in the sum of a bucket would count as a hold. */
+const LONGEST = 0.99999999;
+const leaseUse = (buckets: string, quantile = LONGEST) =>
+  `histogram_quantile(${quantile}, sum_over_time(${buckets}[$__range]))`;
 const USED = leaseUse(recorded(RECORDED.leaseUse));
+
+/** A scheduled job has the kind `cron`, as a throttle has. Only the job releases its lock, and so has measured holds. */
+const KINDS = 'mutex|try|cron';
+const judged = (series: string) => everMutexesOfTeam(series, KINDS);
 
 /** The leases that the table advises to lengthen. */
 export function leasesToLengthen(): PanelSource {
-  const short = everMutexesOfTeam(`${USED} >= ${HALF}\nunless ${RENEWED}`);
+  const short = judged(`${USED} >= ${HALF}\nunless ${RENEWED}`);
   return stat({
-    title: 'Leases to lengthen, with the P99 of the lease used',
+    title: 'Leases to lengthen, and how much their longest hold used at most',
     description:
-      'Good: none. Up to three resources whose lease is not renewed, and whose slowest 1 % of holds use over half of it. One pause can then lose the lock.',
+      'Good: none. Up to three resources whose lease is not renewed, and whose longest hold used over half of it. One pause can then lose the lock.',
     noData: 'Not known: needs the rules, and measured holds',
     words: { '0': ['none', 'plain'] },
     unit: 'percentunit',
@@ -59,11 +65,11 @@ export function leasesToLengthen(): PanelSource {
 
 /** Says in words whether the lease of each resource fits. */
 export function leases(): PanelSource {
-  const holds = sumBy(BY_RESOURCE, everMutexesOfTeam(total(recorded(RECORDED.holds), '$__range')));
+  const holds = sumBy(BY_RESOURCE, ofTeam(total(recorded(RECORDED.holds), '$__range'), `kind=~"${KINDS}"`));
   return table({
     title: 'Which lease should change?',
     description:
-      'Good: the lease fits. The most urgent first. A lease is too short if the slowest 1 % of holds use over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” judges by the longest hold, and suggests a length. Leaders and throttles are left out.',
+      'Good: the lease fits. The most urgent first. A lease is too short if any hold used over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” also suggests a length, and says where a shorter lease would do. Leaders and throttles are left out.',
     noData: NOTHING.recordedHolds,
     width: 24,
     height: 7,
@@ -76,7 +82,7 @@ export function leases(): PanelSource {
         title: 'Advice',
         unit: 'locale',
         words: {
-          '4': ['Lengthen the lease: it is too short for its holds', 'warn'],
+          '4': ['Lengthen the lease, unless its slowest holder hung', 'warn'],
           '3': ['Renew earlier: the lease nearly runs out', 'warn'],
           '2': ['Locks expired or were lost: find out why', 'warn'],
           '1': ['Keep it: it fits', 'plain'],
@@ -88,7 +94,7 @@ export function leases(): PanelSource {
         unit: 'percentunit',
         decimals: 0,
         steps: LEASE_USE,
-        expr: maxBy(BY_RESOURCE, everMutexesOfTeam(`${USED} >= 0`)),
+        expr: maxBy(BY_RESOURCE, judged(`${leaseUse(recorded(RECORDED.leaseUse), LEASE.quantile)} >= 0`)),
       },
       {
         title: 'Holds',
@@ -110,17 +116,21 @@ function advice(): string {
   const lost = `${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
   const expired = `${increaseShown(lookup(COUNTS.expired.metrics[0]))} > 0`;
   const cases = anyOf(
-    `4 * sgn(${usesAtLeast(HALF)} unless ${ON} ${RENEWED})`,
+    `4 * sgn(${usesAtLeast(HALF)} unless ${RENEWED})`,
     `3 * sgn(${usesAtLeast(NEARLY_ALL)})`,
-    `2 * sgn(${lost} or ${expired})`,
+    `2 * sgn(${lost} or ${expired} unless ${ON} ${lookup('resource_info', 'kind="cron"')})`,
     `sgn(${most(RECORDED.holds)} > 0)`,
   );
-  const mutexes = most(recorded(RECORDED.resources, 'team=~"$team"', 'kind=~"mutex|try"'));
-  return maxBy(BY_RESOURCE, onlyMutexes(`(${cases})\nand ${ON} ${mutexes}`));
+  const chosen = most(recorded(RECORDED.resources, 'team=~"$team"', 'kind!="unknown"'));
+  const leaders = lookup('resource_info', 'kind="leader"');
+  return maxBy(
+    BY_RESOURCE,
+    `(${cases})\nand on (${ONE_RESOURCE.join(', ')}) ${chosen}\nunless ${ON} ${leaders}`,
+  );
 }
 
 /**
- * Selects the resources whose P99 of lease use is at least `share`. It reads only the buckets `share` and +Inf, which
+ * Selects the resources in which a hold used over `share` of its lease. It reads only the buckets `share` and +Inf, which
  * gives the same result as all buckets, and is much cheaper over a week.
  */
 function usesAtLeast(share: number): string {

@@ -13,9 +13,9 @@ export type DashboardUid = keyof typeof DASHBOARD_TITLES;
 
 const TOOLTIPS: Readonly<Record<DashboardUid, string>> = {
   'redis-lock-overview': 'Was a lock lost?',
-  'redis-lock-resource': 'Everything about one class of locks',
+  'redis-lock-resource': 'What is wrong with a resource, and in which pod?',
   'redis-lock-capacity': 'Hot locks, headroom, growth',
-  'redis-lock-exporter': 'Can the other dashboards be trusted?',
+  'redis-lock-exporter': 'Would a loss page now?',
 };
 
 /** The dashboard that shows one resource. */

@@ -31,7 +31,6 @@ export const NOTHING = {
   holds: 'No hold was measured',
   recordedCalls: 'No calls recorded. Needs the rules, and the full trace or the lock client',
   recordedHolds: 'No hold was recorded by the rules',
-  client: 'Needs the lock client',
 } as const;
 
 /** Colour thresholds: each meaning applies from its value upwards. Values below the first step are `plain`. */

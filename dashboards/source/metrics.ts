@@ -34,16 +34,6 @@ export function buckets(name: FamilyName, ...more: string[]): string {
   return selector(`${METRIC_PREFIX}${name}_bucket`, specOf(name).labels, more);
 }
 
-/** {@link family} for the count of a histogram's observations. */
-export function counts(name: FamilyName, ...more: string[]): string {
-  return selector(`${METRIC_PREFIX}${name}_count`, specOf(name).labels, more);
-}
-
-/** {@link family} for the sum of a histogram's observations. */
-export function sums(name: FamilyName, ...more: string[]): string {
-  return selector(`${METRIC_PREFIX}${name}_sum`, specOf(name).labels, more);
-}
-
 /** A selector of the scrape itself or of the process: `up`, `process_resident_memory_bytes`. */
 export function target(name: string, ...more: string[]): string {
   return selector(name, [], more);

@@ -37,7 +37,7 @@ export function overview(): DashboardSource {
         panels: [
           ...[verdictTile(), troubleTile(), redisTile(), ...lossTiles(), callsTile()],
           ...[nextStepTile(12), sinceWhen()],
-          ...fourNumbers('recorded'),
+          ...fourNumbers(),
           resourceTable(),
         ],
       },

@@ -20,7 +20,7 @@ export function total(selector: string, range: string, offset = ''): string {
   return `${TOTAL_STEP_S} * sum_over_time(${selector}[${range}:${TOTAL_STEP_S}s]${offset})`;
 }
 
-/** The share of each resource's calls in five minutes that had one of these outcomes. */
-export function outcomeShare(...outcomes: ('failed' | 'refused' | 'standby')[]): string {
-  return recorded(RECORDED.outcomes, `outcome${outcomes.length > 1 ? '=~' : '='}"${outcomes.join('|')}"`);
+/** The share of each resource's calls in five minutes that had this outcome. Standbys have neither. */
+export function outcomeShare(outcome: 'failed' | 'refused'): string {
+  return recorded(RECORDED.outcomes, `outcome="${outcome}"`);
 }

@@ -1,45 +1,28 @@
-import { AT_EXPORTER, PARTIAL } from '../../exporter/model/across-exporters.js';
+import { HOT_BUSY_RULE, RECORDED } from '../../exporter/model/across-exporters.js';
 import { attempts, NAMED } from './common-queries.js';
 import { lost, uncountedLoss, zeroIfMeasured } from './counts.js';
-import {
-  anyOf,
-  BY_RESOURCE,
-  groupBy,
-  maxBy,
-  ONE_RESOURCE,
-  rate,
-  sampledKeys,
-  sampledOnce,
-  sumBy,
-} from './expressions.js';
+import { BY_RESOURCE, groupBy, maxBy, rate, sampledOnce, sumBy } from './expressions.js';
 import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
-import { busiest, HOT, LOWER_BOUND } from './hot-locks.js';
+import { LOWER_BOUND } from './hot-locks.js';
 import { SERIES_KEYS_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
-import { type FamilyName, family, lookup } from './metrics.js';
+import { type FamilyName, family, lookup, recorded } from './metrics.js';
 import type { DashboardSource, PanelSource } from './panel-source.js';
+import { failuresByPod, podTable } from './pods.js';
+import { perPoint, RULE_STEP } from './recorded-sums.js';
 import { holding, ofClient, renewing, waiting } from './resource-sections.js';
 import { paging } from './resource-table.js';
 import { stat } from './stat-panel.js';
 import { lossTiles, nextStepTile, redisTile, verdictTile } from './state-tiles.js';
 import { ANY, BUSY } from './steps.js';
+import { everMutexesOfTeam } from './teams.js';
 
-/** The ways in which a resource can be monitored, with their display names, from the most informative to the least. */
-const SOURCES = [
-  ['client', 'Lock client'],
-  ['trace_always', 'Full trace'],
-  ['trace', 'Trace after expiries'],
-  ['watch', 'No trace'],
-  ['sweep', 'Only scanned'],
-] as const;
-
-/** Everything about one class of locks. The first screen answers most questions; the rest is closed until it is needed. */
+/** One resource. The first screen says what is wrong with it, and in which pod. */
 export function resourceDetail(): DashboardSource {
   return {
     uid: 'redis-lock-resource',
-    description:
-      'One class of locks: whether one was lost, who asks for it, how long it is waited for and held, how near that comes to the lease, how it was lost, and what Redis holds. Choose a resource at the top.',
+    description: 'What is wrong with this resource, and in which pod? Choose a resource at the top.',
     from: 'now-3h',
     refresh: '30s',
     sections: [
@@ -49,13 +32,14 @@ export function resourceDetail(): DashboardSource {
           nextStepTile(11),
           redisTile(),
           ...lossTiles(),
-          ...fourNumbers('scraped'),
           ...facts(),
+          podTable(),
+          ...fourNumbers(),
         ],
       },
       {
         title: '$resource: since when?',
-        panels: [losses(), keysAndWaiters(), busy(), attemptsByOutcome(), ends(), sinceLastGrant()],
+        panels: [losses(), failuresByPod(), attemptsByOutcome(), busy(), ends(), sinceLastGrant()],
       },
       ...[waiting(), holding(), renewing(), ofClient()],
     ],
@@ -63,7 +47,7 @@ export function resourceDetail(): DashboardSource {
 }
 
 function facts(): PanelSource[] {
-  const tile = { width: 6, height: 3, unit: 'none', textPx: 17, noData: NOTHING.locks } as const;
+  const tile = { width: 8, height: 3, unit: 'none', textPx: 17, noData: NOTHING.locks } as const;
   const { expr, words = {} } = paging();
   return [
     stat({
@@ -85,22 +69,6 @@ function facts(): PanelSource[] {
         'Good: yes, or usually. Without the lock client, a loss is inferred from Redis, and some are missed. Grey: the policy of the resource asks for no page. The web UI says what to change.',
       words,
       queries: [{ expr: `min(${expr})` }],
-    }),
-    stat({
-      ...tile,
-      title: 'Best source',
-      description:
-        'Good: the lock client or the full trace, which give all four numbers. The trace after expiries lacks the failed calls. Without the trace, “unlock returned 0” is missing too.',
-      words: Object.fromEntries(SOURCES.map(([, text], at) => [at + 1, [text, 'plain']])),
-      queries: [
-        {
-          expr: anyOf(
-            ...SOURCES.map(
-              ([source], at) => `${at + 1} * group(${family('resource_source_info', `source="${source}"`)})`,
-            ),
-          ),
-        },
-      ],
     }),
     stat({
       ...tile,
@@ -132,20 +100,22 @@ function losses(): PanelSource {
 }
 
 function busy(): PanelSource {
+  const peaks = (rule: `resource${string}`) => everMutexesOfTeam(perPoint('max', recorded(rule)));
   return timeseries({
     title: 'Busy share of the hottest lock',
-    description: `Good: held below 70 % of each minute. From 80 %, with refused attempts or waiters, the lock is saturated: split it, or shorten the work. Leaders have no busy share. ${LOWER_BOUND}`,
+    description: `Good: held below 70 % of each minute. Above that, Capacity review says whether the lock is saturated, or had one long hold. Leaders have no busy share. ${LOWER_BOUND}`,
     noData: 'Not among the ten hottest locks',
     unit: 'percentunit',
     width: 8,
     softMax: 1,
     steps: BUSY,
+    minStep: RULE_STEP,
     queries: [
-      { legend: NAMED, expr: busiest(), due: 'minutes' },
+      { legend: NAMED, expr: maxBy(BY_RESOURCE, peaks(HOT_BUSY_RULE)), due: 'minutes' },
       {
         legend: 'attempts refused',
         meaning: 'otherLine',
-        expr: maxBy([], HOT.refused),
+        expr: maxBy([], peaks(RECORDED.hotContended)),
         due: 'minutes',
       },
     ],
@@ -202,40 +172,10 @@ function attemptsByOutcome(): PanelSource {
     queries: [
       {
         legend: 'acquired',
+        meaning: 'line',
         expr: `${attempts()} - (${sumBy([], failures)} or 0 * ${attempts()})`,
       },
       { legend: '{{mode}}: {{reason}}', expr: `${sumBy(['mode', 'reason'], failures)} > 0` },
-    ],
-  });
-}
-
-function keysAndWaiters(): PanelSource {
-  // Prefer the central exporter's count. Sidecars sample at different times, so their sum may count a busy key twice.
-  const swept = maxBy(ONE_RESOURCE, `${family('keys')} unless on (${AT_EXPORTER}) ${PARTIAL}`);
-  return timeseries({
-    title: 'Held, stuck and waiting',
-    decimals: 0,
-    softMax: 4,
-    description:
-      'Good: as many held as there is work, and few waiters. Locks in trouble have a line for each reason.',
-    noData: NOTHING.keys,
-    unit: 'locale',
-    width: 8,
-    queries: [
-      {
-        legend: 'held',
-        expr: `${sumBy([], anyOf(swept, sampledKeys(family('keys'))))}\nor 0 * group(${family('resource_source_info', 'source="sweep"')})`,
-      },
-      {
-        legend: 'waiting',
-        expr: sumBy([], sampledOnce(family('waiters'))),
-        due: 'trouble',
-      },
-      {
-        legend: '{{reason}}',
-        expr: sumBy(['reason'], sampledKeys(family('troubled_keys'), 'reason')),
-        due: 'trouble',
-      },
     ],
   });
 }

@@ -1,4 +1,4 @@
-import { attempts, NAMED } from './common-queries.js';
+import { NAMED } from './common-queries.js';
 import { events, withoutRepeats } from './counts.js';
 import {
   BY_RESOURCE,
@@ -16,7 +16,7 @@ import { NOTHING } from './meaning.js';
 import { buckets, type FamilyName, family } from './metrics.js';
 import type { PanelSource, PanelSpec, Section } from './panel-source.js';
 import { heatmap } from './panels.js';
-import { quantiles } from './quantile-panel.js';
+import { leaseUseByPod } from './pods.js';
 import { LEASE_USE } from './steps.js';
 
 /** Panels about contention and wait times. */
@@ -28,24 +28,23 @@ export function waiting(): Section {
       spread('Spread of waits', 'acquire_wait_seconds', {
         description:
           'Good: dark at the bottom. A second band high up is a group of callers that queue behind long holds. Only acquires that were granted or timed out count.',
+        width: 12,
         noData: NOTHING.traffic,
-      }),
-      quantiles('Wait', 'acquire_wait_seconds', 's', {
-        description: 'Good: the 99th percentile well below the callers’ wait limit.',
-        noData: NOTHING.calls,
       }),
       timeseries({
-        title: 'Retries for each acquire',
+        title: 'Wait, estimated from buckets',
         description:
-          'Good: low and steady. Attempts beyond the first of each call. Rising: callers poll a lock that is held for longer, and load Redis with it.',
-        noData: NOTHING.traffic,
-        unit: 'suffix:×',
-        width: 8,
-        softMax: 1,
+          'Good: the 99th percentile well below the callers’ wait limit. A P99 in seconds lies near the upper bound of its bucket, so the true value can be much lower.',
+        noData: NOTHING.calls,
+        unit: 's',
+        width: 12,
         queries: [
+          { legend: 'P50', meaning: 'otherLine', expr: quantile(0.5, 'acquire_wait_seconds') },
+          { legend: 'P99', meaning: 'line', expr: quantile(0.99, 'acquire_wait_seconds') },
           {
-            legend: 'retries',
-            expr: `${sumBy([], rate(family('acquire_retries_total')))}\n/ (${attempts()} > 0)`,
+            legend: 'P99 beyond the largest bucket',
+            expr: saturatedQuantile(0.99, 'acquire_wait_seconds'),
+            due: 'trouble',
           },
         ],
       }),
@@ -62,13 +61,10 @@ export function holding(): Section {
       spread('Spread of holds', 'hold_seconds', {
         description:
           'Good: one narrow band. A long tail means that some work is much slower: find it before the lease is too short for it. Time until the work settled, also after a loss.',
+        width: 8,
         noData: NOTHING.traffic,
       }),
-      quantiles('Hold', 'hold_seconds', 's', {
-        description:
-          'Good: the 99th percentile below 80 % of the lease. Red points: it lies beyond the largest bucket and may be anything above.',
-        noData: NOTHING.traffic,
-      }),
+      leaseUseByPod(),
       timeseries({
         title: 'Lease used by the last hold',
         description:
@@ -111,10 +107,15 @@ export function renewing(): Section {
           'Good: renewals in step with long holds, no failures. expired or stolen: the lock was gone when it was to be extended, which is a loss. connection, command_timeout: Redis did not answer; retried until the lease ends.',
         noData: NOTHING.renewals,
         unit: 'ops',
-        width: 8,
+        width: 12,
+        meanings: { 'failed: expired': 'bad', 'failed: stolen': 'bad' },
         queries: [
-          { legend: 'renewed', expr: sumBy([], rate(family('renewals_total'))) },
-          { legend: 'failed: {{reason}}', expr: sumBy(['reason'], withoutRepeats(rate(failures))) },
+          { legend: 'renewed', meaning: 'line', expr: sumBy([], rate(family('renewals_total'))) },
+          {
+            legend: 'failed: {{reason}}',
+            meaning: 'warn',
+            expr: sumBy(['reason'], withoutRepeats(rate(failures))),
+          },
         ],
       }),
       timeseries({
@@ -123,17 +124,12 @@ export function renewing(): Section {
           'Good: about 67 % with the watchdog, which renews at a third of the lease. Low values of the worst percentile mean that renewals come late: a busy event loop, a pause of the process, or a slow Redis.',
         noData: NOTHING.renewals,
         unit: 'percentunit',
-        width: 8,
+        width: 12,
         softMax: 1,
         queries: [
           { legend: 'median', expr: quantile(0.5, 'renewal_margin_ratio') },
           { legend: 'worst percentile', expr: quantile(0.01, 'renewal_margin_ratio') },
         ],
-      }),
-      quantiles('Renewals for each hold', 'renewals_per_hold', 'locale', {
-        description:
-          'Good: steady. Rising without longer work: a watchdog that nobody stops. Only holds that were extended at least once.',
-        noData: NOTHING.renewals,
       }),
     ],
   };
@@ -141,7 +137,7 @@ export function renewing(): Section {
 
 /** Panels that need the lock client. */
 export function ofClient(): Section {
-  const bars = { unit: 'locale', width: 8, bars: true } as const;
+  const bars = { unit: 'locale', width: 12, bars: true } as const;
   return {
     title: '$resource: with the lock client',
     collapsed: true,
@@ -153,7 +149,11 @@ export function ofClient(): Section {
           'Good: no bars. deadline: the client’s own clock, before Redis reported it, as with a pause or slow work. renew, check, release: Redis said so first, as with a failover, a delete or an eviction.',
         noData: NOTHING.traffic,
         queries: [
-          { legend: '{{detected_by}}', expr: sumBy(['detected_by'], withoutRepeats(events('lost', 'bar'))) },
+          {
+            legend: '{{detected_by}}',
+            meaning: 'bad',
+            expr: sumBy(['detected_by'], withoutRepeats(events('lost', 'bar'))),
+          },
         ],
       }),
       timeseries({
@@ -162,50 +162,29 @@ export function ofClient(): Section {
         description:
           'Good: no bars but held. fence rejected: the store refused a stale write, so a lost holder did write. duplicate: a business action ran twice; unabsorbed means that nothing made it harmless. Checks are those before a commit.',
         noData: 'None seen. Needs the lock client',
+        meanings: {
+          'check: held': 'line',
+          'check: expired': 'bad',
+          'check: stolen': 'bad',
+          'duplicate, absorbed: false': 'bad',
+        },
         queries: [
-          { legend: 'check: {{outcome}}', expr: sumBy(['outcome'], perBar(family('checks_total'))) },
+          {
+            legend: 'check: {{outcome}}',
+            meaning: 'unknown',
+            expr: sumBy(['outcome'], perBar(family('checks_total'))),
+          },
           {
             legend: 'fence rejected',
+            meaning: 'bad',
             expr: sumBy([], perBar(family('fence_rejections_total'))),
           },
           {
             legend: 'duplicate, absorbed: {{absorbed}}',
+            meaning: 'warn',
             expr: sumBy(['absorbed'], perBar(family('duplicate_executions_total'))),
             due: 'trouble',
           },
-        ],
-      }),
-      timeseries({
-        title: 'Length of overlaps, estimated from buckets',
-        description:
-          'Good: empty. From the first grant to another until the late work settled, by the clock of Redis: the window in which data may have been written twice. Red points: it lies beyond the largest bucket and may be anything above.',
-        noData: 'None seen. Needs the lock client',
-        unit: 's',
-        width: 8,
-        queries: [
-          { legend: 'P99', meaning: 'bad', expr: quantile(0.99, 'overlap_seconds') },
-          {
-            legend: 'P99 beyond the largest bucket',
-            expr: saturatedQuantile(0.99, 'overlap_seconds'),
-            due: 'trouble',
-          },
-        ],
-      }),
-      quantiles('Renewal lateness', 'renewal_lateness_seconds', 's', {
-        description:
-          'Good: near 0. How much later than planned a renewal was sent: the delay of the client’s event loop while it holds the lock. Near a third of the lease: the next pause loses the lock. Find the blocking work in the client.',
-        noData: NOTHING.client,
-      }),
-      timeseries({
-        title: 'Holders and orphans',
-        description:
-          'Good: as many holders as keys are held, and no orphans. An orphan’s client is silent, so its lock ends with its lease.',
-        noData: NOTHING.client,
-        unit: 'locale',
-        width: 8,
-        queries: [
-          { legend: 'holders', meaning: 'line', expr: sumBy([], family('holders')) },
-          { legend: 'orphans', meaning: 'warn', expr: sumBy([], family('orphan_keys')) },
         ],
       }),
     ],
@@ -215,8 +194,8 @@ export function ofClient(): Section {
 function spread(
   title: string,
   name: FamilyName,
-  words: Pick<PanelSpec, 'description' | 'noData'>,
+  words: Pick<PanelSpec, 'description' | 'noData' | 'width'>,
 ): PanelSource {
   const expr = sumBy(['le'], increase(buckets(name)));
-  return heatmap({ ...words, title, unit: 's', width: 8, queries: [{ legend: '{{le}}', expr }] });
+  return heatmap({ ...words, title, unit: 's', queries: [{ legend: '{{le}}', expr }] });
 }

@@ -19,7 +19,7 @@ export function resourceTable(): PanelSource {
   return table({
     title: 'Resources: counts of the time shown, and rates of the last 5 minutes',
     description:
-      'Good: no loss seen, and a loss pages. The most urgent first. Failed calls gave up or had an error. Refused calls found the lock held and did not wait, or are the standbys of a leader or a cron job. Lease used is the P99, and a rare job keeps that of its last hold. Busy is the share of the last minute in which the hottest lock was held, at least. Rates cover all pods, whatever Instance is chosen. “–”: not measured. A name leads to the details, and a status to the keys in the web UI.',
+      'Good: no loss seen, and a loss pages. The most urgent first. Failed calls gave up or had an error. Refused calls found the lock held and did not wait. The standbys of a leader or a cron job are neither. Lease used is the P99, and a rare job keeps that of its last hold. Busy is the share of the last minute in which the hottest lock was held, at least. Rates cover all pods, whatever Instance is chosen. “–”: not measured. A name leads to the details, and a status to the keys in the web UI.',
     noData: NOTHING.locks,
     width: 24,
     height: 10,
@@ -68,7 +68,7 @@ function ofNow(): Column[] {
       ...SHARE,
       title: 'Refused',
       decimals: 1,
-      expr: worst(`sum without (outcome) (${outcomeShare('refused', 'standby')})`),
+      expr: worst(outcomeShare('refused')),
     },
     {
       ...SHARE,

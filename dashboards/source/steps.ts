@@ -1,3 +1,4 @@
+import { NEARLY_FULL } from '../../exporter/model/hot-advice.js';
 import type { Meaning, Steps } from './meaning.js';
 
 /**
@@ -21,9 +22,6 @@ export const FAILURES: Steps = [
   [0.2, 'warn'],
   [0.5, 'bad'],
 ];
-
-/** The busy share from which a key needs attention. */
-export const NEARLY_FULL = 0.7;
 
 /** Share of its time that a lock is held. Above 0.8 the wait is five times the hold and rises steeply. */
 export const BUSY: Steps = [

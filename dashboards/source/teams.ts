@@ -8,7 +8,6 @@ import { lookup, lookupRecorded } from './metrics.js';
 const ON = `on (${ONE_RESOURCE.join(', ')})`;
 const TEAM = 'team=~"$team"';
 const CHOSEN = lookup('resource_info', TEAM);
-const BY_DESIGN = 'kind!~"mutex|try"';
 
 /**
  * Selects the resources that existed at any time in the dashboard's range. The resource of a short job may be gone by
@@ -17,9 +16,9 @@ const BY_DESIGN = 'kind!~"mutex|try"';
 const ever = (...matchers: string[]) =>
   `last_over_time(${lookupRecorded(RECORDED.resources, ...matchers)}[$__range] @ end())`;
 
-/** The recorded series of the chosen teams. */
-export function ofTeam(series: string): string {
-  return `${series}\nand ${ON} ${ever(TEAM)}`;
+/** The recorded series of the chosen teams. `more` are further matchers for their resources. */
+export function ofTeam(series: string, ...more: string[]): string {
+  return `${series}\nand ${ON} ${ever(TEAM, ...more)}`;
 }
 
 /**
@@ -47,12 +46,8 @@ export function mutexesOfTeam(series: string): string {
 /**
  * Like {@link mutexesOfTeam}, for the whole time range. A resource's current kind decides, because the exporter treats
  * a leader as a mutex until it recognises the pattern. A resource that is gone is left out if it ever had another kind.
+ * @param kinds the kinds that count as a mutex
  */
-export function everMutexesOfTeam(series: string): string {
-  return `${ofTeam(series)}\nunless ${ON} (${ever(BY_DESIGN)} unless ignoring (kind) ${lookupRecorded(RECORDED.resources, 'kind=~"mutex|try"')})`;
-}
-
-/** Leaves out the resources that are leaders or throttles now. */
-export function onlyMutexes(series: string): string {
-  return `${series}\nunless ${ON} ${lookup('resource_info', BY_DESIGN)}`;
+export function everMutexesOfTeam(series: string, kinds = 'mutex|try'): string {
+  return `${ofTeam(series)}\nunless ${ON} (${ever(`kind!~"${kinds}"`)} unless ignoring (kind) ${lookupRecorded(RECORDED.resources, `kind=~"${kinds}"`)})`;
 }

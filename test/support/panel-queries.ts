@@ -63,7 +63,13 @@ export function listQueries(dashboards = shippedDashboards()): DashboardQuery[] 
       }),
     ),
     ...hiddenQueries(dashboard).map(
-      (query) => ({ ...query, kind: 'variable', instant: true, due: 'minutes' }) as const,
+      (query) =>
+        ({
+          ...query,
+          kind: 'variable',
+          instant: true,
+          due: query.where.endsWith('fullest') ? 'minutes' : 'trouble',
+        }) as const,
     ),
     ...dashboard.annotations.list.map(({ name, expr }) => {
       const source = ANNOTATIONS.find((annotation) => annotation.name === name);
@@ -125,8 +131,8 @@ export function substitute(expr: string, times: Times, choice: Choice = {}): str
     if (name === '__range_s') return String(toSeconds(times.range));
     if (name === '__interval') return `${times.intervalMs}ms`;
     if (name === '__interval_ms') return String(times.intervalMs);
-    // This list is empty, except after an upgrade.
-    return chosen(choice[name]);
+    // These lists are empty while all is well.
+    return chosen(choice[name] ?? (['saturated', 'giving_up'].includes(name) ? [] : undefined));
   });
 }
 

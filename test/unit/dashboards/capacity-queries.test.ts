@@ -7,7 +7,7 @@ type Series = Record<string, string>;
 const KEYS = 'Which keys are fullest, and how much more traffic can they take?';
 const TO_SPLIT = 'Keys to split, and how busy they were at their peak';
 const LEASES = 'Which lease should change?';
-const TO_LENGTHEN = 'Leases to lengthen, with the P99 of the lease used';
+const TO_LENGTHEN = 'Leases to lengthen, and how much their longest hold used at most';
 
 /** The ten minutes that are shown follow one minute of the same load. Each step is 30 s. */
 const STEPS = 22;
@@ -50,10 +50,10 @@ type HotOptions = Partial<Record<'from' | 'to' | 'holds' | 'contended', number>>
   Partial<Record<'instance' | 'key', string>>;
 
 /** A test that passes if the hidden variable chooses exactly these locks. */
-function ranks(fullest: readonly string[]) {
-  const variable = listQueries().find(({ where }) => where.endsWith('/ fullest'));
+function ranks(fullest: readonly string[], name = 'fullest', choice = {}) {
+  const variable = listQueries().find(({ where }) => where.endsWith(`/ ${name}`));
   return {
-    expr: substitute(variable?.expr ?? '', { range: '10m', rateInterval: '2m', intervalMs: 60_000 }),
+    expr: substitute(variable?.expr ?? '', { range: '10m', rateInterval: '2m', intervalMs: 60_000 }, choice),
     exp_samples: fullest.map((lock) => ({ labels: `{lock="${lock}"}`, value: 1 })),
   };
 }
@@ -96,24 +96,28 @@ describe('the fullest keys', () => {
         part('boss-1', 1, 'lock:boss'),
       ];
     });
+    const choice = { fullest: ['stock-1', 'mail-1', 'sale-1'], saturated: ['sale-1'], giving_up: [] };
     await expectOf(merged(parts), [
-      keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }),
-      keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }),
-      keysOf('Busy share of the fullest keys', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }),
-      keysOf('Hot keys of the last minute / Busy', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }),
-      ...shows({
-        [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
-        [`${KEYS} / Traffic can grow`]: { stock: 1.39, mail: 2.5, sale: 1.05 },
-        [`${KEYS} / Advice`]: {
-          stock: 'Nearly full: plan a split',
-          mail: 'Has room',
-          sale: 'Saturated: split this key',
+      ...Object.entries(choice).map(([name, locks]) => ranks(locks, name, choice)),
+      keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }, choice),
+      keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }, choice),
+      keysOf('Busy share of the fullest keys', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }, choice),
+      ...shows(
+        {
+          [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
+          [`${KEYS} / Can grow`]: { mail: 1.75 },
+          [`${KEYS} / Advice`]: {
+            stock: 'Nearly full: plan a split',
+            mail: 'Below 70 %; failed calls not known',
+            sale: 'Saturated: split this key, or shorten the work',
+          },
         },
-      }),
+        choice,
+      ),
     ]);
   });
 
-  it('include a short rush beside ten fuller keys, but no cold key, long job or leader', async () => {
+  it('include a short rush and a key whose callers give up beside ten fuller keys, but no cold key, long job or leader', async () => {
     const steady = Array.from({ length: 10 }, (_, n) => `stock-${n}`);
     const cold = Array.from({ length: 200 }, (_, n) =>
       hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
@@ -123,15 +127,21 @@ describe('the fullest keys', () => {
       resource('boss', { kind: 'leader' }),
       ...steady.map((lock) => hot(lock, 0.3, { key: lock })),
       hot('stock-rush', 0.9, { ...RUSH, key: 'rush' }),
+      hot('stock-burst', 0.05, { key: 'burst' }),
+      one('hot_gave_up_calls', { resource: 'stock', lock: 'stock-burst' }, during(9)),
       hot('stock-job', 1, { ...RUSH, holds: 1 }),
       hot('boss-1', 1),
       hot('stock-leader', 1, { holds: 0 }),
       ...cold,
     ]);
-    const fullest = [...steady, 'stock-rush'];
+    const fullest = [...steady, 'stock-rush', 'stock-burst'];
     await expectOf(series, [
       ranks(fullest),
-      keysOf(MEAN, { ...Object.fromEntries(steady.map((key) => [key, 0.3])), rush: 0.18 }, { fullest }),
+      keysOf(
+        MEAN,
+        { ...Object.fromEntries(steady.map((key) => [key, 0.3])), rush: 0.18, burst: 0.05 },
+        { fullest },
+      ),
     ]);
   });
 
@@ -139,7 +149,7 @@ describe('the fullest keys', () => {
     const shown = { 'id stock-1 (see --publish-hot-keys)': 0.9 };
     await expectOf({ ...resource('stock'), ...hot('stock-1', 0.9) }, [
       keysOf(MEAN, shown),
-      keysOf(TO_SPLIT, shown),
+      keysOf(TO_SPLIT, shown, { saturated: ['stock-1'] }),
     ]);
   });
 
@@ -174,8 +184,11 @@ describe('the fullest keys', () => {
       hot('job-1', 1, { ...RUSH, holds: 1 }),
       hot('solo-1', 0.9, { contended: 0 }),
     ]);
-    const advice = { job: 'Filled by a single long hold', solo: 'Nearly full: plan a split' };
-    await expectOf(series, shows({ [`${KEYS} / Advice`]: advice, [TO_SPLIT]: 'none' }));
+    const advice = { job: 'One long hold: check that holder', solo: 'Nearly full: plan a split' };
+    await expectOf(series, [
+      ranks([], 'saturated'),
+      ...shows({ [`${KEYS} / Advice`]: advice, [TO_SPLIT]: 'none' }),
+    ]);
   });
 });
 
@@ -212,13 +225,15 @@ it('says in words which lease should change', async () => {
     resource('expires'),
     counter('observed_unreported_expired', 'expires'),
     resource('unmeasured'),
-    holds('throttle', 0.95, { kind: 'cron' }),
+    resource('throttle', { kind: 'cron' }),
+    counter('observed_unreported_expired', 'throttle'),
+    holds('boss', 0.95, { kind: 'leader' }),
   ]);
   const shown: Shown = {
     [`${LEASES} / Advice`]: {
-      tight: 'Lengthen the lease: it is too short for its holds',
-      pods: 'Lengthen the lease: it is too short for its holds',
-      near: 'Lengthen the lease: it is too short for its holds',
+      tight: 'Lengthen the lease, unless its slowest holder hung',
+      pods: 'Lengthen the lease, unless its slowest holder hung',
+      near: 'Lengthen the lease, unless its slowest holder hung',
       late: 'Renew earlier: the lease nearly runs out',
       lost: 'Locks expired or were lost: find out why',
       expires: 'Locks expired or were lost: find out why',

@@ -14,7 +14,7 @@ type Value = string | number;
 export type Shown = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>;
 
 /** The query of a panel or column, and the words for its values. */
-export function queryOf(place: string, choice: Choice = {}) {
+export function queryOf(place: string, choice: Choice = {}, times = TIMES) {
   const [title, column] = place.split(' / ');
   const panel = PANELS.find((one) => one.title.split(':')[0] === title);
   const at = column
@@ -30,9 +30,9 @@ export function queryOf(place: string, choice: Choice = {}) {
     (mappings as { options: Record<string, { text: string }> }[])[0]?.options ?? {},
   );
   return {
-    expr: substitute(target.expr, TIMES, choice),
+    expr: substitute(target.expr, times, choice),
     words,
-    all: panel.targets.map(({ expr }) => substitute(expr, TIMES, choice)),
+    all: panel.targets.map(({ expr }) => substitute(expr, times, choice)),
   };
 }
 

@@ -90,7 +90,6 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     {
       [TILE]: REASONS.saturated.text,
       'Resources / Busy': { stock: 0.9 },
-      'Hot keys of the last minute / Refused': { stock: 0.54 },
     },
   ],
   'two exporters watch the same hot key': [
@@ -102,7 +101,6 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     {
       [TILE]: SAFE,
       'Resources / Busy': { stock: 0.45 },
-      'Hot keys of the last minute / Holds': { stock: 9 },
     },
   ],
   'the only sidecar says that its calls fail': [

@@ -7,7 +7,8 @@ const lint: Lint = (dashboard) =>
   queriesOf(dashboard).flatMap(({ where, expr, legend }) => {
     const tree = parsePromql(expr);
     const selectors = tree.selectors();
-    const known = new Set(selectors.flatMap(({ name }) => labelsOf(name) ?? []));
+    const added = expr.match(/(?<=, ")\w+(?=", "\w+", "", ""\))/g) ?? [];
+    const known = new Set([...selectors.flatMap(({ name }) => labelsOf(name) ?? []), ...added]);
     const used = [
       ...tree.aggregations().flatMap(({ by = [], without = [] }) => [...by, ...without]),
       ...tree.binaries().flatMap(({ on = [], ignoring = [] }) => [...on, ...ignoring]),
