@@ -42,6 +42,10 @@ export class AlertRules {
     return new AlertRules(lab, prometheus);
   }
 
+  get prometheusUrl(): string {
+    return this.#prometheus.url;
+  }
+
   /** Waits for a scrape that began after this wall time. */
   async scrapedAfter(wallMs: number): Promise<void> {
     const scraped = `timestamp(up) > ${wallMs / 1000} and up == 1`;

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ShownTimeline, timelineText } from '../../exporter/text/timeline.js';
-import type { ExporterProcess } from '../../test/support/exporter-process.js';
+import { EXPORTER_BIN, type ExporterProcess } from '../../test/support/exporter-process.js';
 import { httpGet, httpPost } from '../../test/support/http.js';
+import { spawnChild } from '../../test/support/processes.js';
 import type { AlertRules } from './alert-rules.js';
 import { compare, type Expectation, type Finding, metricOf, type Shown } from './expectation.js';
 import type { Lab } from './lab.js';
@@ -65,6 +66,29 @@ export class Monitor {
       `${selector} to reach ${least}`,
       async () => (await this.metric(selector)) >= least,
     );
+  }
+
+  /** The wall time at which the exporter's current minute of hot locks ends. */
+  async minuteEndsAtMs(): Promise<number> {
+    return JSON.parse((await httpGet(`${this.#parts.exporter.localUrl}/api/v1/hot`)).body).nextAtMs;
+  }
+
+  /** The output of `report --prometheus`. It waits for the next half minute, because the report reads no newer hot locks. */
+  async report(): Promise<string> {
+    const { exporter, rules } = this.#parts;
+    await this.scraped();
+    await rules.scrapedAfter(30_000 * Math.ceil(Date.now() / 30_000));
+    const args = [
+      EXPORTER_BIN,
+      'report',
+      '--prometheus',
+      rules.prometheusUrl,
+      '--exporter',
+      exporter.localUrl,
+    ];
+    const child = await spawnChild(process.execPath, { args });
+    await child.exited;
+    return child.stdout.text() + child.stderr.text();
   }
 
   /** Length of the latest overlap or split brain, as the exporter has measured it. */

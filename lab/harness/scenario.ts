@@ -14,7 +14,7 @@ export interface Scenario {
   /** The fault and its consequence, in a few sentences of Markdown. */
   readonly story: string;
   readonly needs?: readonly Need[];
-  /** The scenario runs for about a minute, and is therefore started first. */
+  /** The scenario runs for a minute or more, and is therefore started first. */
   readonly isLong?: true;
   run(lab: Lab): Promise<void>;
 }

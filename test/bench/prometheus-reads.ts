@@ -5,6 +5,7 @@ import type { ClassicDashboard } from '../../dashboards/source/grafana-types.js'
 import { fetchAnswer } from '../../exporter/cli/ask.js';
 import { readFromPrometheus } from '../../exporter/cli/report/from-prometheus.js';
 import { Prometheus } from '../../exporter/cli/report/prometheus.js';
+import { sumBy } from '../../exporter/model/basics.js';
 import { askHistory } from '../support/history.js';
 import { hiddenQueries, substitute } from '../support/panel-queries.js';
 import { SCRAPE_S, SHARED } from './prometheus-fleet.js';
@@ -44,36 +45,61 @@ export async function readByRules(history: History, groups: readonly RuleGroup<R
 
 /** Samples to open a dashboard with its default time: hidden variables, the panels of open rows, and annotations. */
 export function readByDashboard(history: History, dashboard: ClassicDashboard): Promise<number> {
-  const { url, endS } = history;
   const shownS = secondsOf(dashboard.time?.from);
-  return overTime(history, shownS, async (seconds) => {
-    const choice: Record<string, string[]> = {};
-    let total = 0;
-    const ask = async (expr: string, step: number, kind: 'instant' | 'range') => {
-      const rateInterval = `${Math.max(step + SCRAPE_S, 4 * SCRAPE_S)}s`;
-      const query = substitute(expr, { range: `${seconds}s`, intervalMs: step * 1000, rateInterval }, choice);
-      const when = kind === 'instant' ? { time: endS } : { start: endS - seconds, end: endS, step };
-      const { result, stats } = await askHistory(url, query, when);
-      total += stats.samples.totalQueryableSamples;
-      return result;
-    };
-    if (dashboard.templating.list.some(({ name, includeAll }) => name === 'resource' && !includeAll))
-      choice.resource = SHARED.slice(0, 1);
-    for (const { where, expr } of hiddenQueries(dashboard))
-      choice[String(where.split(' / ')[1])] = (await ask(expr, SCRAPE_S, 'instant')).flatMap(({ metric }) =>
-        Object.values(metric),
-      );
-    const stepOf = (points: number, least = `${SCRAPE_S}s`) =>
-      Math.max(secondsOf(least), Math.ceil(shownS / points));
-    for (const panel of dashboard.panels) {
-      if (panel.type === 'row') continue;
-      const step = stepOf(panel.maxDataPoints ?? COLUMN_PX * Number(panel.gridPos?.w), panel.interval);
-      for (const { expr, instant } of panel.targets) await ask(expr, step, instant ? 'instant' : 'range');
-    }
-    for (const { enable, expr, step } of dashboard.annotations.list)
-      if (enable) await ask(expr, stepOf(24 * COLUMN_PX, step), 'range');
-    return total;
-  });
+  return overTime(history, shownS, async (seconds) =>
+    sumBy(await open({ ...history, seconds }, dashboard, shownS), (one) => one.totalQueryableSamples),
+  );
+}
+
+/** For each query that opening a dashboard with 30 days makes: the most samples that Prometheus holds at once. */
+export async function heldByDashboard(history: History, dashboard: ClassicDashboard): Promise<number[]> {
+  // Steps as long as those of a month would not fit into the history. Shorter ones only raise the figure.
+  const [monthS, shownS] = [secondsOf('30d'), secondsOf('3d')];
+  const runs = new Map<number, Statistics[]>();
+  const peakOf = async (seconds: number, at: number) => {
+    runs.set(seconds, runs.get(seconds) ?? (await open({ ...history, seconds }, dashboard, shownS)));
+    return Number(runs.get(seconds)?.[at]?.peakSamples);
+  };
+  const peaks: number[] = [];
+  for (const at of (await open({ ...history, seconds: 60 }, dashboard, shownS)).keys())
+    peaks.push(await overTime(history, monthS, (seconds) => peakOf(seconds, at)));
+  return peaks;
+}
+
+type Statistics = Awaited<ReturnType<typeof askHistory>>['stats']['samples'];
+
+/** Asks every query over the whole history, with the steps that Grafana takes for a time of `shownS`. */
+async function open(
+  { url, endS, seconds }: History,
+  dashboard: ClassicDashboard,
+  shownS: number,
+): Promise<Statistics[]> {
+  const choice: Record<string, string[]> = {};
+  const all: Statistics[] = [];
+  const ask = async (expr: string, step: number, kind: 'instant' | 'range') => {
+    const rateInterval = `${Math.max(step + SCRAPE_S, 4 * SCRAPE_S)}s`;
+    const query = substitute(expr, { range: `${seconds}s`, intervalMs: step * 1000, rateInterval }, choice);
+    const when = kind === 'instant' ? { time: endS } : { start: endS - seconds, end: endS, step };
+    const { result, stats } = await askHistory(url, query, when);
+    all.push(stats.samples);
+    return result;
+  };
+  if (dashboard.templating.list.some(({ name, includeAll }) => name === 'resource' && !includeAll))
+    choice.resource = SHARED.slice(0, 1);
+  for (const { where, expr } of hiddenQueries(dashboard))
+    choice[String(where.split(' / ')[1])] = (await ask(expr, SCRAPE_S, 'instant')).flatMap(({ metric }) =>
+      Object.values(metric),
+    );
+  const stepOf = (points: number, least = `${SCRAPE_S}s`) =>
+    Math.max(secondsOf(least), Math.ceil(shownS / points));
+  for (const panel of dashboard.panels) {
+    if (panel.type === 'row') continue;
+    const step = stepOf(panel.maxDataPoints ?? COLUMN_PX * Number(panel.gridPos?.w), panel.interval);
+    for (const { expr, instant } of panel.targets) await ask(expr, step, instant ? 'instant' : 'range');
+  }
+  for (const { enable, expr, step } of dashboard.annotations.list)
+    if (enable) await ask(expr, stepOf(24 * COLUMN_PX, step), 'range');
+  return all;
 }
 
 /** Samples for `report --days 7`. */

@@ -3,10 +3,17 @@ import { DEFAULT_OPTIONS } from '../../alerts/source/rule.js';
 import { THRESHOLDS } from '../../alerts/source/thresholds.js';
 import { buildDashboard } from '../../dashboards/source/build-dashboard.js';
 import { dashboardSources } from '../../dashboards/source/dashboards.js';
-import { sumBy } from '../../exporter/model/basics.js';
+import { groupBy, sumBy } from '../../exporter/model/basics.js';
 import { replayRule, samplesOf, startHistory, writeHistory } from '../support/history.js';
 import { type Layout, SCRAPE_S, type Scraped, scrapeLayout } from './prometheus-fleet.js';
-import { type History, readByDashboard, readByReport, readByRules, secondsOf } from './prometheus-reads.js';
+import {
+  type History,
+  heldByDashboard,
+  readByDashboard,
+  readByReport,
+  readByRules,
+  secondsOf,
+} from './prometheus-reads.js';
 import { judgeValue, type ValueResult } from './value-result.js';
 
 const PODS = 100;
@@ -22,6 +29,11 @@ const BARS: Readonly<Record<string, number>> = {
   'sidecars: redis-lock-overview': 25_000_000,
 };
 
+const HELD = 'samples held at once';
+/** Prometheus refuses a query above this default of `--query.max-samples`. */
+const MAX_HELD = 50_000_000;
+
+/** Of several figures with one name, the largest counts. */
 type Figure = readonly [name: string, unit: string, value: number];
 
 /** Counts what 100 pods with 20 resources cost Prometheus in each layout. It scales up from two real pods. */
@@ -51,9 +63,16 @@ export async function measureLayout(
     ...(await scaledReads(central, parts[0], count)),
   ];
   const method = `scaled up from 2 pods and ${HISTORY_S / 3600} hours, to ${PODS} pods and ${count + 1} exporters`;
-  return figures.map(([figure, unit, value]) => {
+  return [...groupBy(figures, ([figure]) => figure)].map(([figure, all]) => {
+    const [[, unit]] = all;
+    const value = Math.max(...all.map(([, , one]) => one));
     const name = `${layout}: ${figure}`;
-    const target = { bench: 'prometheus', case: name, unit, bar: BARS[name] ?? null };
+    const target = {
+      bench: 'prometheus',
+      case: name,
+      unit,
+      bar: unit === HELD ? MAX_HELD : (BARS[name] ?? null),
+    };
     return judgeValue({ ...target, direction: 'at_most' }, [Math.round(value)], { method });
   });
 }
@@ -105,8 +124,11 @@ async function measureReads(history: History, recorded: Set<string>): Promise<Fi
     ['rules --all', 'samples a second', await readByRules(history, ALL)],
     ['report --days 7', 'samples', await readByReport(history)],
   ];
-  for (const dashboard of dashboardSources().map(buildDashboard))
+  for (const dashboard of dashboardSources().map(buildDashboard)) {
     figures.push([dashboard.uid, 'samples', await readByDashboard(history, dashboard)]);
+    for (const peak of await heldByDashboard(history, dashboard))
+      figures.push([`${dashboard.uid}, 30 days`, HELD, peak]);
+  }
   return figures;
 }
 

@@ -22,6 +22,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 const MAY_DIFFER = {
   health: /redis_lock_(exporter_|sample_|trace_)|^(\w+\()?(up|redis_lock_(up|store_info))\b|source="watch"/,
   ofEachExporter: /^(?:time\(\) - |histogram_quantile\([\d.]+, )?\w+ by \((store, )?instance/,
+  ofEachPod: /by \(pod, instance/,
   readFromRedis:
     /redis_lock_(keys|(foreign|orphan|reporting)_keys|oldest_|latest_expiry|waiters|observed_(?!unreported))/,
   // These depend on which batch has just arrived.

@@ -83,9 +83,18 @@ export async function play(
   const network = new Network(server);
   const errors = network.modelErrors;
   const [targets, log]: [Target[], Call[]] = [[], []];
-  const start = async (name: string, flags: readonly string[]) => {
+  const start = async (name: string, own: readonly string[]) => {
     const reporters = { onLog() {}, onInternalError: (error: unknown) => errors.push(error) };
-    const exporter = new SimulatedExporter({ clock, network, flags, chance: new Chance(name), ...reporters });
+    const { settingsFile } = workload;
+    const flags = settingsFile ? [...own, '--config', 'settings.yml'] : own;
+    const exporter = new SimulatedExporter({
+      clock,
+      network,
+      flags,
+      settingsFile,
+      chance: new Chance(name),
+      ...reporters,
+    });
     const target = new Target(name, exporter, clock.wallMs());
     targets.push(target);
     await exporter.start();
@@ -98,12 +107,12 @@ export async function play(
 
   for (let atMs = 0; atMs <= workload.lengthMs; atMs += SECOND) {
     await clock.runUntil(atMs);
-    for (const { name, untilMs } of workload.pods.filter(({ fromMs }) => fromMs === atMs)) {
+    for (const { name, untilMs, isKilled } of workload.pods.filter(({ fromMs }) => fromMs === atMs)) {
       const sidecar = reportsTo === 'sidecar' ? await start(`shop-${name}`, HELD) : undefined;
       const reports = (sidecar ? [sidecar] : shared).map(({ exporter }) => exporter.receive);
       const pod = new Pod(name, { workload, server, reports, log });
-      if (sidecar) sidecar.pod = pod;
-      clock.setTimer(() => void pod.stop(), untilMs - atMs);
+      if (sidecar && !isKilled) sidecar.pod = pod;
+      clock.setTimer(() => void (isKilled ? pod.kill() : pod.stop()), untilMs - atMs);
     }
     if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS)
       for (const target of targets) await target.scrape(clock.wallMs());

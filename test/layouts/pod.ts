@@ -87,6 +87,10 @@ export class Pod {
     return this.#process.hasEnded;
   }
 
+  kill(): void {
+    this.#process.end();
+  }
+
   /** Finishes its work, as after SIGTERM. */
   async stop(): Promise<void> {
     this.#process.isStopping = true;

@@ -40,7 +40,10 @@ export interface Period {
 
 export interface Workload {
   readonly lengthMs: number;
-  readonly pods: readonly (Period & { readonly name: string })[];
+  /** The text of every exporter's settings. */
+  readonly settingsFile?: string;
+  /** A pod that is killed does not finish its work, and its sidecar runs on. */
+  readonly pods: readonly (Period & { readonly name: string; readonly isKilled?: true })[];
   readonly routines: readonly Routine[];
   readonly incidents: readonly (Job & { readonly atMs: number })[];
   /** Nobody can reach Redis, which keeps its keys. */

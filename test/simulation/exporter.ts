@@ -26,6 +26,8 @@ interface ExporterOptions {
   readonly chance: Chance;
   /** The command line after the address of Redis. */
   readonly flags: readonly string[];
+  /** The text of any file that the flags name. */
+  readonly settingsFile?: string | undefined;
   /** The time for which its event loop has been busy. Default 0. */
   readonly busyMs?: () => number;
   readonly onLog: (line: string) => void;
@@ -42,7 +44,7 @@ export class SimulatedExporter {
   constructor(options: ExporterOptions) {
     const { clock, network, flags, onLog, onInternalError, busyMs = () => 0 } = options;
     const { random } = options.chance;
-    const readFile = () => '';
+    const readFile = () => options.settingsFile ?? '';
     const reading = loadConfig({ argv: [ADDRESS, ...flags], env: {}, readFile });
     if (!reading.ok) throw new Error(reading.problems.join('; '));
     const context = {
