@@ -63,7 +63,7 @@ function targets(): PanelSource {
     unit: 'locale',
     decimals: 0,
     width: 24,
-    height: 6,
+    height: 8,
     queries: [
       { legend: 'central', meaning: 'line', drawn: 'min', expr: orZero('mode="sweep"'), due: 'alive' },
       {
@@ -92,7 +92,7 @@ function spots(): PanelSource {
     steps: ANY('warn'),
     queries: [
       { legend: 'Exporters down', expr: countWhere(`(${exporterTargets()})`, '== 0'), due: 'alive' },
-      { legend: 'Central exporters missing', expr: countWhere(isCentralMissing(), '== 1') },
+      { legend: 'No central exporter', expr: countWhere(isCentralMissing(), '== 1') },
       {
         legend: 'Stores not sampled',
         expr: countWhere(maxBy(['store'], family('up')), '== 0'),
