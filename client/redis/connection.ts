@@ -1,13 +1,14 @@
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from 'ioredis';
 import { DEFAULT_CONNECTION_NAME } from '../../contract/connection-name.js';
-import { RedisLockError } from '../../contract/errors.js';
 import { hideSecrets } from '../../contract/hide-secrets.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../contract/wire/constants.js';
+import { invalidOption } from '../options/option-checks.js';
 import { type KnownOptions, warnOfUnknownOptions } from '../options/unknown-options.js';
 import { withRealTicks } from '../scheduling/real-time.js';
 import { warnThroughNode } from '../warnings.js';
+import { checkHost, readUrl } from './address.js';
 import { DEAD_SOCKET_TIMEOUTS, readBeforeTimeouts } from './connection-limits.js';
 import { allowNaming } from './connection-naming.js';
 import { isEnded, isReady } from './lock-connection.js';
@@ -49,7 +50,10 @@ export interface CommonConnectionOptions {
 
 /** One server. */
 export interface ServerConnectionOptions extends CommonConnectionOptions {
-  /** `redis://` or `rediss://user:password@host:port/db`. Its parts replace the options of the same name. */
+  /**
+   * `redis://` or `rediss://user:password@host:port/db`, the same with `valkey`, or `unix:///path`. Its parts replace the
+   * options of the same name.
+   */
   url?: string;
   /** Name or address of the server. Default: localhost. */
   host?: string;
@@ -121,10 +125,14 @@ const ERROR_EVENTS = ['error', 'node error', 'sentinelError'] as const;
  * after the lock client.
  */
 export function createLockConnection(options: ClusterConnectionOptions): Cluster;
+export function createLockConnection(url: string): Redis;
 export function createLockConnection(options?: ServerConnectionOptions | SentinelConnectionOptions): Redis;
 export function createLockConnection(
-  options: ServerConnectionOptions | SentinelConnectionOptions | ClusterConnectionOptions = {},
+  given: string | ServerConnectionOptions | SentinelConnectionOptions | ClusterConnectionOptions = {},
 ): Redis | Cluster {
+  const options = typeof given === 'string' || given instanceof URL ? { url: String(given) } : given;
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw invalidOption('createLockConnection needs a URL, or options such as { host, port } or { cluster }');
   warnOfUnknownOptions(options, KNOWN_OPTIONS, 'createLockConnection', warnThroughNode);
   const pace = new ReconnectPace();
   const connection = withRealTicks(() =>
@@ -204,32 +212,10 @@ function connectRedis(
     // listener leak.
     reconnectOnError: (error) => isReadonly(error) && redis.stream?.writableEnded !== true,
   };
-  const url = 'url' in options ? bareUrl(options.url) : undefined;
-  if (url !== undefined) checkUrl(url);
+  const given = 'url' in options ? options.url : undefined;
+  const url = given === undefined || given === null ? undefined : readUrl(given);
   const redis: Redis = url === undefined ? new Redis(settings) : new Redis(url, settings);
   return redis;
-}
-
-/** Strips the whitespace and quotes that environment files often leave around a URL. */
-function bareUrl(url: string | undefined): string | undefined {
-  return url?.trim().replace(/^(["'])(.*)\1$/, '$2');
-}
-
-/**
- * Refuses a URL whose password has an unescaped character such as `/` or `#`. Otherwise the password could leak:
- * ioredis would look part of it up as a host name, or Node would quote the whole URL in its error.
- */
-function checkUrl(url: string): void {
-  const isSocketPath = /^\/(?!\/)/.test(url);
-  const full = /^rediss?:\/\//i.test(url) ? url : `redis://${url.replace(/^\/\//, '')}`;
-  const parsed = URL.canParse(full) ? new URL(full) : undefined;
-  const hasLogin = parsed !== undefined && `${parsed.username}${parsed.password}` !== '';
-  const isCut = !hasLogin && `${parsed?.pathname}${parsed?.hash}`.includes('@');
-  if (isSocketPath || (parsed !== undefined && !isCut)) return;
-  throw new RedisLockError(
-    'invalid_option',
-    'url cannot be read; user and password in it must be percent-encoded (@ is %40, / is %2F, # is %23)',
-  );
 }
 
 function nodeOptions(options: CommonConnectionOptions) {
@@ -253,7 +239,8 @@ function nodeOptions(options: CommonConnectionOptions) {
   } satisfies PlainOptions;
 }
 
-function serverOptions({ host, port, path, db }: ServerConnectionOptions): PlainOptions {
+function serverOptions({ url, host, port, path, db }: ServerConnectionOptions): PlainOptions {
+  if (!url && !path) checkHost(host);
   return omitUndefined({ host, port, path, db });
 }
 
