@@ -225,10 +225,10 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const { signal } = this.#plan;
     if (signal?.aborted) return { outcome: 'aborted', reason: 'signal', cause: signal.reason };
     if (this.#times.isTooLate(this.#times.startMs)) return { outcome: 'timeout', reason: 'deadline' };
-    const { shedding } = this.#context;
-    if (shedding && !shedding.admits(this.#name.resource, this.#times.startMs))
-      return { outcome: 'aborted', reason: 'shed' };
-    return undefined;
+    // Work that enters its own lock again was admitted when it began.
+    if (this.#joined) return undefined;
+    const isShed = this.#plan.isShed ?? this.#context.shedding?.refuse([this.#name], this.#times.startMs);
+    return isShed ? { outcome: 'aborted', reason: 'shed' } : undefined;
   }
 
   #ask(nowMs: number): void {

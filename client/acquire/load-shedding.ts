@@ -57,13 +57,19 @@ export class LoadShedding {
     this.#resources = options.resources && new Set(options.resources);
   }
 
-  /** Whether an acquire may start. While shedding, one acquire per `probeEveryMs` is admitted as a probe. */
-  admits(resource: string, nowMs: number): boolean {
-    const load = this.#loads.get(resource);
-    if (!load?.refuses) return true;
-    if (nowMs < load.nextProbeMs) return false;
-    load.nextProbeMs = nowMs + this.#probeEveryMs;
-    return true;
+  /**
+   * Decides whether a call may start, and returns its first lock that is refused. While a resource is shed, one call per
+   * `probeEveryMs` is admitted as a probe. A refused call uses up no probe.
+   */
+  refuse<Lock extends { readonly resource: string }>(
+    locks: readonly Lock[],
+    nowMs: number,
+  ): Lock | undefined {
+    const loads = locks.map(({ resource }) => this.#loads.get(resource));
+    const at = loads.findIndex((load) => load?.refuses && nowMs < load.nextProbeMs);
+    if (at >= 0) return locks[at];
+    for (const load of loads) if (load?.refuses) load.nextProbeMs = nowMs + this.#probeEveryMs;
+    return undefined;
   }
 
   /** Adds a finished hold to the average. @param use largest fraction of a lease that the hold used */

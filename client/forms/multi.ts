@@ -52,15 +52,18 @@ async function takeAll(
   names: Names,
   plan: AcquirePlan,
 ): Promise<Parameters<OnResult<MultiLease>>> {
-  const { clock } = core.context;
+  const { clock, shedding } = core.context;
   const startMs = clock.monoMs();
+  const shed = shedding?.refuse(names, startMs);
+  const isShed = shed !== undefined;
   // The metrics count the call once for each resource, at the last key of that resource. If it counted only once in
   // all, the other resources would show their failures but never a success.
   const lastOfResource = new Set(new Map(names.map((name) => [resourceGroupOf(name), name])).values());
   const leases: Lease[] = [];
   const set = new MultiLease(leases);
   const stopRenewing = plan.watchdog ? undefined : keepRenewed(set, plan.leaseMs, clock);
-  for (const name of names) {
+  // A shed call fails at the key that was refused, before it has sent anything.
+  for (const name of isShed ? [shed] : names) {
     // Each key gets the rest of `waitMs`, but a waiting call keeps at least 1 ms. With 0, its timeout would be reported
     // as a harmless contended try.
     const waitMs = Math.max(Math.min(1, plan.waitMs), plan.waitMs - (clock.monoMs() - startMs));
@@ -68,7 +71,7 @@ async function takeAll(
     // grant.
     const maxHoldMs = plan.maxHoldMs + (name === names.at(-1) ? 0 : waitMs);
     const result = await new Promise<AcquireResult>((resolve) =>
-      core.take(name, { ...plan, waitMs, maxHoldMs, isPartial: !lastOfResource.has(name) }, resolve),
+      core.take(name, { ...plan, waitMs, maxHoldMs, isShed, isPartial: !lastOfResource.has(name) }, resolve),
     );
     if (result.outcome !== 'acquired') {
       stopRenewing?.();

@@ -186,6 +186,8 @@ export interface AcquirePlan {
    * the metrics.
    */
   readonly isPartial?: boolean;
+  /** Set for a key of a `multi` lock, because load shedding judges that call once and as a whole. */
+  readonly isShed?: boolean;
   readonly observer?: SubjectObserver | undefined;
 }
 
