@@ -3,7 +3,13 @@
 
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
-import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
+import {
+  type LeaseFacts,
+  lacksRelease,
+  leaseAdvice,
+  mayHaveSkippedUnlock,
+  missingUnlockAdvice,
+} from './lease-advice.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -282,6 +288,10 @@ function adviceOf(row: KindRow, finding: JudgedFacts): string {
     isExpiry && isSilent && WAS_KILLED,
     ...(row.advisesByCause ? steps : [row.advice]),
     row === OVERRUN && isSilent && 'Make sure that every path releases the lock.',
+    fix === LONGER_LEASE &&
+      !noUnlock &&
+      lacksRelease(finding) &&
+      'A missing release looks the same, so make sure that every path calls `release()`.',
     trace?.isPlainDelete && (!library || isLibraryGuessed) && BY_TOKEN,
     row === FINDING_KINDS.expired && !trace && '--trace auto shows whether a holder comes back.',
   ]

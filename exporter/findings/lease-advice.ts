@@ -29,7 +29,8 @@ export interface LeaseFacts {
     readonly sinceUs?: number;
   } | null;
   readonly suspectUntilUs?: number | null;
-  readonly loss?: { readonly leaseMs: number } | null;
+  readonly loss?: { readonly leaseMs: number; readonly by?: string } | null;
+  readonly provenBy?: string | null;
   readonly holderSeenAlive?: true;
   readonly certain?: boolean | null;
   readonly report?: object;
@@ -54,6 +55,9 @@ export function leaseAdvice(finding: LeaseFacts): string {
  */
 export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
   const short = shortHoldsText(finding);
+  // The reader of a loss note gets no events from that client, so it cannot tell that no release came.
+  if (short && lacksRelease(finding) && finding.provenBy !== 'note')
+    return `No release was reported, although ${short}. Look for a path that forgets \`release()\`, ${HANGS}. If the work was only slow: ${fixOf(finding, finding.hold?.renewals ?? 0)}`;
   if (!short || !mayHaveSkippedUnlock(finding) || finding.shortenedToMs !== undefined) return undefined;
   const logs = (!finding.isLibraryGuessed && logAdvice(finding.library)) || '';
   return `No unlock ${finding.certain === false ? 'was seen' : 'arrived'} in time, although ${short}. The holder ${finding.holderSeenAlive ? '' : 'was killed, '}skipped its unlock, hung or was unusually slow. Look for a path without a release, ${HANGS}. ${logs}`.trim();
@@ -65,6 +69,12 @@ export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
  */
 export function mayHaveSkippedUnlock({ source, trace, report }: LeaseFacts): boolean {
   return source !== 'client' && !report && trace?.holder !== 'came_back';
+}
+
+/** Whether a lock client's hold ran out of time, and no release of it is known. */
+export function lacksRelease({ loss, suspectUntilUs, trace }: LeaseFacts): boolean {
+  const ranOut = loss?.by === 'deadline' || loss?.by === 'max_hold';
+  return ranOut && !suspectUntilUs && trace?.holder !== 'came_back';
 }
 
 function fixOf(finding: LeaseFacts, renewals: number): string {

@@ -53,6 +53,8 @@ export const COUNTS = {
   /** Lost locks. Holds that end at `maxHoldMs` are left out, because the client gives them up on purpose. */
   lost: { metrics: ['lost_total'], where: { label: 'detected_by', isNot: ['max_hold'] }, from: 'both' },
   givenUp: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'max_hold' }, from: 'client' },
+  /** Holds whose lease ended before their client had released them. */
+  ranOut: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'deadline' }, from: 'client' },
   overlaps: { metrics: ['overlaps_total'], from: 'client' },
   splitBrains: { metrics: ['split_brains_total'], where: { label: 'certain', is: 'true' }, from: 'client' },
   likelySplitBrains: {

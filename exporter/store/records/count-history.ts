@@ -246,7 +246,9 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
     holds: count('holds', followsHolds(sources)),
     releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || none,
     releasedInTime: count('releasedInTime', followsHolds(sources)),
-    allExpired: Math.max(beyondLease, sumOf(steps, 'expired'), sumOf(steps, 'allExpired')) || none,
+    allExpired:
+      Math.max(beyondLease, sumOf(steps, 'ranOut'), sumOf(steps, 'expired'), sumOf(steps, 'allExpired')) ||
+      none,
     renewals: count('renewals', followsHolds(sources)),
     notOwned: count('notOwned', has('client', 'trace')),
     ...(unmatched > 0 && { unmatched, notOwned: unmatched + sumOf(steps, 'notOwned') }),
