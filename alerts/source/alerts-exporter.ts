@@ -118,7 +118,7 @@ function incompleteEvents({ durations }: Thresholds): AlertSpec[] {
       expr: happened('exporter_label_overflow_total', `${JOB}, label`),
       pending: durations.labelOverflowFor,
       summary: 'Too many names: lock metrics are folded into "__other__"',
-      says: `events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.`,
+      says: `events or sampled resources were counted under "__other__" or a shortened name (label {{ $labels.label }}). Resources without series of their own are not alerted on by name.`,
       next: 'Look for ids in the names.',
     },
   ];

@@ -15,6 +15,7 @@ import type { BatchKey } from '../../contract/wire/batch.js';
 import { MAX_KEY_BASE64_LENGTH } from '../../contract/wire/constants.js';
 import { fenceKey } from '../../lua/fence-key.js';
 import type { LockLabel } from '../errors.js';
+import { ExampleKeys } from './example-keys.js';
 
 /** Name of a lock as the application knows it: without ioredis's `keyPrefix`. */
 export type LockKey = string | Buffer;
@@ -34,6 +35,7 @@ interface Guesses {
    * false.
    */
   readonly mayChangeStore?: boolean;
+  readonly examples?: ExampleKeys;
 }
 
 /** All names of one lock. Digests are computed on first use, because an acquire can be sent without them. */
@@ -107,7 +109,7 @@ export class LockName implements LockLabel {
   }
 
   #findBatchKey(): BatchKey | null {
-    const { classifyChosen, mayChangeStore } = this.#guesses;
+    const { classifyChosen, mayChangeStore, examples } = this.#guesses;
     // For a plain word, such as `stock` in `lock:stock:1`, the exporter would find the same resource and needs no key.
     // It may rename other resources, by removing ids from them.
     const { resource } = this;
@@ -117,7 +119,8 @@ export class LockName implements LockLabel {
     const isLikeId = isWord && includesRandomId(resource);
     const isPlain = this.#keyPrefix === '' && isWord && !isLikeId;
     const isGuessed = !isPlain && classifyChosen && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
-    const keyBase64 = isGuessed || isLikeId || mayChangeStore ? this.keyBase64 : undefined;
+    const isExample = isPlain && classifyChosen && examples?.choose(String(this.key), resource);
+    const keyBase64 = isGuessed || isLikeId || isExample || mayChangeStore ? this.keyBase64 : undefined;
     if (keyBase64 === undefined) return null;
     return isGuessed ? { keyBase64, guessedResource: this.resource } : { keyBase64 };
   }
@@ -141,7 +144,7 @@ export class LockNames {
   readonly #cache = new Map<string, LockName>();
 
   constructor(store: string, keyPrefix: string, classify: ResourceClassifier, guesses: Guesses = {}) {
-    this.#guesses = guesses;
+    this.#guesses = { ...guesses, examples: new ExampleKeys() };
     this.#store = store;
     this.#keyPrefix = keyPrefix;
     this.#classify = classify;

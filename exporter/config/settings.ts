@@ -37,8 +37,22 @@ export function storesOf(settings: Settings): readonly Settings[] {
   return settings.stores.length > 0 ? settings.stores : [settings];
 }
 
-export function policiesOf({ policies, commonPolicy, team, teams }: Settings) {
-  return { byResource: policies, byDefault: commonPolicy, team, teams };
+export function policiesOf(settings: Settings) {
+  const { policies, commonPolicy, team, teams } = settings;
+  return {
+    byResource: policies,
+    byDefault: commonPolicy,
+    team,
+    teams,
+    spelledOut: spelledOutNames(settings),
+  };
+}
+
+/** The resources that a policy, a team or a rule names without a wildcard. No limit on names applies to them. */
+export function spelledOutNames({ policies, teams, resourceRules }: Settings): ReadonlySet<string> {
+  const ofTeams = [...teams.keys()].filter((name) => !name.includes('*'));
+  const ofRules = resourceRules.map(({ name }) => name).filter((name) => !/\$[A-Za-z]/.test(name));
+  return new Set([...policies.keys(), ...ofTeams, ...ofRules]);
 }
 
 export function selectionOf(settings: Settings): GivenSelection {

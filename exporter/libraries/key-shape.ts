@@ -17,6 +17,8 @@ export const WORD_SEPARATOR = /([:/|#{}._\- =])/;
 
 /** The cache version that Django puts before each key, such as `:1:`. It must not be replaced like an id. */
 const CACHE_VERSION = /^:\d+:/;
+/** Matches the segments before a shape's first id, and the start of that id's segment if a letter touches the id. */
+const STEM = /^(\*?[^*]*[:/|#{}])([^*:/|#{}]*\p{L})\*/u;
 const MAX_STARS = 4;
 const MAX_SHAPE_LENGTH = 120;
 /**
@@ -124,26 +126,44 @@ export function withoutRandomIds(resource: string): string {
  * - `plain` keeps the prefixes of all ids, and `wider` drops them all. Older exporters used these two names, so a
  *   user's settings may still refer to them.
  */
-export function namesOfKey(name: string): { own: string; plain: string; wider?: string } {
-  const plain = steadyName(shapeOf(name));
+export function namesOfKey(
+  name: string,
+  nameOf = steadyName,
+): { own: string; plain: string; wider?: string } {
+  const plain = nameOf(shapeOf(name));
   const segments = name.split(SEGMENT_SEPARATOR, MAX_NAMING_PARTS);
   const at = segments.findIndex(isPrefixedId);
   if (at < 0) return { own: plain, plain };
-  const rest = namesOfKey(segments.with(at, '*').join(''));
+  const rest = namesOfKey(segments.with(at, '*').join(''), nameOf);
   const isTenant = resourceNameOf(shapeOf(segments.slice(0, at).join(''))) === '';
   return { own: (isTenant && rest.own) || plain, plain, wider: rest.wider ?? rest.plain };
 }
 
 /**
+ * The names of a key if the letters before a number count as a word: `shop:order` for `shop:order17`. Older exporters
+ * used these names, so a user's settings may still refer to them.
+ */
+export function namesWithStem(name: string): string[] {
+  const { plain, own } = namesOfKey(name, nameBeforeId);
+  return [plain, own];
+}
+
+/**
  * Derives a resource name from one shape, without comparing it with other keys. It uses the first segment and the
  * segment before the first id: `shop:eu:order:*` gives `shop:order`. Other segments are left out, because they may be
- * ids without digits, such as user names.
+ * ids without digits, such as user names. So is a later segment whose letters touch the id, as in `login:quietfox42`.
  */
 export function steadyName(shape: string): string {
+  const [, before = '', stem = ''] = STEM.exec(shape) ?? [];
+  const isId = nameBeforeId(before) !== '' && !saysLeader(stem);
+  return nameBeforeId(isId ? before + shape.slice(before.length + stem.length) : shape);
+}
+
+function nameBeforeId(shape: string): string {
   // A leading `*` before a letter stands for Java's serialization header. Use that first segment only if the other
   // segments give no name, because users' settings refer to the names that were derived without it.
   if (/^\*\p{L}/u.test(shape))
-    return steadyName(shape.replace(/^[^:/|#{}]+/, '*')) || steadyName(shape.slice(1));
+    return nameBeforeId(shape.replace(/^[^:/|#{}]+/, '*')) || nameBeforeId(shape.slice(1));
   const [head = '', ...rest] = shape.split('*');
   const [first = '', ...later] = (resourceNameOf(head) || resourceNameOf(shape)).split(':');
   const last = later.at(-1) ?? '';

@@ -8,7 +8,7 @@ import {
 } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
-import { namesOfKey, withoutIds, withoutRandomIds } from './key-shape.js';
+import { namesOfKey, namesWithStem, withoutIds, withoutRandomIds } from './key-shape.js';
 import {
   type KeyPattern,
   type LockKeys,
@@ -37,6 +37,8 @@ export interface GivenSelection extends SelectionSettings {
   readonly discover: boolean;
   /** Names and patterns of the resources that have a team. Default none. */
   readonly teamResources?: readonly string[];
+  /** Limits the names that are derived from keys. Default: the first {@link MAX_FOUND_RESOURCES}, then `__other__`. */
+  readonly admit?: (resource: string, key: string) => string;
 }
 
 /** The resources that have a policy or a team. */
@@ -202,6 +204,13 @@ export class LiveSelection {
     const safe = cached(MAX_CACHED, (name) => (given.resources.includes(name) ? name : withoutIds(name)));
     const cap = new ResourceCap(MAX_FOUND_RESOURCES);
     for (const resource of this.#found.admitted ?? []) cap.admit(resource);
+    const { admit = (resource) => cap.admit(resource) } = given;
+    const entries = [...given.resources, ...(given.teamResources ?? [])].map((one) =>
+      listedMatcher({ resources: [], teamResources: [one] }),
+    );
+    // Whether a policy or a team would lose its locks by the new name.
+    const mustStay = (old: string, own: string) =>
+      old !== own && entries.some((lists) => lists(old) && !lists(own));
     const classify = cached(MAX_CACHED, (name) => {
       const key = Buffer.from(name, 'latin1');
       if (this.isNamedByUser(name)) return byGiven(key);
@@ -216,9 +225,10 @@ export class LiveSelection {
       // named "default" or only by an id. It equals `plain` if a discovered rule was named after a tenant id's prefix,
       // as `org`.
       const isByKey = [DEFAULT_RESOURCE, plain, own].includes(found);
-      const listed = [isByKey ? plain : found, wider].find((one) => listsAny && one && isListed(one));
+      const kept = isByKey && listsAny ? namesWithStem(name).find((one) => mustStay(one, own)) : undefined;
+      const listed = [kept, isByKey ? plain : found, wider].find((one) => listsAny && one && isListed(one));
       const resource = cleanResourceName(listed ?? (isByKey ? own : found));
-      return given.resources.includes(resource) ? resource : cap.admit(resource);
+      return given.resources.includes(resource) ? resource : admit(resource, name);
     });
     return (key) => classify(key.toString('latin1'));
   }

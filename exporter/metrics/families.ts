@@ -201,6 +201,10 @@ export class ResourceNames {
    * Maps each retired resource to its replacement, because holds that were open at that time still use the old name.
    */
   readonly successors = new Map<string, string>();
+  /** The names that the settings spell out. They have room even when the limit is reached. */
+  spelledOut: ReadonlySet<string> = new Set();
+  /** Whether a name has been folded into `__other__`. */
+  hasOverflowed = false;
 
   constructor(cap: () => number, events: NameEvents) {
     this.#cap = new ResourceCap(cap);
@@ -213,7 +217,7 @@ export class ResourceNames {
    */
   admit(resource: string): string {
     const wellFormed = this.successorOf(resource).toWellFormed();
-    const name = this.#cap.admit(wellFormed);
+    const name = this.#labelOf(wellFormed);
     if (name !== wellFormed) this.#events.onOverflow();
     this.#events.onAdmitted(name);
     return name;
@@ -221,7 +225,14 @@ export class ResourceNames {
 
   /** Like {@link admit}, but without the callbacks. Use it for a name that `admit` has already counted. */
   shownAs(resource: string): string {
-    return this.#cap.admit(this.successorOf(resource).toWellFormed());
+    return this.#labelOf(this.successorOf(resource).toWellFormed());
+  }
+
+  #labelOf(resource: string): string {
+    const name = this.#cap.admit(resource);
+    if (name === resource || this.spelledOut.has(resource)) return resource;
+    this.hasOverflowed = true;
+    return name;
   }
 
   /** Frees the name of a resource that has no series any more. */

@@ -47,6 +47,8 @@ export interface Policies extends Teams {
    * Policies of the resources that `--discover` found. They are treated as configured, and do not use up `resourceCap`.
    */
   readonly found?: ReadonlyMap<string, ResourcePolicy>;
+  /** Resources that get their own series even beyond `resourceCap`. */
+  readonly spelledOut?: ReadonlySet<string>;
 }
 
 export interface StoreMetricsOptions extends FamilySettings {
@@ -116,7 +118,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   const unpublished = new UnpublishedMetrics(options, names);
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 
-  const admitListed = ({ byResource, found }: Policies) => {
+  const admitListed = ({ byResource, found, spelledOut = new Set() }: Policies) => {
+    names.spelledOut = spelledOut;
     for (const resource of [...byResource.keys(), ...(found?.keys() ?? [])]) names.admit(resource);
   };
   admitListed(policies);

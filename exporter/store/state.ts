@@ -107,7 +107,7 @@ export class StoreState {
     this.incidents = new Incidents(clock);
     this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     this.reports = context.reports ?? new ClientReports();
-    this.clientNames = new ClientNames(settings);
+    this.clientNames = new ClientNames(settings, metrics);
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;
     const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;

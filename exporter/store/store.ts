@@ -19,6 +19,7 @@ import { NoteIntake } from './events/note-intake.js';
 import { RedisEvents } from './events/redis-events.js';
 import { ReportedLosses } from './events/reported-losses.js';
 import { heldKeysPort, samplePort } from './events/samples.js';
+import { FloodWarning } from './flood-warning.js';
 import type { Inference } from './inference-port.js';
 import type { MemoryLimits, MemoryShare } from './limits.js';
 import { SavedWatch } from './saved-watch.js';
@@ -53,6 +54,7 @@ export class Store {
   readonly #notes: NoteIntake;
   readonly #keyJoin: KeyJoin;
   readonly #gauges: StateGauges;
+  readonly #floodWarning: FloodWarning;
   readonly #memory: MemoryShare;
   #timer: Timer | undefined;
   #stopped: Promise<void> | undefined;
@@ -68,6 +70,7 @@ export class Store {
     const { startedMs = state.clock.monoMs() } = context;
     this.#notes = new NoteIntake(state, startedMs);
     this.#gauges = new StateGauges(state);
+    this.#floodWarning = new FloodWarning(state);
     this.#saved = new SavedWatch(state);
     this.stateFile = stateFileOf(state, this.#saved);
     const sampledKeys = () => state.sampling?.sampler.sweptKeys() ?? [];
@@ -100,7 +103,7 @@ export class Store {
     );
     state.settings = settings;
     state.inference?.settingsChanged();
-    state.clientNames = new ClientNames(settings, state.found);
+    state.clientNames = new ClientNames(settings, state.metrics);
     state.policies.publish();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     const old = state.sampling;
@@ -130,6 +133,7 @@ export class Store {
       inferred: inference?.reach,
     });
     history.tick(nowMs);
+    this.#floodWarning.tick();
     this.#memory.apply();
     this.#gauges.publish(nowMs);
     void this.stateFile?.save();

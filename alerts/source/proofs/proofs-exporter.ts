@@ -58,7 +58,7 @@ export const EXPORTER_PROOFS: readonly Proof[] = [
     more: { label: 'resource' },
     notYet: 83,
     firesAt: 86,
-    says: 'events or sampled resources were counted under "__other__" (label resource). Resources without series of their own are not alerted on by name.',
+    says: 'events or sampled resources were counted under "__other__" or a shortened name (label resource). Resources without series of their own are not alerted on by name.',
   }),
   reloadFailed(),
   findingsNotSaved(),

@@ -1,6 +1,5 @@
 import { sumBy } from '../../model/basics.js';
 import { RECENT_MS } from '../../model/figures.js';
-import { ClientNames } from '../../store/events/client-names.js';
 import type { StoreState } from '../../store/state.js';
 import { StoreDiscovery } from './store-discovery.js';
 
@@ -16,10 +15,7 @@ export function makeDiscovery(state: StoreState, onReport: () => void): StoreDis
     log,
     coverage,
     onDropped: () => metrics.count('exporter_ledger_evicted_total', 1, 'finds'),
-    onSelection: (found) => {
-      state.clientNames = new ClientNames(state.settings, found);
-      state.sampling?.setFound(found);
-    },
+    onSelection: (found) => state.sampling?.setFound(found),
     kindOf: (resource) => (coverage.all.has(resource) ? uses.kindOf(resource) : undefined),
     onEvicted: (resource) => removeEvicted(state, resource),
     onPolicies: () => policies.publish(),

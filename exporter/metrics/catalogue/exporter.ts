@@ -115,7 +115,7 @@ export const EXPORTER_FAMILIES = {
     ...COUNTER,
     labels: ['label'],
     seeds: [['store'], ['resource']],
-    help: 'Events, findings and sampled resources counted under "__other__" because there are too many distinct names.',
+    help: 'Events, findings and sampled resources counted under "__other__" or a shortened name because there are too many distinct names.',
   },
   exporter_ledger_evicted_total: {
     ...COUNTER,

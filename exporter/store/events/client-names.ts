@@ -12,14 +12,16 @@ import {
 } from '../../../contract/resource.js';
 import type { BatchKey, Hold } from '../../../contract/wire/batch.js';
 import type { Note } from '../../../contract/wire/note.js';
-import { discovers, type Settings, selectionOf } from '../../config/settings.js';
+import { type Settings, selectionOf, spelledOutNames } from '../../config/settings.js';
 import { isFixedName } from '../../libraries/fixed-names.js';
 import { withoutRandomIds } from '../../libraries/key-shape.js';
-import { type FoundSelection, LiveSelection, renamer } from '../../libraries/live-selection.js';
+import { LiveSelection, renamer } from '../../libraries/live-selection.js';
 import { matcherOf } from '../../libraries/patterns.js';
+import type { StoreMetrics } from '../../metrics/recorder.js';
 import { cached } from '../../model/cached.js';
 import type { Observation } from '../../model/events.js';
 import type { BatchFacts } from '../../sources/client/read-batch.js';
+import { NameLimit } from './name-limit.js';
 
 /** Size of the cache of keys. A full cache is cleared. */
 const MAX_CACHED = 10_000;
@@ -41,24 +43,22 @@ export interface ReportedKey {
   readonly fixedKey: string | undefined;
 }
 
-/**
- * Lookups of the holds and resources that lock clients have reported to this exporter over HTTP. A loss of such a hold
- * keeps the resource of those reports.
- */
-interface Posts {
-  readonly ledger: { resourceOf(owner: string): string | undefined };
-  readonly coverage: { hasClient(resource: string): boolean };
+/** The holds that lock clients have reported to this exporter over HTTP. A loss of such a hold keeps its resource. */
+interface ReportedHolds {
+  resourceOf(owner: string): string | undefined;
 }
 
+const wordAfterPrefix = createResourceClassifier();
+
 /**
- * Renames the reports of lock clients, so that a lock has the same names as when the exporter reads its key from Redis.
- * The lock id changes if the batch names another store, and the resource changes if the client only guessed it. Create
- * a new instance when the constructor's arguments change.
+ * Renames the reports of lock clients. The lock id changes if the batch names another store, and the resource changes if
+ * the client only guessed it. Create a new instance when the settings change.
  *
- * If a client reports to a sidecar exporter, both the sidecar and this exporter publish its losses. Such a loss gets
- * the resource that a sidecar with the same settings would give it, because two different labels would page twice.
+ * A name depends neither on the sample mode nor on what `--discover` has found. A sidecar and the central exporter both
+ * publish a loss, and two different labels would page twice.
  */
 export class ClientNames {
+  readonly limit: NameLimit;
   readonly #settings: Settings;
   readonly #selection: LiveSelection;
   readonly #isIgnored: (key: string) => boolean;
@@ -74,14 +74,17 @@ export class ClientNames {
       ? word
       : this.#rename(word, this.#selection.classify(Buffer.from(`${DEFAULT_KEY_PREFIX}${word}:0`))),
   );
-  #sidecarNames: ClientNames | undefined;
 
-  constructor(settings: Settings, found?: FoundSelection) {
-    // A sidecar (`--sample-mode held`) runs no discovery, but names resources the way a central exporter with
-    // `--discover` does.
-    const discover = discovers(settings) || settings.sampleMode === 'held';
+  constructor(settings: Settings, metrics: Pick<StoreMetrics, 'count'>) {
+    this.limit = new NameLimit(spelledOutNames(settings), () =>
+      metrics.count('exporter_label_overflow_total', 1, 'resource'),
+    );
     this.#settings = settings;
-    this.#selection = new LiveSelection({ ...selectionOf(settings), discover }, found);
+    this.#selection = new LiveSelection({
+      ...selectionOf(settings),
+      discover: true,
+      admit: (resource, key) => this.limit.admit(resource, key),
+    });
     this.#isIgnored = matcherOf(settings.ignore);
     this.#rename = renamer(selectionOf(settings));
     this.#listed = listLocks(settings);
@@ -134,14 +137,13 @@ export class ClientNames {
    */
   ofNote(
     note: Pick<Note, 'event' | 'store' | 'keyBase64' | 'isResourceGuessed'>,
-    posts: Posts,
+    reported: ReportedHolds,
   ): Note['event'] {
     const { event, store, keyBase64, isResourceGuessed } = note;
     const guess = isResourceGuessed && { guessedResource: event.resource };
     const batch = { store, keys: keyBase64 === undefined ? [] : [{ keyBase64, ...guess }] };
     const [own = event] = this.ofEvents([event], batch);
-    const [ofSidecar = event] = this.#sidecar.ofEvents([event], batch);
-    return { ...own, resource: postedResourceOf(own, posts) ?? ofSidecar.resource };
+    return { ...own, resource: reported.resourceOf(own.owner) ?? own.resource };
   }
 
   /**
@@ -149,16 +151,17 @@ export class ClientNames {
    * which resource the application chose, so the name comes from the client's reports if there are any, and otherwise
    * from the key.
    */
-  ofSeenLoss(hold: Pick<Observation, 'resource' | 'key' | 'owner' | 'reports'>, posts: Posts): string {
+  ofSeenLoss(
+    hold: Pick<Observation, 'resource' | 'key' | 'owner' | 'reports'>,
+    reported: ReportedHolds,
+  ): string {
     if (hold.reports !== 'yes') return hold.resource;
     const keyBase64 = Buffer.from(hold.key, 'latin1').toString('base64');
-    const names = this.#sidecar.#ofKey({ keyBase64, guessedResource: hold.resource });
-    return postedResourceOf(hold, posts) ?? (this.#mayReplace(hold.resource, names) ? names : hold).resource;
-  }
-
-  get #sidecar(): ClientNames {
-    this.#sidecarNames ??= new ClientNames({ ...this.#settings, sampleMode: 'held' });
-    return this.#sidecarNames;
+    const names = this.#ofKey({ keyBase64, guessedResource: hold.resource });
+    return (
+      reported.resourceOf(hold.owner ?? '') ??
+      (this.#mayReplace(hold.resource, names) ? names : hold).resource
+    );
   }
 
   /**
@@ -171,8 +174,9 @@ export class ClientNames {
   }
 
   #mayReplace(guessed: string, { resource }: KeyNames): boolean {
+    if (guessed === DEFAULT_RESOURCE) return true;
     if (resource === DEFAULT_RESOURCE || resource === OTHER_RESOURCE) return false;
-    return guessed === DEFAULT_RESOURCE || this.#rename(guessed, resource) === resource;
+    return this.#rename(guessed, resource) === resource;
   }
 
   /**
@@ -194,6 +198,7 @@ export class ClientNames {
       reportedLock: store === this.#settings.store ? lock : lockId(store, key),
       resource: !isGuessed || this.#isIgnored(name) ? DEFAULT_RESOURCE : this.#selection.classify(key),
     };
+    this.limit.addExample(isGuessed ? names.resource : wordAfterPrefix(key), name);
     if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
     this.#cache.set(id, names);
     return names;
@@ -211,17 +216,6 @@ export class ClientNames {
         : this.#ofPlainWord(report.resource);
     return resource === undefined || resource === report.resource ? report : { ...report, resource };
   }
-}
-
-/**
- * The resource of a hold according to the reports of lock clients. Undefined if neither this hold nor any other of its
- * resource was reported to this exporter.
- */
-function postedResourceOf(
-  { owner = '', resource }: Pick<Observation, 'owner' | 'resource'>,
-  { ledger, coverage }: Posts,
-): string | undefined {
-  return ledger.resourceOf(owner) ?? (coverage.hasClient(resource) ? resource : undefined);
 }
 
 /**

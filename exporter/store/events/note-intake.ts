@@ -186,9 +186,12 @@ export class NoteIntake {
 
   /** Converts a note to a loss, with the lock id and resource that the client's HTTP report would get. */
   #lossOf(note: Note, age: 'recent' | 'old'): Loss {
-    const { clientNames, coverage, policies } = this.#state;
-    const loss = describeNote({ ...note, event: clientNames.ofNote(note, this.#state) });
-    const isKnown = coverage.all.has(loss.resource) || policies.factsOf(loss.resource).isListed;
+    const { clientNames, coverage, policies, metrics } = this.#state;
+    const loss = describeNote({ ...note, event: clientNames.ofNote(note, this.#state.ledger) });
+    const isKnown =
+      coverage.all.has(loss.resource) ||
+      policies.factsOf(loss.resource).isListed ||
+      metrics.names.spelledOut.has(loss.resource);
     return isKnown ? loss : { ...loss, resource: this.#newResources[age].admit(loss.resource) };
   }
 

@@ -157,7 +157,8 @@ export class ReportedLosses {
 
   #resourceOf(key: string): string {
     const resource = this.#classify(key);
-    return this.#isKnown(resource) ? resource : this.#newResources.admit(resource);
+    const hasRoom = this.#isKnown(resource) || this.#state.metrics.names.spelledOut.has(resource);
+    return hasRoom ? resource : this.#newResources.admit(resource);
   }
 
   #isKnown(resource: string): boolean {

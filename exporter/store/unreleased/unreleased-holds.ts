@@ -112,7 +112,7 @@ export class UnreleasedHolds {
       lock,
       owner: end.owner,
       resource: end.resource,
-      lostAs: this.#state.clientNames.ofSeenLoss(end, this.#state),
+      lostAs: this.#state.clientNames.ofSeenLoss(end, this.#state.ledger),
       sinceUs: end.sinceUs,
       endUs: end.serverUs,
       facts: { meaning: this.#meaningOf(end) },

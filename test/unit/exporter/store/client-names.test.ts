@@ -145,7 +145,7 @@ describe('a name stays', () => {
 describe('an id is removed', () => {
   it('by an exporter that discovers nothing', () => {
     const { nameOf } = pod({ mode: 'off' });
-    expect([nameOf(`lock:cart_${ULID}:1`), nameOf('lock:shard-1:1')]).toEqual(['cart', 'shard-1']);
+    expect([nameOf(`lock:cart_${ULID}:1`), nameOf('lock:shard-1:1')]).toEqual(['cart', 'shard']);
   });
 
   it('after a prefix of the user', () => {
