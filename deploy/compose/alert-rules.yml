@@ -1688,7 +1688,7 @@ groups:
       signal: state
     annotations:
       summary: 'Too many names: lock metrics are folded into "__other__"'
-      description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name. Look for ids in the names.'
+      description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" or a shortened name (label {{ $labels.label }}). Resources without series of their own are not alerted on by name. Look for ids in the names.'
       dashboard_url: http://127.0.0.1:3000/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
   - alert: RedisLockReloadFailed
     expr: max by (cluster, namespace, job, instance) (max_over_time(redis_lock_exporter_config_last_reload_successful[2m])) == 0

@@ -1822,7 +1822,7 @@ groups:
       signal: state
     annotations:
       summary: 'Too many names: lock metrics are folded into "__other__"'
-      description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" (label {{ $labels.label }}). Resources without series of their own are not alerted on by name. Look for ids in the names.'
+      description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" or a shortened name (label {{ $labels.label }}). Resources without series of their own are not alerted on by name. Look for ids in the names.'
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
       dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
   - alert: RedisLockReloadFailed

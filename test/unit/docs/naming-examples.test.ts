@@ -1,0 +1,75 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { loadConfig } from '../../../exporter/config/load.js';
+import { selectionOf } from '../../../exporter/config/settings.js';
+import { LiveSelection } from '../../../exporter/libraries/live-selection.js';
+import { LAYOUTS, namingSite } from '../exporter/store/naming-site.js';
+
+const ULID = '01J9ZK3V7Q8XW2M4N6P0R5T1YB';
+const read = (page: string) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
+const codeOf = (cell = '') => /^ `(.*?)`/.exec(cell)?.[1] ?? '';
+
+/** The cells of the table that has this head. */
+function rowsOf(page: string, head: string): string[][] {
+  const [table = ''] = read(page).split(head)[1]?.split('\n\n') ?? [];
+  const rows = table.split('\n').slice(2);
+  expect(rows.length).toBeGreaterThan(3);
+  return rows.map((row) => row.split('|').slice(1));
+}
+
+describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
+  const nameOf = (key: string, given = {}) => namingSite(layout, given).nameOf(key);
+
+  it.each(rowsOf('client.md', '| key | without a rule'))('the guide names%s', (key, guess, rule, name) => {
+    expect(nameOf(codeOf(key))).toBe(codeOf(guess));
+    const rules = [codeOf(rule)].filter(Boolean);
+    const clientRules = rule.includes('resourceRules') ? rules : [];
+    expect(nameOf(codeOf(key), { rules, clientRules })).toBe(codeOf(name) || codeOf(guess));
+  });
+
+  it.each(rowsOf('reference/compatibility.md', '| key | before'))('an upgrade renames%s', (...cells) => {
+    const [key = '', before, now, , rule] = cells.map((cell) => codeOf(cell));
+    expect(nameOf(key)).toBe(now);
+    if (rule) expect(nameOf(key, { rules: [rule] })).toBe(before);
+  });
+
+  // Rows about Java's keys and merged names need discovery, whose own tests cover them.
+  const derived = ['reference/compatibility.md', 'reference/running.md']
+    .flatMap((page) => rowsOf(page, '| key | resource'))
+    .filter(([key = '']) => codeOf(key) && !/similar|eighth/.test(key));
+  it.each(derived)('the reference names%s', (key, name) => {
+    const example = codeOf(key).replace('ULID', ULID).replace('NANOID', 'V1StGXR8_Z5jdHi6B-myT');
+    expect(nameOf(example)).toBe(codeOf(name));
+  });
+
+  it.each([
+    ['lock:stock:1', { keyPrefix: 'app:' }, 'app:stock'],
+    ['lock:dbBkpMgrSvc:1', {}, 'default'],
+    ['lock:nightly-report', { config: 'resources: { nightly-report: { kind: cron } }' }, 'nightly-report'],
+    ['lock:backup', { rules: ['lock:backup=backup'] }, 'backup'],
+    ['jobs:report', { rules: ['jobs:report=report'] }, 'report'],
+    ['report:daily', { rules: ['report:daily=daily-report'] }, 'daily-report'],
+    ['locks:ann/site', { rules: ['locks:*=project'] }, 'project'],
+    ['bull:mail:7:lock', { rules: ['bull:<queue>:*:lock=bull-$queue'] }, 'bull-mail'],
+    ['org_17:invoice', { rules: ['org_*:<kind>=$kind'] }, 'invoice'],
+    ['lock:shard1:7', { config: 'resources: { shard1: { team: a } }' }, 'shard1'],
+    ['shop:order17', { config: 'resources: { "shop:order": { team: a } }' }, 'shop:order'],
+    ['shop:order17', { config: 'resources: { "shop:order": { team: a }, shop: { team: b } }' }, 'shop:order'],
+    ['shop:order17', { config: 'resources: { "shop:order": { page: false } }' }, 'shop:order'],
+    ['login:quietfox42', { config: 'resources: { "login*": { team: a } }' }, 'login'],
+    ['shop:order-17', {}, 'shop:order'],
+    ['order17', {}, 'order'],
+    ['locks:order17', {}, 'order'],
+  ])('%s with %j is %s', (key, given, name) => {
+    expect(nameOf(key, given)).toBe(name);
+  });
+});
+
+it("the chart's value selects and names both kinds of key", () => {
+  const [, text = ''] = /`settings: (\{ key-pattern.*?)`/.exec(read('kubernetes.md')) ?? [];
+  const reading = loadConfig({ argv: ['--config', 'x.yml'], env: {}, readFile: () => text });
+  if (!reading.ok) throw new Error(reading.problems.join('; '));
+  const selection = new LiveSelection(selectionOf(reading.config.settings));
+  const keys = ['checkout:acme:42', 'lock:shard1:7'].filter((key) => selection.isGiven(key));
+  expect(keys.map((key) => selection.classify(Buffer.from(key)))).toEqual(['checkout', 'shard1']);
+});
