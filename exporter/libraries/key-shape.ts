@@ -151,12 +151,13 @@ export function namesWithStem(name: string): string[] {
 /**
  * Derives a resource name from one shape, without comparing it with other keys. It uses the first segment and the
  * segment before the first id: `shop:eu:order:*` gives `shop:order`. Other segments are left out, because they may be
- * ids without digits, such as user names. So is a later segment whose letters touch the id, as in `login:quietfox42`.
+ * ids without digits, such as user names. A later segment whose letters touch the id may be a user name too, so
+ * `login:quietfox42` is named like `login:quietfox`.
  */
 export function steadyName(shape: string): string {
   const [, before = '', stem = ''] = STEM.exec(shape) ?? [];
   const isId = nameBeforeId(before) !== '' && !saysLeader(stem);
-  return nameBeforeId(isId ? before + shape.slice(before.length + stem.length) : shape);
+  return nameBeforeId(isId ? before : shape);
 }
 
 function nameBeforeId(shape: string): string {

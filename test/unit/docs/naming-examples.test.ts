@@ -58,6 +58,7 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
     ['shop:order17', { config: 'resources: { "shop:order": { page: false } }' }, 'shop:order'],
     ['login:quietfox42', { config: 'resources: { "login*": { team: a } }' }, 'login'],
     ['shop:order-17', {}, 'shop:order'],
+    ['user:ann:doc17', {}, 'user'],
     ['order17', {}, 'order'],
     ['locks:order17', {}, 'order'],
   ])('%s with %j is %s', (key, given, name) => {
