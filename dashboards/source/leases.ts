@@ -75,7 +75,7 @@ export function leases(): PanelSource {
     height: 7,
     rows: ['resource', 'store'],
     sortColumns: 2,
-    widths: { resource: 240, store: 90, 'Longest hold, up to': 170, 'Lease used, P99': 150, Holds: 130 },
+    widths: { resource: 240, store: 90, 'Lease used, P99': 150, Holds: 130 },
     links: [RESOURCE_LINK],
     columns: [
       {
@@ -88,13 +88,6 @@ export function leases(): PanelSource {
           '1': ['Keep it: it fits', 'plain'],
         },
         expr: advice(),
-      },
-      {
-        title: 'Longest hold, up to',
-        unit: 'percentunit',
-        decimals: 0,
-        steps: [[HALF, 'warn'], ...LEASE_USE],
-        expr: maxBy(BY_RESOURCE, judged(`${USED} >= 0`)),
       },
       {
         title: 'Lease used, P99',
