@@ -21,7 +21,7 @@ function connected<Connection extends { disconnect(): void }>(redis: Connection)
 
 test('an ACL user with the rights of locks only, a database, and a url with an odd password', async () => {
   const server = await startRedis({
-    acl: [`app on >p@ss:w/o#r%d ${CLIENT_RIGHTS}`],
+    acl: [`app on >p@ss:w/o#r%d ${CLIENT_RIGHTS} -info`],
   });
   cleanUps.push(() => server.stop());
   const url = `redis://app:${encodeURIComponent('p@ss:w/o#r%d')}@127.0.0.1:${server.port}/3`;

@@ -301,6 +301,8 @@ describe('promtool proves that the team', () => {
       const file = parse(text);
       const [{ input_series: series, interval, alert_rule_test: checks }] = file.tests;
       const expected = checks.flatMap((check: { exp_alerts?: object[] }) => check.exp_alerts ?? []);
+      // One rule of this alert is about a whole job, which has no team.
+      if (alert === 'RedisLockExporterAbsent' && !expected[0].exp_labels.store) return [];
       for (const { exp_labels: labels } of expected) {
         const scope = labels.resource ? 'resource' : 'store';
         const resource = scope === 'resource' ? `, resource="${labels.resource}"` : '';
