@@ -222,12 +222,13 @@ it.concurrent('after a restart, holds are unsure until their client hears of the
 it.concurrent('a flush loses every lock; a frozen Redis is down with a reason, and fails the callers', async () => {
   const site = await startSite();
   const client = await site.holder();
+  const kinds = ['cart', 'mail', 'order', 'price', 'seat', 'slot', 'stock', 'user'];
   for (let n = 0; n < 24; n += 1)
-    await client.ask({ op: 'acquire', key: `lock:res${n % 8}:${n}`, leaseMs: SHORT_MS, watchdog: true });
+    await client.ask({ op: 'acquire', key: `lock:${kinds[n % 8]}:${n}`, leaseMs: SHORT_MS, watchdog: true });
   await counted(site, 'acquire_total', {}, 24);
   await site.server.client().flushall();
   await counted(site, 'lost_total', {}, 24);
-  for (let n = 0; n < 8; n += 1) expect(await value(site, 'lost_total', { resource: `res${n}` })).toBe(3);
+  for (const resource of kinds) expect(await value(site, 'lost_total', { resource })).toBe(3);
 
   await site.server.pause();
   client.send({ op: 'traffic', key: 'lock:pay:', lanes: 8, waitMs: 200, restMs: 200, ...LONG });
