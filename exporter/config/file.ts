@@ -183,11 +183,10 @@ function readResources(
       if (team) teams.set(String(name), team);
     }
   const names = [...policies.keys()].filter((name) => name !== ALL_RESOURCES);
-  const firstUseless = names[DEFAULT_RESOURCE_CAP];
-  if (firstUseless !== undefined)
+  if (names.length > DEFAULT_RESOURCE_CAP)
     warnings.push(
-      `${origin} ${POLICIES_KEY} has ${names.length} policies, but only ${DEFAULT_RESOURCE_CAP} resources have series of their own: ` +
-        `those from ${quote(firstUseless)} on have no effect, and their resources are counted as ${OTHER_RESOURCE}`,
+      `${origin} ${POLICIES_KEY} has ${names.length} policies, which use up the limit of ${DEFAULT_RESOURCE_CAP} resources: ` +
+        `any resource that the settings do not name is counted as ${OTHER_RESOURCE}`,
     );
   return { policies, teams };
 }

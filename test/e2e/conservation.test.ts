@@ -149,7 +149,8 @@ it('delayed, cut, resent, doubled and reordered batches: each event counts once,
   const bench = await startBench();
   const { proxy, exporter } = bench;
   const children = await Promise.all([holder(bench), holder(bench), holder(bench)]);
-  const work = children.map((child, index) => cycles(child, `r${index}`, 120));
+  const resources = ['cart', 'order', 'stock'];
+  const work = children.map((child, index) => cycles(child, `${resources[index]}`, 120));
   proxy.delayReplies(30);
   await proxy.cutAfterRequest({ nth: 2 });
   await proxy.cutAtNextReply();
@@ -176,7 +177,7 @@ it('delayed, cut, resent, doubled and reordered batches: each event counts once,
   expect(told.duplicate).toBeGreaterThan(720);
   expect(told.received).toBe(told.accepted + told.rejected + told.duplicate);
   const released = await Promise.all(
-    [0, 1, 2].map((index) => exporter.value('redis_lock_release_total', { resource: `r${index}` })),
+    resources.map((resource) => exporter.value('redis_lock_release_total', { resource })),
   );
   expect(released).toEqual([120, 120, 120]);
 });

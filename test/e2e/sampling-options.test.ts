@@ -89,17 +89,15 @@ it('a master without a replica dies: the log says that the cluster is down, also
   await exporter.process.stdout.next(/"msg":"sampling works","after":"cluster_down"/);
 });
 
-it('more policies than resources may have series: the start says from which on they have none', async () => {
+it('policies beyond the limit of resources have series, and the start says that no others will', async () => {
   const dir = makeTempDir('policies');
   undo.push(() => dir.remove());
   const lines = Array.from({ length: 201 }, (_, at) => `  r${at}: { kind: leader }`);
   writeFileSync(join(dir.path, 'settings.yml'), `resources:\n${lines.join('\n')}\n`);
   const exporter = await start('--sample-mode', 'off', '--config', join(dir.path, 'settings.yml'));
   const line = await exporter.process.stdout.next(/"level":"warn"/);
-  expect(JSON.parse(line).warning).toMatch(
-    /has 201 policies, but only 200 resources .* those from "r200" on/,
-  );
+  expect(JSON.parse(line).warning).toMatch(/has 201 policies, which use up the limit of 200 resources/);
   const page = await exporter.metrics();
   expect(page).toContain('resource="r199",kind="leader"');
-  expect(page).not.toContain('resource="r200"');
+  expect(page).toContain('resource="r200",kind="leader"');
 });

@@ -96,15 +96,15 @@ describe('resources: in the settings file', () => {
     ]);
   });
 
-  it('warns of policies beyond the resources that have series of their own', () => {
+  it('warns of policies that leave no room for other resources', () => {
     const policies = (count: number) =>
       `resources:\n  "*": { page: false }\n${Array.from({ length: count }, (_, at) => `  r${at}: {}\n`).join('')}`;
     expect(load(policies(200)).warnings).toEqual([]);
     expect(load(policies(250))).toMatchObject({
       ok: true,
       warnings: [
-        'c.yaml:1 resources has 250 policies, but only 200 resources have series of their own: those from "r200" on ' +
-          'have no effect, and their resources are counted as __other__',
+        'c.yaml:1 resources has 250 policies, which use up the limit of 200 resources: ' +
+          'any resource that the settings do not name is counted as __other__',
       ],
     });
   });
