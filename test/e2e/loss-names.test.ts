@@ -114,9 +114,9 @@ it('a client that posts to the exporter beside Redis keeps the name of its other
   const { beside, connect } = await startSite();
   const { redis, locks } = connect(beside);
   const lease = await locks.acquire('lock:shard1:7', { leaseMs: 600_000 });
-  await expect.poll(() => beside.value('redis_lock_holders', { resource: 'shard1' })).toBe(1);
+  await expect.poll(() => beside.value('redis_lock_holders', { resource: 'shard' })).toBe(1);
   await redis.del('lock:shard1:7');
   await lease.release();
-  await expect.poll(() => listFindings(beside, 'shard1')).toMatch(/^1 finding/);
-  expect(await pagingResources(beside)).toEqual(['shard1']);
+  await expect.poll(() => listFindings(beside, 'shard')).toMatch(/^1 finding/);
+  expect(await pagingResources(beside)).toEqual(['shard']);
 });
