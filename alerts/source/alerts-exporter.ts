@@ -201,6 +201,8 @@ function centralAbsent({ durations }: Thresholds, job: string): AlertSpec {
     needs: 'exporter',
     subject: 'exporter',
     scope: 'store',
+    // promtool refuses two rules with the same name and labels.
+    labels: { missing: 'central' },
     ...when(
       {
         comment: `Stores that had a central exporter within ${duration(centralMemory)}, and now have only sidecars or shards.`,

@@ -141,7 +141,7 @@ function firing(proof: Proof, specs: readonly AlertSpec[]): object {
 }
 
 function scopeOf(proof: Proof) {
-  return SCOPES[proof.alert === 'ExporterAbsent' ? 'absent' : proof.scope];
+  return SCOPES[proof.alert === 'ExporterAbsent' && proof.scope !== 'store' ? 'absent' : proof.scope];
 }
 
 function labelsOf(proof: Proof): Record<string, string> {
@@ -149,11 +149,12 @@ function labelsOf(proof: Proof): Record<string, string> {
 }
 
 function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
-  const { severity, signal, sign, after_incident } = proof.labels;
+  const { severity, signal, sign, after_incident, missing } = proof.labels;
   const spec = specs.find(
     (one) =>
       one.name === proof.alert &&
       one.severity === severity &&
+      one.labels?.missing === missing &&
       one.signal === signal &&
       one.labels?.sign === sign &&
       one.labels?.after_incident === after_incident,

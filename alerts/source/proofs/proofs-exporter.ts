@@ -262,7 +262,7 @@ function centralAbsent(): Proof {
     lines: [...sidecar, ...gone],
     notYet: 83,
     firesAt: 87,
-    labels: { ...WARNING, subject: 'exporter' },
+    labels: { ...WARNING, subject: 'exporter', missing: 'central' },
     scope: 'store',
     says: 'its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page.',
     alsoFires: { 'another sidecar is down': [...sidecar, ...gone, down('web-2')] },

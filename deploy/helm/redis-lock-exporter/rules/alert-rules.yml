@@ -1813,6 +1813,7 @@ groups:
       page: "false"
       subject: exporter
       signal: state
+      missing: central
     annotations:
       summary: A redis-lock-exporter is missing from the targets of Prometheus
       description: "Store {{ $labels.store }}: its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page. Start the central exporter again."
