@@ -193,8 +193,8 @@ function targets({ durations }: Thresholds, job: string): AlertSpec[] {
 function centralAbsent({ durations }: Thresholds, job: string): AlertSpec {
   const { centralMemory, pageWindow } = durations;
   const seen = (mode: string, window: number) =>
-    `last_over_time(redis_lock_store_info{${mode}}[${duration(window)}])`;
-  const earlier = seen('mode="sweep"', centralMemory);
+    `last_over_time(redis_lock_store_info${mode}[${duration(window)}])`;
+  const earlier = seen('{mode="sweep"}', centralMemory);
   return {
     ...WARNING,
     name: 'ExporterAbsent',
@@ -209,10 +209,10 @@ function centralAbsent({ durations }: Thresholds, job: string): AlertSpec {
         record: 'store:redis_lock_central_absent:recent',
         expr: [
           `group by (${STORE}) (${earlier})`,
-          `and on (${STORE}) ${seen('mode!="sweep"', pageWindow)}`,
-          `unless on (${STORE}) ${seen('mode="sweep"', pageWindow)}`,
+          `and on (${STORE}) ${seen('', pageWindow)}`,
+          `unless on (${STORE}) ${seen('{mode="sweep"}', pageWindow)}`,
           '# RedisLockExporterDown covers an exporter that is still a target.',
-          `unless on (${STORE}) (${earlier} and on (${INSTANCE}) up{job="${job}"} == 0)`,
+          `unless on (${STORE}) (${earlier} and on (cluster, namespace, instance) up{job="${job}"} == 0)`,
         ].join('\n'),
       },
       '> 0',

@@ -1591,10 +1591,10 @@ groups:
   - record: store:redis_lock_central_absent:recent
     expr: |-
       group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
-      and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode!="sweep"}[5m])
+      and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info[5m])
       unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
       # RedisLockExporterDown covers an exporter that is still a target.
-      unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, job, instance) up{job="redis-lock"} == 0)
+      unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
   # The team of each store that this group may alert on. The label is missing where there is none.
   - record: store:redis_lock_team:for_exporter
     expr: |-

@@ -160,10 +160,10 @@ describe('every query of every dashboard', () => {
     const until = (place: string, value: number) =>
       waitFor(async () => (await last(place)) === value, { what: place, everyMs: 250 });
 
-    expect(await last('redis-lock-exporter / Blind spots / B')).toBe(0);
+    expect(await last('redis-lock-exporter / Blind spots / C')).toBe(0);
     expect(await last('redis-lock-overview / Failovers')).toBeUndefined();
     await redis.kill();
-    await until('redis-lock-exporter / Blind spots / B', 1);
+    await until('redis-lock-exporter / Blind spots / C', 1);
     await until('redis-lock-overview / Failovers', 1);
     expect(await last('redis-lock-exporter / Blind spots / A')).toBe(0);
     await exporter.process.kill('SIGKILL');

@@ -255,17 +255,27 @@ function centralAbsent(): Proof {
   const before = (now: number) => now < ONSET;
   const [sidecar, gone] = [pod('web-1', 'held'), pod('central-1', 'sweep', before)];
   const down = (instance: string) => gauge('up', { ...TARGET, instance }, fault(1, 0));
+  const dayLater = ONSET + 24 * 60;
   return {
     alert: 'ExporterAbsent',
     variant: 'central',
-    why: 'The central exporter vanishes in minute 70, and a sidecar stays: unseen for 5 minutes, then for 10.',
-    lines: [...sidecar, ...gone],
+    why: 'The central exporter vanishes in minute 70, and a sidecar stays: unseen for 5 minutes, then for 10. It is missed for a day.',
+    lines: [...sidecar.map((line) => ({ ...line, values: Array(dayLater + 10).fill(1) })), ...gone],
     notYet: 83,
     firesAt: 87,
+    stillAt: dayLater - 5,
+    goneAt: dayLater + 5,
     labels: { ...WARNING, subject: 'exporter', missing: 'central' },
     scope: 'store',
     says: 'its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page.',
-    alsoFires: { 'another sidecar is down': [...sidecar, ...gone, down('web-2')] },
+    alsoFires: {
+      'another sidecar is down': [...sidecar, ...gone, down('web-2')],
+      'another job has a target of its name, which is down': [
+        ...sidecar,
+        ...gone,
+        gauge('up', { ...TARGET, job: 'node', instance: 'central-1' }, () => 0),
+      ],
+    },
     silent: {
       'there never was a central exporter': sidecar,
       'an upgrade replaces it within ten minutes': [
