@@ -2,7 +2,7 @@
 
 import { invalidOption } from '../options/option-checks.js';
 
-/** What ioredis needs in place of each scheme. It takes any other scheme for a host name, and the rest for a path. */
+/** Maps each accepted scheme to one that ioredis knows. ioredis would read any other scheme as a host name. */
 const SCHEMES: ReadonlyMap<string, string> = new Map([
   ['redis', 'redis://'],
   ['valkey', 'redis://'],

@@ -18,7 +18,7 @@ import type { Job, Routine, Workload } from './workload.js';
 
 interface Case {
   readonly kind?: string;
-  /** What each of the pods `a` and `b` does again and again. */
+  /** The call that the pods `a` and `b` each repeat. */
   readonly routine?: Partial<Routine>;
   readonly once?: readonly (Partial<Job> & { readonly atMs: number })[];
   /** Undefined: the key is not judged. */
