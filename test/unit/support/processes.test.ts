@@ -61,8 +61,8 @@ describe('spawnChild', () => {
   it('ends with its parent, even when that is killed', async () => {
     const parent = await spawnNode(dyingParent);
     const { pid } = await parent.next('child');
-    // A process has no command line while it replaces its program.
-    await expect.poll(() => commandOf(Number(pid))).toContain('sleep 304');
+    // The child is tied to its parent only once `setpriv`, whose arguments are the same words, has become `sleep`.
+    await expect.poll(() => commandOf(Number(pid))).toBe('/bin/sleep 304');
     await parent.process.kill('SIGKILL');
     await waitFor(() => commandOf(Number(pid)) === '', { what: 'the orphan to be gone' });
   });
