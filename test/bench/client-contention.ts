@@ -1,7 +1,8 @@
-import { type ChildHandle, spawnChild } from '../support/processes.js';
+import type { ChildHandle } from '../support/processes.js';
 import { startRedis } from '../support/redis-server.js';
 import type { Tally } from './contender-main.js';
 import { CONTENDERS } from './contenders.js';
+import { spawnSource } from './spawn-source.js';
 import { median, quantile } from './statistics.js';
 import { judgeValue, tenths, type ValueResult } from './value-result.js';
 
@@ -30,13 +31,7 @@ export async function runContentionBench(): Promise<ValueResult[]> {
 }
 
 function startContender(port: number): Promise<ChildHandle> {
-  const url = (path: string) => JSON.stringify(new URL(path, import.meta.url));
-  const script = `(await import('node:module')).register(${url('../../scripts/typescript-hooks.mjs')});
-    await import(${url('contender-main.ts')});`;
-  return spawnChild(process.execPath, {
-    args: ['--input-type=module', '-e', script],
-    env: { REDIS_PORT: String(port) },
-  });
+  return spawnSource(new URL('contender-main.ts', import.meta.url), { REDIS_PORT: String(port) });
 }
 
 async function runRound(child: ChildHandle, name: string): Promise<Tally> {

@@ -1,4 +1,5 @@
 import { cpus, loadavg } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runClientBench } from './client.js';
 import { runContentionBench } from './client-contention.js';
@@ -13,6 +14,7 @@ import { runRatesBench } from './rates.js';
 import type { BenchResult } from './result.js';
 import type { RoundPlan } from './rounds.js';
 import { runSamplerBench } from './sampler.js';
+import { runServiceBench } from './service.js';
 import { runSizingBench } from './sizing.js';
 import { runTraceBench } from './trace.js';
 import type { ValueResult } from './value-result.js';
@@ -20,9 +22,12 @@ import { runWatchBench } from './watch.js';
 
 type Result = BenchResult | ValueResult;
 /** A long bench yields its results one by one, so that a later error does not lose them. */
-type Bench = (plan: Omit<RoundPlan, 'callers'>) => Promise<Result[]> | AsyncIterable<Result>;
+type Bench = (
+  plan: Omit<RoundPlan, 'callers'> & { against?: string | undefined },
+) => Promise<Result[]> | AsyncIterable<Result>;
 
 const BENCHES: Readonly<Record<string, Bench>> = {
+  service: ({ against }) => runServiceBench(against),
   client: runClientBench,
   'client-contention': runContentionBench,
   'client-layers': runClientLayersBench,
@@ -40,7 +45,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
 };
 
 /** The benches that run when none is named. Together they must take under ten minutes, also on a slow machine. */
-const DEFAULT_BENCHES = ['client', 'ingest', 'sampler'];
+const DEFAULT_BENCHES = ['service', 'ingest', 'sampler'];
 
 /** A bar is a level that was reached, with a margin for noise, so a missed bar is a regression. */
 const EXIT = { passed: 0, missed: 1, unable: 2 } as const;
@@ -55,16 +60,18 @@ export async function main(args: readonly string[]): Promise<number> {
     allowPositionals: true,
     options: {
       all: { type: 'boolean', default: false },
+      against: { type: 'string' },
       rounds: { type: 'string', default: '31' },
       'turn-ms': { type: 'string', default: '200' },
     },
   });
   const names = chooseBenches(positionals, values);
   const unknown = positionals.filter((name) => !Object.hasOwn(BENCHES, name));
-  const plan = { rounds: Number(values.rounds), turnMs: Number(values['turn-ms']) };
+  const against = values.against && resolve(values.against);
+  const plan = { rounds: Number(values.rounds), turnMs: Number(values['turn-ms']), against };
   if (unknown.length > 0 || !(plan.rounds >= 2) || !(plan.turnMs >= 1)) {
     process.stderr.write(
-      `usage: npm run bench -- [${Object.keys(BENCHES).join('|')}] [--all] [--rounds N] [--turn-ms N]\n`,
+      `usage: npm run bench -- [${Object.keys(BENCHES).join('|')}] [--all] [--against CHECKOUT] [--rounds N] [--turn-ms N]\n`,
     );
     return EXIT.unable;
   }
