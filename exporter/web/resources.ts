@@ -219,9 +219,15 @@ function expiredCell({ expired, allExpired: all = expired }: ResourceFigures): H
   return all === null ? WATCH : figure(all.toLocaleString('en'), undefined, Boolean(expired) && 'warn');
 }
 
-function longestCell({ longestHold, holds, isUncounted }: ResourceFigures): Html | Unmeasured {
+function longestCell({
+  longestHold,
+  holds,
+  isUncounted,
+  reportsElsewhere,
+}: ResourceFigures): Html | Unmeasured {
   if (longestHold === null && isUncounted) return CPU;
-  if (longestHold === null) return holds === null ? WATCH : dash('none measured');
+  if (longestHold === null && holds === null) return reportsElsewhere ? REPORTS : WATCH;
+  if (longestHold === null) return dash('none measured');
   const { holdMs, leaseMs, hasExpired, isRunning } = longestHold;
   if (isRunning) return figure(measuredTime(holdMs), 'still held');
   const lease = leaseMs !== null && `lease ${leaseTime(leaseMs)}`;
@@ -232,8 +238,15 @@ function grantCell({ sinceGrantMs }: ResourceFigures): Html {
   return sinceGrantMs === undefined ? dash('not measured') : figure(shortTime(sinceGrantMs), 'ago');
 }
 
-function leaseCell({ leaseUseP99, holds, expired, isUncounted }: ResourceFigures): Html | Unmeasured {
-  if (holds === null) return isUncounted ? CPU : WATCH;
+function leaseCell({
+  leaseUseP99,
+  holds,
+  expired,
+  isUncounted,
+  reportsElsewhere,
+}: ResourceFigures): Html | Unmeasured {
+  if (holds === null && isUncounted) return CPU;
+  if (holds === null) return reportsElsewhere ? REPORTS : WATCH;
   if (leaseUseP99 === null) return dash(holds === 0 ? 'none measured' : 'lease not known');
   const { above, atMost } = leaseUseP99;
   const percent = (ratio: number) => `${Math.round(ratio * 100)}%`;

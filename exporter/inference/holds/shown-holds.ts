@@ -1,12 +1,15 @@
 // The watch reads a lock's key after each change notification from Redis. To save reads, it waits briefly in case the
 // hold is "shown" by another source: continuous MONITOR (the trace), or the reports of our lock client. A "step" is one
-// grant, renewal or release from such a source.
+// grant, renewal or release from such a source. The watch also waits if sidecars measure the hold, although they show
+// nothing to this exporter.
 
 import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { TracedEvent } from '../../model/traced-events.js';
 import { hasCompanionExpiry, isExclusive, type KnownKey } from '../../sources/keys/known-key.js';
-import type { ReadPolicy, ShownKey } from '../watch/postponed.js';
+import type { ResourceRecord } from '../../store/records/record.js';
+import { mayHaveSidecars } from '../../store/troubles/sampled-store.js';
+import type { ReadPolicy, ShownKey, SidecarPort } from '../watch/postponed.js';
 import type { HoldsContext } from './context.js';
 
 /**
@@ -30,7 +33,7 @@ const MAX_LAST_OWNERS = 10_000;
  * A grant, renewal or release. In steps from a lock client, `key` is empty, because clients seldom report key names.
  */
 type Step = ObservedEvent & { readonly kind: 'acquire' | 'renew' | 'release' };
-type HoldSource = 'trace' | 'client';
+type HoldSource = 'trace' | 'client' | 'sidecars';
 
 interface ShownHoldsOptions {
   readonly isTracedAlways: () => boolean;
@@ -66,15 +69,27 @@ export class ShownHolds implements ReadPolicy {
    */
   #read = { now: new Map<string, number>(), before: new Map<string, number>(), untilMs: 0 };
 
+  readonly #sidecars: SidecarPort;
+
   constructor(context: HoldsContext, options: ShownHoldsOptions) {
+    const { state } = context;
     this.#context = context;
     this.#options = options;
+    this.#sidecars = {
+      onUntimed: (resource) => context.events.observed.untimed(resource),
+      onFlushed: () => state.incidents.begin(),
+    };
   }
 
   waitMs(resource: string): number {
     if (!this.#sources.has(resource) && !this.#options.isUncounted(resource)) return 0;
     const { shortestLeaseMs = WAIT.leastLeaseMs } = this.#context.state.coverage.of(resource);
     return Math.min(WAIT.mostMs, WAIT.leaseShare * shortestLeaseMs);
+  }
+
+  sidecarsOf(resource: string): SidecarPort | undefined {
+    const isLeft = this.#sources.get(resource) === 'sidecars' && !this.#options.isUncounted(resource);
+    return isLeft ? this.#sidecars : undefined;
   }
 
   countsShortHold(name: string, resource: string): boolean {
@@ -99,7 +114,8 @@ export class ShownHolds implements ReadPolicy {
     }
     // Skip keys from a SCAN unless another source shows their resource, because hashing every scanned key into a lock
     // id costs too much.
-    const mayBeShown = source === 'watch' || this.#sources.has(resource);
+    const shownBy = this.#sources.get(resource);
+    const mayBeShown = shownBy !== 'sidecars' && (source === 'watch' || shownBy !== undefined);
     if (!mayBeShown || this.#read.now.size >= MAX_LOCKS) return;
     const lock = this.#context.state.lockOf(grant.key);
     this.#read.now.set(`${owner} ${lock}`, grant.serverUs);
@@ -146,7 +162,19 @@ export class ShownHolds implements ReadPolicy {
     if (record === undefined) this.#examples.delete(resource);
     if (record === undefined || (record.shortestLeaseMs ?? 0) < WAIT.leastLeaseMs) return undefined;
     if (this.#options.isTracedAlways() && reach.showsHolds(resource)) return 'trace';
-    return record.hasClient && record.isMarked && !record.delivery.isUnheard ? 'client' : undefined;
+    if (record.hasClient && record.isMarked && !record.delivery.isUnheard) return 'client';
+    return this.#isLeftToSidecars(resource, record) ? 'sidecars' : undefined;
+  }
+
+  /**
+   * Whether all holders of a resource report to other exporters, as far as Redis shows it. If a client's address is
+   * wrong, its loss still pages by its note, and its expiry is still read. Locks with `holdAtLeastMs` are read as usual,
+   * because a late read cannot tell their release from a renewal.
+   */
+  #isLeftToSidecars(resource: string, record: ResourceRecord): boolean {
+    const { state } = this.#context;
+    if (!record.showsUnpublished || !record.isOnlyMarked(state.clock.monoMs())) return false;
+    return !this.#examples.get(resource)?.facts.hasMinimumHold && mayHaveSidecars(state);
   }
 
   #lockIfShown(name: string): string | undefined {

@@ -178,8 +178,10 @@ export class ChangeReader {
     this.#expiries = new ExpiryQueue(this.#sinceMs);
     const { readPolicy, view } = options;
     const [part, serverClock, hasReplicas] = [this.part, this.#serverClock, () => this.#hasReplicas];
+    const countsShortHolds = (nowMs: number) => this.shortHolds.areCounted(nowMs);
     this.#postponed =
-      readPolicy && new PostponedChanges({ readPolicy, view, part, serverClock, hasReplicas });
+      readPolicy &&
+      new PostponedChanges({ readPolicy, view, part, serverClock, hasReplicas, countsShortHolds });
     this.#pings = new PingPace({
       ...options,
       expiresBy: (monoMs) => this.#expiries.hasAnyBy(monoMs),
@@ -265,6 +267,7 @@ export class ChangeReader {
 
   /** Handles a flush of any database on the server, by finding out whether it has removed this reader's locks. */
   flushed(): void {
+    this.#postponed?.flushed();
     this.readPostponed();
     this.#flushes += 1;
     if (this.#flushes === 1) void this.#judgeFlushes().catch(this.#options.onInternalError);

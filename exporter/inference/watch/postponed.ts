@@ -1,11 +1,13 @@
 // The watch normally reads a lock's key after each change notification ("message") from Redis. It can skip that read if
 // MONITOR or a lock client's report shows the same hold. This file delays the reads, to give those two sources time.
+// It also delays them for holds that sidecars measure. One read then shows that such a hold is over, instead of two.
 
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ChangeTime } from '../../sources/keys/expired-or-released.js';
 import { type KeyspaceView, UNREAD_OFFSET } from '../../sources/keys/keyspace.js';
 import type { KeyspacePart, KnownKey, LockReading } from '../../sources/keys/known-key.js';
 import { addChange, type Change, type Postponement } from './change.js';
+import { RecurringKeys } from './recurring-keys.js';
 import type { ServerClock } from './server-clock.js';
 
 /** Says which reads may be postponed, and what MONITOR or a lock client has shown of a key meanwhile. */
@@ -16,6 +18,16 @@ export interface ReadPolicy {
   countsShortHold(name: string, resource: string): boolean;
   /** Removes and returns what MONITOR or a lock client has shown of a key. */
   take(name: string): ShownKey | undefined;
+  /** Defined if this resource's holds are measured by other exporters, and no source shows them here. */
+  sidecarsOf(resource: string): SidecarPort | undefined;
+}
+
+/** Receives what happens to the holds that are left to sidecars or shards. */
+export interface SidecarPort {
+  /** A hold has ended before its key was read, so its length is unknown. */
+  onUntimed(resource: string): void;
+  /** A flush has probably removed a lock whose key was not read. */
+  onFlushed(): void;
 }
 
 export interface ShownKey {
@@ -47,11 +59,14 @@ interface PostponedOptions {
   readonly part: KeyspacePart;
   readonly serverClock: ServerClock;
   readonly hasReplicas: () => boolean;
+  /** Whether a hold that ends before its key is read would be counted as a release. */
+  readonly countsShortHolds: (nowMs: number) => boolean;
 }
 
 interface Waiting {
   readonly resource: string;
-  readonly dueMs: number;
+  readonly sidecars: SidecarPort | undefined;
+  dueMs: number;
   all: Change;
   last: Change;
 }
@@ -81,6 +96,7 @@ export class PostponedChanges {
    * if the result is not in the future.
    */
   readonly #checkedMs = new BoundedMap<string, number>(MAX_RESOURCES);
+  readonly #recurring = new RecurringKeys();
   #offsets: { readonly sentMs: number; readonly answeredMs: number; readonly offset: number }[] = [];
 
   constructor(options: PostponedOptions) {
@@ -100,12 +116,30 @@ export class PostponedChanges {
     if (waiting) {
       waiting.all = addChange(waiting.all, message);
       waiting.last = message;
+      // The second write is normally the release. Do not wait any longer, or the key's next hold would merge with this
+      // one, and the two would count as one.
+      if (waiting.sidecars && waiting.all.writes > 1) {
+        waiting.dueMs = message.firstMs;
+        waiting.sidecars.onUntimed(resource);
+      }
       return true;
     }
-    const waitMs = this.#options.readPolicy.waitMs(resource);
-    if (waitMs === 0 || this.#claimSpotCheck(resource, message.firstMs)) return false;
-    this.#waiting.set(name, { resource, dueMs: message.firstMs + waitMs, all: message, last: message });
+    const { readPolicy, countsShortHolds } = this.#options;
+    const nowMs = message.firstMs;
+    const waitMs = readPolicy.waitMs(resource);
+    if (waitMs === 0) return false;
+    const sidecars = readPolicy.sidecarsOf(resource);
+    // A key that is taken again and again may be a hot lock, so its holds are still timed.
+    if (sidecars && (this.#recurring.add(name, nowMs) || !countsShortHolds(nowMs))) return false;
+    if (this.#claimSpotCheck(resource, nowMs)) return false;
+    this.#waiting.set(name, { resource, sidecars, dueMs: nowMs + waitMs, all: message, last: message });
     return true;
+  }
+
+  /** Reports a flush, if it has met a running hold that is left to sidecars. */
+  flushed(): void {
+    const running = [...this.#waiting.values()].find(({ sidecars, all }) => sidecars && all.writes === 1);
+    running?.sidecars?.onFlushed();
   }
 
   /**

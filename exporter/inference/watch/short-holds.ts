@@ -31,6 +31,11 @@ export class ShortHolds {
     return this.#waiting.length > 0;
   }
 
+  /** Whether short holds are counted now. See {@link otherDatabaseUsed}. */
+  areCounted(nowMs: number): boolean {
+    return nowMs >= this.#sharedUntilMs;
+  }
+
   /** Records that a changed key, which was not known to be held, did not exist when it was read. */
   gone(name: string, time: ChangeTime): void {
     const single = this.#singles.get(name);
@@ -55,7 +60,7 @@ export class ShortHolds {
       if (nowMs - monoMs <= LATE_MS) break;
       this.#singles.delete(name);
     }
-    if (nowMs < this.#sharedUntilMs) this.#waiting = [];
+    if (!this.areCounted(nowMs)) this.#waiting = [];
     const young = this.#waiting.findIndex(({ time }) => nowMs - time.monoMs < WAIT_MS);
     return this.#waiting.splice(0, young < 0 ? this.#waiting.length : young);
   }

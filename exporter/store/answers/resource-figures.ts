@@ -35,7 +35,9 @@ function describeResource({ state, reportedLosses }: Store, figures: CountedFigu
   // Prometheus counters, because the alerts could page for them.
   const unfreed = inference?.wrongTokens.recent(clock.monoMs()) ?? [];
   const reason = inference?.reach.status().trace.reason ?? 'ok';
-  const { library } = state.coverage.of(resource);
+  const record = state.coverage.of(resource);
+  const { library } = record;
+  const longest = state.leaseUse.longest(resource, clock.wallMs());
   const { reason: _, ...paging } = pagingOf(state, resource);
   const fixedNames = fixedNamesOf(state, resource);
   return {
@@ -45,7 +47,7 @@ function describeResource({ state, reportedLosses }: Store, figures: CountedFigu
     traceProblem: reason === 'ok' ? null : reason,
     library: library ?? null,
     ...(isGuess(library, state.settings.locksOf) && { isLibraryGuessed: true }),
-    longestHold: state.leaseUse.longest(resource, clock.wallMs()),
+    longestHold: record.hasUntimedHolds(clock.monoMs()) && !longest?.hasExpired ? null : longest,
     paging: policies.of(resource).page ? reportedLosses.amendPaging(resource, paging) : paging,
     uses: state.uses.ofResource(resource),
     ...(fixedNames.length > 0 && { fixedNames }),

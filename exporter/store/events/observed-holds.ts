@@ -95,15 +95,24 @@ export class ObservedHolds {
     this.#addToTimeline(event);
   }
 
+  /** Records that a hold which sidecars measure has ended unread, and drops the hold times that are incomplete now. */
+  untimed(resource: string): void {
+    const { coverage, clock, metrics } = this.#state;
+    const [record, nowMs] = [coverage.of(resource), clock.monoMs()];
+    if (!record.hasUntimedHolds(nowMs)) metrics.unpublished.remove(resource);
+    record.untimedMs = nowMs;
+  }
+
   #countUnpublished(event: Exclude<ObservedEvent, ExpiredEvent | DroppedEvent>): void {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage } = state;
-    const { delivery, showsUnpublished } = coverage.of(event.resource);
-    if (delivery.isUnheard) this.#addToTimeline(event);
+    const record = coverage.of(event.resource);
+    if (record.delivery.isUnheard) this.#addToTimeline(event);
     if (!coverage.isUnpublished(event)) return;
-    metrics.unpublished.record(event);
     hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());
-    if (event.kind === 'release' && showsUnpublished) leaseUse.add(event, clock.wallMs());
+    if (record.hasUntimedHolds(clock.monoMs())) return;
+    metrics.unpublished.record(event);
+    if (event.kind === 'release' && record.showsUnpublished) leaseUse.add(event, clock.wallMs());
   }
 
   #hotKeysOf(event: Pick<ObservedEvent, 'reports' | 'resource'>): HotKeys | undefined {

@@ -106,7 +106,10 @@ export class StoreHotKeys extends HotKeys {
     this.unpublished.tick(clock.monoMs());
     const more = this.unpublished
       .report()
-      .locks.filter(({ resource }) => coverage.all.get(resource)?.showsUnpublished);
+      .locks.filter(({ resource }) => coverage.all.get(resource)?.showsUnpublished)
+      .map((one) =>
+        coverage.of(one.resource).hasUntimedHolds(clock.monoMs()) ? { ...one, meanHoldMs: null } : one,
+      );
     if (more.length === 0) return report;
     const all = [...report.locks, ...more].sort((a, b) => a.busyRatio - b.busyRatio);
     const locks = [...new Map(all.map((one) => [one.lock, one])).values()];

@@ -73,8 +73,10 @@ export class CountHistory {
     const all = this.#steps();
     const stepsOf = (resource: string) => all.map(({ totals }) => totals.get(resource) ?? {});
     const steps = new Map([[WHOLE_STORE, stepsOf(WHOLE_STORE)]]);
-    for (const [resource, { showsUnpublished }] of listed)
-      steps.set(resource, showsUnpublished ? stepsOf(resource).map(withUnpublished) : stepsOf(resource));
+    for (const [resource, record] of listed) {
+      const isShown = record.showsUnpublished && !record.hasUntimedHolds(nowMs);
+      steps.set(resource, isShown ? stepsOf(resource).map(withUnpublished) : stepsOf(resource));
+    }
     return { periodMs: this.periodMs(nowMs), steps };
   }
 
@@ -137,6 +139,7 @@ export class CountHistory {
     return listed.map(([resource, record]) => {
       const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, delivery, grantedMs } = record;
       const isUncounted = record.isUncounted && !record.hasClient;
+      const isUntimed = record.hasUntimedHolds(nowMs);
       const steps = allSteps.get(resource) ?? [];
       const released = sumOf(steps, 'released');
       return {
@@ -153,6 +156,7 @@ export class CountHistory {
         // includes holds that were too short for their token to be read.
         ...(record.showsUnpublished &&
           released > sumOf(steps, 'releasedInTime') && { releasedInTime: released }),
+        ...(isUntimed && { holds: null, renewals: null }),
         ...(isUncounted && {
           isUncounted,
           holds: sumOf(steps, 'holds') || null,
@@ -164,8 +168,8 @@ export class CountHistory {
           grantedMs > -Infinity && { sinceGrantMs: nowMs - grantedMs }),
         leaseUseP99: leaseUseP99(leaseUseOf(steps)),
         steps: steps.map(
-          ({ holds = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [
-            holds,
+          ({ holds = 0, released = 0, lost = 0, overruns = 0, expired = 0 }): FigureStep => [
+            isUntimed ? released : holds,
             Math.max(lost, overruns),
             expired,
           ],

@@ -1,5 +1,6 @@
 import type { CountName } from '../../model/counts.js';
 import type { Observation, Source } from '../../model/events.js';
+import { RECENT_MS } from '../../model/figures.js';
 import { LATE_MS } from '../../sources/keys/expired-or-released.js';
 import { longestOf, usualMsOf, withDuration } from '../uses/longest.js';
 import { ResourceHabits } from '../uses/resource-habits.js';
@@ -76,6 +77,8 @@ export class ResourceRecord {
   /** When one of the resource's locks was last seen. */
   usedMs = NEVER;
   grantedMs = NEVER;
+  /** When a hold that was left to sidecars last ended without being timed here. */
+  untimedMs = NEVER;
   /** Lock library and lease, each from the most recent lock for which it could be determined. */
   library: string | undefined;
   leaseMs: number | undefined;
@@ -131,6 +134,7 @@ export class ResourceRecord {
   #inverseLeases = longestOf();
   /** Number of acquisitions by other libraries since a token of our lock client was last seen. */
   #unmarked = 0;
+  #unmarkedMs = NEVER;
   /** Leases of recent holds that our lock client has released by deleting their keys. */
   #deletedLeasesMs: readonly number[] = [];
 
@@ -144,6 +148,19 @@ export class ResourceRecord {
    */
   get showsUnpublished(): boolean {
     return this.delivery.isUnheard && !this.hasClient;
+  }
+
+  /** Whether every token that was read recently is of a lock client that sends reports. */
+  isOnlyMarked(nowMs: number): boolean {
+    return this.isMarked && nowMs - this.#unmarkedMs >= RECENT_MS;
+  }
+
+  /**
+   * Whether short holds were recently left to sidecars. No hold times are shown then, because they would rest on the
+   * long holds.
+   */
+  hasUntimedHolds(nowMs: number): boolean {
+    return nowMs - this.untimedMs < RECENT_MS && this.showsUnpublished && !this.delivery.standsIn;
   }
 
   observed(
@@ -161,6 +178,7 @@ export class ResourceRecord {
     this.leaseMs = leaseMs ?? this.leaseMs;
     this.#unmarked =
       seen.reports === 'yes' ? 0 : this.#unmarked + Number(seen.kind === 'acquire' && seen.reports === 'no');
+    if (seen.reports === 'no') this.#unmarkedMs = nowMs;
     this.isMarked = seen.reports === 'yes' || (this.isMarked && this.#unmarked < MAX_UNMARKED);
     if (seen.reports === 'yes' && seen.kind === 'release' && leaseMs && !this.isUsualLease(leaseMs))
       this.#deletedLeasesMs = [...this.#deletedLeasesMs, leaseMs].slice(-MARKED_LEASES.count);

@@ -83,3 +83,102 @@ it('counts no hold twice whose client reports here under another name', async ()
   expect(exporter.answers().unpublished().samples).toEqual([]);
   expect(exporter.answers().hot(10).locks).toMatchObject([{ resource: 'warehouse', holds: 60 }]);
 });
+
+describe('a central exporter beside sidecars, with a new key for each call', () => {
+  /** Fifty holds a second of 100 ms, after the time in which the exporter learns that the clients report elsewhere. */
+  async function busyFleet(...flags: string[]) {
+    const world = await fleet(...flags);
+    const stop = world.every(20, (n) => world.pods[n % 2]?.(`lock:order:${n}`, 100));
+    await world.pass(20 * SECOND);
+    const order = () =>
+      world
+        .answers()
+        .resources()
+        .resources.find(({ resource }) => resource === 'order');
+    return { ...world, stop, order };
+  }
+
+  it('reads each healthy hold once instead of twice, and still counts every release', async () => {
+    const { commandsPerHold, stop, pass, total, truth } = await busyFleet();
+    const alone = await busyShop();
+    const take = alone.pod('a', 'unheard');
+    alone.every(20, (n) => take(`lock:order:${n}`, 100));
+    await alone.pass(20 * SECOND);
+    expect(await commandsPerHold(10 * SECOND)).toBeLessThan((await alone.commandsPerHold(10 * SECOND)) / 2);
+    stop();
+    await pass(5 * SECOND);
+    expect(await total('observed_released_total')).toBe(truth.released);
+  });
+
+  it('shows no hold times, because it has timed only the long holds', async () => {
+    const { pods, every, pass, order, answers, page } = await busyFleet();
+    every(2000, (n) => pods[0]?.(`lock:order:${1_000_000 + n}`, 1500));
+    await pass(2 * MINUTE);
+    expect(order()).toMatchObject({ holds: null, leaseUseP99: null, renewals: null });
+    expect(order()?.longestHold ?? { isRunning: true }).toMatchObject({ isRunning: true });
+    expect(answers().unpublished().samples).toEqual([]);
+    expect(
+      answers()
+        .hot(10)
+        .locks.map(({ meanHoldMs }) => meanHoldMs),
+    ).toEqual(Array(10).fill(null));
+    expect(page()).toContain('the reports of the lock client');
+  });
+
+  it('shows hold times again 15 minutes after the last hold that it did not time', async () => {
+    const { pods, every, stop, pass, order } = await busyFleet();
+    stop();
+    every(10_000, (n) => pods[0]?.(`lock:order:${1_000_000 + n}`, 600));
+    await pass(17 * MINUTE);
+    expect(order()).toMatchObject({ leaseUseP99: { atMost: 0.125 } });
+  });
+
+  it('measures how busy a hot key is', async () => {
+    const { pods, every, pass, answers } = await busyFleet();
+    every(1000, (n) => pods[n % 2]?.('lock:order:7', 600));
+    await pass(2 * MINUTE);
+    const [hottest] = answers().hot(10).locks;
+    expect(hottest).toMatchObject({ key: 'lock:order:7', busyRatio: expect.closeTo(0.6, 1), holds: 60 });
+  });
+
+  it('counts both releases of a key that is taken twice in a second', async () => {
+    const { pods, every, clock, stop, pass, total, truth } = await busyFleet();
+    const stopPairs = every(100, (n) => {
+      pods[0]?.(`lock:order:${1_000_000 + n}`, 100);
+      clock.setTimer(() => pods[1]?.(`lock:order:${1_000_000 + n}`, 100), 400);
+    });
+    await pass(10 * SECOND);
+    for (const end of [stop, stopPairs]) end();
+    await pass(5 * SECOND);
+    expect(await total('observed_released_total')).toBe(truth.released);
+  });
+
+  it('pages for the loss of a client whose reports reach no exporter', async () => {
+    const { pod, pass, total } = await busyFleet();
+    pod('c', 'unheard')('lock:order:1000000', 8 * SECOND);
+    await pass(15 * SECOND);
+    expect(await total('observed_expired_total')).toBe(1);
+    expect(await total('lost_total')).toBe(1);
+  });
+
+  it('times every hold once another library uses the resource too', async () => {
+    const { hold, every, pass, total } = await busyFleet();
+    hold('lock:order:1000000', 2000);
+    await pass(5 * SECOND);
+    const stop = every(100, (n) => hold(`lock:order:${1_000_000 + n}`, 100));
+    await pass(10 * SECOND);
+    stop();
+    await pass(5 * SECOND);
+    expect(await total('hold_seconds_count')).toBe(101);
+  });
+
+  it('times every hold if no other exporter is connected', async () => {
+    const { pod, every, pass, exporter, truth } = await busyShop();
+    const take = pod('a', 'unheard');
+    const stop = every(20, (n) => take(`lock:order:${n}`, 100));
+    await pass(30 * SECOND);
+    stop();
+    await pass(5 * SECOND);
+    expect(exporter.answers().resources().resources).toMatchObject([{ holds: truth.released }]);
+  });
+});

@@ -79,6 +79,7 @@ async function afterTracedGrant() {
     readPolicy: {
       waitMs: () => 1000,
       countsShortHold: () => true,
+      sidecarsOf: () => undefined,
       take: (name) => (name === KEY ? { writes: 0, open: { ...grant, serverUs: grantUs } } : undefined),
     },
     streamOf: () => loneStream(clock),
