@@ -1,5 +1,6 @@
-// Compiles to dist/, with the texts of the Lua scripts in the code, and once more as CommonJS. dist/ is replaced at the end, by two renames, so
-// that a build that fails or is interrupted leaves the last good one.
+// Compiles to dist/, with the texts of the Lua scripts in the code. Adds the client as CommonJS, and the bundles of the
+// images. dist/ is replaced at the end, by two renames, so that a build that fails or is interrupted leaves the last
+// good one.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { BUILD_STAMP, fail, ROOT, run } from './setup.mjs';
@@ -18,7 +19,9 @@ mkdirSync(fresh, { recursive: true });
 writeFileSync(join(fresh, basename(BUILD_STAMP)), '');
 await run(TSC, ['-p', 'tsconfig.build.json', '--outDir', fresh, ...process.argv.slice(2)]);
 writeFileSync(join(fresh, 'lua', 'texts.js'), luaTexts());
-await run(process.execPath, [join(ROOT, 'scripts', 'commonjs.mjs'), fresh]);
+await Promise.all(
+  ['commonjs.mjs', 'bundle.mjs'].map((step) => run(process.execPath, [join(ROOT, 'scripts', step), fresh])),
+);
 if (!replace()) fail('dist/ could not be replaced: another build is running in this folder.');
 
 /** The module that replaces lua/texts.ts. */

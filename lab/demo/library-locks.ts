@@ -30,8 +30,8 @@ export async function useOtherLibraries(
   random: () => number,
   stopped: () => boolean,
 ): Promise<void> {
-  const name = 'redlock';
-  const { default: RedlockClass }: RedlockModule = await import(name);
+  // The cast keeps TypeScript from looking for the hidden types. The bundler still sees the name.
+  const { default: RedlockClass }: RedlockModule = await import('redlock' as string);
   const redlock = new RedlockClass([redis], { retryCount: 3 });
   const invoices = async () => {
     const key = `invoice:${Math.floor(random() * 3)}`;

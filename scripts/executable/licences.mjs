@@ -1,4 +1,4 @@
-// Collects the licences of everything in the executable.
+// Collects the licences of everything in the executable or in a bundle.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../setup.mjs';
@@ -8,11 +8,11 @@ const LICENCE_FILE = /^(licen[cs]e|copying|notice)/i;
 /** Relative to the folder of the binary, in the archives of nodejs.org and in Linux packages. */
 const NODE_LICENCES = ['LICENSE', '../LICENSE', '../share/doc/nodejs/LICENSE', '../share/doc/node/LICENSE'];
 
-/** The licences of this package, of the packages that `sources` belong to, and of Node.js. */
+/** The licences of this package, of the packages that `sources` belong to, and of `node` if it is given. */
 export function licenceText(sources, node) {
   const folders = new Set(sources.flatMap((path) => PACKAGE_FOLDER.exec(path)?.[0] ?? []));
   const packages = ['.', ...[...folders].sort()].map((folder) => packageSection(join(ROOT, folder)));
-  return [...new Set(packages), nodeSection(node)].join('\n');
+  return [...new Set(packages), ...(node ? [nodeSection(node)] : [])].join('\n');
 }
 
 function packageSection(folder) {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { makeAuthority } from '../support/certificates.js';
 import { startExporterProcess } from '../support/exporter-process.js';
@@ -11,7 +11,7 @@ import { spawnChild } from '../support/processes.js';
 import { startRedis } from '../support/redis-server.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
-import { linkImage } from '../unit/compose/image-files.js';
+import { copyImage } from '../unit/compose/image-files.js';
 import { readYaml } from '../unit/compose/yaml-files.js';
 
 interface Service {
@@ -24,10 +24,12 @@ const { services } = readYaml('docker-compose.yml')[0] as unknown as {
   services: Record<'redis' | 'exporter-demo' | 'demo' | 'demo-2', Service>;
 };
 
+const MANIFEST = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
+
 function image(target?: string) {
   const { path, remove } = makeTempDir('image');
   onTestFinished(remove);
-  return { path, ...linkImage(path, target) };
+  return { path, ...copyImage(path, target) };
 }
 
 async function checkHealth(args: string[], address: string) {
@@ -86,10 +88,43 @@ it('the Compose demo runs: the exporter is healthy, hears the workers and traces
   expect(await checkHealth(healthcheck, address)).toBe(1);
 });
 
-it('the default image has neither the demo nor its libraries', () => {
+it('the default image has neither the demo nor node_modules', () => {
   const { path } = image();
-  const paths = ['dist/exporter', 'dist/lab', 'node_modules/redlock', 'node_modules/redis-semaphore'];
-  expect(paths.filter((name) => existsSync(join(path, name)))).toEqual(['dist/exporter']);
+  const paths = ['dist/bundle/exporter', 'dist/bundle/demo', 'node_modules'];
+  expect(paths.filter((name) => existsSync(join(path, name)))).toEqual(['dist/bundle/exporter']);
+});
+
+it('the image has the command redis-lock-exporter on its PATH', async () => {
+  const { binFolder } = image();
+  const child = await spawnChild('/usr/bin/env', {
+    args: ['redis-lock-exporter', '--version'],
+    env: { PATH: [binFolder, dirname(process.execPath)].join(delimiter) },
+  });
+  expect((await child.exited).code, child.stderr.text()).toBe(0);
+  expect(child.stdout.text()).toContain(MANIFEST.version);
+});
+
+it('each image lists its packages with their versions and licences', () => {
+  const { path } = image('demo');
+  const [exporter, demo] = ['exporter', 'demo'].map((name) =>
+    readFileSync(join(path, 'dist/bundle', name, 'LICENSES.txt'), 'utf8'),
+  );
+  for (const name of Object.keys(MANIFEST.dependencies))
+    expect(exporter).toMatch(new RegExp(`^===== ${name} \\d+\\.\\d+\\.\\d+ =====\n\n\\S`, 'm'));
+  expect(exporter).not.toContain('===== redlock ');
+  expect(demo).toContain('===== redlock ');
+});
+
+it('a stack trace of the image names the function that failed', async () => {
+  const { entrypoint } = image();
+  const breaks = 'data:text/javascript,process.stdout.on=()=>{throw new TypeError("broken")}';
+  const child = await spawnChild(process.execPath, {
+    args: ['--import', breaks, ...entrypoint, '--version'],
+  });
+  await child.exited;
+  const [, file = '', line] = /at runProgram \(file:\/\/(.+):(\d+):\d+\)/.exec(child.stderr.text()) ?? [];
+  const before = readFileSync(decodeURI(file), 'utf8').split('\n').slice(0, Number(line));
+  expect(before.findLast((text) => text.startsWith('// '))).toBe('// exporter/program.js');
 });
 
 it('the health check works over TLS, also where client certificates are required', async () => {

@@ -203,10 +203,10 @@ describe('the Dockerfile', () => {
     expect(new Set(bases)).toEqual(new Set(['node:24-trixie-slim']));
     expect(lines.find((line) => line.startsWith('USER'))).toMatch(/^USER [1-9]\d*:[1-9]\d*$/);
     expect(lines.some((line) => line.startsWith('HEALTHCHECK'))).toBe(true);
-    expect(lines.find((line) => line.startsWith('ENTRYPOINT'))).toContain('dist/exporter/cli/bin.js');
+    expect(lines.find((line) => line.startsWith('ENTRYPOINT'))).toContain('dist/bundle/exporter/bin.js');
     expect(existsSync(join(ROOT, 'exporter/cli/bin.ts'))).toBe(true);
     // The runbooks call it by its name.
-    expect(lines).toContain('RUN ln -s /app/dist/exporter/cli/bin.js /usr/local/bin/redis-lock-exporter');
+    expect(lines).toContain('RUN ln -s /app/dist/bundle/exporter/bin.js /usr/local/bin/redis-lock-exporter');
   });
 
   it('copies what there is, and the build’s sources are not ignored', () => {

@@ -1,37 +1,34 @@
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { ROOT } from './yaml-files.js';
 
-/** Node.js arguments that start the programs of an image. */
+/** The programs of an image. */
 export interface ImagePrograms {
+  /** Arguments of Node.js, like `healthcheck`. */
   entrypoint: string[];
   healthcheck: string[];
+  /** The folder that stands for /usr/local/bin. */
+  binFolder: string;
 }
 
-/** Without these flags Node.js would follow the links and find every package of the clone. */
-const STAY_IN_FOLDER = ['--preserve-symlinks', '--preserve-symlinks-main'];
-
-/** Fills a folder with links to exactly the files that a target of the Dockerfile copies. Default: the last stage. */
-export function linkImage(folder: string, target?: string): ImagePrograms {
+/**
+ * Fills a folder outside the clone with exactly the files and links that a target of the Dockerfile has. Default: the
+ * last stage.
+ */
+export function copyImage(folder: string, target?: string): ImagePrograms {
   const text = instructionsOf(target);
-  for (const [, stage, source = '', destination = ''] of text.matchAll(
-    /^COPY --from=(\S+) \/app\/(\S+) (\S+)$/gm,
-  )) {
-    const links =
-      stage === 'pruned' ? productionPackages().map((path) => [path, path]) : [[source, destination]];
-    for (const [from = '', to = ''] of links) {
-      if (!existsSync(join(ROOT, from)))
-        throw new Error(`the Dockerfile copies ${from}, which does not exist`);
-      mkdirSync(dirname(join(folder, to)), { recursive: true });
-      symlinkSync(join(ROOT, from), join(folder, to));
-    }
-  }
+  for (const [, source = '', destination = ''] of text.matchAll(/^COPY --from=\S+ \/app\/(\S+) (\S+)$/gm))
+    cpSync(join(ROOT, source), join(folder, destination), { recursive: true });
+  const binFolder = join(folder, 'bin');
+  mkdirSync(binFolder);
+  for (const [, file = '', name = ''] of text.matchAll(/^RUN ln -s \/app\/(\S+) \/usr\/local\/bin\/(\S+)$/gm))
+    symlinkSync(join(folder, file), join(binFolder, name));
   const program = (instruction: string) => {
     const [, script = ''] =
       [...text.matchAll(new RegExp(`${instruction} \\["node", "(.+)"\\]`, 'g'))].at(-1) ?? [];
-    return [...STAY_IN_FOLDER, join(folder, script)];
+    return [join(folder, script)];
   };
-  return { entrypoint: program('ENTRYPOINT'), healthcheck: program('CMD') };
+  return { entrypoint: program('ENTRYPOINT'), healthcheck: program('CMD'), binFolder };
 }
 
 /** Instructions of a stage, after those of the stages that it extends. */
@@ -41,14 +38,4 @@ function instructionsOf(target?: string): string {
   if (!stage) throw new Error(`the Dockerfile has no stage ${target}`);
   const [base = ''] = stage.split(/\s/);
   return (base.includes(':') ? '' : instructionsOf(base)) + stage;
-}
-
-/** Top-level packages that `npm prune --omit=dev` keeps. */
-function productionPackages(): string[] {
-  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(
-    readFileSync(join(ROOT, 'package-lock.json'), 'utf8'),
-  );
-  return Object.entries(lock.packages)
-    .filter(([path, { dev }]) => !dev && path.lastIndexOf('node_modules/') === 0 && existsSync(ROOT + path))
-    .map(([path]) => path);
 }
