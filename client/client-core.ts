@@ -184,8 +184,16 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const warnings = new Warnings(options.onWarning ?? warnThroughNode, clock);
   const origin = { store, isStoreSet: options.store !== undefined || undefined, db: databaseOf(redis) };
   const { redisRuns, gate } = shareConnection(redis);
-  const holds: HoldRegistry = new HoldRegistry(holdingClients(clock), () => events.holdsChanged());
+  const holds: HoldRegistry = new HoldRegistry(holdingClients(clock), (leaseMs) => {
+    events.holdsChanged();
+    loopDelay.start(clock.monoMs(), leaseMs);
+  });
   const sleep = new SleepWatch(clock, holds);
+  const loopDelay = new LoopDelay(
+    clock,
+    () => holds.estimateShortestLeaseMs(),
+    () => sleep.check(),
+  );
   const commands = {
     redis,
     clock,
@@ -218,11 +226,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     tokens: new TokenSource(options.fillRandom, options.emitter && REPORTING_MARK),
     calls: new Roster(),
     lines: new WaitingLines(),
-    loopDelay: new LoopDelay(
-      clock,
-      () => holds.size > 0,
-      () => sleep.check(),
-    ),
+    loopDelay,
     cleanUp: new CleanUp(commands),
     warnings,
     notes: sender && new LossNotes({ ...origin, ...sender }, servers.connections, clock, warnings),

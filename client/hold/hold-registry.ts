@@ -10,6 +10,8 @@ import type { HoldingClient } from './overdue-holds.js';
  * holds.
  */
 const SEARCH_GAP_MS = 10;
+/** Up to this many holds are cheap enough to scan many times a second. */
+const FEW_HOLDS = 64;
 
 /**
  * The locks that one client holds, which its heartbeats report to the exporter. Even a lost hold stays listed until its
@@ -22,16 +24,17 @@ export class HoldRegistry implements HoldingClient {
   /** The holds of reentrant locks, one for each acquire, by lock id and owner. */
   readonly #entries = new Map<string, Set<HeldLock>>();
   readonly #clients: Roster<HoldingClient>;
-  readonly #onSooner: () => void;
+  readonly #onSooner: (leaseMs: number) => void;
   readonly #idleWaiters = new IdleWaiters();
   /** Lower bound of all leases. Stale after the shortest hold has ended, until the next full scan. */
   #shortestMs = Number.POSITIVE_INFINITY;
 
   /**
    * @param clients the process's list of clients that hold locks. This registry is in it while it has holds
-   * @param onSooner called for a first hold, and for one with a shorter lease, because heartbeats may be due sooner
+   * @param onSooner called for a first hold, and for one with a shorter lease, because heartbeats and measurements of
+   *   the event loop may be due sooner
    */
-  constructor(clients: Roster<HoldingClient>, onSooner: () => void) {
+  constructor(clients: Roster<HoldingClient>, onSooner: (leaseMs: number) => void) {
     this.#clients = clients;
     this.#onSooner = onSooner;
   }
@@ -55,6 +58,11 @@ export class HoldRegistry implements HoldingClient {
     for (const { term } of this.#holds) shortestMs = Math.min(shortestMs, term.leaseMs);
     this.#shortestMs = shortestMs;
     return shortestMs;
+  }
+
+  /** Like {@link findShortestLeaseMs}, but always cheap. Among many holds, it may be that of a hold that has ended. */
+  estimateShortestLeaseMs(): number | undefined {
+    return this.#holds.size <= FEW_HOLDS ? this.findShortestLeaseMs() : this.#shortestMs;
   }
 
   /** Shortest lease among the valid holds. Scans all holds, so call it only once per reconnect attempt. */
@@ -126,7 +134,7 @@ export class HoldRegistry implements HoldingClient {
   leaseChanged({ term }: HeldLock): void {
     if (term.leaseMs >= this.#shortestMs) return;
     this.#shortestMs = term.leaseMs;
-    this.#onSooner();
+    this.#onSooner(term.leaseMs);
   }
 
   /** Returns a copy, because holds may end during iteration. */

@@ -75,7 +75,6 @@ export class Hold implements DeadlineItem, HeldLock {
   /** Starts the deadline timer, and the watchdog if it is enabled. */
   start(): void {
     this.#context.holds.add(this);
-    this.#context.loopDelay.start(this.grant.time.receivedMs);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#renewals?.planNext();
     // The machine may have slept while the grant was in flight.

@@ -1,7 +1,10 @@
 import type { Clock, Timer } from '../../contract/clock.js';
 
-/** How often the event loop is measured while something is held, in ms. A delay may be understated by as much. */
-export const LOOP_SAMPLE_MS = 20;
+/**
+ * The event loop is measured `perLease` times in the shortest lease that is held, within these limits. That is precise
+ * enough to tell a pause of half the lease from slow work, and lets a process with a long lease sleep.
+ */
+const SAMPLES = { perLease: 20, minMs: 20, maxMs: 250 };
 /** Maximum stored peaks. Beyond it, the smallest are merged. */
 const MAX_PEAKS = 64;
 
@@ -13,32 +16,34 @@ interface Peak {
 /**
  * Worst delay of the event loop since any moment, for all holds together. One timer runs while a lock is held. A late
  * wake-up shows how long the loop was stalled, whether by a busy callback, SIGSTOP or a sleeping machine. Understates a
- * delay by at most `LOOP_SAMPLE_MS`.
+ * delay by at most the time between two wake-ups.
  *
  * Peaks are stored in descending order. A new peak replaces earlier, smaller ones, so the first peak at or after a moment
  * is the worst since then.
  */
 export class LoopDelay {
   readonly #clock: Clock;
-  readonly #isNeeded: () => boolean;
+  readonly #shortestLeaseMs: () => number | undefined;
   readonly #onWake: () => void;
   #peaks: Peak[] = [];
   #dueMs = 0;
   #timer: Timer | undefined;
 
   /**
-   * @param isNeeded called at each wake-up; false stops measuring until `start()`
+   * @param shortestLeaseMs called at each wake-up; undefined if nothing is held, which stops measuring until `start()`
    * @param onWake called at each wake-up
    */
-  constructor(clock: Clock, isNeeded: () => boolean, onWake: () => void) {
+  constructor(clock: Clock, shortestLeaseMs: () => number | undefined, onWake: () => void) {
     this.#onWake = onWake;
     this.#clock = clock;
-    this.#isNeeded = isNeeded;
+    this.#shortestLeaseMs = shortestLeaseMs;
   }
 
-  /** Starts measuring. Cheap if already started. */
-  start(nowMs: number): void {
-    if (this.#timer === undefined) this.#arm(nowMs);
+  /** Starts measuring, or measures sooner if this lease needs it. Cheap if neither applies. */
+  start(nowMs: number, leaseMs: number): void {
+    if (this.#timer !== undefined && this.#dueMs <= nowMs + intervalOf(leaseMs)) return;
+    this.#timer?.cancel();
+    this.#arm(nowMs, leaseMs);
   }
 
   stop(): void {
@@ -54,16 +59,18 @@ export class LoopDelay {
     return Math.min(Math.max(running, peak), Math.max(0, nowMs - sinceMs));
   }
 
-  #arm(nowMs: number): void {
-    this.#dueMs = nowMs + LOOP_SAMPLE_MS;
-    this.#timer = this.#clock.setTimer(this.#onTimer, LOOP_SAMPLE_MS);
+  #arm(nowMs: number, leaseMs: number): void {
+    const intervalMs = intervalOf(leaseMs);
+    this.#dueMs = nowMs + intervalMs;
+    this.#timer = this.#clock.setTimer(this.#onTimer, intervalMs);
   }
 
   readonly #onTimer = (): void => {
     const nowMs = this.#clock.monoMs();
     this.#add({ atMs: nowMs, delayMs: Math.max(0, nowMs - this.#dueMs) });
-    if (this.#isNeeded()) this.#arm(nowMs);
-    else this.stop();
+    const leaseMs = this.#shortestLeaseMs();
+    if (leaseMs === undefined) this.stop();
+    else this.#arm(nowMs, leaseMs);
     this.#onWake();
   };
 
@@ -77,4 +84,8 @@ export class LoopDelay {
     // Dropping the second last peak keeps the worst delay exact, and understates short spans the least.
     if (this.#peaks.length > MAX_PEAKS) this.#peaks.splice(-2, 1);
   }
+}
+
+function intervalOf(leaseMs: number): number {
+  return Math.min(SAMPLES.maxMs, Math.max(SAMPLES.minMs, Math.floor(leaseMs / SAMPLES.perLease)));
 }

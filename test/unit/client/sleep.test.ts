@@ -25,11 +25,11 @@ test('a lease that ended while the machine slept is not valid, and Redis confirm
   expect(log.last('lost')).toMatchObject({ sinceGrantMs: HOUR_MS, loopDelayMs: HOUR_MS });
 });
 
-test('the signal tells of a sleep, though nobody asks the lease', async () => {
+test('the signal aborts within 250 ms after the machine wakes, although nobody checks the lease', async () => {
   const bench = makeBench();
   const { signal } = await bench.grant('lock:a', { leaseMs: 10_000 });
   sleepThrough(bench, 'lock:a');
-  await bench.clock.advance(50);
+  await bench.clock.advance(250);
   expect(signal.aborted).toBe(true);
 });
 

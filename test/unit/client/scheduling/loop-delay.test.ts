@@ -1,12 +1,16 @@
-import { expect, test } from 'vitest';
-import { LOOP_SAMPLE_MS, LoopDelay } from '../../../../client/scheduling/loop-delay.js';
+import { expect, test, vi } from 'vitest';
+import { LoopDelay } from '../../../../client/scheduling/loop-delay.js';
 import { FakeClock } from '../../../support/clocks.js';
 
-function watch(isNeeded = () => true) {
+/** The interval for the default lease of these tests. */
+const LOOP_SAMPLE_MS = 20;
+
+function watch(leaseMs: () => number | undefined = () => 400) {
   const clock = new FakeClock();
-  const delay = new LoopDelay(clock, isNeeded, () => {});
-  delay.start(clock.monoMs());
-  return { clock, delay };
+  const onWake = vi.fn();
+  const delay = new LoopDelay(clock, leaseMs, onWake);
+  delay.start(clock.monoMs(), leaseMs() ?? 0);
+  return { clock, delay, onWake };
 }
 
 test('a stall that ends right now counts, though no timer has fired yet', () => {
@@ -41,11 +45,30 @@ test('never more than the time it is asked about', async () => {
 
 test('an idle loop shows no delay, and the watch ends with the need for it', async () => {
   let needed = true;
-  const { clock, delay } = watch(() => needed);
+  const { clock, delay } = watch(() => (needed ? 400 : undefined));
   await clock.advance(1000);
   expect(delay.worstSince(clock.monoMs() - 1000, clock.monoMs())).toBe(0);
   expect(clock.pendingTimers).toBe(1);
   needed = false;
   await clock.advance(LOOP_SAMPLE_MS);
   expect(clock.pendingTimers).toBe(0);
+});
+
+test.each([
+  [100, 50],
+  [2000, 10],
+  [30_000, 4],
+])('a lease of %i ms wakes the process %i times a second', async (leaseMs, wakes) => {
+  const { clock, onWake } = watch(() => leaseMs);
+  await clock.advance(1000);
+  expect(onWake).toHaveBeenCalledTimes(wakes);
+});
+
+test('a pause of a short lease is measured precisely, although a long lease was held first', () => {
+  const { clock, delay } = watch(() => 30_000);
+  const sinceMs = clock.monoMs();
+  delay.start(sinceMs, 200);
+  clock.stall(230);
+  expect(delay.worstSince(sinceMs, clock.monoMs())).toBe(230 - LOOP_SAMPLE_MS);
+  expect(clock.pendingTimers).toBe(1);
 });
