@@ -175,6 +175,9 @@ podMonitor:
   tlsConfig: {}
   # If the web configuration has users: { username: { name: SECRET, key: KEY }, password: { name: SECRET, key: KEY } }.
   basicAuth: {}
+  # Applied to the samples of all these exporters before they are stored, as in a PodMonitor. Alerts and dashboards go
+  # blind for the series that you drop, so see docs/reference/layouts.md#cardinality for those that you can spare.
+  metricRelabelings: []
 
 # Alerts and recording rules, for the Prometheus Operator.
 prometheusRule:

@@ -114,6 +114,13 @@ describe('the job that the alerts look for', () => {
     expect(Object.keys(annotations ?? {}).filter((name) => name.startsWith('prometheus.io'))).toEqual([]);
   });
 
+  it('gives podMonitor.metricRelabelings to the monitors of the release and of other sidecars', async () => {
+    const monitors = (await render(CASES['all parts'])).filter(({ kind }) => kind === 'PodMonitor');
+    const { metricRelabelings } = CASES['all parts'].podMonitor;
+    const spec = { podMetricsEndpoints: [{ metricRelabelings }] };
+    expect(monitors).toMatchObject([{ spec }, { spec }]);
+  });
+
   it.each([
     {
       runbooks: 'https://wiki.example.net/locks',

@@ -33,7 +33,12 @@ export const CASES = {
     affinity: { nodeAffinity: {} },
     extraVolumes: [{ name: 'certificates', secret: { secretName: 'redis-ca' } }],
     extraVolumeMounts: [{ name: 'certificates', mountPath: '/etc/certificates' }],
-    podMonitor: { enabled: true, labels: { release: 'monitoring' }, namespaceSelector: { any: true } },
+    podMonitor: {
+      enabled: true,
+      labels: { release: 'monitoring' },
+      namespaceSelector: { any: true },
+      metricRelabelings: [{ action: 'drop', sourceLabels: ['__name__'], regex: 'nodejs_.*' }],
+    },
     prometheusRule: { enabled: true, labels: { release: 'monitoring' } },
     rulesConfigMap: { enabled: true },
     dashboards: { annotations: { grafana_folder: 'Redis locks' } },

@@ -39,6 +39,10 @@ spec:
         - action: replace
           sourceLabels: [__meta_kubernetes_namespace]
           targetLabel: pod_namespace
+      {{- with $monitor.metricRelabelings }}
+      metricRelabelings:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
 {{- end }}
 
 {{- if .Values.podMonitor.enabled }}
