@@ -1,4 +1,4 @@
-// `node scripts/kubernetes-schemas.mjs`: writes test/unit/chart/schemas.json, by which the tests check Kubernetes objects.
+// `node scripts/kubernetes-schemas.mjs`: writes test/deployment/chart/schemas.json, by which the tests check Kubernetes objects.
 // The schemas come from the Go modules of Kubernetes and of the Prometheus Operator, so it needs `go`.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -21,8 +21,10 @@ jobs:
         # The stages of scripts/testing/stages.mjs. .ci/run runs the same ones on one machine.
         stage:
           - checks
-          - short
-          - long
+          - unit
+          - slow-unit
+          - redis
+          - e2e
           - alone
           - simulation
           - proofs

@@ -22,8 +22,8 @@ const SERVERS = {
 /** Folders with packages of their own, by a file or folder that uses them. */
 const PACKAGES_FOR = {
   'test/peers/': 'test/peers',
-  'test/e2e/guides.test.ts': 'test/peers',
-  'test/package/consumers.test.ts': 'test/package',
+  'test/e2e/guides/': 'test/peers',
+  'test/package/': 'test/package',
   'test/support/dashboard-pictures.ts': 'dashboards/preview',
   'dashboards/preview/': 'dashboards/preview',
 };
@@ -108,8 +108,19 @@ export function needsOfTests(args) {
   return [...new Set(known)].filter((need) => needs.has(need));
 }
 
+/**
+ * The test files that have the line `// Runs again with other versions of PROGRAM.`
+ * @type {(program: string) => string[]}
+ */
+export function testsMarked(program) {
+  const line = `// Runs again with other versions of ${program}.`;
+  return testFiles('test').filter((file) =>
+    readFileSync(join(ROOT, file), 'utf8').split(/\r?\n/).includes(line),
+  );
+}
+
 /** @type {(folder: string) => string[]} */
-export function testFiles(folder) {
+function testFiles(folder) {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : testFiles(path);

@@ -1,5 +1,5 @@
-// The stages of `npm test`, in their order. vitest.config.ts says which files each project has.
-import { needsOfTests, testFiles } from './needs.mjs';
+// The stages of `npm test`, in their order. A test's folder decides its stage.
+import { needsOfTests, testsMarked } from './needs.mjs';
 import { build, prepareProgram } from './program.mjs';
 import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
 
@@ -21,28 +21,12 @@ const CHECKS = {
 const REDIS = ['redis-server', 'test/peers'];
 const PROMETHEUS = ['prometheus', 'promtool', 'prometheus-alertmanager', 'amtool'];
 
-/**
- * Tests in test/redis/ whose subject is our own process: its timers, sockets, budgets and exit. The other files there
- * send the same commands and scripts to each server.
- */
-const SAME_ON_EVERY_SERVER = [
-  /client\/(busy-process|close|every-call-settles|many-callers|reconnect-pace|tls|tracing)\.test/,
-  /client\/(forms\/nested-entries|moving-from-.*)\.test/,
-  /trace\/(busy-cache|slow-link)\.test/,
-];
-
-/** The tests that depend on the server's version. */
-const REDIS_TESTS = [
-  ...testFiles('test/redis').filter((file) => !SAME_ON_EVERY_SERVER.some((pattern) => pattern.test(file))),
-  ...e2e('operation-guide', 'sampling-causes', 'split-brain', 'traced-libraries', 'watched-libraries'),
-];
-
-/** The tests that depend most on Node.js: sockets, signals, files, the worker thread and the client. */
-const NODE_TESTS = [
-  'test/behaviour/',
-  ...e2e('exporter-in-process', 'forms', 'http-api', 'last-scrape', 'listeners', 'operation'),
-  ...e2e('set-up', 'traced-libraries'),
-];
+/** These run again with other versions: whole folders, and the files whose first lines ask for it. */
+const AGAIN = {
+  redis: [...folders('redis/client', 'redis/exporter', 'redis/lua'), ...testsMarked('Redis')],
+  node: [...folders('redis/behaviour'), ...testsMarked('Node.js')],
+  promtool: testsMarked('promtool'),
+};
 
 /**
  * Leaves out the dashboard preview, whose packages are large.
@@ -59,20 +43,18 @@ export const ALL_STAGES = [
     run: (options) =>
       runChecks({ ...CHECKS, 'types of the dashboard preview': [TSC, '-p', 'dashboards/preview'] }, options),
   },
-  vitest('short', REDIS, ['--project=short:*']),
-  vitest(
-    'long',
-    [...REDIS, ...PROMETHEUS, 'vmalert', 'java', 'javac', 'openssl', 'browser'],
-    ['--project=long'],
-  ),
-  vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], ['--project=alone*']),
+  vitest('unit', REDIS, folders('unit', 'quick')),
+  vitest('slow-unit', [], folders('slow-unit')),
+  vitest('redis', REDIS, folders('redis', 'compatibility')),
+  vitest('e2e', [...REDIS, ...PROMETHEUS, 'vmalert', 'java', 'javac', 'openssl', 'browser'], folders('e2e')),
+  vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], folders('alone')),
   { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
-  { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], ['--project=proofs']), onlyComputes: true },
-  vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], ['--project=package']),
+  { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], folders('proofs')), onlyComputes: true },
+  vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], folders('package')),
   vitest(
     'deployment',
     ['helm', 'kube-apiserver', 'actionlint', 'docker-compose', 'redis-server', 'promtool'],
-    ['--project=deployment'],
+    folders('deployment'),
   ),
   {
     name: 'lab',
@@ -85,18 +67,18 @@ export const ALL_STAGES = [
     run: async (options) => {
       const node = options.env.NODE_24_BIN;
       const env = { ...options.env, RLX_TEST_PROGRAM: await prepareProgram(node) };
-      return runVitest('node-24', NODE_TESTS, { ...options, env, node });
+      return runVitest('node-24', AGAIN.node, { ...options, env, node });
     },
   },
-  vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
-  vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], REDIS_TESTS),
-  { ...vitest('promtool-3', ['promtool-3'], ['test/unit/alerts/promtool.test.ts']), onlyComputes: true },
+  vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], AGAIN.redis),
+  vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], AGAIN.redis),
+  { ...vitest('promtool-3', ['promtool-3'], AGAIN.promtool), onlyComputes: true },
 ];
 
 /** @type {readonly Stage[]} */
 export const QUICK_STAGES = [
   QUICK_CHECKS,
-  vitest('quick', REDIS, ['--project=short:unit', '--project=short:pass'], {
+  vitest('unit', REDIS, folders('unit', 'quick'), {
     PROPERTY_RUNS_FACTOR: process.env.PROPERTY_RUNS_FACTOR ?? '0.1',
   }),
 ];
@@ -122,6 +104,6 @@ function vitest(name, needs, args, variables = {}) {
 }
 
 /** @type {(...names: string[]) => string[]} */
-function e2e(...names) {
-  return names.map((name) => `test/e2e/${name}.test.ts`);
+function folders(...names) {
+  return names.map((name) => `test/${name}/`);
 }

@@ -1,7 +1,7 @@
-import { createServer } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { it } from 'vitest';
 
-const FEATURES = { Linux: process.platform === 'linux', IPv6: await canListenOn('::1') };
+const FEATURES = { Linux: process.platform === 'linux', IPv6: hasAddress('::1') };
 
 /**
  * An `it` for a test that not every platform can run. The test's name ends with "(needs …)", by which `npm test` allows
@@ -11,10 +11,6 @@ export function itNeeds(feature: keyof typeof FEATURES): (name: string, test: ()
   return (name, test) => it.runIf(FEATURES[feature])(`${name} (needs ${feature})`, test);
 }
 
-function canListenOn(host: string): Promise<boolean> {
-  const server = createServer();
-  return new Promise((resolve) => {
-    server.once('error', () => resolve(false));
-    server.listen(0, host, () => server.close(() => resolve(true)));
-  });
+function hasAddress(wanted: string): boolean {
+  return Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === wanted));
 }

@@ -1,5 +1,5 @@
 import type { LockEvent } from '../../../../contract/wire/event.js';
-import { EXAMPLE_EVENTS, exampleBatch } from '../../../contract/examples.js';
+import { EXAMPLE_EVENTS, exampleBatch } from '../../contract/examples.js';
 import type { Metrics } from './page-reader.js';
 import { sampleReport } from './page-reader.js';
 

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import type { LockEvent } from '../../../../contract/wire/event.js';
 import { FinalScrape, type FinalWait } from '../../../../exporter/metrics/final-scrape.js';
 import { createLog } from '../../../../exporter/model/log.js';
-import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
 import { FakeClock } from '../../../support/clocks.js';
+import { EXAMPLE_EVENTS } from '../../contract/examples.js';
 import { makeMetrics } from './page-reader.js';
 
 const HOLD_MS = 60_000;

@@ -1,8 +1,8 @@
 import { collectDefaultMetrics, Registry, register } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import type { LockEvent } from '../../../../contract/wire/event.js';
-import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
 import { FakeClock } from '../../../support/clocks.js';
+import { EXAMPLE_EVENTS } from '../../contract/examples.js';
 import { fillWithEverything, ODD_NAMES, of } from './example-metrics.js';
 import { labelOf, makeMetrics, readPage, readSeries } from './page-reader.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
-import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
+import { EXAMPLE_EVENTS } from '../../contract/examples.js';
 import { type Metrics, makeMetrics, readSeries, sampleReport } from './page-reader.js';
 
 const NIGHTLY = {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LockEvent } from '../../../../contract/wire/event.js';
-import { EXAMPLE_EVENTS } from '../../../contract/examples.js';
+import { EXAMPLE_EVENTS } from '../../contract/examples.js';
 import { simulatedStore } from '../store/simulated-store.js';
 import { isFineBucket, type Metrics, makeMetrics, readSeries, sampleReport } from './page-reader.js';
 

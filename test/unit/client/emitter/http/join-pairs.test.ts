@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { joinPairs } from '../../../../../client/emitter/http/join-pairs.js';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
-import { EXAMPLE_EVENTS, eventsOfPair, examplePair } from '../../../../contract/examples.js';
+import { EXAMPLE_EVENTS, eventsOfPair, examplePair } from '../../../contract/examples.js';
 
 const [GRANT, RELEASE] = eventsOfPair(examplePair());
 const OTHER_OWNER = '00000000000000aa';

@@ -14,8 +14,8 @@ import { EVENT_FAMILIES } from '../../../../../exporter/metrics/catalogue/events
 import { EXPORTER_FAMILIES } from '../../../../../exporter/metrics/catalogue/exporter.js';
 import type { FamilySpec } from '../../../../../exporter/metrics/catalogue/spec.js';
 import { createProcessRegistry } from '../../../../../exporter/metrics/process.js';
-import { exampleBatch } from '../../../../contract/examples.js';
 import { itNeeds } from '../../../../support/platform.js';
+import { exampleBatch } from '../../../contract/examples.js';
 import { makeMetrics, readPage, sampleReport } from '../page-reader.js';
 
 const OWN = CATALOGUE.filter(({ name }) => name.startsWith('redis_lock_'));

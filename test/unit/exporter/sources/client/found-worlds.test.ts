@@ -1,7 +1,12 @@
 import { describe, it } from 'vitest';
+import { checkWorld } from '../../../../proofs/exporter/sources/client/world/checks.js';
+import {
+  type Act,
+  type Setting,
+  type Step,
+  World,
+} from '../../../../proofs/exporter/sources/client/world/world.js';
 import { seededRandom } from '../../../../support/clocks.js';
-import { checkWorld } from './world/checks.js';
-import { type Act, type Setting, type Step, World } from './world/world.js';
 
 const SETTING: Setting = { exporters: 1, ids: 'known' };
 /** Chance decides how long each thing takes: some of so many worlds are as the one that was found. */

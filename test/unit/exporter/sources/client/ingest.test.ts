@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SEQ_WINDOW } from '../../../../../exporter/sources/client/batch-counts.js';
-import { exampleBatch } from '../../../../contract/examples.js';
+import { exampleBatch } from '../../../contract/examples.js';
 import { answerOf, batch, commit, makeIngest, refusalOf } from './ingest-bench.js';
 
 const bad = commit(false);

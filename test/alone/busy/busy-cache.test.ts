@@ -1,0 +1,56 @@
+import type { Redis } from 'ioredis';
+import { afterEach, describe, expect, it } from 'vitest';
+import {
+  monitors,
+  overrun,
+  standalone,
+  stopAll,
+  stopLater,
+  trace,
+} from '../../redis/exporter/inference/trace/traced-store.js';
+import { waitFor } from '../../support/wait-for.js';
+
+afterEach(stopAll);
+
+describe('auto', () => {
+  /**
+   * Makes a stream of 8 MB a second, which is too large to stay open on any machine. Line ends are cheap to print, so
+   * even a slow machine can afford a window.
+   */
+  function useAsCache(redis: Redis): void {
+    const timer = setInterval(() => void redis.set('page', '\n'.repeat(80_000)).catch(() => {}), 20);
+    stopLater({ stop: async () => clearInterval(timer) });
+  }
+
+  it('falls back to windows, which may exceed the default budget', async () => {
+    const { redis, url } = await standalone();
+    const store = await trace(url, '--trace=auto');
+    await store.until('always');
+    useAsCache(redis);
+    await store.until('after-expiry');
+    await waitFor(async () => (await monitors(redis)) === 0, { what: 'the end of the stream' });
+    const { late, key } = await overrun(store, redis);
+    const { bytes } = store.seen;
+    await waitFor(() => store.seen.bytes > bytes + 5e6, { what: 'a window above the budget' });
+    await late.release();
+    expect(await store.untilEvent('lost', key)).toMatchObject({ streamMode: 'after-expiry', proof: 'token' });
+    expect(store.warnings).toEqual([]);
+  });
+
+  it('keeps to a budget that the user has set, and says which losses do not page', async () => {
+    const { redis, url } = await standalone();
+    useAsCache(redis);
+    const store = await trace(url, '--trace=auto', '--trace-budget=100kB');
+    await store.until('off', 'over_budget');
+    expect(store.warnings).toEqual([
+      expect.stringMatching(/--trace-budget.*does not page, unless.*redisson/),
+    ]);
+  });
+
+  it('says at the start that MONITOR is refused, also on a busy server', async () => {
+    const { redis, url } = await standalone();
+    await redis.call('ACL', 'SETUSER', 'default', '-monitor');
+    useAsCache(redis);
+    await (await trace(url, '--trace=auto')).until('off', 'refused');
+  });
+});

@@ -1,0 +1,221 @@
+import { expect, it } from 'vitest';
+import { alertLabels } from '../../support/alert-desk.js';
+import { AlertScript, series } from '../../support/alert-script.js';
+import { TARGET_LABELS } from '../../support/monitoring.js';
+import { waitFor } from '../../support/wait-for.js';
+
+// Prometheus and Alertmanager are real. alerts-counters.test.ts shows that the exporter writes such series.
+
+const PAGE = { severity: 'critical', page: 'true' };
+const TICKET = { severity: 'warning', page: 'false' };
+const OWNERSHIP = { signal: 'event', subject: 'ownership' };
+const FLUSHED = Array.from({ length: 8 }, (_, n) => `res${n}`);
+
+const loss = (store: string, resource: string, count = 1) => ({
+  [series('lost_total', { store, resource, detected_by: 'release' })]: count,
+  [series('release_not_owned_total', { store, resource, cause: 'expired' })]: count,
+});
+
+it.concurrent('each event is one notification, and the alerts that it mutes end before it', async (context) => {
+  const script = await AlertScript.start(context);
+  const { desk, target, monitoring } = script;
+  const orders = (family: string, resource: string, labels = {}) =>
+    series(family, { store: 'orders', resource, ...labels });
+  const pairs = [
+    ['Overlap', 'Lost', 'stock'],
+    ['Overlap', 'ReleaseNotOwned', 'stock'],
+    ['Lost', 'ReleaseNotOwned', 'mail'],
+    ['Lost', 'ReleaseNotOwned', 'cart'],
+    ['Lost', 'GhostHolder', 'cart'],
+    ...FLUSHED.map((resource) => ['Lost', 'ReleaseNotOwned', resource] as const),
+  ] as const;
+  const ghost = await desk.together(async () => {
+    await script.add({
+      ...loss('orders', 'stock'),
+      [orders('overlaps_total', 'stock')]: 1,
+      ...loss('orders', 'mail'),
+      ...loss('orders', 'cart'),
+      [orders('ghost_holders_total', 'cart')]: 1,
+      [orders('abandoned_total', 'job', { taken_over: 'true' })]: 1,
+      [orders('abandoned_total', 'alone', { taken_over: 'false' })]: 1,
+      [orders('fence_regressions_total', 'ship')]: 1,
+      ...Object.assign({}, ...FLUSHED.map((resource) => loss('flushed', resource, 3))),
+    });
+    for (const [by, name, resource] of pairs)
+      await desk.muted(RegExp(`^RedisLock${by}$`), `RedisLock${name}`, resource);
+    return desk.muted(/RedisLockLost$/, 'RedisLockGhostHolder', 'cart');
+  });
+
+  await desk.notified('/page firing RedisLockOverlap orders stock');
+  for (const resource of ['mail', 'cart']) {
+    const lost = await desk.notified(`/page firing RedisLockLost orders ${resource}`);
+    expect(lost.labels).toEqual({
+      ...alertLabels('Lost', 'orders', resource),
+      ...PAGE,
+      ...OWNERSHIP,
+      after_incident: 'false',
+    });
+    expect(lost.annotations).toMatchObject({
+      description: `Lock resource ${resource} in store orders: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
+      seen_by: `exporter ${target}`,
+    });
+  }
+  expect(ghost.labels).toEqual({ ...alertLabels('GhostHolder', 'orders', 'cart'), ...TICKET, ...OWNERSHIP });
+  expect(ghost.annotations).toMatchObject({
+    description: `Lock resource cart in store orders: a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Stop that work if you can. Run: redis-lock-exporter findings --store='orders' --resource='cart'`,
+    seen_by: `exporter ${target}`,
+  });
+
+  for (const resource of FLUSHED) await desk.notified(`/page firing RedisLockLost flushed ${resource}`);
+  const flush = await desk.notified('/page firing RedisLockMassLost flushed');
+  expect(flush.labels).toEqual({ ...alertLabels('MassLost', 'flushed'), ...PAGE, ...OWNERSHIP });
+  expect(flush.annotations.description).toBe(
+    "Store flushed: 8 resources lost locks within 5m. Each loss also pages its team. Look for a common cause in the findings. Run: redis-lock-exporter findings --store='flushed'",
+  );
+
+  const fence = await desk.notified('/page firing RedisLockFenceRegression orders ship');
+  expect(fence.labels).toEqual({
+    ...alertLabels('FenceRegression', 'orders', 'ship'),
+    ...PAGE,
+    signal: 'event',
+    subject: 'fencing',
+  });
+  expect(fence.annotations).toMatchObject({
+    description: `Lock resource ship in store orders: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
+    seen_by: `exporter ${target}`,
+  });
+
+  const abandoned = await desk.notified('/ticket firing RedisLockAbandonedTakenOver orders job');
+  expect(abandoned.labels).toEqual({
+    ...alertLabels('AbandonedTakenOver', 'orders', 'job'),
+    ...TICKET,
+    ...OWNERSHIP,
+  });
+  expect(abandoned.annotations).toMatchObject({
+    description: `Lock resource job in store orders: a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
+    seen_by: `exporter ${target}`,
+  });
+
+  // A muted alert that outlasted the one that mutes it would be notified as news. The order is read from Prometheus's
+  // record, because one late evaluation may end both alerts.
+  await desk.together(async () => {
+    await script.passWindows();
+    await script.until('absent(ALERTS)');
+    await waitFor(async () => (await monitoring.alertmanager.alerts()).length === 0, {
+      what: 'Alertmanager to forget the alerts',
+      everyMs: 200,
+    });
+  });
+  const lastFired = async (name: string, resource: string) => {
+    const alert = `ALERTS{alertname="RedisLock${name}",resource=~"${resource}|"}`;
+    return (
+      (await monitoring.prometheus.query(`max(max_over_time(timestamp(${alert})[10m:1s]))`))[0]?.value ??
+      Number.NaN
+    );
+  };
+  for (const [by, name, resource] of pairs)
+    expect(await lastFired(name, resource), `${name} ${resource}`).toBeLessThanOrEqual(
+      await lastFired(by, resource),
+    );
+  await desk.expectNothingElse();
+});
+
+it.concurrent('each state is one notification, and one more when it is over', async (context) => {
+  const script = await AlertScript.start(context);
+  const { desk, monitoring } = script;
+  const orphans = series('orphan_keys', { store: 'dead', resource: 'report' });
+  const unsure = series('unsure_holders', { store: 'deaf', resource: 'seat' });
+  const pay = { store: 'frozen', resource: 'pay', mode: 'wait' };
+  const [down, up] = ['command_timeout', 'ok'].map((reason) => series('up', { store: 'frozen', reason })) as [
+    string,
+    string,
+  ];
+  await script.set({
+    [orphans]: 1,
+    [unsure]: 8,
+    [series('holders', { store: 'deaf', resource: 'seat' })]: 8,
+    [series('resource_info', { store: 'quiet', resource: 'legacy', events: 'none' })]: 1,
+    [down]: 0,
+  });
+  const outage = await desk.notified('/page firing RedisLockRedisDown frozen');
+  expect(outage.labels).toMatchObject({ ...PAGE, signal: 'state' });
+  expect(outage.annotations.reasons).toBe('command_timeout');
+  expect(outage.annotations.description).toMatch(
+    /^Store frozen: no sample succeeded for 121s or longer: callers very likely get no locks/,
+  );
+  await script.add({
+    [series('zombie_renewals_total', { store: 'orders', resource: 'lamp' })]: 4,
+    [series('observed_reporting_handovers_total', { store: 'blind', resource: 'cart' })]: 5,
+    [series('observed_reporting_handovers_total', { store: 'quiet', resource: 'legacy' })]: 5,
+    [series('acquire_total', pay)]: 30,
+    [series('acquire_failures_total', { ...pay, reason: 'connection' })]: 30,
+  });
+  await desk.muted(/Redis(Was)?Down$/, 'RedisLockAcquireFailing', 'pay');
+  await desk.muted(/Redis(Was)?Down$|Failing$/, 'RedisLockAcquireFailureRateHigh', 'pay');
+
+  const ticket = { ...TICKET, signal: 'state' };
+  const orphan = await desk.notified('/ticket firing RedisLockOrphanKeys dead report');
+  expect(orphan.labels).toEqual({
+    ...alertLabels('OrphanKeys', 'dead', 'report'),
+    ...ticket,
+    subject: 'expiry',
+  });
+  expect(orphan.annotations.description).toBe(
+    'Lock resource report in store dead: keys belong to clients that have fallen silent. Such keys: 1. Nobody will release them; each blocks its lock until it expires. Wait for that, or free them as the runbook says.',
+  );
+  const deaf = await desk.notified('/ticket firing RedisLockUnsureHolders deaf');
+  expect(deaf.labels).toEqual({ ...alertLabels('UnsureHolders', 'deaf'), ...ticket, subject: 'events' });
+  expect(deaf.annotations.description).toBe(
+    'Store deaf: nothing can be said about 100% of the holds: their clients did not send their full list since a restart or a gap. Check that the clients reach the exporter.',
+  );
+  const zombie = await desk.notified('/ticket firing RedisLockZombieRenewal orders lamp');
+  expect(zombie.labels).toEqual({
+    ...alertLabels('ZombieRenewal', 'orders', 'lamp'),
+    ...ticket,
+    subject: 'renewal',
+  });
+  expect(zombie.annotations.description).toMatch(
+    /: a lock was renewed after its holder had released it or said goodbye\. A watchdog is still running/,
+  );
+  const blind = await desk.notified('/ticket firing RedisLockEventsMissing blind');
+  expect(blind.labels).toMatchObject({ ...ticket, subject: 'events' });
+  expect(blind.annotations.description).toMatch(
+    /^Store blind: locks went from holder to holder, and not one acquire was reported\. /,
+  );
+
+  await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });
+  await script.add({ [series('acquire_total', { store: 'blind', resource: 'cart', mode: 'try' })]: 1 });
+  await desk.notified('/page resolved RedisLockRedisDown frozen');
+  await desk.muted(/RedisWasDown$/, 'RedisLockAcquireFailing', 'pay');
+  await desk.notified('/ticket resolved RedisLockUnsureHolders deaf');
+  await desk.notified('/ticket resolved RedisLockEventsMissing blind');
+
+  await script.passWindows();
+  await desk.notified('/ticket resolved RedisLockOrphanKeys dead report');
+  await desk.notified('/ticket resolved RedisLockZombieRenewal orders lamp');
+  await script.until('absent(ALERTS{alertname!="RedisLockRedisWasDown"})');
+  expect(await monitoring.prometheus.query('ALERTS')).toHaveLength(1);
+  await desk.expectNothingElse('RedisLockRedisWasDown frozen');
+});
+
+it.concurrent('an exporter that does not answer is one ticket, over when it is back', async (context) => {
+  let isUp = false;
+  const page = () => (isUp ? Promise.resolve('') : Promise.reject());
+  const { desk, target } = await AlertScript.start(context, { page, durations: { exporterDownFor: 1 } });
+  const ticket = await desk.notified('/ticket firing RedisLockExporterDown');
+  expect(ticket.labels).toEqual({
+    ...TARGET_LABELS,
+    job: 'redis-lock',
+    instance: target,
+    alertname: 'RedisLockExporterDown',
+    ...TICKET,
+    signal: 'state',
+    subject: 'exporter',
+  });
+  expect(ticket.annotations.description).toBe(
+    `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected. Read the end of its log.`,
+  );
+  isUp = true;
+  await desk.notified('/ticket resolved RedisLockExporterDown');
+  await desk.expectNothingElse();
+});

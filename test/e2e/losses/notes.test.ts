@@ -1,0 +1,196 @@
+import { once } from 'node:events';
+import type { Cluster, Redis } from 'ioredis';
+import { expect, it, onTestFinished } from 'vitest';
+import { createHttpEmitter, LockClient } from '../../../client/index.js';
+import { NOTE_FIELD, NOTES_KEY } from '../../../contract/loss-notes.js';
+import type { ShownFinding } from '../../../exporter/findings/shown-finding.js';
+import { NOTE_RIGHTS } from '../../../exporter/redis/rights.js';
+import { keySlot } from '../../../lua/key-slot.js';
+import { startExporterProcess } from '../../support/exporter-process.js';
+import { httpGet } from '../../support/http.js';
+import { startCluster } from '../../support/redis-cluster.js';
+import { startSentinel } from '../../support/redis-sentinel.js';
+import { startRedis } from '../../support/redis-server.js';
+import { signalProcess } from '../../support/signal-process.js';
+import { makeTempDir } from '../../support/temp-dir.js';
+import { waitFor } from '../../support/wait-for.js';
+
+const LOST = 'redis_lock_lost_total';
+const LAST_EVENT = 'redis_lock_last_event_timestamp_seconds';
+const LEASE = { leaseMs: 120_000, waitMs: 60_000 };
+
+async function own<T extends { stop(): Promise<unknown> }>(starting: Promise<T>): Promise<T> {
+  const started = await starting;
+  onTestFinished(async () => void (await started.stop()));
+  return started;
+}
+
+function tempPath(): string {
+  const dir = makeTempDir('notes');
+  onTestFinished(() => dir.remove());
+  return dir.path;
+}
+
+async function start(...flags: string[]) {
+  const exporter = await startExporterProcess([
+    ...flags,
+    '--reveal-keys',
+    '--first-increment-hold=0s',
+    '--shutdown-grace=0s',
+  ]);
+  onTestFinished(async () => void (await exporter.process.stop()));
+  const get = async (path: string) => (await httpGet(exporter.localUrl + path)).body;
+  const findings = async (): Promise<ShownFinding[]> => JSON.parse(await get('/api/v1/findings')).findings;
+  const noted = (key: string) =>
+    waitFor(async () => (await findings()).find((one) => one.key === key && one.loss), {
+      what: `the note of ${key}`,
+    });
+  const shows = (family: string, labels = {}) =>
+    waitFor(() => exporter.value(family, labels), { what: family });
+  return { ...exporter, get, findings, noted, shows };
+}
+
+/** A lock client whose posts reach nobody. */
+async function pod(redis: Redis | Cluster) {
+  if (redis.status !== 'ready') await once(redis, 'ready');
+  const emitter = createHttpEmitter({
+    app: 'shop',
+    instance: 'pod-7',
+    url: `unix:${tempPath()}/none.sock`,
+    exitFlushMs: 0,
+    onWarning() {},
+  });
+  const locks = new LockClient({ redis, emitter, onWarning() {} });
+  onTestFinished(async () => void (await locks.close()));
+  const lose = async (key: string) => {
+    const lease = await locks.acquire(key, LEASE);
+    await redis.del(key);
+    await lease.release();
+  };
+  return { locks, lose };
+}
+
+it('a note outlives its exporter, with a keyPrefix and auto-pipelining, and no sidecar reads it', async () => {
+  const redis = await own(startRedis());
+  const flags = ['--redis-url', redis.url, '--key-prefix=app:lock:', '--state-dir', tempPath()];
+  const [first, sidecar] = await Promise.all([
+    start(...flags),
+    start('--redis-url', redis.url, '--sample-mode=held'),
+  ]);
+  await (await pod(redis.client())).lose('theirs:1');
+  await (await pod(redis.client({ keyPrefix: 'app:', enableAutoPipelining: true }))).lose('lock:stock:1');
+  const { id, resource } = await first.noted('app:lock:stock:1');
+  expect([resource, await first.value(LOST, { detected_by: 'note' })]).toEqual(['stock', 1]);
+  expect(await first.get(`/finding/${id}`)).toContain('pod-7');
+  expect(await first.get('/')).toMatch(/loss notes were skipped/i);
+  await first.process.stop();
+
+  const next = await start(...flags);
+  await next.shows(LAST_EVENT, { resource });
+  expect(await next.findings()).toMatchObject([{ id, hasEmitter: true }]);
+  expect([await next.value(LOST), await sidecar.value(LAST_EVENT)]).toEqual([undefined, undefined]);
+});
+
+it('an address alone finds the note of a lock that it never saw, in another database', async () => {
+  const redis = await own(startRedis());
+  await (await pod(redis.client({ db: 3 }))).lose('billing:1');
+  const exporter = await start(redis.url, '--trace=always');
+  expect(await exporter.noted('billing:1')).toMatchObject({ store: 'db3' });
+  await (await pod(redis.client())).lose('lock:stock:1');
+  await exporter.noted('lock:stock:1');
+  expect(await exporter.value(LOST)).toBe(1);
+  expect(await exporter.metrics()).not.toMatch(/resource="[^"]*(fence|losses)/);
+});
+
+it('notes are read again after a wrong type, a huge entry and ids that start again', async () => {
+  const redis = await own(startRedis());
+  const admin = redis.client();
+  const { lose } = await pod(redis.client());
+  await admin.set(NOTES_KEY, 'text');
+  const { shows, noted, value } = await start('--redis-url', redis.url);
+  const rejected = (reason: string) => shows('redis_lock_exporter_events_rejected_total', { reason });
+  await rejected('wrong_type');
+  await admin
+    .multi()
+    .del(NOTES_KEY)
+    .xadd(NOTES_KEY, '*', NOTE_FIELD, 'x'.repeat(17 * 2 ** 20))
+    .exec();
+  await rejected('out_of_range');
+  expect(await admin.info('stats')).toMatch(/total_net_output_bytes:\d{1,7}\r/);
+  await admin.multi().del(NOTES_KEY).xadd(NOTES_KEY, '9999999999999-0', 'other', 'field').exec();
+  await lose('lock:stock:1');
+  await noted('lock:stock:1');
+  await admin.del(NOTES_KEY);
+  await lose('lock:stock:2');
+  await noted('lock:stock:2');
+  expect([await value(LOST), await rejected('missing_field'), await rejected('wrong_type')]).toEqual([
+    2, 1, 1,
+  ]);
+});
+
+it.each(['~lock:* +@all', '~lock:* ~redis* +@all -xrevrange'])(
+  'a user with %s is refused once, and reads after a reload with the rights',
+  async (rules) => {
+    const redis = await own(startRedis({ acl: [`exporter on >secret allchannels ${rules}`] }));
+    const admin = redis.client();
+    const { locks, lose } = await pod(redis.client());
+    const lease = await locks.acquire('lock:stock:0', LEASE);
+    const {
+      process: child,
+      get,
+      noted,
+    } = await start('--redis-url', redis.url.replace('//', '//exporter:secret@'));
+    await waitFor(async () => (await get('/api/v1/verdict')).includes(NOTE_RIGHTS), { what: 'the warning' });
+    expect(await child.stdout.next(/loss notes/, { what: 'the log line' })).toContain(NOTE_RIGHTS);
+    await lease.release();
+    await lose('lock:stock:1');
+    await admin.call('ACL', 'SETUSER', 'exporter', ...NOTE_RIGHTS.split(' '));
+    signalProcess(child.pid, 'SIGHUP');
+    await noted('lock:stock:1');
+    expect(((await admin.call('ACL', 'LOG')) as unknown[][]).map(([, count]) => count)).toEqual([1]);
+  },
+);
+
+it('through Sentinel, a note counts once across a failover, and a loss in it belongs to the failover', async () => {
+  const set = await own(startSentinel());
+  const url = `redis+sentinel://127.0.0.1:${set.sentinels[0]?.port}/${set.masterName}`;
+  const { noted, value, shows } = await start('--redis-url', url);
+  await shows('redis_lock_watching');
+  const redis = set.client();
+  const { locks, lose } = await pod(redis);
+  const lease = await locks.acquire('lock:order:1', LEASE);
+  await lose('lock:stock:1');
+  await noted('lock:stock:1');
+  await set.failover('kill');
+  await waitFor(() => redis.del('lock:order:1').catch(() => undefined), { what: 'the new master' });
+  await lease.release();
+  await noted('lock:order:1');
+  expect([await value(LOST, { detected_by: 'failover' }), await value(LOST)]).toEqual([1, 2]);
+});
+
+it('in a Cluster, the notes follow their slot', async () => {
+  const cluster = await own(startCluster());
+  const { noted, value } = await start(
+    '--redis-url',
+    `redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`,
+  );
+  const { lose } = await pod(cluster.client());
+  await lose('lock:stock:1');
+  await noted('lock:stock:1');
+
+  const slot = keySlot(Buffer.from(NOTES_KEY));
+  const at = Math.floor((3 * slot) / 16_384);
+  const [from, to, third] = [0, 1, 2].map((step) => cluster.masters[(at + step) % 3]?.client()) as [
+    Redis,
+    Redis,
+    Redis,
+  ];
+  const toId = await to.cluster('MYID');
+  await to.cluster('SETSLOT', slot, 'IMPORTING', await from.cluster('MYID'));
+  await from.cluster('SETSLOT', slot, 'MIGRATING', toId);
+  await from.call('MIGRATE', '127.0.0.1', Number(to.options.port), NOTES_KEY, 0, 60_000);
+  for (const node of [to, from, third]) await node.cluster('SETSLOT', slot, 'NODE', toId);
+  await lose('lock:stock:2');
+  await noted('lock:stock:2');
+  expect(await value(LOST)).toBe(2);
+});

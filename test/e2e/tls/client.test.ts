@@ -1,0 +1,131 @@
+// Notes of a busy process that exits in its first abort listener, and the second connection that TLS needs for them.
+import { readFileSync } from 'node:fs';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
+import { createLockConnection, noEmitter } from '../../../client/index.js';
+import { NOTES_KEY } from '../../../contract/loss-notes.js';
+import { closeClients, realClient } from '../../redis/client/real-client.js';
+import { runNodeScript } from '../../support/node-script.js';
+import { makeTempDir } from '../../support/temp-dir.js';
+import { tlsServers } from '../../support/tls-servers.js';
+
+afterEach(closeClients);
+
+const host = '127.0.0.1';
+const emitter = { ...noEmitter(), sender: { app: 'shop', instance: 'pod-1' } };
+const IMPORTS = { 'client/index.ts': 'LockClient, noEmitter, createLockConnection' };
+const IOREDIS_5 = "new (await import('./test/peers/node_modules/ioredis5/built/index.js')).Redis";
+
+async function setUp(kind = 'TLS') {
+  const { path, remove } = makeTempDir('notes-tls');
+  onTestFinished(remove);
+  const servers = tlsServers(path, (stop) => onTestFinished(async () => void (await stop())));
+  const read = (file: string) => readFileSync(file, 'utf8');
+  const tls = { ca: read(servers.authority.ca), cert: read(servers.own.cert), key: read(servers.own.key) };
+  const { server, port } = await (kind === 'Cluster'
+    ? servers.startCluster(servers.own, ['--cluster-announce-ip', host])
+    : servers.startSingle());
+  const admin = server.client();
+  const addressOf = async () => {
+    if (kind === 'TCP') return { host, port: server.port };
+    if (kind === 'Cluster') return { cluster: [{ host, port }], tls };
+    if (kind !== 'Sentinel') return { host, port, tls };
+    return {
+      sentinels: [{ host, port: await servers.startSentinel(port) }],
+      masterName: 'main',
+      sentinelTls: tls,
+      tls,
+    };
+  };
+  const options = { ...(await addressOf()), connectionName: 'app', commandTimeoutMs: 20_000 };
+  const noted = async () =>
+    (await admin.xrange(NOTES_KEY, '-', '+'))
+      .map(([, [, text]]) => JSON.parse(String(text)).event.resource)
+      .sort();
+  const connections = async () =>
+    [...String(await admin.client('LIST')).matchAll(/^id=(\d+).* name=app /gm)].map(([, id]) => Number(id));
+  return { admin, options, noted, connections };
+}
+
+/** The start of a script with two lock clients on one connection. `pause()` ends all their leases. */
+const twoClients = (connection: string) => `
+  const redis = ${connection};
+  let pausedMs = 0;
+  const pause = () => { pausedMs += 120_000; };
+  const clock = { wallMs: () => Date.now() + pausedMs, monoMs: () => performance.now() + pausedMs, setTimer: () => ({ cancel() {} }) };
+  const clients = [1, 2].map(() => new LockClient({ redis, clock, emitter: { ...noEmitter(), sender: { app: 'shop', instance: 'a' } }, onWarning() {} }));
+  const take = (name, at = 0) => clients[at % 2].acquire('lock:' + name, { resource: name, leaseMs: 60_000 });
+  const spare = (await import('./client/notes/spare-connection.ts')).SpareConnection.share(redis);
+  while (spare && !spare.atExit) await new Promise((done) => setTimeout(done, 20));`;
+
+test.each([
+  { kind: 'TCP', losses: 80 },
+  { kind: 'TLS', losses: 80 },
+  { kind: 'TLS', end: 'throw new Error("crash")' },
+  { kind: 'TLS', isBusy: false },
+  { kind: 'TLS', connect: IOREDIS_5, more: { keyPrefix: 'app:', enableAutoPipelining: true } },
+  { kind: 'Sentinel' },
+  { kind: 'Cluster' },
+])(
+  'each lease that a pause ends has one note: %j',
+  async ({
+    kind,
+    losses = 3,
+    end = 'process.exit(1)',
+    isBusy = true,
+    connect = 'createLockConnection',
+    more,
+  }) => {
+    const { options, noted, connections } = await setUp(kind);
+    const names = Array.from({ length: losses }, (_, at) => `job${at}`);
+    const script = `${twoClients(`${connect}(${JSON.stringify({ ...options, ...more })})`)}
+      const [first] = await Promise.all(${JSON.stringify(names)}.map(take));
+      first.signal.addEventListener('abort', () => { ${end}; });
+      process.on('exit', () => { process.exitCode = 0; });
+      // The connection is idle once every reply has arrived and that turn of the event loop is over.
+      await redis.ping();
+      await new Promise(setImmediate);
+      pause();
+      if (${isBusy}) redis.info('server');
+      first.isValid();`;
+    runNodeScript(script, IMPORTS);
+    await expect.poll(connections).toEqual([]);
+    expect(await noted()).toEqual(names.sort());
+  },
+);
+
+test('a note also arrives if another was written just before', async () => {
+  const { options, noted } = await setUp();
+  const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
+    const leases = [await take('first'), await take('second')];
+    leases[1].signal.addEventListener('abort', () => process.exit(0));
+    await redis.del('lock:first', 'lock:second');
+    for (const lease of leases) lease.check();`;
+  runNodeScript(script, IMPORTS);
+  await expect.poll(noted).toEqual(['first', 'second']);
+});
+
+test.each(['TLS', 'Sentinel', 'Cluster'])('a process ends with its first connection: %s', async (kind) => {
+  const { options } = await setUp(kind);
+  const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
+    await (await take('stock')).release();
+    console.log(await redis.quit());`;
+  expect(runNodeScript(script, IMPORTS)).toBe('OK\n');
+});
+
+test('clients share the second connection, which returns after a break, and ends with the last of them', async () => {
+  const { admin, options, connections, noted } = await setUp();
+  const redis = createLockConnection(options);
+  onTestFinished(() => redis.disconnect());
+  const [one, other] = [realClient({ redis }, { emitter }).client, realClient({ redis }, { emitter }).client];
+  const lease = await other.acquire('lock:stock:1', { leaseMs: 60_000, waitMs: 60_000 });
+  await expect.poll(connections).toHaveLength(2);
+  const first = await redis.client('ID');
+  await one.close();
+  await admin.client('KILL', 'ID', Number((await connections()).find((id) => id !== first)));
+  await admin.del('lock:stock:1');
+  await lease.release();
+  await expect.poll(noted).toEqual(['stock']);
+  await expect.poll(connections).toHaveLength(2);
+  await other.close();
+  await expect.poll(connections).toEqual([first]);
+});

@@ -1,0 +1,261 @@
+// The capacity dashboard and `report` must give the same advice for each workload. The real client and exporters play
+// them in virtual time, and a real Prometheus answers the shipped queries.
+import { beforeAll, describe, expect, it } from 'vitest';
+import { fetchAnswer } from '../../../exporter/cli/ask.js';
+import type { ResourceReport } from '../../../exporter/cli/report/review.js';
+import type { ReportedHotLock } from '../../../exporter/cli/report/series.js';
+import { RECORDED } from '../../../exporter/model/across-exporters.js';
+import { type Advice, adviceText } from '../../../exporter/model/hot-advice.js';
+import { MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
+import { askHistory, replayRule, startHistory, writeHistory } from '../../support/history.js';
+import { hiddenQueries, shippedDashboards, substitute } from '../../support/panel-queries.js';
+import type { WrittenSeries } from '../../support/remote-write.js';
+import { recordingsOf } from '../../unit/alerts/shipped.js';
+import { runCli } from '../../unit/exporter/cli/run-cli.js';
+import { queryOf } from '../dashboards/shown.js';
+import { play } from './play.js';
+import type { Job, Routine, Workload } from './workload.js';
+
+interface Case {
+  readonly kind?: string;
+  /** The call that the pods `a` and `b` each repeat. */
+  readonly routine?: Partial<Routine>;
+  readonly once?: readonly (Partial<Job> & { readonly atMs: number })[];
+  /** Undefined: the key is not judged. */
+  readonly advice?: Advice;
+  /** Default: keep it. `none` has its own test. */
+  readonly lease?: 'lengthen' | 'none';
+}
+
+/** Long enough for `report` to read the middle from the recording rules, and both ends from the scraped series. */
+const LENGTH_MS = 36 * MINUTE;
+const at = (minute: number, second = 0) => minute * MINUTE + second * SECOND;
+const during = (from: number, until: number) => ({ during: { fromMs: at(from), untilMs: at(until) } });
+const RENEWED = { leaseMs: 30_000, watchdog: true, maxHoldMs: 2 * LENGTH_MS };
+const QUICK = { everyMs: 2000, workMs: 20, waitMs: 1000, ...during(13, 19) };
+
+/** Each has one key, in a resource of its name. */
+const CASES: Readonly<Record<string, Case>> = {
+  steady: { routine: { everyMs: 4000, workMs: 500, waitMs: 5000 }, advice: 'room' },
+  busy: {
+    routine: { everyMs: 2000, workMs: 740, waitMs: 9000, isScheduled: true, ...during(3, 6) },
+    advice: 'nearly_full',
+  },
+  bursts: {
+    once: [2, 12, 22].flatMap((minute) =>
+      Array(15).fill({ atMs: at(minute, 10), workMs: 200, waitMs: 2000 }),
+    ),
+    advice: 'giving_up',
+  },
+  rush: { routine: { everyMs: 600, workMs: 400, waitMs: 2000, ...during(15, 16) }, advice: 'saturated' },
+  // Neither minute has 20 s of this hold.
+  stall: {
+    routine: QUICK,
+    once: [{ ...RENEWED, atMs: at(15, 45), workMs: 30_000, waitMs: 1000, pods: 'a' }],
+    advice: 'long_hold',
+  },
+  hang: {
+    routine: QUICK,
+    once: [{ ...RENEWED, atMs: at(14, 5), workMs: 170_000, waitMs: 1000, pods: 'b' }],
+    advice: 'long_hold',
+  },
+  killed: {
+    lease: 'none',
+    routine: QUICK,
+    once: [{ atMs: at(15, 2), leaseMs: 55_000, workMs: 9000, waitMs: 1000, pods: 'k' }],
+    advice: 'long_hold',
+  },
+  queue: {
+    routine: { ...RENEWED, everyMs: 150_000, workMs: 90_000, waitMs: at(9), ...during(8, 24) },
+    advice: 'saturated',
+  },
+  // One slow hold in a thousand does not move the P99.
+  impatient: {
+    routine: { everyMs: 4000, workMs: 500 },
+    once: [{ atMs: at(25), workMs: 6500, waitMs: 5000, pods: 'a' }],
+    lease: 'lengthen',
+    advice: 'giving_up',
+  },
+  poller: {
+    kind: 'try',
+    routine: { everyMs: 5000, workMs: 500, isScheduled: true, ...during(20, 36) },
+    advice: 'room',
+  },
+  leader: { kind: 'leader', routine: { ...RENEWED, everyMs: 15_000, workMs: LENGTH_MS }, lease: 'none' },
+  nightly: { kind: 'cron', once: [{ atMs: at(26), leaseMs: 100_000, workMs: 89_000 }], lease: 'lengthen' },
+};
+
+const ALL = Object.entries(CASES).map(([name, one]) => ({ name, ...one }));
+const jobOf = (name: string) => ({ key: `${name}:1`, leaseMs: 10_000, workMs: 0, pods: 'ab' });
+const WORKLOAD: Workload = {
+  lengthMs: LENGTH_MS,
+  settingsFile: JSON.stringify({
+    resources: Object.fromEntries(ALL.flatMap(({ name, kind }) => (kind ? [[name, { kind }]] : []))),
+  }),
+  pods: [
+    { name: 'a', fromMs: 0, untilMs: Infinity },
+    { name: 'b', fromMs: 0, untilMs: Infinity },
+    { name: 'k', fromMs: at(14), untilMs: at(15, 6), isKilled: true },
+  ],
+  routines: ALL.flatMap(({ name, routine }) => (routine ? [{ ...jobOf(name), everyMs: 0, ...routine }] : [])),
+  incidents: ALL.flatMap(({ name, once = [] }) => once.map((job) => ({ ...jobOf(name), ...job }))),
+  outage: { fromMs: at(32), untilMs: at(32, 40) },
+};
+
+const END_S = (START_MS + LENGTH_MS) / SECOND - 5;
+const WEEK = { range: '7d', rateInterval: '4m', intervalMs: MINUTE };
+const KEYS = 'Which keys are fullest, and how much more traffic can they take?';
+const NEW_RULES: string[] = [
+  RECORDED.hotLongest,
+  RECORDED.hotLevel,
+  RECORDED.hotUsualBusy,
+  RECORDED.hotGaveUp,
+];
+
+/** The cells of the dashboard, each by resource. */
+async function readDashboard(url: string) {
+  const ask = async (expr: string) =>
+    (await askHistory(url, expr, { start: END_S, end: END_S, step: 1 })).result;
+  const choice: Record<string, string[]> = {};
+  for (const { where, expr } of shippedDashboards().flatMap(hiddenQueries))
+    choice[String(where.split(' / ')[1])] = (await ask(substitute(expr, WEEK, choice))).map(({ metric }) =>
+      String(metric.lock),
+    );
+  const read = async (place: string): Promise<Record<string, string | number>> => {
+    const { expr, words } = queryOf(place, choice, WEEK);
+    const shown = (value?: string) => words.find(([number]) => number === value)?.[1].text ?? Number(value);
+    return Object.fromEntries(
+      (await ask(expr)).map(({ metric, values }) => [metric.resource, shown(values[0]?.[1])]),
+    );
+  };
+  return {
+    advice: await read(`${KEYS} / Advice`),
+    peak: await read(`${KEYS} / Busy at its peak`),
+    gaveUp: await read(`${KEYS} / Gave up`),
+    factor: await read(`${KEYS} / Can grow`),
+    toSplit: await read('Keys to split, and how busy they were at their peak'),
+    lease: await read('Which lease should change? / Advice'),
+    refused: await read('Resources / Refused'),
+  };
+}
+
+async function readReport(url: string) {
+  const run = (...flags: string[]) =>
+    runCli(['report', '--prometheus', url, ...flags], {
+      fetchAnswer: (address, headers) => fetchAnswer(`${address}&time=${END_S}`, headers),
+    });
+  const json: { hotLocks: ReportedHotLock[]; resources: ResourceReport[] } = JSON.parse(
+    (await run('--json')).out,
+  );
+  return { ...json, text: (await run()).out };
+}
+
+async function review(series: readonly WrittenSeries[], without: readonly string[] = []) {
+  const { url, stop } = await startHistory();
+  try {
+    await writeHistory(url, series);
+    const raw = await readReport(url);
+    for (const rule of recordingsOf('recording-rules.yml').filter(
+      ({ record }) => !without.includes(record),
+    )) {
+      const step = /^sidecars:|hot_recorded/.test(rule.record) ? 600 : 30;
+      await writeHistory(
+        url,
+        await replayRule(url, rule, { start: START_MS / SECOND + 70, end: END_S, step }),
+      );
+    }
+    return { reports: [raw, await readReport(url)], shown: await readDashboard(url) };
+  } finally {
+    await stop();
+  }
+}
+
+describe.each(['central', 'sidecar'] as const)('when the pods report to a %s exporter', (reportsTo) => {
+  let played: Awaited<ReturnType<typeof play>>;
+  let seen: Awaited<ReturnType<typeof review>>;
+  beforeAll(async () => {
+    played = await play(WORKLOAD, { reportsTo, central: [] });
+    seen = await review(played.series);
+  }, 1_800_000);
+
+  it.each(ALL)(
+    'the dashboard and the report give the key of $name the advice $advice',
+    ({ name, advice }) => {
+      const { shown, reports } = seen;
+      expect(shown.advice[name]).toBe(advice && adviceText(advice));
+      expect([name in shown.toSplit, name in shown.factor]).toEqual([
+        advice === 'saturated',
+        advice === 'room',
+      ]);
+      for (const { hotLocks } of reports) {
+        const hot = hotLocks.find(({ resource }) => resource === name);
+        expect(hot?.advice).toBe(advice);
+        if (advice === undefined) continue;
+        expect(hot?.busyRatio).toBeCloseTo(Number(shown.peak[name]));
+        expect(hot?.gaveUpRatio).toBeCloseTo(Number(shown.gaveUp[name]));
+      }
+    },
+  );
+
+  it.each(ALL.filter(({ lease }) => lease !== 'none'))(
+    'both give the lease of $name the same advice',
+    ({ name, lease = 'keep' }) => {
+      const advice = new RegExp(`^${lease}`, 'i');
+      expect(seen.shown.lease[name]).toMatch(advice);
+      for (const { resources } of seen.reports)
+        expect(resources.find(({ resource }) => resource === name)?.leaseAdvice).toMatch(advice);
+    },
+  );
+
+  it("the share that gave up is that of the pods' log, and an outage of Redis adds nothing", () => {
+    const calls = played.log.filter(({ resource }) => resource === 'bursts');
+    expect(seen.shown.gaveUp.bursts).toBeCloseTo(
+      calls.filter(({ outcome }) => outcome === 'failed').length / calls.length,
+    );
+    expect(played.log.some(({ resource, outcome }) => resource === 'steady' && outcome === 'failed')).toBe(
+      true,
+    );
+    expect(seen.shown.gaveUp.steady).toBe(0);
+  });
+
+  it('neither asks for a longer lease because a holder was killed', () => {
+    // Only an exporter that gets no reports from the holder counts its lock as expired.
+    const [shown, printed] = reportsTo === 'sidecar' ? [/find out why/, /1 holder died/] : [/^Keep/, /^keep/];
+    expect(seen.shown.lease.killed).toMatch(shown);
+    for (const { resources } of seen.reports)
+      expect(resources.find(({ resource }) => resource === 'killed')?.leaseAdvice).toMatch(printed);
+  });
+
+  it('a key can grow until its peak is 70 %', () => {
+    const { factor, peak } = seen.shown;
+    expect(Number(factor.steady) * Number(peak.steady)).toBeCloseTo(0.7);
+    for (const { text } of seen.reports)
+      expect(1 + Number(/steady .* \+(\d+)%/.exec(text)?.[1]) / 100).toBeCloseTo(Number(factor.steady), 1);
+  });
+
+  it('a leader gets no advice on its lease, and its standbys are no failures', () => {
+    expect([seen.shown.lease.leader, seen.shown.refused.leader]).toEqual([undefined, undefined]);
+    // Only its calls in the outage have failed.
+    for (const { text } of seen.reports) expect(text).toMatch(/^leader +\d+ +\d(\.\d)?% /m);
+  });
+
+  it.each([
+    { older: 'exporters', without: [] },
+    { older: 'exporters and rules', without: NEW_RULES },
+  ])('data of older $older still shows the rush, and no key is said to have room', async ({ without }) => {
+    const { shown, reports } = await review(
+      played.series.filter(({ labels }) => !/gave_up|longest_hold/.test(String(labels.__name__))),
+      without,
+    );
+    for (const [name, advice] of [
+      ['rush', 'saturated'],
+      ['busy', 'nearly_full'],
+      ['steady', 'calls_unknown'],
+    ] as const) {
+      expect(shown.advice[name]).toBe(adviceText(advice));
+      for (const { hotLocks } of reports)
+        expect(hotLocks.find(({ resource }) => resource === name)?.advice).toBe(advice);
+    }
+    expect(Object.values(shown.advice)).not.toContain(adviceText('room'));
+  });
+});

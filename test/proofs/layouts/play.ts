@@ -1,0 +1,122 @@
+import { ourClient } from '../../simulation/apps/our-client.js';
+import { Chance } from '../../simulation/chance.js';
+import { SECOND, VirtualClock } from '../../simulation/clock.js';
+import { SimulatedExporter } from '../../simulation/exporter.js';
+import { Network } from '../../simulation/redis/network.js';
+import { ModelRedis } from '../../simulation/redis/server.js';
+import { labelsOf, SCRAPE_MS } from '../../simulation/scrapes.js';
+import type { WrittenSeries } from '../../support/remote-write.js';
+import { type Call, Pod } from './pod.js';
+import type { Workload } from './workload.js';
+
+export interface Layout {
+  readonly reportsTo: 'central' | 'sidecar' | 'shards';
+  /** The flags of the exporter beside Redis, if there is one. */
+  readonly central?: readonly string[];
+}
+
+const HELD = ['--sample-mode', 'held'];
+const SHARDS = ['shard-0', 'shard-1', 'shard-2'];
+/** All targets are scraped at once, so that layouts can be compared closely. `verdict-queries.test.ts` has scrapes in turn. */
+const SCRAPE_PHASE_MS = 7 * SECOND;
+
+/** An exporter, and the samples that Prometheus would have stored of it. */
+class Target {
+  readonly exporter: SimulatedExporter;
+  /** A sidecar ends with the first scrape after its pod. One scrape then fails, before the target is removed. */
+  pod: Pod | undefined;
+  #state: 'up' | 'down' | 'removed' = 'up';
+  readonly #name: string;
+  readonly #startS: number;
+  readonly #samples = new Map<string, [number, number | 'stale'][]>();
+
+  constructor(name: string, exporter: SimulatedExporter, startMs: number) {
+    this.#startS = startMs / SECOND;
+    this.#name = name;
+    this.exporter = exporter;
+  }
+
+  async scrape(atMs: number): Promise<void> {
+    for (const line of await this.#read()) {
+      const space = line.lastIndexOf(' ');
+      const samples = this.#samples.get(line.slice(0, space)) ?? [];
+      if (samples.length === 0) this.#samples.set(line.slice(0, space), samples);
+      samples.push([atMs, Number(line.slice(space + 1))]);
+    }
+    for (const samples of this.#samples.values()) {
+      const [lastMs, value] = samples.at(-1) ?? [];
+      if (lastMs !== atMs && value !== 'stale') samples.push([atMs, 'stale']);
+    }
+  }
+
+  series(): WrittenSeries[] {
+    const target = { job: 'redis-lock', namespace: 'shop', instance: `${this.#name}:9722`, pod: this.#name };
+    return [...this.#samples].map(([text, samples]) => ({
+      labels: { __name__: text.replace(/\{.*/, ''), ...labelsOf(text), ...target },
+      samples,
+    }));
+  }
+
+  async #read(): Promise<string[]> {
+    if (this.#state === 'removed') return [];
+    if (this.#state === 'down') {
+      this.#state = 'removed';
+      return ['up 0'];
+    }
+    if (this.pod?.hasEnded) this.#state = 'down';
+    this.exporter.publishVerdict();
+    return [
+      'up 1',
+      `process_start_time_seconds ${this.#startS}`,
+      ...((await this.exporter.scrape()).match(/^redis_lock_.*/gm) ?? []),
+    ];
+  }
+}
+
+/** Plays the workload in virtual time, with the real client and exporters on the simulation's Redis. */
+export async function play(
+  workload: Workload,
+  { reportsTo, central }: Layout,
+): Promise<{ series: WrittenSeries[]; log: Call[] }> {
+  const clock = new VirtualClock();
+  const server = new ModelRedis(clock, ourClient('heard').scripts);
+  const network = new Network(server);
+  const errors = network.modelErrors;
+  const [targets, log]: [Target[], Call[]] = [[], []];
+  const start = async (name: string, own: readonly string[]) => {
+    const reporters = { onLog() {}, onInternalError: (error: unknown) => errors.push(error) };
+    const { settingsFile } = workload;
+    const flags = settingsFile ? [...own, '--config', 'settings.yml'] : own;
+    const exporter = new SimulatedExporter({
+      clock,
+      network,
+      flags,
+      settingsFile,
+      chance: new Chance(name),
+      ...reporters,
+    });
+    const target = new Target(name, exporter, clock.wallMs());
+    targets.push(target);
+    await exporter.start();
+    return target;
+  };
+  const beside = central ? [await start('central', central)] : [];
+  const shared = reportsTo === 'shards' ? await Promise.all(SHARDS.map((name) => start(name, HELD))) : beside;
+  const { outage } = workload;
+  clock.setTimer(() => network.cut(outage.untilMs - outage.fromMs), outage.fromMs);
+
+  for (let atMs = 0; atMs <= workload.lengthMs; atMs += SECOND) {
+    await clock.runUntil(atMs);
+    for (const { name, untilMs, isKilled } of workload.pods.filter(({ fromMs }) => fromMs === atMs)) {
+      const sidecar = reportsTo === 'sidecar' ? await start(`shop-${name}`, HELD) : undefined;
+      const reports = (sidecar ? [sidecar] : shared).map(({ exporter }) => exporter.receive);
+      const pod = new Pod(name, { workload, server, reports, log });
+      if (sidecar && !isKilled) sidecar.pod = pod;
+      clock.setTimer(() => void (isKilled ? pod.kill() : pod.stop()), untilMs - atMs);
+    }
+    if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS)
+      for (const target of targets) await target.scrape(clock.wallMs());
+    for (const error of errors) throw error;
+  }
+  return { series: targets.flatMap((target) => target.series()), log };
+}

@@ -1,0 +1,103 @@
+// A score is only worth something if a wrong exporter gets a worse one.
+
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { ConnectionWatch } from '../../../exporter/inference/connections/connection-watch.js';
+import * as discovery from '../../../exporter/inference/discovery/judge.js';
+import { LiveRuns } from '../../../exporter/inference/holds/live-runs.js';
+import { TracedEnds } from '../../../exporter/inference/holds/traced-ends.js';
+import { NodeTracing } from '../../../exporter/inference/trace/node-tracing.js';
+import * as troubles from '../../../exporter/store/troubles/troubles.js';
+import { alertsOf, STARTER_RULES } from '../../simulation/alerts.js';
+import { MINUTE } from '../../simulation/clock.js';
+import { drawWorld } from '../../simulation/drawn-world.js';
+import { FIXED_SET } from '../../simulation/fixed-set.js';
+import { play } from '../../simulation/play.js';
+import type { World } from '../../simulation/scenario.js';
+import { judge } from '../../simulation/score/judge.js';
+import { compareWithKnown, readKnownFailures } from '../../simulation/score/known-failures.js';
+import { requireBinary } from '../../support/require-binary.js';
+
+requireBinary('promtool', 'prometheus');
+afterEach(() => void vi.restoreAllMocks());
+
+/** The checks that fail in a world of the fixed set, and are not known to. */
+async function newFailures(name: string, rules = STARTER_RULES): Promise<string[]> {
+  const recording = await play(FIXED_SET.find((world) => world.name === name) as World);
+  const { failures } = judge(recording, await alertsOf(recording.scrapes, rules));
+  return compareWithKnown(failures, readKnownFailures()).added.map(({ check }) => check);
+}
+
+function rulesWith(right: string, wrong: string): string {
+  expect(STARTER_RULES).toContain(right);
+  return STARTER_RULES.replaceAll(right, wrong);
+}
+
+describe('the score gets worse if', () => {
+  it('a holder that comes back with its token is ignored', async () => {
+    vi.spyOn(TracedEnds.prototype, 'apply').mockImplementation(() => {});
+    expect(await newFailures('cache-evicts-control')).toEqual(
+      expect.arrayContaining(['missed loss', 'false Yes']),
+    );
+  });
+
+  it('no window of the trace opens on a busy Redis', async () => {
+    vi.spyOn(NodeTracing.prototype, 'leaseEnds').mockImplementation(() => {});
+    vi.spyOn(NodeTracing.prototype, 'expired').mockImplementation(() => {});
+    expect(await newFailures('many-bytes-churn')).toContain('missed loss');
+  });
+
+  it('a process that uses a lock again is no sign of life', async () => {
+    vi.spyOn(LiveRuns.prototype, 'observed').mockImplementation(() => {});
+    expect(await newFailures('no-monitor-churn')).toContain('missed loss');
+  });
+
+  it('a killed holder counts as connected', async () => {
+    vi.spyOn(ConnectionWatch.prototype, 'ask').mockImplementation((_lastWrite, answer) => answer('open'));
+    expect(await newFailures('hand-written-killed')).toContain('false page RedisLockOverrun');
+  });
+
+  it('every candidate of discovery is a lock', async () => {
+    vi.spyOn(discovery, 'judge').mockReturnValue({ is: 'lock', reason: '' });
+    expect(await newFailures('look-alikes-quiet')).toContain('sessions taken for locks');
+  });
+
+  it('the verdict overlooks a hang', async () => {
+    vi.spyOn(troubles, 'findTroubles').mockReturnValue([]);
+    expect(await newFailures('second-hang-control')).toContain('false "No loss seen"');
+  });
+
+  it('the rule for failing calls counts callers that did not wait', async () => {
+    const rules = rulesWith('reason!~"contended|', 'reason!~"');
+    expect(await newFailures('standbys-retry-control', rules)).toContain(
+      'false page RedisLockAcquireFailing',
+    );
+  });
+
+  it('the rule for hangs looks at other troubles', async () => {
+    const rules = rulesWith('reason=~"stuck|overdue"', 'reason=~"deadlock"');
+    expect(await newFailures('second-hang-control', rules)).toContain('missed hang');
+  });
+});
+
+it('a seed gives the same run each time, across a restart, and another seed another', async () => {
+  const run = async (seed: number) => {
+    const { scenarios, ...world } = drawWorld({
+      seed,
+      hours: 0.1,
+      locks: 2,
+      redis: 'quiet',
+      recipe: 'our-client',
+    });
+    const restart = { use: 'mutex', recipe: 'token', connections: 'pool', incident: 'restart' } as const;
+    const log: string[] = [];
+    const { scrapes, cost } = await play(
+      { ...world, scenarios: [...scenarios, { ...restart, timesMs: [3 * MINUTE] }] },
+      { onLog: (line) => log.push(line.replace(/"file":"[^"]*"/, '')) },
+    );
+    return { log, cost, up: scrapes.up, series: scrapes.all() };
+  };
+  const first = await run(1);
+  expect(first.up.filter((isUp) => !isUp)).toHaveLength(2);
+  expect(await run(1)).toEqual(first);
+  expect((await run(2)).series).not.toEqual(first.series);
+});

@@ -1,0 +1,73 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { createHttpEmitter, type Lease } from '../../../client/index.js';
+import { FakeClock } from '../../support/clocks.js';
+import { makeBench } from '../../unit/client/lock-bench.js';
+import { TestExporter } from './emitter/test-exporter.js';
+
+const KEY = 'lock:stock:1';
+
+/** The emitter's time stands still, so only an answer or a failure ends a wait. */
+async function setUp(shards = 1) {
+  const exporters = await Promise.all(Array.from({ length: shards }, () => new TestExporter().start()));
+  const clock = new FakeClock();
+  const emitter = createHttpEmitter({
+    app: 'shop',
+    url: exporters.map(({ url }) => url),
+    clock,
+    onWarning: () => {},
+  });
+  const { client, server } = makeBench({ emitter, lossNotes: false });
+  onTestFinished(async () => {
+    await client.close({ workMs: 0, timeoutMs: 0 });
+    await Promise.all(exporters.map((one) => one.stop()));
+  });
+  const lose = (work: (lease: Lease) => unknown = () => {}) =>
+    client.withLock(KEY, { leaseMs: 1000 }, (lease) => {
+      server.delete(KEY);
+      return work(lease);
+    });
+  return { exporters, clock, client, server, lose };
+}
+
+test.each<[string, number, (lease: Lease) => unknown]>([
+  ['resolves', 1, () => {}],
+  ['resolves, with shards', 2, () => {}],
+  ['throws its own error', 1, () => Promise.reject(new Error('mine'))],
+  ['obeys the signal', 1, (lease) => lease.check().then(() => lease.signal.throwIfAborted())],
+])('withLock rejects only after its loss is posted, if the work %s', async (_, shards, work) => {
+  const { exporters, lose } = await setUp(shards);
+  const posted = await lose(work).catch(() =>
+    exporters.flatMap(({ accepted }) => accepted.map(({ kind }) => kind)),
+  );
+  expect(posted).toContain('lost');
+});
+
+test('a silent exporter delays one rejection by exitFlushMs, and neither the release nor later calls', async () => {
+  const { exporters, clock, client, server, lose } = await setUp();
+  for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
+  const errors: string[] = [];
+  void lose((lease) => lease.check()).catch(({ name }) => errors.push(name));
+  await clock.advance(499);
+  expect([errors, server.commands.at(-1)]).toEqual([[], `release ${KEY}`]);
+  await clock.advance(1);
+  expect(errors).toEqual(['LeaseLostError']);
+  await expect(
+    client.withLock(KEY, { leaseMs: 1000 }, () => Promise.reject(new Error('mine'))),
+  ).rejects.toThrow('mine');
+});
+
+test('an exporter that is down is not waited for', async () => {
+  const { exporters, lose } = await setUp();
+  await exporters[0]?.stop();
+  await expect(lose()).rejects.toMatchObject({ name: 'LeaseLostError' });
+});
+
+test('work under a valid lease does not wait for the loss of another lock', async () => {
+  const { exporters, client, server } = await setUp();
+  for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
+  const lost = await client.acquire(KEY, { leaseMs: 1000 });
+  server.steal(KEY);
+  await lost.check();
+  const inner = () => client.withLock(KEY, { leaseMs: 1000 }, () => {}).catch(({ name }) => name);
+  expect(await client.withLock('lock:order:1', { leaseMs: 400 }, inner)).toBe('LockContendedError');
+});

@@ -1,0 +1,127 @@
+import { once } from 'node:events';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { type Lease, LeaseLostError } from '../../../../client/index.js';
+import { FakeClock } from '../../../support/clocks.js';
+import { startRedis } from '../../../support/redis-server.js';
+import { closeClients, realClient } from '../../client/real-client.js';
+
+const KEY = 'lock:stock:1';
+const LONG = { leaseMs: 60_000, waitMs: 60_000 };
+let server: Awaited<ReturnType<typeof startRedis>>;
+
+beforeAll(async () => {
+  server = await startRedis();
+});
+afterEach(async () => {
+  await closeClients();
+  await server.client().flushall();
+});
+afterAll(() => server.stop());
+
+const newClient = () => realClient(server, { commandTimeoutMs: 10_000 }).client;
+const mustNotRun = () => expect.unreachable('the inner work ran');
+
+describe('work that has lost its lock', () => {
+  test.each(['reentrant', 'read', 'write', 'fair'] as const)(
+    'cannot enter its %s lock again',
+    async (form) => {
+      const locks = newClient()[form];
+      const work = locks.withLock(KEY, { ...LONG, leaseMs: 1000 }, async ({ signal }) => {
+        if (!signal.aborted) await once(signal, 'abort');
+        expect(await locks.tryAcquire(KEY, LONG)).toMatchObject({ outcome: 'aborted', cause: signal.reason });
+        await locks.withLock('lock:stock:2', LONG, () => {});
+        await locks.withLock(KEY, LONG, mustNotRun);
+      });
+      await expect(work).rejects.toThrow(LeaseLostError);
+      expect(await locks.withLock(KEY, LONG, () => 'again')).toBe('again');
+    },
+  );
+
+  test.each([
+    ['reentrant', 'nobody'],
+    ['reentrant', 'came and went'],
+    ['reentrant', 'holds'],
+    ['read', 'came and went'],
+  ] as const)('learns of the loss by entering its %s lock; another holder: %s', async (form, other) => {
+    const locks = newClient()[form];
+    const work = locks.withLock(KEY, LONG, async () => {
+      await server.client().del(KEY);
+      const lease = other === 'nobody' ? undefined : await newClient().write.acquire(KEY, LONG);
+      if (other === 'came and went') await lease?.release();
+      await Promise.all([1, 2].map(() => locks.withLock(KEY, LONG, mustNotRun)));
+    });
+    await expect(work).rejects.toMatchObject({ by: 'check', overlapped: other !== 'nobody' });
+  });
+
+  test('cannot enter by its owner either, until it has released its lease', async () => {
+    const { reentrant } = newClient();
+    const options = { ...LONG, owner: 'task-1' };
+    const first = await reentrant.acquire(KEY, options);
+    await server.client().del(KEY);
+    await expect(reentrant.acquire(KEY, options)).rejects.toThrow(LeaseLostError);
+    await first.release();
+    expect((await reentrant.acquire(KEY, options)).fence).toBeGreaterThan(Number(first.fence));
+  });
+});
+
+test('the same key on another Redis is no loss', async () => {
+  const other = await startRedis();
+  const { client } = realClient(other, { commandTimeoutMs: 10_000 });
+  const enter = () => client.reentrant.withLock(KEY, { leaseMs: 60_000 }, () => 'ran');
+  expect(await newClient().reentrant.withLock(KEY, LONG, enter)).toBe('ran');
+  await other.stop();
+});
+
+test.each([0, 60_000])('close() with workMs %i lets running work enter only its own lock', async (workMs) => {
+  const client = newClient();
+  const { reentrant } = client;
+  await reentrant.withLock(KEY, LONG, async () => {
+    const kept = await reentrant.acquire(KEY, LONG);
+    const inFlight = reentrant.withLock(KEY, LONG, () => 'debit');
+    const closing = client.close({ workMs });
+    if (workMs === 0) await closing;
+    expect([await inFlight, await reentrant.withLock(KEY, LONG, () => 'credit')]).toEqual([
+      'debit',
+      'credit',
+    ]);
+    expect(await reentrant.tryAcquire('lock:stock:2', LONG)).toEqual({
+      outcome: 'aborted',
+      reason: 'closed',
+    });
+    expect(kept.isValid()).toBe(true);
+    await kept.release();
+  });
+  expect(await reentrant.tryAcquire(KEY, LONG)).toEqual({ outcome: 'aborted', reason: 'closed' });
+  expect(await server.client().exists(KEY)).toBe(0);
+});
+
+test('a new attempt of a task gets the lock that its hung attempt has lost', async () => {
+  const { reentrant } = newClient();
+  const options = { ...LONG, owner: 'task-1' };
+  let resume = () => {};
+  const resumed = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  const leases: Lease[] = [];
+  const hung = reentrant.withLock(KEY, options, async (lease) => {
+    leases.push(lease);
+    await lease.renew(1);
+    await resumed;
+    await reentrant.withLock(KEY, options, mustNotRun);
+  });
+  await expect.poll(() => leases[0]?.loss).toBeDefined();
+  await reentrant.acquire(KEY, options);
+  resume();
+  await expect(hung).rejects.toThrow(LeaseLostError);
+});
+
+test('the renewal of an inner entry also lifts the default maxHoldMs of the outer one', async () => {
+  const clock = new FakeClock();
+  const { client, redis } = realClient(server, { clock, commandTimeoutMs: 600_000 });
+  const options = { leaseMs: 9000, watchdog: true };
+  await client.reentrant.withLock(KEY, options, async (outer) => {
+    await client.reentrant.withLock(KEY, options, (inner) => inner.renew(200_000));
+    for (let round = 0; round < 35; round += 1) await clock.advance(3000).then(() => redis.info('server'));
+    expect(outer.isValid()).toBe(true);
+  });
+});

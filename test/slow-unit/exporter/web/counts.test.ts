@@ -1,0 +1,133 @@
+import { describe, expect, it } from 'vitest';
+import { overviewPage } from '../../../../exporter/web/overview.js';
+import { MINUTE, SECOND } from '../../../simulation/clock.js';
+import { busyShop, LEASE_MS } from '../../../unit/exporter/inference/busy-shop.js';
+
+const TOKEN = '8f14e45f-ceea-467f-a8d5-1f0b0c9d7e21';
+const SELECTED = ['--key-prefix', 'lock:', '--discover'];
+
+async function start(...flags: string[]) {
+  const shop = await busyShop(...flags);
+  const connection = shop.server.connect('10.1.0.2');
+  const page = () => overviewPage(shop.exporter.answers(), {}, shop.clock.wallMs());
+  return {
+    ...shop,
+    page,
+    box: () =>
+      /<section class="verdict.*?<\/section>/s
+        .exec(page())?.[0]
+        .replace(/<[^>]+>/g, '')
+        .replace(/\s+/g, ' '),
+    send: (...words: string[]) => shop.server.execute(connection, words),
+  };
+}
+
+describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) => {
+  it.each([0, 300])('shows that holds of %d ms have stopped, beside a busy neighbour', async (holdMs) => {
+    const { every, hold, pass, box } = await start(...SELECTED, '--trace', trace);
+    every(SECOND, (n) => hold(`lock:order:${n}`, 300));
+    hold('lock:tag:0', 300);
+    const stop = every(SECOND, (n) => hold(`lock:tag:${n}`, holdMs));
+    await pass(MINUTE);
+    stop();
+    await pass(150_500);
+    expect(box()).toMatch(/No loss seen.*Last grant 2m\d+s ago in tag, &lt;1s ago in order/s);
+  });
+
+  it('does not count a late release as in time', async () => {
+    const { hold, pass, box } = await start(...SELECTED, '--trace', trace);
+    for (const holdMs of [300, 400, LEASE_MS + 2000]) hold(`lock:order:${holdMs}`, holdMs);
+    hold('lock:order:1', MINUTE, { leaseMs: 2 * MINUTE });
+    await pass(20_500);
+    const calls =
+      trace === 'auto' ? '0 refused at once 0 gave up' : 'refused at once not measured gave up not measured';
+    expect(box()).toContain(`2 released in time 1 expired ${calls} Oldest hold now 20s`);
+  });
+
+  it('counts no release of a holder that finds its lock gone, and takes it again', async () => {
+    const { every, send, pass, box } = await start(...SELECTED, '--trace', trace);
+    every(LEASE_MS + SECOND, () => {
+      send('HEXISTS', 'lock:scheduler:1', `${TOKEN}:1`);
+      send('HINCRBY', 'lock:scheduler:1', `${TOKEN}:1`, '1');
+      send('PEXPIRE', 'lock:scheduler:1', `${LEASE_MS}`);
+    });
+    await pass(3 * MINUTE);
+    expect(box()).toMatch(/\D0 released in time [1-9]\d* expired/);
+  });
+
+  it('counts expiries that seem to be meant', async () => {
+    const { every, hold, send, pass, box } = await start(...SELECTED, '--trace', trace);
+    every(2 * SECOND, (n) => hold(`lock:order:${n}`, 300));
+    every(30 * SECOND, () => send('SET', 'lock:order:done-for-now', TOKEN, 'NX', 'PX', `${LEASE_MS}`));
+    await pass(20 * MINUTE + 15 * SECOND);
+    expect(box()).toMatch(/No loss seen.* 30 expired/s);
+  });
+});
+
+it('counts the holds and callers of a lock client, whose loss would page for certain', async () => {
+  const { pod, pass, box, page } = await start(...SELECTED, '--trace', 'auto');
+  const [a, b] = [pod('a', 'heard'), pod('b', 'heard')];
+  a('lock:stock:1', 3000);
+  a('lock:stock:2', LEASE_MS + 2000);
+  await pass(SECOND);
+  b('lock:stock:1', 100, { waitMs: 0 });
+  b('lock:stock:1', 100, { waitMs: 500 });
+  await pass(30 * SECOND);
+  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 gave up.*Last grant 3\ds ago/);
+  expect(page()).toContain('>Yes<');
+});
+
+it('does not count earlier releases again when the first lock client reports', async () => {
+  const { every, hold, pod, sidecar, pass, exporter, truth } = await start(...SELECTED);
+  const elsewhere = pod('a', 'heard', await sidecar('a'));
+  const stop = every(SECOND, (n) => {
+    hold(`lock:stock:${n}`, 300);
+    elsewhere(`lock:stock:${1000 + n}`, 300);
+  });
+  await pass(MINUTE);
+  stop();
+  await pass(MINUTE);
+  pod('b', 'heard')('lock:stock:0', 300);
+  await pass(5 * SECOND);
+  const [stock] = exporter.answers().resources().resources;
+  // Releases in the 30 s step of that first report may be missing.
+  expect([truth.released - 1, truth.released]).toContain(stock?.releasedInTime);
+});
+
+it('says "Usually" where a page rests on the inference', async () => {
+  const { every, hold, pass, page, exporter } = await start('--trace', 'auto');
+  every(SECOND, (n) => hold(`lock:order:${n}`, 300));
+  await pass(MINUTE);
+  expect(exporter.answers().resources().resources).toMatchObject([{ paging: { pages: 'yes' } }]);
+  expect(page()).toContain('>Usually<');
+});
+
+it('points to keys that were found and are not monitored', async () => {
+  const { every, send, pass, box, clock } = await start('--trace', 'auto');
+  expect(box()).toContain('released in time not measured expired not measured refused at once not measured');
+  every(2 * SECOND, () => send('SET', 'scheduler_lock_report', `${clock.wallMs()}999999`));
+  await pass(2 * MINUTE);
+  expect(box()).toContain('Not monitored: scheduler_lock_report');
+  expect(box()).not.toContain('Use your application');
+});
+
+it('does not call selected keys without an expiry unmonitored', async () => {
+  const { send, pass, box } = await start('--trace', 'auto');
+  send('SET', 'lock:order:1', '1');
+  await pass(2 * MINUTE);
+  expect(box()).toContain('expiry');
+  expect(box()).not.toContain('Not monitored');
+});
+
+it('words troubles that have ended in the past tense', async () => {
+  const { pod, pass, exporter } = await start(...SELECTED);
+  const [a, b] = [pod('a', 'heard'), pod('b', 'heard')];
+  a('lock:stock:1', 0.9 * LEASE_MS);
+  await pass(SECOND);
+  for (let call = 0; call < 30; call += 1) b('lock:stock:1', 100, { waitMs: 500 });
+  await pass(9 * MINUTE);
+  expect(exporter.answers().verdict().troubles).toMatchObject([
+    { statement: 'most calls to acquire a lock failed', advice: expect.stringMatching(/^If Redis is down/) },
+    { statement: 'holds used nearly all of their lease' },
+  ]);
+});
