@@ -124,10 +124,11 @@ describe('what the ledger tells of real processes', () => {
   it('one works beyond its lease while three others come and go: the window begins with the first of them', async () => {
     const key = 'lock:several:1';
     const [a, b] = await Promise.all([holder(), holder()]);
-    const first = await a.ask({ op: 'acquire', key, leaseMs: 500 });
+    const first = await a.ask({ op: 'acquire', key, leaseMs: 600_000 });
+    await redis.client().pexpire(key, 0);
     const fences: unknown[] = [];
     for (let round = 0; round < 3; round += 1) {
-      const other = await b.ask({ op: 'acquire', key, waitMs: 5000, leaseMs: LEASE_MS });
+      const other = await b.ask({ op: 'acquire', key, leaseMs: 600_000 });
       fences.push(other.fence);
       await b.ask({ op: 'release', hold: other.hold });
     }

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { LeaseLostError } from '../../../client/index.js';
+import { FakeClock } from '../../support/clocks.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { startTcpProxy, type TcpProxy } from '../../support/tcp-proxy.js';
 import { waitFor } from '../../support/wait-for.js';
@@ -30,6 +31,15 @@ afterAll(async () => {
   await server.stop();
 });
 
+/** So long that no pause of the machine ends it. A test ends it on purpose, in Redis or on the client's clock. */
+const LEASE_MS = 600_000;
+
+/** A client whose clock moves only when the test moves it. */
+function steppedClient(at: { port: number } = server) {
+  const clock = new FakeClock();
+  return { ...realClient(at, { clock, commandTimeoutMs: LEASE_MS }), clock };
+}
+
 /** Until the local deadline of a lease was told. */
 const lost = (log: { story: string[] }, count = 1) =>
   waitFor(() => log.story.filter((line) => line.startsWith('lost')).length >= count, {
@@ -38,13 +48,15 @@ const lost = (log: { story: string[] }, count = 1) =>
 
 // mike-marcacci/node-redlock#283
 test('a renewal that finds its lease expired tells one loss and throws nothing out of its timer', async () => {
-  const { client, log } = realClient(server);
-  const lease = await client.acquire('lock:a', { leaseMs: 600, watchdog: true });
+  const { client, log, clock } = steppedClient();
+  const lease = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   let aborts = 0;
   lease.signal.addEventListener('abort', () => {
     aborts += 1;
   });
-  stall(900);
+  await admin.pexpire('lock:a', 0);
+  clock.stall(1.5 * LEASE_MS);
+  await clock.settle();
   await lost(log);
   expect(await lease.release()).toMatchObject({ outcome: 'expired' });
   expect(aborts).toBe(1);
@@ -55,12 +67,12 @@ test('a renewal that finds its lease expired tells one loss and throws nothing o
 
 // swarthy/redis-semaphore#175; leandromoreira/redlock-rb#36
 test('a late renewal never takes again a lock that another held meanwhile', async () => {
-  const { client, log } = realClient(server);
-  // Its renewal, after a third of the lease, comes when the other has been there.
-  const lease = await client.acquire('lock:a', { leaseMs: 3000, watchdog: true });
+  const { client, log, clock } = steppedClient();
+  const lease = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.del('lock:a');
   const other = await client.acquire('lock:a', { leaseMs: 5000 });
   await other.release();
+  await clock.advance(LEASE_MS / 2);
   await lost(log);
   expect(lease.loss).toMatchObject({ by: 'renew', overlapped: true, latestFence: other.fence });
   expect(await admin.exists('lock:a')).toBe(0);
@@ -71,8 +83,9 @@ test('a late renewal never takes again a lock that another held meanwhile', asyn
 // errorception/redis-lock#38; laravel/framework#26213; twentyhq/twenty#25661
 test('releasing twice never deletes the lock of the next holder, and is told once', async () => {
   const { client, log } = realClient(server);
-  const first = await client.acquire('lock:a', { leaseMs: 500 });
-  const second = await client.acquire('lock:a', { leaseMs: 5000, waitMs: 2000 });
+  const first = await client.acquire('lock:a', { leaseMs: LEASE_MS });
+  await admin.pexpire('lock:a', 0);
+  const second = await client.acquire('lock:a', { leaseMs: LEASE_MS });
   const answers = await Promise.all([first.release(), first.release(), first.release()]);
   expect(answers.map(({ outcome }) => outcome)).toEqual(['stolen', 'stolen', 'stolen']);
   expect(await first.release()).toEqual({ outcome: 'stolen', latestFence: second.fence });
@@ -83,10 +96,11 @@ test('releasing twice never deletes the lock of the next holder, and is told onc
 // mike-marcacci/node-redlock#309, #169
 test('the scoped helper rejects at once after a loss, however slow Redis is, and releases in the background', async () => {
   // Redis's answers are held back and commands do not time out, so a helper that waited for one would never reject.
-  const { client, log } = realClient(proxy, { commandTimeoutMs: 600_000 });
-  const work = client.withLock('lock:a', { leaseMs: 600 }, (lease) => {
+  const { client, log, clock } = steppedClient(proxy);
+  const work = client.withLock('lock:a', { leaseMs: LEASE_MS }, async (lease) => {
+    await admin.pexpire('lock:a', 0);
     proxy.holdReplies();
-    stall(800);
+    clock.stall(LEASE_MS);
     lease.signal.throwIfAborted();
   });
   const error = await work.catch((reason) => reason);
@@ -133,13 +147,13 @@ test('a held lock that becomes another type is lost; renewing and releasing tell
 // swarthy/redis-semaphore#9; taskforcesh/bullmq#3183, #3056, #489; OptimalBits/bull#308
 test('after a stall of the event loop the holder sees that it lost the lock before it awaits anything', async () => {
   const { client, log } = realClient(server);
-  const lease = await client.acquire('lock:a', { leaseMs: 600, watchdog: true });
-  stall(1000);
+  const lease = await client.acquire('lock:a', { leaseMs: 2000, watchdog: true });
+  stall(2400);
   expect(lease.isValid()).toBe(false);
   expect(lease.signal.aborted).toBe(true);
   await new Promise((resolve) => setImmediate(resolve));
   expect(log.story.filter((line) => line.startsWith('lost'))).toEqual(['lost by deadline']);
-  expect(log.last('lost').loopDelayMs).toBeGreaterThan(400);
+  expect(log.last('lost').loopDelayMs).toBeGreaterThan(2000);
   await lease.release();
 });
 
@@ -159,11 +173,12 @@ test('a cancelled caller still gives its lock back', async () => {
 
 // opsmill/infrahub#9450; redisson/redisson#775; bsm/redislock#94; sewenew/redis-plus-plus#44
 test('a flush that lets two hold is found within one renewal, and the fence still rises', async () => {
-  const { client, log } = realClient(server);
-  const first = await client.acquire('lock:a', { leaseMs: 600, watchdog: true });
+  const { client, log, clock } = steppedClient();
+  const first = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.flushall();
-  const second = await client.acquire('lock:a', { leaseMs: 5000 });
+  const second = await client.acquire('lock:a', { leaseMs: LEASE_MS });
   expect(second.fence ?? 0).toBeGreaterThan(first.fence ?? 0);
+  await clock.advance(LEASE_MS / 2);
   await lost(log);
   expect(first.loss).toMatchObject({ by: 'renew', overlapped: true });
   expect(log.last('lost')).toMatchObject({ fence: first.fence, latestFence: second.fence });
@@ -172,13 +187,14 @@ test('a flush that lets two hold is found within one renewal, and the fence stil
 
 // valkey-io/valkey#2651; redis/redis#416, #217
 test('a forward jump of the clock of Redis: every lock is told lost within one renewal', async () => {
-  const { client, log } = realClient(server);
+  const { client, log, clock } = steppedClient();
   const leases = await Promise.all(
     Array.from({ length: 50 }, (_, index) =>
-      client.acquire(`lock:${index}`, { leaseMs: 600, watchdog: true }),
+      client.acquire(`lock:${index}`, { leaseMs: LEASE_MS, watchdog: true }),
     ),
   );
-  await Promise.all(leases.map((_, index) => admin.pexpire(`lock:${index}`, 1)));
+  await Promise.all(leases.map((_, index) => admin.pexpire(`lock:${index}`, 0)));
+  await clock.advance(LEASE_MS / 2);
   await lost(log, 50);
   expect(leases.map((lease) => lease.isValid())).not.toContain(true);
   expect(log.story.filter((line) => line.startsWith('lost'))).toHaveLength(50);
@@ -186,16 +202,17 @@ test('a forward jump of the clock of Redis: every lock is told lost within one r
 
 // The second half of the case above
 test('a backward jump of the clock of Redis: the next renewal brings back the wanted life', async () => {
-  const { client, log } = realClient(server);
-  await client.acquire('lock:a', { leaseMs: 600, watchdog: true });
+  const { client, log, clock } = steppedClient();
+  await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.pexpire('lock:a', 86_400_000);
+  await clock.advance(LEASE_MS / 2);
   await waitFor(() => log.story.includes('renew renewed'), { what: 'a renewal' });
-  expect(await admin.pttl('lock:a')).toBeLessThanOrEqual(600);
+  expect(await admin.pttl('lock:a')).toBeLessThanOrEqual(LEASE_MS);
 });
 
 test('withLock refuses the result of work that outlived its lease', async () => {
-  const { client } = realClient(server);
-  const work = client.withLock('lock:a', { leaseMs: 500 }, () => stall(600));
+  const { client, clock } = steppedClient();
+  const work = client.withLock('lock:a', { leaseMs: LEASE_MS }, () => clock.stall(LEASE_MS));
   await expect(work).rejects.toBeInstanceOf(LeaseLostError);
 });
 

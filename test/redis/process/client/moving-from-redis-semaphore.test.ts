@@ -69,8 +69,8 @@ describe('redis-semaphore and this client on the same key', () => {
 
   it('a late release of the client does not delete the lock that redis-semaphore took after it, and tells of it', async () => {
     const { client } = realClient(redis);
-    const lease = await client.acquire(KEY, { leaseMs: 500 });
-    await expired();
+    const lease = await client.acquire(KEY, { leaseMs: 600_000 });
+    await redis.client().pexpire(KEY, 0);
     const mutex = makeMutex();
     await mutex.acquire();
 

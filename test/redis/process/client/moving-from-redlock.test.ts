@@ -89,8 +89,8 @@ describe.each([
 
   it('a late release of the client does not delete the lock that redlock took after it, and tells of it', async () => {
     const { client } = realClient(redis);
-    const lease = await client.acquire(KEY, { leaseMs: 500 });
-    await expired();
+    const lease = await client.acquire(KEY, { leaseMs: 600_000 });
+    await redis.client().pexpire(KEY, 0);
     const old = await redlock.acquire([KEY], LEASE_MS);
 
     expect(await lease.release()).toMatchObject({ outcome: 'stolen' });

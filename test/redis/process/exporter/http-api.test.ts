@@ -227,10 +227,11 @@ async function overlapOnce(redis: RedisServer, exporter: ExporterProcess): Promi
       onWarning: () => {},
     });
   const [early, late] = [clientOf('early'), clientOf('late')];
-  const first = await early.acquire(KEY, { leaseMs: 500 });
-  await late.acquire(KEY, { leaseMs: 60_000, waitMs: 5000 });
-  expect(await early.tryAcquire(KEY, { leaseMs: 50 })).toMatchObject({ outcome: 'contended' });
-  await expect(early.acquire(KEY, { leaseMs: 50, waitMs: 5 })).rejects.toThrow();
+  const first = await early.acquire(KEY, { leaseMs: 600_000 });
+  await redis.client().pexpire(KEY, 0);
+  await late.acquire(KEY, { leaseMs: 600_000 });
+  expect(await early.tryAcquire(KEY, { leaseMs: 600_000 })).toMatchObject({ outcome: 'contended' });
+  await expect(early.acquire(KEY, { leaseMs: 600_000, waitMs: 5 })).rejects.toThrow();
   // More than a round trip on a busy machine: by so much the end of the work may be told too early, and prove nothing.
   await sleep(1000);
   expect(await first.release()).toMatchObject({ outcome: 'stolen' });
