@@ -51,7 +51,7 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 20m, memory: 128Mi }
+            requests: { cpu: 50m, memory: 160Mi }
             limits: { memory: 256Mi }
           securityContext:
             runAsUser: 65532

@@ -127,8 +127,8 @@ shutdownGraceSeconds: 5
 # null: 45, which is enough for a scrape every 30 seconds.
 finalScrapeWaitSeconds: null
 
-# The requests fit 100 locks a second with the trace, and the limit 1,000 a second or 100,000 held locks (docs/deploy.md).
-# Node.js uses at most half of the limit for its heap. A CPU limit below the request lowers the request too.
+# The requests fit 1,000 locks a second beside sidecars, or 100 with the trace. The limit fits 1,000 a second with the
+# trace, or 100,000 held locks (docs/deploy.md#sizing). A CPU limit below the request lowers the request too.
 resources:
   requests:
     cpu: 250m
@@ -228,9 +228,10 @@ sidecar:
   # Replaces the list of the pod, so add the application's own groups. Group 2000 may use the socket, and is always
   # added. []: the pod keeps its list, which works if it has an fsGroup.
   supplementalGroups: [2000]
+  # The requests fit a pod that takes about 300 locks a second (docs/deploy.md#sizing).
   resources:
     requests:
-      cpu: 20m
-      memory: 128Mi
+      cpu: 50m
+      memory: 160Mi
     limits:
       memory: 256Mi
