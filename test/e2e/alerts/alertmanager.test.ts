@@ -24,14 +24,14 @@ interface AlertmanagerFile {
 
 const config = () => parse(readAlertsFile('alertmanager.yml')) as AlertmanagerFile;
 
-describe('the example for Alertmanager', () => {
+describe('the example Alertmanager configuration', () => {
   it('is accepted by amtool', async () => {
     const { code, output } = await amtool(['check-config', FILE]);
     expect(output).toContain('SUCCESS');
     expect(code).toBe(0);
   });
 
-  it('never says "resolved" of something that happened, and says it of what lasts', () => {
+  it('sends "resolved" notifications for alerts about ongoing states, but not for one-off events', () => {
     const resolved = Object.fromEntries(
       config().receivers.map(({ name, webhook_configs = [] }) => [name, webhook_configs[0]?.send_resolved]),
     );
@@ -49,7 +49,7 @@ describe('the example for Alertmanager', () => {
   });
 });
 
-describe('routes', () => {
+describe('Alertmanager routes', () => {
   // A route inherits what it does not set.
   const leaves = ({ routes = [], ...route }: Route): Route[] => [
     route,
@@ -57,7 +57,7 @@ describe('routes', () => {
   ];
   const routes = leaves(config().route);
 
-  it('a page is out within two scrape intervals of 15 s: one to see it, the other to evaluate and to wait for what mutes it', () => {
+  it('keep rule evaluation plus group_wait of a page under 15 s, and wait long enough for an inhibiting alert', () => {
     const evaluation = toSeconds(groupsOf('alert-rules.yml')[0]?.interval ?? '1m');
     expect(evaluation).toBe(THRESHOLDS.durations.evaluation);
     for (const { receiver, group_wait = '30s' } of routes.filter(({ receiver }) => /page/.test(receiver))) {
@@ -66,7 +66,7 @@ describe('routes', () => {
     }
   });
 
-  it('a ticket waits for the next evaluation of what mutes it', () => {
+  it('delay tickets and notes by more than one slow rule evaluation, so that an inhibiting alert can arrive', () => {
     const waits = routes
       .filter(({ receiver }) => /ticket|note/.test(receiver))
       .map(({ group_wait = '30s' }) => toSeconds(group_wait));
@@ -74,7 +74,7 @@ describe('routes', () => {
     expect(Math.min(...waits)).toBeGreaterThan(THRESHOLDS.durations.slowEvaluation);
   });
 
-  it('each event is a group of its own, except for the losses of an incident, with or without a team', () => {
+  it('group event alerts by resource and alert name, except losses of one incident, which share a group', () => {
     const shared = routes.filter(
       ({ receiver, group_by }) =>
         receiver.endsWith('-events') && !(group_by?.includes('resource') && group_by.includes('alertname')),
@@ -99,7 +99,7 @@ describe('routes', () => {
     ['RedisLockExporterDown', 'false', 'lock-tickets'],
     ['RedisLockContentionHigh', 'false', 'lock-notes'],
     ['RedisLockRedisWasDown', 'false', 'nobody'],
-  ])('%s with page=%s goes to %s', async (alert, page, receiver) => {
+  ])('send the alert %s with page=%s to the receiver %s', async (alert, page, receiver) => {
     const rule = shippedAlerts().find(({ alert: name, labels }) => name === alert && labels.page === page);
     const { severity = '', signal = '' } = rule?.labels ?? {};
     expect(await route({ alertname: alert, severity, page, signal })).toBe(receiver);
@@ -109,18 +109,18 @@ describe('routes', () => {
     ['example', 'event', 'example-page-events'],
     ['example', 'state', 'example-page-states'],
     ['without-a-route', 'event', 'lock-page-events'],
-  ])('a page of the team %s with signal=%s goes to %s', async (team, signal, receiver) => {
+  ])('send a page of the team %s with signal=%s to the receiver %s', async (team, signal, receiver) => {
     expect(
       await route({ alertname: 'RedisLockLost', severity: 'critical', page: 'true', signal, team }),
     ).toBe(receiver);
   });
 
-  it('leaves the alerts of others alone', async () => {
+  it('send an alert that is not about locks to the fallback receiver', async () => {
     expect(await route({ alertname: 'NodeDown', severity: 'critical', page: 'true' })).toBe('other');
   });
 });
 
-describe('inhibition', () => {
+describe('Alertmanager inhibition rules', () => {
   const { inhibit_rules } = config();
   const alerts = shippedAlerts();
   const muted = (source: string, target: string) =>
@@ -155,7 +155,7 @@ describe('inhibition', () => {
     ['RedisDown', 'SampleStale'],
     ['RedisWasDown', 'AcquireFailing'],
     ['RedisWasDown', 'AcquireFailureRateHigh'],
-  ])('%s mutes %s', (source, target) => {
+  ])('the alert %s mutes the alert %s', (source, target) => {
     expect(muted(source, target)).toBe(true);
   });
 
@@ -167,7 +167,7 @@ describe('inhibition', () => {
     ['Lost', ['Overlap', 'Overrun']],
     ['FenceRegression', []],
     ['DuplicateExecution', ['Overlap']],
-  ])('%s is muted only by %j', (target, sources) => {
+  ])('the alert %s is muted only by the alerts %j', (target, sources) => {
     const names = new Set(alerts.map(({ alert }) => alert.replace('RedisLock', '')));
     expect([...names].filter((source) => source !== target && muted(source, target))).toEqual(sources);
   });
@@ -182,16 +182,16 @@ describe('inhibition', () => {
     ['ReleaseNotOwned', 'Lost'],
     ['AcquireFailing', 'HoldNearLease'],
     ['ExporterDown', 'ExporterAbsent'],
-  ])('%s does not mute %s', (source, target) => {
+  ])('the alert %s does not mute the alert %s', (source, target) => {
     expect(muted(source, target)).toBe(false);
   });
 
-  it('an exporter that Redis refuses mutes nothing', () => {
+  it('the alert ExporterRefused mutes no other alert', () => {
     const names = alerts.map(({ alert }) => alert.replace('RedisLock', ''));
     expect(names.filter((target) => muted('ExporterRefused', target))).toEqual([]);
   });
 
-  it('ends after what it mutes: no old fault comes up as news', () => {
+  it('an inhibiting alert outlasts the alerts it mutes, so that they do not notify late', () => {
     expect(outlivedMutes(alerts, inhibit_rules)).toEqual([]);
   });
 
@@ -199,14 +199,17 @@ describe('inhibition', () => {
     ['Lost', 'RedisLockLost ends before RedisLockReleaseNotOwned'],
     ['MassLost', 'RedisLockMassLost ends before RedisLockAbandonedTakenOver'],
     ['RedisWasDown', 'RedisLockRedisWasDown ends before RedisLockAcquireFailureRateHigh'],
-  ])('would be found to end too early if %s did not keep firing so long', (name, fault) => {
-    const shorter = alerts.map((rule) =>
-      rule.alert === `RedisLock${name}` ? { ...rule, keep_firing_for: '9m' } : rule,
-    );
-    expect(outlivedMutes(shorter, inhibit_rules)).toContain(fault);
-  });
+  ])(
+    'the check for inhibitions that end too early fails if keep_firing_for of %s is cut to 9m',
+    (name, fault) => {
+      const shorter = alerts.map((rule) =>
+        rule.alert === `RedisLock${name}` ? { ...rule, keep_firing_for: '9m' } : rule,
+      );
+      expect(outlivedMutes(shorter, inhibit_rules)).toContain(fault);
+    },
+  );
 
-  it('is never across clusters, namespaces or stores', () => {
+  it('no rule mutes an alert of another cluster, namespace or store', () => {
     for (const { equal } of config().inhibit_rules) {
       expect(equal).toEqual(expect.arrayContaining(['cluster', 'namespace', 'store']));
     }

@@ -77,7 +77,7 @@ async function findings({ exporter }: Site): Promise<{ resource: string; holderS
   return JSON.parse((await httpGet(`${exporter.localUrl}/api/v1/findings`)).body).findings;
 }
 
-describe.concurrent('faults side by side on one exporter', () => {
+describe.concurrent('the alert metrics of one real exporter with several concurrent faults', () => {
   let site: Site;
   let clerk: NodeChild;
   beforeAll(async () => {
@@ -85,7 +85,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     clerk = await site.holder();
   });
 
-  it('the key of a dead client is an orphan until it is gone; that of one that lives, or said goodbye, is none', async () => {
+  it('count the key of a killed client as an orphan until it is deleted, but not that of a live or closed client', async () => {
     const redis = site.server.client();
     const [victim, leaver] = await Promise.all([site.holder(), site.holder()]);
     await clerk.ask({ op: 'acquire', key: 'lock:shelf:1', ...LONG });
@@ -105,7 +105,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     await counted(site, 'orphan_keys', {}, 0);
   });
 
-  it('a lock that is renewed after its release is a zombie; a living hold and a key that is left are none', async () => {
+  it('count a zombie renewal for a lock that is renewed after its release, but not for a held lock or a leftover key', async () => {
     const redis = site.server.client();
     const letGo = async (resource: string) => {
       const key = `lock:${resource}:1`;
@@ -129,7 +129,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     await counted(site, 'keys', { resource: 'left' });
   });
 
-  it('a key deleted under its holder is a ghost and a loss before the holder knows, and one loss after it', async () => {
+  it('count a key deleted under its holder as a ghost holder and a loss at once, and no second loss at the release', async () => {
     const { hold, fence } = await clerk.ask({ op: 'acquire', key: 'lock:cart:1', ...LONG });
     await counted(site, 'acquire_total', { resource: 'cart' });
     await site.server.client().del('lock:cart:1');
@@ -145,7 +145,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     expect(await value(site, 'lost_total', { resource: 'cart' })).toBe(1);
   });
 
-  it('a fence counter that is lost while it is ahead of the clock is a regression; one that is behind it is none', async () => {
+  it('count a fencing token regression when a deleted counter was ahead of the clock, but not when it was behind', async () => {
     const redis = site.server.client();
     const grant = async (key: string) => {
       const { hold, fence } = await clerk.ask({ op: 'acquire', key, ...LONG });
@@ -167,7 +167,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     await counted(site, 'acquire_total', { resource: 'dock' }, 2);
   });
 
-  it('a client that cannot reach the exporter shows as handovers without acquires, until it can', async () => {
+  it('show handovers but no acquires while a client cannot reach the exporter, and acquires once it can', async () => {
     const { proxy, client } = await startProxiedHolder(site);
     proxy.refuse();
     for (const resource of ['blind', 'legacy'])
@@ -183,7 +183,7 @@ describe.concurrent('faults side by side on one exporter', () => {
     await client.ask({ op: 'halt' });
   });
 
-  it('no other fault is counted', { concurrent: false }, async () => {
+  it('count only the faults that the tests staged', { concurrent: false }, async () => {
     expect(await faults(site)).toEqual([
       'abandoned_total report',
       'fence_regressions_total ship',
@@ -195,7 +195,7 @@ describe.concurrent('faults side by side on one exporter', () => {
   });
 });
 
-it.concurrent('after a restart, holds are unsure until their client hears of the new exporter', async () => {
+it.concurrent('after an exporter restart, holds count in unsure_holders until their client gets a reply from the new exporter', async () => {
   const site = await startSite();
   const [keeper, { proxy, client }] = await Promise.all([site.holder(), startProxiedHolder(site)]);
   for (let n = 0; n < 6; n += 1) await keeper.ask({ op: 'acquire', key: `lock:shelf:${n}`, ...LONG });
@@ -219,7 +219,7 @@ it.concurrent('after a restart, holds are unsure until their client hears of the
   expect(await faults(site)).toEqual([]);
 });
 
-it.concurrent('a flush loses every lock; a frozen Redis is down with a reason, and fails the callers', async () => {
+it.concurrent('FLUSHALL counts every held lock as lost; a frozen Redis sets redis_lock_up to 0 and counts failed acquires', async () => {
   const site = await startSite();
   const client = await site.holder();
   const kinds = ['cart', 'mail', 'order', 'price', 'seat', 'slot', 'stock', 'user'];
@@ -243,7 +243,7 @@ it.concurrent('a flush loses every lock; a frozen Redis is down with a reason, a
   await client.ask({ op: 'halt' });
 });
 
-it.concurrent('killed holders of Redisson locks are expiries, and only one that is seen alive later is an overrun', async () => {
+it.concurrent('expired Redisson locks of killed holders count as expiries, and as overruns only if the holder is seen again', async () => {
   const site = await startSite(
     'locks-of: [redisson]\nkey-pattern: ["order:*"]\nresources:\n  order: { page-on: overruns }',
   );

@@ -27,7 +27,7 @@ async function reportLoss({ localUrl }: StillExporter): Promise<void> {
 
 // increase() misses the first event of a series that is born at 1
 // (prometheus/prometheus#1673, #13570; JiRaska/open-bank-oss#4396; aptible/supercronic#83; prometheus/client_js#63).
-it.concurrent('with counters alone, the first loss pages; a target that returns or restarts does not; the first loss after that pages again', async (context) => {
+it.concurrent('without event timestamp metrics, the first loss pages, also after an exporter restart, but a returning target does not', async (context) => {
   const start = () => startStillExporter(context, `store: orders\nfirst-increment-hold: ${HOLD_MS}ms`);
   const first = await start();
   let scraped: StillExporter | undefined = first;
@@ -69,7 +69,7 @@ it.concurrent('with counters alone, the first loss pages; a target that returns 
   await desk.expectNothingElse();
 });
 
-it.concurrent('a loss from before the first scrape pages by its time, although Prometheus sees no increase', async (context) => {
+it.concurrent('a loss before the first scrape pages through its timestamp metric, although its counter shows no increase', async (context) => {
   const exporter = await startStillExporter(context, 'store: orders\nfirst-increment-hold: 0s');
   await reportLoss(exporter);
   const script = await AlertScript.start(context, { page: exporter.metrics });

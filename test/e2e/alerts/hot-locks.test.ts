@@ -76,7 +76,7 @@ async function startHeatedExporter(context: TestContext) {
   return { localUrl: exporter.localUrl, page: async () => withTimestamps(text) };
 }
 
-it.concurrent('hot locks show in the panels; one that is always held is a ticket, and one that draws most attempts a note', async (context) => {
+it.concurrent('hot locks appear in the dashboard, a saturated lock raises a ticket, and one with most attempts an info alert', async (context) => {
   const exporter = await startHeatedExporter(context);
   const { body } = await httpGet(`${exporter.localUrl}/api/v1/hot`);
   const { locks, attempts, windowComplete } = JSON.parse(body) as {
@@ -129,7 +129,7 @@ it.concurrent('hot locks show in the panels; one that is always held is a ticket
   await desk.expectNothingElse();
 });
 
-it.concurrent('the panels that need minutes, days, weeks or trouble have data, and every rule runs', async (context) => {
+it.concurrent('dashboard queries that need long history or a fault return data, and every rule evaluates without error', async (context) => {
   const exporter = await startHeatedExporter(context);
   // An hour of the daily rules takes 4 s, and a week 5 s.
   const script = await AlertScript.start(context, { page: exporter.page, hour: 4 });

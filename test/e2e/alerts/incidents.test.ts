@@ -72,7 +72,7 @@ function silenceOf(
 }
 
 it.concurrent.for([5, 6])(
-  'after silences and overlaps, the next loss of each resource pages its team (seed %i)',
+  'after a silence or an overlap alert has muted a loss, the next loss of that resource pages its team (seed %i)',
   async (seed, context) => {
     const chance = new Chance(`muting ${seed}`);
     const drawn = drawLosses(seed, 180);
@@ -99,7 +99,7 @@ it.concurrent.for([5, 6])(
   },
 );
 
-it.concurrent("a loss pages at once after the guide's silence, and at the hour after an overlap; a single loss pages once", async (context) => {
+it.concurrent('a new loss pages at once after a silence ends, or at the next hour after an overlap alert; a single loss pages once', async (context) => {
   const losses: PlayedLoss[] = [
     ...[5, 20, 67].flatMap((minute) => lose(minute, 'own', ['example-a'])),
     { minute: 5, cause: 'own', resource: 'shop-a', overlapAt: 6 },
@@ -112,7 +112,7 @@ it.concurrent("a loss pages at once after the guide's silence, and at the hour a
 });
 
 it.concurrent.for(['resource', 'after_incident'] as const)(
-  "the guide's silence by %s still holds when time_slot changes",
+  'the on-call guide’s silence by %s still mutes losses after their time_slot label changes',
   async (label, context) => {
     const losses = [5, 35, 62].flatMap((minute) => lose(minute, 'restart', ['shop-a']));
     const pages = await playHours(context, losses, 65, { silences: [silenceOf(label, 'shop-a', 6)] });
@@ -120,7 +120,7 @@ it.concurrent.for(['resource', 'after_incident'] as const)(
   },
 );
 
-it.concurrent('the real Alertmanager sends an alert that returns after a silence as a repeat, as the model does', async ({
+it.concurrent('a real Alertmanager notifies again when an alert that ended during a silence fires again', async ({
   expect,
   onTestFinished,
 }) => {
@@ -141,7 +141,7 @@ it.concurrent('the real Alertmanager sends an alert that returns after a silence
 });
 
 it.concurrent.for([1, 2, 3])(
-  'among chronic losers and incidents, each loss without an open alert pages its team (seed %i)',
+  'with frequent losses and Redis incidents mixed, each loss without an open alert pages its team (seed %i)',
   async (seed, context) => {
     const losses = drawLosses(seed, 230);
     expect(newLosses(losses).length).toBeGreaterThan(20);
@@ -150,7 +150,7 @@ it.concurrent.for([1, 2, 3])(
   },
 );
 
-it.concurrent('the routes of the release before hide no loss either', async (context) => {
+it.concurrent('the Alertmanager routes of the previous release still page for every new loss', async (context) => {
   const routes = readFileSync(new URL('../../compatibility/alertmanager.yml', import.meta.url), 'utf8');
   const losses = drawLosses(4, 120);
   expect((await playHours(context, losses, 120, { routes })).length).toBeGreaterThanOrEqual(
@@ -162,7 +162,7 @@ it.concurrent.for([
   { cause: 'restart', ofStore: 'RedisLockMassLost' },
   { cause: 'failover', ofStore: 'RedisLockFailover' },
 ] as const)(
-  'a $cause is one page for each team, so is the next an hour later, and the quiet time sends nothing',
+  'losses in a Redis $cause page each team once, again for a second one an hour later, and not in between',
   async ({ cause, ofStore }, context) => {
     const pages = await playHours(context, [...lose(5, cause, SIX), ...lose(65, cause, SIX)], 125);
     const each = [ofStore, 'example-a example-b', 'shop-a shop-b shop-c shop-d'];
@@ -170,7 +170,7 @@ it.concurrent.for([
   },
 );
 
-it.concurrent('a resource is named again, although another has kept the page of its first incident open', async (context) => {
+it.concurrent('a resource that loses a lock in a second incident is paged again while another keeps the first page open', async (context) => {
   const losses = [
     ...lose(1, 'restart', ['shop-a', 'shop-b']),
     ...lose(20, 'restart', ['shop-b']),

@@ -16,7 +16,7 @@ const loss = (store: string, resource: string, count = 1) => ({
   [series('release_not_owned_total', { store, resource, cause: 'expired' })]: count,
 });
 
-it.concurrent('each event is one notification, and the alerts that it mutes end before it', async (context) => {
+it.concurrent('each event alert notifies once, and the alerts that it mutes end no later than it does', async (context) => {
   const script = await AlertScript.start(context);
   const { desk, target, monitoring } = script;
   const orders = (family: string, resource: string, labels = {}) =>
@@ -120,7 +120,7 @@ it.concurrent('each event is one notification, and the alerts that it mutes end 
   await desk.expectNothingElse();
 });
 
-it.concurrent('each state is one notification, and one more when it is over', async (context) => {
+it.concurrent('each alert about an ongoing state notifies once when it fires and once when it resolves', async (context) => {
   const script = await AlertScript.start(context);
   const { desk, monitoring } = script;
   const orphans = series('orphan_keys', { store: 'dead', resource: 'report' });
@@ -198,7 +198,7 @@ it.concurrent('each state is one notification, and one more when it is over', as
   await desk.expectNothingElse('RedisLockRedisWasDown frozen');
 });
 
-it.concurrent('an exporter that does not answer is one ticket, over when it is back', async (context) => {
+it.concurrent('an unreachable exporter opens one ticket, which resolves when the exporter is back', async (context) => {
   let isUp = false;
   const page = () => (isUp ? Promise.resolve('') : Promise.reject());
   const { desk, target } = await AlertScript.start(context, { page, durations: { exporterDownFor: 1 } });

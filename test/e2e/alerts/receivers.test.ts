@@ -103,16 +103,21 @@ async function install<Service extends keyof Messages>(service: Service) {
   };
 }
 
-it.each(['slack', 'pagerduty'])('%s says "resolved" for the same receivers as the webhooks', (service) => {
-  const resolving = (file: string, kind: string) => {
-    const receivers: Record<string, { send_resolved?: boolean }[]>[] = parse(readAlertsFile(file)).receivers;
-    return receivers.map((one) => [one.name, one[`${kind}_configs`]?.[0]?.send_resolved ?? false]);
-  };
-  expect(resolving(`receivers/${service}.yml`, service)).toEqual(resolving('alertmanager.yml', 'webhook'));
-});
+it.each(['slack', 'pagerduty'])(
+  'the %s receivers have the same send_resolved settings as the webhook receivers',
+  (service) => {
+    const resolving = (file: string, kind: string) => {
+      const receivers: Record<string, { send_resolved?: boolean }[]>[] = parse(
+        readAlertsFile(file),
+      ).receivers;
+      return receivers.map((one) => [one.name, one[`${kind}_configs`]?.[0]?.send_resolved ?? false]);
+    };
+    expect(resolving(`receivers/${service}.yml`, service)).toEqual(resolving('alertmanager.yml', 'webhook'));
+  },
+);
 
-describe('Slack', () => {
-  it('gets title, text and the links that exist, and names stay text', async () => {
+describe('the Slack message of an alert', () => {
+  it('has the title, the text and only the links that the alert has, and escapes markup in names', async () => {
     const notify = await install('slack');
     const text = `Its holder worked on.
 Seen by: sidecar pod-1
@@ -141,7 +146,7 @@ Run: ${COMMAND}
     });
   });
 
-  it('gets no name that reads as an emoji, and a command that a shell reads as before', async () => {
+  it('keeps names with colons from rendering as emoji, without changing how a shell parses the command', async () => {
     const notify = await install('slack');
     const name = "a:email:x:+1::e-mail:it's:锁:z";
     const command = `kubectl '${name.replace("'", "'\\''")}'`;
@@ -165,7 +170,7 @@ Run: ${COMMAND}
     }
   });
 
-  it('gets the command for the pod beside Redis, where no sidecar is named', async () => {
+  it('shows the kubectl command of the description when the alert names no sidecar', async () => {
     const notify = await install('slack');
     const annotations = { description: 'Lost. Run: kubectl exec beside -- findings', command: 'findings' };
     const [{ text }] = (
@@ -176,7 +181,7 @@ Run: ${COMMAND}
     expect(text).toMatch(/^Lost\.\nRun: kubectl exec beside -- findings\nRedisLockLost/);
   });
 
-  it('gets five alerts of a group, and is green only when all are resolved', async () => {
+  it('lists at most five alerts of a group, and is green only when all are resolved', async () => {
     const notify = await install('slack');
     const [all] = (await notify('[a] A deadlock (store main), and 6 more', GROUP)).attachments;
     expect(all.text?.match(/^\w(?= hangs)/gm)).toEqual([...'abcde']);
@@ -195,8 +200,8 @@ Run: ${COMMAND}
   });
 });
 
-describe('PagerDuty', () => {
-  it('gets title, text and the links that exist, and names stay text', async () => {
+describe('the PagerDuty event of an alert', () => {
+  it('has the title, the text and only the links that the alert has, and keeps special characters in names', async () => {
     const notify = await install('pagerduty');
     const firing = `1 firing
 Its holder worked on.
@@ -223,7 +228,7 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
     expect(odd.payload.custom_details.firing).toBe(`1 firing\n${ODD} hangs.\nRedisLockDeadlock, ${SINCE}`);
   });
 
-  it('gets details that YAML reads as no list, map or null, as Alertmanager 0.30 and later would', async () => {
+  it('has details that begin with plain words, so that Alertmanager 0.30 and later do not parse them as YAML structures', async () => {
     const notify = await install('pagerduty');
     const alerts = ['[a]', 'b: c\n---\n'].map((description, at) =>
       alert('Deadlock', 'A deadlock', { store: 'main', resource: `r${at}` }, { description }),
@@ -238,7 +243,7 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
       for (const detail of [firing, resolved]) expect(detail).toMatch(/^\d+ [a-z]+(\n|$)/);
   });
 
-  it('gets one incident for a group, which ends with its last alert', async () => {
+  it('uses one incident for an alert group, and resolves it with the last alert', async () => {
     const notify = await install('pagerduty');
     const [a, b] = [deadlock('a'), deadlock('b')];
     const { dedup_key, payload } = await notify('[a] A deadlock (store main), and 1 more', [a, b]);
@@ -256,7 +261,7 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
 });
 
 it.each(['slack', 'pagerduty'] as const)(
-  '%s gets each look-up on its own line, and only the command that asks the sidecar',
+  'a %s message has each detail annotation on its own line, and only the command that queries the sidecar',
   async (receiver) => {
     const notify = await install(receiver);
     const lines = [
@@ -280,24 +285,27 @@ it.each(['slack', 'pagerduty'] as const)(
   },
 );
 
-it.each(['slack', 'pagerduty'] as const)('%s gets an alert whichever label is missing', async (receiver) => {
-  const notify = await install(receiver);
-  const all = Object.entries({ ...LOST.labels, instance: 'web-1:9722' }).filter(
-    ([name]) => name !== 'alertname',
-  );
-  const cases = [[], ...all.map((missing) => all.filter((label) => label !== missing))];
-  for (const [at, labels] of cases.entries()) {
-    // Its own team gives each alert its own group.
-    const own = { alertname: 'RedisLockLost', team: `team-${at}`, ...Object.fromEntries(labels) };
-    const message = await notify(new RegExp(`Case ${at} `), [
-      { labels: own, annotations: { summary: `Case ${at}` } },
-    ]);
-    expect(JSON.stringify(message)).not.toMatch(/<no value>|&lt;no value|<nil>|%!/);
-  }
-});
+it.each(['slack', 'pagerduty'] as const)(
+  'a %s message renders without template errors whichever label is missing',
+  async (receiver) => {
+    const notify = await install(receiver);
+    const all = Object.entries({ ...LOST.labels, instance: 'web-1:9722' }).filter(
+      ([name]) => name !== 'alertname',
+    );
+    const cases = [[], ...all.map((missing) => all.filter((label) => label !== missing))];
+    for (const [at, labels] of cases.entries()) {
+      // Its own team gives each alert its own group.
+      const own = { alertname: 'RedisLockLost', team: `team-${at}`, ...Object.fromEntries(labels) };
+      const message = await notify(new RegExp(`Case ${at} `), [
+        { labels: own, annotations: { summary: `Case ${at}` } },
+      ]);
+      expect(JSON.stringify(message)).not.toMatch(/<no value>|&lt;no value|<nil>|%!/);
+    }
+  },
+);
 
 it.each(['slack', 'pagerduty'] as const)(
-  '%s gets an incident as one message, which names each resource once',
+  '%s gets all losses of one Redis incident as one message, which names each resource once',
   async (receiver) => {
     const notify = await install(receiver);
     const labels = { signal: 'event', store: 'main', team: 'example', after_incident: 'true' };

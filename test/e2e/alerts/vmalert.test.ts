@@ -70,7 +70,7 @@ it.each([
   { found: 'a series without labels', queried: [{}] },
   { found: 'a pod', queried: [{ pod: 'web-1' }, labelsOf(NAMES)] },
 ])(
-  'vmalert sends every alert whichever label is missing, if a template finds $found',
+  'vmalert renders and sends every alert whichever label is missing, when a template’s query returns $found',
   async ({ queried }) => {
     const { sent, queries, url } = await startMock(queried);
     const { path, remove } = makeTempDir('vmalert');
@@ -152,7 +152,7 @@ it.concurrent.for([
   // The manual asks for the same label on the targets. Without it the team may be missing, but no page.
   { label: 'cluster=east', target: {}, expected: {} },
 ])(
-  'vmalert with the label $label pages for each loss of the target $target',
+  'vmalert with the external label $label pages for each loss on a target with the labels $target',
   async ({ label, target, expected }, context) => {
     const externalLabels = label.split(' and ');
     const { store, rulers, manager } = await startRulers(context, externalLabels);

@@ -55,28 +55,31 @@ function connect(
 it.each([
   ['the exporter beside Redis', () => start(server.url)],
   ['a sidecar', startSidecar],
-])('%s names a client’s locks by database and key, unless the user has named them', async (_, open) => {
-  const exporter = await open();
-  const emitter = emitterTo(exporter);
-  const { redis, locks } = connect(emitter, { db: 1 });
-  const lease = await locks.acquire('invoice:1', LONG);
-  await locks.tryAcquire('invoice:1', LONG);
-  await redis.del('invoice:1');
-  await lease.release();
-  await untilShown(exporter, '/api/v1/findings', lockId('db1', 'invoice:1'));
-  await locks.withLock('invoice:2', LONG, () => {});
-  await locks.withLock('seat:1', { ...LONG, resource: 'mine' }, () => {});
-  await connect(emitter, { keyPrefix: 'app:' }).locks.withLock('lock:stock:1', LONG, () => {});
-  await connect(emitter, { db: 2 }, { store: 'default' }).locks.withLock('lock:set:1', LONG, () => {});
+])(
+  '%s derives store and resource labels from a lock’s database and key, unless the client sets them',
+  async (_, open) => {
+    const exporter = await open();
+    const emitter = emitterTo(exporter);
+    const { redis, locks } = connect(emitter, { db: 1 });
+    const lease = await locks.acquire('invoice:1', LONG);
+    await locks.tryAcquire('invoice:1', LONG);
+    await redis.del('invoice:1');
+    await lease.release();
+    await untilShown(exporter, '/api/v1/findings', lockId('db1', 'invoice:1'));
+    await locks.withLock('invoice:2', LONG, () => {});
+    await locks.withLock('seat:1', { ...LONG, resource: 'mine' }, () => {});
+    await connect(emitter, { keyPrefix: 'app:' }).locks.withLock('lock:stock:1', LONG, () => {});
+    await connect(emitter, { db: 2 }, { store: 'default' }).locks.withLock('lock:set:1', LONG, () => {});
 
-  await untilCounted(exporter, 'acquire_total', { store: 'db1', resource: 'invoice' }, 3);
-  await untilCounted(exporter, 'acquire_total', { store: 'db1', resource: 'mine' });
-  await untilCounted(exporter, 'acquire_total', { store: 'default', resource: 'app:stock' });
-  await untilCounted(exporter, 'acquire_total', { store: 'default', resource: 'set' });
-  expect(await exporter.value('redis_lock_acquire_total')).toBe(6);
-});
+    await untilCounted(exporter, 'acquire_total', { store: 'db1', resource: 'invoice' }, 3);
+    await untilCounted(exporter, 'acquire_total', { store: 'db1', resource: 'mine' });
+    await untilCounted(exporter, 'acquire_total', { store: 'default', resource: 'app:stock' });
+    await untilCounted(exporter, 'acquire_total', { store: 'default', resource: 'set' });
+    expect(await exporter.value('redis_lock_acquire_total')).toBe(6);
+  },
+);
 
-it('takes no hold for a ghost that an older client has in another database', async () => {
+it('a sidecar reports no ghost holder for a lock that an older client holds in another database', async () => {
   const exporter = await startSidecar();
   const emitter = emitterTo(exporter);
   const opening = (db?: number): Emitter => ({
@@ -92,7 +95,7 @@ it('takes no hold for a ghost that an older client has in another database', asy
   expect(await exporter.value('redis_lock_lost_total')).toBe(1);
 });
 
-it('notes that reports go elsewhere, and says that a second exporter doubles counts, but not that a sidecar does', async () => {
+it('the web UI says that clients probably report to sidecars, and warns of double counts only for a second central exporter', async () => {
   await startSidecar();
   const exporter = await start(server.url);
   await connect(noEmitter()).locks.acquire('lock:stock:1', LONG);
@@ -102,7 +105,7 @@ it('notes that reports go elsewhere, and says that a second exporter doubles cou
   for (const one of [exporter, twin]) await untilShown(one, '/', 'counts will double');
 });
 
-it('runs the guide’s first script, with its own metrics, to a lost lock', async () => {
+it('the first script of the client guide loses a lock, which its own metrics and the exporter both count', async () => {
   const exporter = await start(server.url);
   const blocks = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js');
   const script = [
@@ -123,7 +126,7 @@ it('runs the guide’s first script, with its own metrics, to a lost lock', asyn
   await untilCounted(exporter, 'lost_total', { resource: 'drill' });
 });
 
-it('refuses a client of node-redis at once', () => {
+it('the LockClient constructor rejects a node-redis client and points to createLockConnection', () => {
   const redis = { on() {}, info() {}, connect() {}, EVALSHA() {}, options: {} };
   expect(() => new LockClient({ redis: redis as never })).toThrow(/node-redis.*createLockConnection/);
 });

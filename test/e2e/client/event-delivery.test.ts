@@ -145,7 +145,7 @@ function expectClientLaw(stats: Stats): void {
   expect(stats.accepted + stats.rejected + dropped + stats.queued).toBe(stats.emitted);
 }
 
-it('delayed, cut, resent, doubled and reordered batches: each event counts once, for each producer and in total', async () => {
+it('the exporter counts each event once when batches are delayed, cut off, resent, duplicated and reordered', async () => {
   const bench = await startBench();
   const { proxy, exporter } = bench;
   const children = await Promise.all([holder(bench), holder(bench), holder(bench)]);
@@ -182,7 +182,7 @@ it('delayed, cut, resent, doubled and reordered batches: each event counts once,
   expect(released).toEqual([120, 120, 120]);
 });
 
-it('a client killed with -9: what it had sent counts once, however late and in whatever order it arrives', async () => {
+it('the events that a client sent before SIGKILL count once, however late and in whatever order they arrive', async () => {
   const bench = await startBench();
   const { proxy } = bench;
   const [lost, other] = await Promise.all([holder(bench), holder(bench)]);
@@ -209,7 +209,7 @@ it('a client killed with -9: what it had sent counts once, however late and in w
   expect(stats.accepted).toBe(80);
 });
 
-it('an exporter killed with -9 and started again: no event is lost by its clients, and both sums hold in the new run', async () => {
+it('clients drop no event while the exporter is killed and restarted, and the event counters of both sides add up', async () => {
   const bench = await startBench();
   const { proxy } = bench;
   const children = await Promise.all([holder(bench), holder(bench)]);
@@ -232,7 +232,7 @@ it('an exporter killed with -9 and started again: no event is lost by its client
   expect(told.gaps).toBe(0);
 });
 
-it('an exporter that stands still: clients resend, nothing is counted twice, and no client falls over', async () => {
+it('while the exporter is frozen, clients keep working and resend, and no event is counted twice', async () => {
   // nodejs/node#20256, agentkeepalive#23: a connection that dies in the moment of its next use.
   const bench = await startBench();
   const children = await Promise.all([holder(bench), holder(bench)]);

@@ -27,7 +27,7 @@ interface Stats {
 
 /** Ways of an exporter to be no help. Each gives a function that ends it. */
 const FAULTS: Record<string, (port: number) => Promise<() => Promise<void>>> = {
-  'is not there': () => Promise.resolve(() => Promise.resolve()),
+  'is not running': () => Promise.resolve(() => Promise.resolve()),
   'accepts and never answers': async (port) => {
     const sockets = new Set<net.Socket>();
     const server = net.createServer((socket) => {
@@ -52,7 +52,7 @@ const FAULTS: Record<string, (port: number) => Promise<() => Promise<void>>> = {
 };
 
 // micrometer-metrics/micrometer#1172, bmuller/telemetry_metrics_cloudwatch#18
-describe('an exporter that is no help does not hurt the locks: one that', () => {
+describe('a lock client whose exporter fails', () => {
   let redis: RedisServer;
   let exporter: ExporterProcess | undefined;
   let children: NodeChild[] = [];
@@ -86,56 +86,59 @@ describe('an exporter that is no help does not hurt the locks: one that', () => 
     await redis.stop();
   });
 
-  it.each(Object.entries(FAULTS))('%s', async (_, begin) => {
-    const port = await freePort();
-    const end = await begin(port);
-    undo.push(end);
-    const [told, brief] = [await holder(port), await holder(port)];
-    await rush(told, 1000);
+  it.each(Object.entries(FAULTS))(
+    'keeps locking with bounded memory, can exit, and later reports its dropped events when the exporter %s',
+    async (_, begin) => {
+      const port = await freePort();
+      const end = await begin(port);
+      undo.push(end);
+      const [told, brief] = [await holder(port), await holder(port)];
+      await rush(told, 1000);
 
-    const sizes: number[] = [];
-    for (let round = 0; round < ROUNDS; round += 1) sizes.push(await rush(told, CYCLES / ROUNDS));
-    const grown = (sizes.at(-1) ?? Number.NaN) - Math.min(...sizes.slice(0, 3));
-    expect(grown).toBeLessThan(MAX_GROWTH_BYTES);
+      const sizes: number[] = [];
+      for (let round = 0; round < ROUNDS; round += 1) sizes.push(await rush(told, CYCLES / ROUNDS));
+      const grown = (sizes.at(-1) ?? Number.NaN) - Math.min(...sizes.slice(0, 3));
+      expect(grown).toBeLessThan(MAX_GROWTH_BYTES);
 
-    // With nothing left to do but to deliver, a process ends.
-    await rush(brief, 500);
-    await brief.ask({ op: 'disconnect' });
-    brief.send({ id: 0, op: 'leave' });
-    await waitFor(() => !brief.process.running, {
-      what: 'the process to end by itself',
-    });
-    expect(await brief.process.exited).toEqual({ code: 0, signal: null });
+      // With nothing left to do but to deliver, a process ends.
+      await rush(brief, 500);
+      await brief.ask({ op: 'disconnect' });
+      brief.send({ id: 0, op: 'leave' });
+      await waitFor(() => !brief.process.running, {
+        what: 'the process to end by itself',
+      });
+      expect(await brief.process.exited).toEqual({ code: 0, signal: null });
 
-    undo.pop();
-    await end();
-    const local = `127.0.0.1:${port}`;
-    const flags = ['--redis-url', redis.url, '--metrics-listen', '127.0.0.1:0', '--local-listen', local];
-    exporter = await startExporterProcess(flags);
-    const stats = await waitFor(
-      async () => {
-        const now = (await told.ask({ op: 'stats' })) as unknown as Stats;
-        return now.queued === 0 ? now : undefined;
-      },
-      { what: 'the client to deliver what it kept', everyMs: 100 },
-    );
-    expect(stats.emitted).toBe(2 * (CYCLES + 1000));
-    expect(stats.rejected).toBe(0);
-    const { queue_full: dropped = 0, ...others } = stats.dropped;
-    expect(others).toEqual({});
-    expect(dropped).toBeGreaterThan(CYCLES);
-    expect(stats.accepted + dropped).toBe(stats.emitted);
-    const counted = () =>
-      exporter?.value('redis_lock_exporter_producer_dropped_total', { reason: 'queue_full' });
-    await waitFor(async () => (await counted()) === dropped, { what: 'the exporter to count the drops' });
-    // A rejection that nobody handles, or a warning of Node's own, would be written there.
-    const complaints = told.process.stderr.lines.filter(
-      (line) => !/RedisLockWarning|--trace-warnings/.test(line),
-    );
-    expect(complaints).toEqual([]);
-  });
+      undo.pop();
+      await end();
+      const local = `127.0.0.1:${port}`;
+      const flags = ['--redis-url', redis.url, '--metrics-listen', '127.0.0.1:0', '--local-listen', local];
+      exporter = await startExporterProcess(flags);
+      const stats = await waitFor(
+        async () => {
+          const now = (await told.ask({ op: 'stats' })) as unknown as Stats;
+          return now.queued === 0 ? now : undefined;
+        },
+        { what: 'the client to deliver what it kept', everyMs: 100 },
+      );
+      expect(stats.emitted).toBe(2 * (CYCLES + 1000));
+      expect(stats.rejected).toBe(0);
+      const { queue_full: dropped = 0, ...others } = stats.dropped;
+      expect(others).toEqual({});
+      expect(dropped).toBeGreaterThan(CYCLES);
+      expect(stats.accepted + dropped).toBe(stats.emitted);
+      const counted = () =>
+        exporter?.value('redis_lock_exporter_producer_dropped_total', { reason: 'queue_full' });
+      await waitFor(async () => (await counted()) === dropped, { what: 'the exporter to count the drops' });
+      // A rejection that nobody handles, or a warning of Node's own, would be written there.
+      const complaints = told.process.stderr.lines.filter(
+        (line) => !/RedisLockWarning|--trace-warnings/.test(line),
+      );
+      expect(complaints).toEqual([]);
+    },
+  );
 
-  it('keeps a request open delays no acquire, renewal or release', async () => {
+  it('delays no acquire, renewal or release while a request to the exporter hangs', async () => {
     const requests: http.IncomingMessage[] = [];
     const server = http.createServer((request) => requests.push(request.resume()));
     const port = await freePort();

@@ -27,7 +27,7 @@ const TYPES: Record<string, Take> = {
   redlock: ({ redlock }, key) => redlock.acquire(key, OPTIONS),
 };
 
-it('a forgotten release of each lock type is named as a cause, and counts as one expiry', async () => {
+it('for each lock type, a forgotten release counts as one expiry, and its finding advises calling release()', async () => {
   const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   undo.push(...servers.map((server) => () => server.stop()));
   const exporter = await startExporterProcess(['--redis-url', servers[0].url, '--sample-mode', 'held']);

@@ -41,7 +41,7 @@ async function findingsOf(resource: string) {
 }
 
 it.each(['read', 'reentrant'] as const)(
-  '30 holds that share a %s lock are counted once, and are no finding',
+  '30 holds that share a %s lock are each counted once, and produce no finding',
   async (form) => {
     const options = { owner: 'task', leaseMs: 60_000 };
     const leases = await Promise.all(
@@ -60,19 +60,22 @@ it.each([
   ['read', 'write', 1],
   ['write', 'read', 1],
   ['reentrant', 'reentrant', 1],
-] as const)('a lost %s lock that another takes as %s: %i overlaps', async (first, second, overlaps) => {
-  const resource = `${first}-${second}`;
-  const key = `lock:${resource}:1`;
-  const lost = await locks[first].acquire(key);
-  await servers[0].client().del(key);
-  await locks[second].withLock(key, {}, () => lost.check());
-  await lost.release();
-  await until('release_total', resource, 2);
-  expect(await exporter.value('redis_lock_lost_total', { resource })).toBe(1);
-  expect(await exporter.value('redis_lock_overlaps_total', { resource })).toBe(overlaps);
-});
+] as const)(
+  'a lost %s lock that another holder then takes as a %s lock counts one loss and %i overlaps',
+  async (first, second, overlaps) => {
+    const resource = `${first}-${second}`;
+    const key = `lock:${resource}:1`;
+    const lost = await locks[first].acquire(key);
+    await servers[0].client().del(key);
+    await locks[second].withLock(key, {}, () => lost.check());
+    await lost.release();
+    await until('release_total', resource, 2);
+    expect(await exporter.value('redis_lock_lost_total', { resource })).toBe(1);
+    expect(await exporter.value('redis_lock_overlaps_total', { resource })).toBe(overlaps);
+  },
+);
 
-it('a Redlock is one hold, and its overlap is found', async () => {
+it('a Redlock on three masters counts as one hold, and a second holder after its expiry as one overlap', async () => {
   const key = 'lock:majority:1';
   const late = await redlock.acquire(key, { leaseMs: 2000 });
   await redlock.withLock(key, {}, () => until('acquire_total', 'majority', 2));
@@ -80,7 +83,7 @@ it('a Redlock is one hold, and its overlap is found', async () => {
   await until('overlaps_total', 'majority', 1);
 });
 
-it('commands and live watching know each form, its holders and its waiters, also without events', async () => {
+it('the locks command and API list every lock type, and the command its holders and waiters, also without client events', async () => {
   await silent.fair.acquire('lock:shown:1');
   await silent.multi.acquire(['lock:shown:2']);
   await Promise.all([silent.read.acquire('lock:shown:3'), silent.read.acquire('lock:shown:3')]);

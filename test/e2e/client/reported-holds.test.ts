@@ -37,7 +37,7 @@ interface Overlap {
   readonly suspectUntilUs: number;
 }
 
-describe('what the ledger tells of real processes', () => {
+describe('the exporter’s findings about real lock client processes', () => {
   let redis: RedisServer;
   let exporter: ExporterProcess;
 
@@ -78,7 +78,7 @@ describe('what the ledger tells of real processes', () => {
     await redis?.stop();
   });
 
-  it('a holder stopped beyond its lease, another granted meanwhile: one overlap of the right length, with both on the timeline', async () => {
+  it('a holder paused beyond its lease while another gets the lock gives one overlap, with its length and both grants', async () => {
     const key = 'lock:paused:1';
     const [a, b] = await Promise.all([holder(), holder()]);
     const first = await a.ask({ op: 'acquire', key, leaseMs: LEASE_MS });
@@ -121,7 +121,7 @@ describe('what the ledger tells of real processes', () => {
     await Promise.all([a.process.stop(), b.process.stop()]);
   });
 
-  it('one works beyond its lease while three others come and go: the window begins with the first of them', async () => {
+  it('a holder that works beyond its lease while three others take the lock gives one overlap, starting at their first grant', async () => {
     const key = 'lock:several:1';
     const [a, b] = await Promise.all([holder(), holder()]);
     const first = await a.ask({ op: 'acquire', key, leaseMs: 600_000 });
@@ -150,7 +150,7 @@ describe('what the ledger tells of real processes', () => {
     await Promise.all([a.process.stop(), b.process.stop()]);
   });
 
-  it('a lease that ended during the work, and nobody came: one loss on the list, in the log and on the timeline', async () => {
+  it('a lease that expires during the work, with no second holder, gives one loss in the metrics, the findings and the log', async () => {
     const key = 'lock:lonely:1';
     const a = await holder();
     const leaseMs = 2000;
@@ -186,7 +186,7 @@ describe('what the ledger tells of real processes', () => {
     await a.process.stop();
   });
 
-  it('a job that ends right after its release has abandoned nothing, unlike one that is killed with the same lease', async () => {
+  it('a process that exits right after its release leaves no abandoned lock, but one that is killed does', async () => {
     const keys = ['lock:done:1', 'lock:dead:1'];
     const [job, victim, next] = await Promise.all([holder(), holder(), holder()]);
     const [done] = await Promise.all(
@@ -216,7 +216,7 @@ describe('what the ledger tells of real processes', () => {
     await next.process.stop();
   });
 
-  it('a holder killed with -9, another granted after its lease: abandoned and taken over, no overlap, no loss', async () => {
+  it('a killed holder’s lock that another takes after the lease counts as abandoned and taken over, not as overlap or loss', async () => {
     const key = 'lock:killed:1';
     const [a, b] = await Promise.all([holder(), holder()]);
     await a.ask({ op: 'acquire', key, leaseMs: 3000 });
@@ -242,7 +242,7 @@ describe('what the ledger tells of real processes', () => {
     await b.process.stop();
   });
 
-  it('a holder killed with -9 whose lock was freed by hand long before its lease ends: no holder any more, and nothing found', async () => {
+  it('a killed holder whose key is deleted before its lease ends stops counting as a holder, and gives no finding', async () => {
     const key = 'lock:freed:1';
     const [a, b] = await Promise.all([holder(), holder()]);
     await a.ask({ op: 'acquire', key, leaseMs: 600_000 });
@@ -259,8 +259,8 @@ describe('what the ledger tells of real processes', () => {
   });
 });
 
-describe('what the ledger tells of a failover', () => {
-  it('a replica without the key is promoted, and another is granted there: a ghost first, then one overlap', async () => {
+describe('the exporter’s findings after a Sentinel failover', () => {
+  it('a lock that the promoted replica lacks gives a ghost holder, then one overlap once another client gets it', async () => {
     const setup = await startSentinel();
     const sentinel = setup.sentinels[0];
     const url = `redis+sentinel://127.0.0.1:${sentinel?.port}/${setup.masterName}`;

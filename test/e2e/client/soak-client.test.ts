@@ -8,7 +8,7 @@ import { waitFor } from '../../support/wait-for.js';
 const CLIENT = fileURLToPath(new URL('../../../scripts/soak-client.mjs', import.meta.url));
 
 // The soak itself takes minutes and runs by hand. A change of the client's interface broke its clients once, unseen.
-it('a client of the soak works, ends when it is told to, and its books are right', async () => {
+it('the soak test’s client delivers every event that it emits, and exits cleanly on "stop"', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const exporter = await startExporterProcess(['--sample-mode', 'off', '--first-increment-hold', '0s']);

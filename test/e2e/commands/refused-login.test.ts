@@ -42,10 +42,18 @@ describe.each<[string, RedisServerOptions, string]>([
   ['a wrong password', { password: 'other' }, 'redis://:SECRET@HOST/2'],
   ['a user that is turned off', { acl: [APP.replace(' on ', ' off ')] }, 'redis://app:SECRET@HOST'],
   ['a password without its user', { acl: [APP, 'default on nopass -@all'] }, 'redis://:SECRET@HOST'],
-  ['the same in database 2', { acl: [APP, 'default on nopass -@all'] }, 'redis://:SECRET@HOST/2'],
-  ['a server without AUTH', { args: ['--rename-command', 'AUTH', ''] }, 'redis://:SECRET@HOST'],
-])('%s is a refused login, and no missing permission', (_, options, form) => {
-  it('in the log', async () => {
+  [
+    'a password without its user, to database 2',
+    { acl: [APP, 'default on nopass -@all'] },
+    'redis://:SECRET@HOST/2',
+  ],
+  [
+    'a password, to a server without AUTH',
+    { args: ['--rename-command', 'AUTH', ''] },
+    'redis://:SECRET@HOST',
+  ],
+])('connecting to Redis with %s', (_, options, form) => {
+  it('is logged as a failed login (no_auth), not as a missing ACL permission', async () => {
     const log = await logOf(await urlOf(options, form));
     await waitFor(() => log.text().includes('sampling does not work'), { what: 'the failed sample' });
     expect(log.text()).toMatch(/"reason":"no_auth".*--redis-password-file.*--redis-user/);
@@ -53,17 +61,17 @@ describe.each<[string, RedisServerOptions, string]>([
     expect(log.text()).not.toContain('SECRET');
   });
 
-  it('in a command', async () => {
+  it('is reported by the locks command as a failed login (no_auth), not as a missing ACL permission', async () => {
     await expectRefusedLogin(['locks'], await urlOf(options, form));
   });
 });
 
 it.each([['who', 'k'], ['release', 'k', '--owner', 'ab12cd34', '--yes'], ['discover'], ['trace']])(
-  '%s names a wrong password too',
+  'the %s command reports a wrong Redis password as a failed login (no_auth)',
   async (...words) => expectRefusedLogin(words, await urlOf({ password: 'other' }, 'redis://:SECRET@HOST')),
 );
 
-it('a missing permission of a user who is logged in stays one', async () => {
+it('a logged-in Redis user without ACL permissions is logged as no_permission, not as a failed login', async () => {
   const log = await logOf(await urlOf({ acl: ['app on >SECRET -@all'] }, 'redis://app:SECRET@HOST'));
   expect(JSON.parse(await log.next(/sampling does not work/))).toMatchObject({
     reason: 'no_permission',
@@ -71,7 +79,7 @@ it('a missing permission of a user who is logged in stays one', async () => {
   });
 });
 
-it('a default user without permissions is told to log in', async () => {
+it('the log advises --redis-user when the default Redis user has no ACL permissions', async () => {
   const log = await logOf(await urlOf({ acl: ['default on nopass -@all'] }, 'redis://HOST'));
   expect(JSON.parse(await log.next(/sampling does not work/)).hint).toMatch(/^log in with --redis-user/);
 });

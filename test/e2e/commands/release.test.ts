@@ -34,7 +34,7 @@ const untilWho = (key: string, text: RegExp) =>
     what: `who to show ${text}`,
   });
 
-it('refuses a client that reports, and needs no --force once that client is dead', async () => {
+it('the release command refuses while the holder still reports its hold, and needs no --force once the holder is dead', async () => {
   const key = 'lock:job:1';
   const redis = server.client();
   const holder = await spawnNode(HOLDER, {
@@ -52,7 +52,7 @@ it('refuses a client that reports, and needs no --force once that client is dead
   expect(text).not.toContain('may follow');
 });
 
-it('names the client of each reader, and refuses each', async () => {
+it('for a read lock, the who command names each reader’s client, and the release command refuses each live reader', async () => {
   const key = 'lock:prices:1';
   const redis = server.client();
   const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl });
@@ -64,7 +64,7 @@ it('names the client of each reader, and refuses each', async () => {
   await locks.close({ workMs: 0 });
 });
 
-it('warns that a holder which reports to a sidecar may be alive, and that a page may follow', async () => {
+it('the release command warns that a holder which reports to a sidecar may be alive, and that a page may follow', async () => {
   const key = 'lock:export:1';
   const sidecar = await startExporterProcess(['--redis-url', server.url, '--sample-mode=held']);
   onTestFinished(async () => void (await sidecar.process.stop()));

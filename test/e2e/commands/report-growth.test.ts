@@ -69,7 +69,7 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 it.each(Object.keys(JOBS).flatMap((job) => ['1', '7'].map((days) => ({ job, days }))))(
-  'a report on $days days of $job compares the last two weeks, and gives a younger resource no growth',
+  'report --days $days on $job computes growth from the last two weeks, and none for a newer resource',
   async ({ job, days }) => {
     const { out } = await runCli(
       ['report', '--prometheus', prometheus.url, '--json', '--job', job, '--days', days],

@@ -116,7 +116,7 @@ it.each([
   ['hold_lease_ratio', 25],
   ['lease_peak_use_ratio', 30],
 ])(
-  'any quantile of %s is within %d percent or 0.02 of the truth, up to 1.5 leases',
+  'any quantile of the %s histogram is within %d percent or 0.02 of the true value, up to 1.5 leases',
   async (family, percent) => {
     // Other holds can move a P99 anywhere in its bucket, as the lowest and the highest quantile do here.
     for (const share of [0.001, 0.99, 1]) {
@@ -129,62 +129,68 @@ it.each([
   },
 );
 
-it('a restart alone leaves the report its precision', async () => {
+it('the report keeps its precise P99 hold time across an exporter restart without a version change', async () => {
   expect((await report('new')).resources.find(({ resource }) => resource === 'export')).toMatchObject({
     holdP99Ms: 11_985,
     holdP99AtMostMs: null,
   });
 });
 
-describe.each(Object.keys(MIXED))('with old and new exporters, %s', (job) => {
-  it('the report has the bounds and the advice that the old one gives', async () => {
-    const rowsOf = async (name: string) =>
-      (await report(name)).resources
-        .map((row) => [
-          row.resource,
-          row.holdP99Ms,
-          row.holdP99AtMostMs,
-          row.leaseAdvice.replace(/Based on.*;/, ''),
-        ])
-        .sort();
-    const rows = await rowsOf(job);
-    expect(rows).toContainEqual(['export', 14_925, 15_000, expect.stringMatching(/^keep it/)]);
-    expect(rows).toEqual(await rowsOf('old'));
-  });
+describe.each(Object.keys(MIXED))(
+  'history from exporter versions with coarse and with fine histogram buckets (%s)',
+  (job) => {
+    it('the report gives the same P99 bounds and lease advice as with coarse buckets only', async () => {
+      const rowsOf = async (name: string) =>
+        (await report(name)).resources
+          .map((row) => [
+            row.resource,
+            row.holdP99Ms,
+            row.holdP99AtMostMs,
+            row.leaseAdvice.replace(/Based on.*;/, ''),
+          ])
+          .sort();
+      const rows = await rowsOf(job);
+      expect(rows).toContainEqual(['export', 14_925, 15_000, expect.stringMatching(/^keep it/)]);
+      expect(rows).toEqual(await rowsOf('old'));
+    });
 
-  it.each([300, 3600])(
-    'a plain query over %d s stays between the truth and the old bound',
-    async (window) => {
-      const p99 = quantile(0.99, 'hold_lease_ratio_bucket', window);
-      const [most, negated] = [await highest(p99, job), await highest(`-${p99}`, job)];
-      const bounds = { order: 0.1, export: 0.5, slow: 0.7, tight: 0.9, late: 1.25 };
-      for (const [resource, bound] of Object.entries(bounds))
-        expect(most[resource]).toBeLessThanOrEqual(bound);
-      for (const [resource, truth] of Object.entries(SHARES))
-        expect(-Number(negated[resource])).toBeGreaterThanOrEqual(truth);
-    },
-  );
+    it.each([300, 3600])(
+      'a P99 query over %d s stays between the true value and the bound of the coarse bucket',
+      async (window) => {
+        const p99 = quantile(0.99, 'hold_lease_ratio_bucket', window);
+        const [most, negated] = [await highest(p99, job), await highest(`-${p99}`, job)];
+        const bounds = { order: 0.1, export: 0.5, slow: 0.7, tight: 0.9, late: 1.25 };
+        for (const [resource, bound] of Object.entries(bounds))
+          expect(most[resource]).toBeLessThanOrEqual(bound);
+        for (const [resource, truth] of Object.entries(SHARES))
+          expect(-Number(negated[resource])).toBeGreaterThanOrEqual(truth);
+      },
+    );
 
-  it.each([
-    ['HoldNearLease', ['late', 'tight']],
-    ['HoldBeyondLease', ['late']],
-  ])('the condition of %s holds only for %s', async (alert, resources) => {
-    const { expr = '', reads = [] } = leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
-    const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
-    expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
-  });
+    it.each([
+      ['HoldNearLease', ['late', 'tight']],
+      ['HoldBeyondLease', ['late']],
+    ])('the expression of the alert %s matches only the resources %s', async (alert, resources) => {
+      const { expr = '', reads = [] } = leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
+      const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
+      expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
+    });
 
-  it('the daily P99 is that of the old one', async () => {
-    const [hourly, daily] = dailyRules(300).rules.filter(({ record }) => record.includes('hold_seconds'));
-    const expr = daily?.expr.replace(new RegExp(`${hourly?.record}\\[(\\w+)\\]`), `(${hourly?.expr})[$1:5m]`);
-    const shown = await highest(`round(1000 * ${expr})`, job);
-    expect(shown.export).toBe(29_800);
-    for (const [resource, ms] of Object.entries(await highest(`round(1000 * ${expr})`, 'old')))
-      expect(Math.abs(Number(shown[resource]) - ms)).toBeLessThanOrEqual(1);
-  });
-});
+    it('the daily P99 hold time is the same as with coarse buckets only', async () => {
+      const [hourly, daily] = dailyRules(300).rules.filter(({ record }) => record.includes('hold_seconds'));
+      const expr = daily?.expr.replace(
+        new RegExp(`${hourly?.record}\\[(\\w+)\\]`),
+        `(${hourly?.expr})[$1:5m]`,
+      );
+      const shown = await highest(`round(1000 * ${expr})`, job);
+      expect(shown.export).toBe(29_800);
+      for (const [resource, ms] of Object.entries(await highest(`round(1000 * ${expr})`, 'old')))
+        expect(Math.abs(Number(shown[resource]) - ms)).toBeLessThanOrEqual(1);
+    });
+  },
+);
 
-it('ranks hot locks by the whole period, and leaders last', async () => {
+it('the report ranks hot locks by their mean busy share over the whole period, with leader locks last', async () => {
   expect((await report('hot')).hotLocks).toMatchObject([
     { lock: 'stock', meanBusyRatio: expect.closeTo(0.85, 1), isSaturated: true },
     { lock: 'order', meanBusyRatio: expect.closeTo(0.2, 1) },

@@ -140,14 +140,14 @@ function trueMean(key: string, fromMinute: number, toMinute: number): number {
   return sum(seconds.map((at) => HOT[key]?.(Math.floor(fromMinute + at / 60)) ?? 0)) / seconds.length;
 }
 
-describe.each(Object.keys(LAYOUTS))('with %s', (job) => {
+describe.each(Object.keys(LAYOUTS))('the report command on Prometheus data from %s', (job) => {
   it.each([
     ['after three minutes', 0, 3.5],
     ['during the rush', 0, 15.9],
     ['after the rush', 0, 22],
     ['after a restart', 0, 39.5],
     ['in a period that begins during the rush', 7.6, 22],
-  ])('gives the hot keys in order, within five points of the truth, %s', async (_, from, to) => {
+  ])('ranks the hot keys, with busy shares within 0.05 of the true values, %s', async (_, from, to) => {
     const { hotLocks } = await json(job, to, ...(from > 0 ? ['--days', '0.01'] : []));
     expect(hotLocks.slice(0, 3)).toMatchObject(
       Object.keys(HOT).map((key) => ({
@@ -159,7 +159,7 @@ describe.each(Object.keys(LAYOUTS))('with %s', (job) => {
     );
   });
 
-  it('has the keys a week later, but not in the field for exact keys', async () => {
+  it('still shows published keys six days later, in publishedKey and not in the key field', async () => {
     const { hotLocks } = await json(job, 6 * 24 * 60);
     expect(hotLocks.slice(0, 3).map(({ publishedKey }) => publishedKey)).toEqual(Object.keys(HOT));
     expect(hotLocks.filter(({ key }) => key !== undefined)).toEqual([]);
@@ -180,12 +180,12 @@ describe.each(Object.keys(LAYOUTS))('with %s', (job) => {
     ]);
   });
 
-  it('shortens the period to data of a minute', async () => {
+  it('shortens its period to the available data when there is only about a minute of it', async () => {
     for (const minute of [0.5, 1.5])
       expect((await json(job, minute)).periodMs).toBeLessThanOrEqual(60_000 * minute + 2000);
   });
 
-  it('says how to get keys while there are none', async () => {
+  it('suggests --publish-hot-keys only while no key has been published', async () => {
     expect(await report(job, 2.5)).toContain('--publish-hot-keys');
     expect(await report(job, 22)).not.toContain('--publish-hot-keys');
   });
@@ -193,12 +193,17 @@ describe.each(Object.keys(LAYOUTS))('with %s', (job) => {
   it.each([
     ['is all of the data', [], 22],
     ['is shorter than the data and the hold', ['--days', '0.005'], 22],
-  ])('bounds an eight-minute hold by the data, where the period %s', async (_, flags, minutes) => {
-    const row = (await json(job, minutes, ...flags)).resources.find(({ resource }) => resource === 'export');
-    expect(row?.leaseAdvice).toContain('the longest took over 5m,');
-    expect(row?.suggestedLeaseMs).toBe(1_800_000);
-    const boundMs = row?.holdP99AtMostMs ?? row?.holdP99Ms;
-    expect(boundMs).toBeGreaterThanOrEqual(WORK.export[0]);
-    expect(boundMs).toBeLessThanOrEqual(minutes * 60_000);
-  });
+  ])(
+    'bounds the P99 of an eight-minute hold by the length of the data, when the period %s',
+    async (_, flags, minutes) => {
+      const row = (await json(job, minutes, ...flags)).resources.find(
+        ({ resource }) => resource === 'export',
+      );
+      expect(row?.leaseAdvice).toContain('the longest took over 5m,');
+      expect(row?.suggestedLeaseMs).toBe(1_800_000);
+      const boundMs = row?.holdP99AtMostMs ?? row?.holdP99Ms;
+      expect(boundMs).toBeGreaterThanOrEqual(WORK.export[0]);
+      expect(boundMs).toBeLessThanOrEqual(minutes * 60_000);
+    },
+  );
 });

@@ -158,13 +158,13 @@ async function json(job: string, days = '2') {
   return { rows: Object.fromEntries(resources.map((row) => [row.resource, row])), hotLocks };
 }
 
-describe.each(Object.keys(RULES))('sidecars with %s', (job) => {
+describe.each(Object.keys(RULES))('the report command on sidecar data (recording rules: %s)', (job) => {
   let shown: Awaited<ReturnType<typeof json>>;
   beforeAll(async () => {
     shown = await json(job);
   });
 
-  it('have the calls and holds of the whole period', () => {
+  it('counts the calls and holds of the whole period', () => {
     expect(shown.rows.sale).toMatchObject({
       // Within 50, where ten minutes have 200.
       calls: expect.closeTo(20 * END, -2),
@@ -174,11 +174,11 @@ describe.each(Object.keys(RULES))('sidecars with %s', (job) => {
     });
   });
 
-  it('count each loss once, and each call that both an application and the trace saw', () => {
+  it('counts a loss or a call once, even if two sources saw it', () => {
     expect(shown.rows).toMatchObject({ sale: { lost: LOSSES.length }, java: { calls: END } });
   });
 
-  it('have a key that two pods saturated for one minute', () => {
+  it('lists a key that two pods together saturated for one minute', () => {
     expect(shown.hotLocks).toMatchObject([
       { lock: 'steady', meanBusyRatio: expect.closeTo(0.2, 2), holds: 20, isSaturated: false },
       { lock: 'rush', busyRatio: 0.9, holds: 40, attempts: 42, contendedRatio: 0.5, isSaturated: true },
@@ -186,12 +186,12 @@ describe.each(Object.keys(RULES))('sidecars with %s', (job) => {
   });
 });
 
-it('shows no growth for two days of data, and says why', async () => {
+it('the report shows no growth for two days of data, and says that it needs two whole weeks', async () => {
   const { out } = await report('--job', 'all rules');
   expect(out.match(/GROWTH.*/g)).toEqual([expect.stringContaining('two whole weeks')]);
 });
 
-it('gives each installation its own figures where only some have the rules', async () => {
+it('the report counts each Prometheus job’s calls correctly when only some jobs have recording rules', async () => {
   const { out } = await report(
     '--json',
     '--days',
@@ -206,7 +206,7 @@ it('gives each installation its own figures where only some have the rules', asy
   expect(JSON.parse(out).resources).toMatchObject(Array(2).fill({ calls: expect.closeTo(20 * END, -2) }));
 });
 
-it('reads at most 20 minutes of raw series from sidecars whose sums are recorded', async () => {
+it('the report reads at most 20 minutes of raw series from sidecars whose sums are recorded', async () => {
   const { asked } = await report('--job', 'all rules', '--days', '2');
   const raw = /(?<!:)redis_lock_(?:hold_|acquire_|lost_|hot_(?!key))\w+\{([^}]*)\}\[(\d+)s\]/g;
   const ranges = asked
@@ -217,13 +217,16 @@ it('reads at most 20 minutes of raw series from sidecars whose sums are recorded
   expect(Math.max(...ranges)).toBeLessThanOrEqual(1200);
 });
 
-it.each(['crowd', 'raw crowd'])('lists every saturated key of a %s, and fetches few others', async (job) => {
-  const { out, asked } = await report('--job', job);
-  expect(out.match(/^saturated\d+ .* 90% .* saturated$/gm)).toHaveLength(15);
-  expect(out.match(/^warm\d+ /gm)).toHaveLength(5);
-  expect(new Set(asked.flatMap(({ text }) => text.match(/"lock":"\w+"/g) ?? [])).size).toBeLessThanOrEqual(
-    60,
-  );
-  // The usual limit of a proxy.
-  expect(Math.max(...asked.map(({ url }) => url.length))).toBeLessThan(8000);
-});
+it.each(['crowd', 'raw crowd'])(
+  'the report lists all saturated keys among hundreds of hot keys, and fetches at most 60 keys (job "%s")',
+  async (job) => {
+    const { out, asked } = await report('--job', job);
+    expect(out.match(/^saturated\d+ .* 90% .* saturated$/gm)).toHaveLength(15);
+    expect(out.match(/^warm\d+ /gm)).toHaveLength(5);
+    expect(new Set(asked.flatMap(({ text }) => text.match(/"lock":"\w+"/g) ?? [])).size).toBeLessThanOrEqual(
+      60,
+    );
+    // The usual limit of a proxy.
+    expect(Math.max(...asked.map(({ url }) => url.length))).toBeLessThan(8000);
+  },
+);

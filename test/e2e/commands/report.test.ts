@@ -6,7 +6,7 @@ import { startPrometheus } from '../../support/prometheus-server.js';
 import { waitFor } from '../../support/wait-for.js';
 import { runCli } from '../../unit/exporter/cli/run-cli.js';
 
-it('a real Prometheus understands every query of the report', async () => {
+it('the report command gets its resources and hot locks from a real Prometheus, and filters them by --job', async () => {
   let holds = 0;
   const at = 'store="s",resource="stock"';
   const page = () =>

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startExporterProcess } from '../../support/exporter-process.js';
 import { startRedis } from '../../support/redis-server.js';
 
-it('names an address that leads to several servers, and watches once it leads to one', async () => {
+it('the exporter logs that its Redis address is load-balanced over several servers, and watches locks once only one is left', async () => {
   const servers = await Promise.all(Array.from({ length: 5 }, () => startRedis()));
   for (const server of servers) onTestFinished(() => server.stop());
   const ports = servers.map(({ port }) => port);

@@ -38,7 +38,7 @@ async function lose(exporter: ExporterProcess, seq: number): Promise<void> {
   expect(JSON.parse(answer.body)).toMatchObject({ accepted: 1 });
 }
 
-it('losses of the last minute reach two Prometheus servers as an increase, also those posted after SIGTERM', async () => {
+it('on SIGTERM the exporter waits until two Prometheus servers have scraped its last losses, also those posted meanwhile', async () => {
   const exporter = await start('--final-scrape-wait=60s');
   const servers = [await scrape(exporter), await scrape(exporter)];
   await lose(exporter, 1);
@@ -63,7 +63,7 @@ it('losses of the last minute reach two Prometheus servers as an increase, also 
   }
 });
 
-it('without a scrape in time the log says what is lost', async () => {
+it('the exporter logs the unscraped losses when no scrape comes within --final-scrape-wait', async () => {
   const exporter = await start('--final-scrape-wait=300ms');
   await lose(exporter, 1);
   expect(await exporter.process.kill('SIGTERM')).toEqual({ code: 0, signal: null });
@@ -71,7 +71,7 @@ it('without a scrape in time the log says what is lost', async () => {
   expect(JSON.parse(line)).toMatchObject({ level: 'warn', redis_lock_lost_total: 1 });
 });
 
-it('a sidecar that was never scraped outwaits its usual end, and its only page has the loss', async () => {
+it('on SIGTERM a sidecar that was never scraped waits for a scrape, whose /metrics response has the loss', async () => {
   const exporter = await start('--final-scrape-wait=10m');
   await lose(exporter, 1);
   const ended = exporter.process.kill('SIGTERM');
@@ -83,7 +83,7 @@ it('a sidecar that was never scraped outwaits its usual end, and its only page h
   expect(exporter.process.stdout.text()).not.toContain('ended before');
 });
 
-it('SIGINT waits for no scrape', async () => {
+it('on SIGINT the exporter exits without waiting for a final scrape', async () => {
   const exporter = await start('--final-scrape-wait=10m');
   await lose(exporter, 1);
   expect(await exporter.process.kill('SIGINT')).toEqual({ code: 0, signal: null });

@@ -72,12 +72,12 @@ async function post(exporter: ExporterProcess, body: object | string | Buffer, o
 const batches = (exporter: ExporterProcess, result: string) =>
   exporter.value('redis_lock_exporter_batches_total', { result });
 
-describe('what cannot be counted costs only itself, and never the process', () => {
+describe('POST /v1/events with invalid or unusual values', () => {
   // sagemathinc/cocalc#5142, vllm-project/vllm#10430: a negative increment throws in the metrics library.
   it.each([
     ['a negative number of renewals', { renewals: -3 }, 'renewals'],
     ['a label of 65 characters', { resource: 'x'.repeat(65) }, 'resource'],
-  ])('%s', async (_, fields, path) => {
+  ])('rejects only the event with %s, and counts the rest of the batch', async (_, fields, path) => {
     const releases = await growthOf('release_total');
     const rejected = await growthOf('exporter_events_rejected_total', { reason: 'out_of_range' });
     const answer = await post(shared, batch([release(), release(fields), release()]));
@@ -86,15 +86,18 @@ describe('what cannot be counted costs only itself, and never the process', () =
   });
 
   // XanderD99/strapi-prometheus#28, prometheus/client_js#150: a histogram is handed what is no number.
-  it.each([[undefined], [null], ['191']])('a hold time of %s', async (holdMs) => {
-    const [holds, releases] = [await growthOf('hold_seconds_count'), await growthOf('release_total')];
-    const answer = await post(shared, batch([release({ holdMs }), release()]));
-    expect(answer).toMatchObject({ status: 200, accepted: 1, rejected: [{ index: 0, path: 'holdMs' }] });
-    expect([await holds(), await releases()]).toEqual([1, 1]);
-  });
+  it.each([[undefined], [null], ['191']])(
+    'rejects only the event whose hold time is not a number (%s), and counts the rest of the batch',
+    async (holdMs) => {
+      const [holds, releases] = [await growthOf('hold_seconds_count'), await growthOf('release_total')];
+      const answer = await post(shared, batch([release({ holdMs }), release()]));
+      expect(answer).toMatchObject({ status: 200, accepted: 1, rejected: [{ index: 0, path: 'holdMs' }] });
+      expect([await holds(), await releases()]).toEqual([1, 1]);
+    },
+  );
 
   // prometheus/client_js#814, flatiron/prompt#231: names that every object has by its prototype.
-  it('resources called __proto__ and constructor are ordinary names', async () => {
+  it('treats __proto__ and constructor as ordinary resource names', async () => {
     const exporter = shared;
     const names = ['__proto__', 'constructor', 'hasOwnProperty', 'toString'];
     const events = names.flatMap((resource) => [release({ resource }), release({ resource })]);
@@ -106,7 +109,7 @@ describe('what cannot be counted costs only itself, and never the process', () =
     expect(await post(exporter, polluting)).toMatchObject({ status: 400 });
   });
 
-  it('so are they as producer, app, drop reason and field', async () => {
+  it('treats __proto__ and constructor as ordinary producer, app, drop reason and field names', async () => {
     const exporter = await start();
     for (const name of ['__proto__', 'constructor']) {
       const own = (value: unknown) => JSON.parse(`{"${name}":${JSON.stringify(value)}}`) as object;
@@ -124,7 +127,7 @@ describe('what cannot be counted costs only itself, and never the process', () =
   });
 
   // prometheus/prometheus#2530, #13272: samples with times of their own are refused or taken for the future.
-  it('times that are a day off, in seconds, or text: counted now or refused, and no sample has a time', async () => {
+  it('accepts event times that are a day off, rejects those in seconds, as text or missing, and exports no sample timestamps', async () => {
     const exporter = shared;
     const now = Date.now();
     const times = [now + 86_400_000, now - 86_400_000, Math.floor(now / 1000), '2026-01-01', undefined];
@@ -140,7 +143,7 @@ describe('what cannot be counted costs only itself, and never the process', () =
 describe('/metrics', () => {
   // prometheus/prometheus#15485, saikatharryc/pm2-prometheus-exporter#101: Prometheus 3 refuses another type.
   it.each(['text/plain;version=0.0.4', 'application/openmetrics-text;version=1.0.0', '*/*', 'text/html'])(
-    'has the content type of what it sends, whoever asks for %s',
+    'responds with the Prometheus text content type, and never with 304, for Accept: %s',
     async (accept) => {
       const exporter = shared;
       const headers = { accept, 'accept-encoding': 'gzip' };
@@ -160,9 +163,9 @@ describe('/metrics', () => {
   );
 });
 
-describe('a unix socket', () => {
+describe('the exporter’s unix socket', () => {
   // theanarkh/nodejs-ipc#1, neovim/neovim#37378: the file that a crash leaves blocks the restart.
-  it('left behind by an exporter killed with -9 is taken over, and is for owner and group only', async () => {
+  it('replaces a socket file left by a killed exporter, and has mode 660', async () => {
     const path = join(folder(), 'locks.sock');
     const first = await start('--local-listen', `unix:${path}`);
     await first.process.kill('SIGKILL');
@@ -173,14 +176,14 @@ describe('a unix socket', () => {
     expect((statSync(path).mode & 0o777).toString(8)).toBe('660');
   });
 
-  it('is gone after the end in order', async () => {
+  it('is removed on graceful shutdown', async () => {
     const path = join(folder(), 'locks.sock');
     const exporter = await start('--local-listen', `unix:${path}`);
     expect(await exporter.process.kill('SIGTERM')).toEqual({ code: 0, signal: null });
     expect(existsSync(path)).toBe(false);
   });
 
-  it('where it cannot be made: one clear line, and no file is touched', async () => {
+  it('fails the start with a clear error if its path is unusable, and overwrites no file', async () => {
     const dir = folder();
     const file = join(dir, 'data');
     writeFileSync(file, 'precious');
@@ -201,7 +204,7 @@ describe('a unix socket', () => {
     expect(readFileSync(file, 'utf8')).toBe('precious');
   });
 
-  it('that is served is not taken away from its exporter', async () => {
+  it('cannot be taken over by a second exporter while the first one listens', async () => {
     const path = join(folder(), 'locks.sock');
     const first = await start('--local-listen', `unix:${path}`);
     await expect(start('--local-listen', `unix:${path}`)).rejects.toThrow('another process listens there');
@@ -210,34 +213,37 @@ describe('a unix socket', () => {
   });
 });
 
-describe('addresses meet', () => {
+describe('loopback addresses', () => {
   // nodejs/node#40537, #40702: localhost is ::1 for one side and 127.0.0.1 for the other.
   it.each([
     ['127.0.0.1', 'localhost'],
     ['127.0.0.1', '127.0.0.1'],
     ['localhost', 'localhost'],
     ['[::1]', '[::1]'],
-  ])('exporter on %s, client to %s, also without family selection', async (listen, host) => {
-    const redis = await startRedis();
-    undo.push(() => redis.stop());
-    const exporter = await start('--local-listen', `${listen}:0`);
-    const { port } = new URL(exporter.localUrl);
-    const child = await spawnNode(HOLDER, {
-      nodeArgs: ['--no-network-family-autoselection'],
-      env: { HOLDER_REDIS_URL: redis.url, HOLDER_INGEST_URL: `http://${host}:${port}` },
-    });
-    undo.push(() => child.process.kill('SIGKILL'));
-    await child.next('ready');
-    await child.ask({ op: 'cycles', key: 'lock:a:', count: 1, leaseMs: 1000 });
-    await waitFor(async () => (await exporter.value('redis_lock_release_total')) === 1, {
-      what: 'the events to arrive',
-    });
-  });
+  ])(
+    'an exporter on %s receives events that a client sends to %s, with network family autoselection off',
+    async (listen, host) => {
+      const redis = await startRedis();
+      undo.push(() => redis.stop());
+      const exporter = await start('--local-listen', `${listen}:0`);
+      const { port } = new URL(exporter.localUrl);
+      const child = await spawnNode(HOLDER, {
+        nodeArgs: ['--no-network-family-autoselection'],
+        env: { HOLDER_REDIS_URL: redis.url, HOLDER_INGEST_URL: `http://${host}:${port}` },
+      });
+      undo.push(() => child.process.kill('SIGKILL'));
+      await child.next('ready');
+      await child.ask({ op: 'cycles', key: 'lock:a:', count: 1, leaseMs: 1000 });
+      await waitFor(async () => (await exporter.value('redis_lock_release_total')) === 1, {
+        what: 'the events to arrive',
+      });
+    },
+  );
 });
 
-describe('beyond loopback, with a token', () => {
+describe('an exporter that listens on all interfaces with a token', () => {
   it.each(['localhost', '127.0.0.1', '[::1]'])(
-    'an exporter on [::] is met by a client to %s',
+    'receives on [::] the events that a client sends to %s',
     async (host) => {
       const redis = await startRedis();
       undo.push(() => redis.stop());
@@ -256,9 +262,9 @@ describe('beyond loopback, with a token', () => {
   );
 });
 
-describe('who may come in', () => {
+describe('access control of the exporter’s local listener', () => {
   // juice-shop/juice-shop#1275: open to the network by default, and to pages of others.
-  it('by default ingest listens on loopback only', async () => {
+  it('listens only on loopback by default', async () => {
     const metrics = await freePort();
     const args = [EXPORTER_BIN, '--sample-mode=off', `--metrics-listen=0.0.0.0:${metrics}`, '--print-config'];
     const child = await spawnChild(process.execPath, { args });
@@ -266,7 +272,7 @@ describe('who may come in', () => {
     expect(child.stdout.text()).toContain('local-listen: "127.0.0.1:9723" # default');
   });
 
-  it('two tokens at once; a changed file is read while it runs, and a token that is gone opens no more', async () => {
+  it('accepts each token of the token file, and rejects a removed token without a restart', async () => {
     const file = join(folder(), 'tokens');
     writeFileSync(file, 'old-token\nnew-token\n');
     chmodSync(file, 0o600);
@@ -284,7 +290,7 @@ describe('who may come in', () => {
     expect(exporter.process.stdout.text()).not.toMatch(/old-token|new-token/);
   });
 
-  it('a request to the API without a token is counted by the listener', async () => {
+  it('rejects and counts an API request without a token', async () => {
     const file = join(folder(), 'tokens');
     writeFileSync(file, 'token\n');
     const exporter = await start('--token-file', file);
@@ -294,11 +300,11 @@ describe('who may come in', () => {
   });
 });
 
-describe('limits, each with its counter', () => {
+describe('request limits of the exporter’s local listener', () => {
   it.each([
-    ['a foreign Host', () => batch([release()]), { host: 'evil.example' }, 403, 'forbidden'],
+    ['a foreign Host header', () => batch([release()]), { host: 'evil.example' }, 403, 'forbidden'],
     [
-      'a form’s content type',
+      'the content type text/plain',
       () => batch([release()]),
       { 'content-type': 'text/plain' },
       415,
@@ -314,16 +320,16 @@ describe('limits, each with its counter', () => {
       400,
       'bad_envelope',
     ],
-    ['no JSON', () => 'events', {}, 400, 'bad_json'],
-    ['another store', () => batch([], { store: 'other' }), {}, 400, 'wrong_store'],
-  ])('%s', async (_, body, headers, status, id) => {
+    ['a body that is not JSON', () => 'events', {}, 400, 'bad_json'],
+    ['an unknown store', () => batch([], { store: 'other' }), {}, 400, 'wrong_store'],
+  ])('rejects and counts a batch with %s', async (_, body, headers, status, id) => {
     const refused = await growthOf('exporter_batches_total', { result: id });
     const received = await growthOf('exporter_events_received_total');
     expect(await post(shared, body(), { headers })).toMatchObject({ status, error: { id } });
     expect([await refused(), await received()]).toEqual([1, 0]);
   });
 
-  it('a request that does not come to its end is told so in time, and counted', async () => {
+  it('responds with 408 to a request that never completes, and counts it', async () => {
     const exporter = shared;
     const { port } = new URL(exporter.localUrl);
     const socket = await openWith(Number(port), 'POST /v1/events HTTP/1.1\r\nHost: localhost\r\n');
@@ -341,7 +347,7 @@ describe('limits, each with its counter', () => {
     expect(await exporter.value('redis_lock_exporter_requests_refused_total', refused)).toBe(1);
   });
 
-  it('posts that stop halfway or send nothing shut nobody out', async () => {
+  it('accepts another client’s batch while 150 stalled posts compete for the request slots', async () => {
     const exporter = await start();
     const { port } = new URL(exporter.localUrl);
     const head =
@@ -365,7 +371,7 @@ describe('limits, each with its counter', () => {
     );
   });
 
-  it('a client beyond --max-connections is counted, and the log says what to raise', async () => {
+  it('refuses and counts a connection beyond --max-connections, and logs which flag to raise', async () => {
     const exporter = await start('--max-connections=10');
     const { port } = new URL(exporter.localUrl);
     const sockets = await Promise.all(Array.from({ length: 11 }, () => openWith(Number(port), 'GET ')));

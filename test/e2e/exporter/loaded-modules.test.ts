@@ -41,7 +41,7 @@ it.each<[string, (url: string) => string[]]>([
   ['a sidecar', (url) => [url, '--sample-mode=held']],
   ['an exporter that sweeps', (url) => [`--redis-url=${url}`, '--sample-mode=sweep']],
   ['an exporter that does not sample', () => ['--sample-mode=off']],
-])('%s counts a loss without the inference, the commands or YAML', async (_, flagsOf) => {
+])('%s counts a loss without loading the inference, CLI command or YAML modules', async (_, flagsOf) => {
   const { server, exporter, loaded } = await start(flagsOf);
   const redis = server.client();
   await redis.ping();
@@ -61,7 +61,7 @@ it.each<[string, (url: string) => string[]]>([
   expect(loaded(/exporter\/(inference\/|cli\/commands)|node_modules\/yaml\//)).toEqual([]);
 });
 
-it('a reload loads the inference when the settings begin to need it', async () => {
+it('the exporter loads the inference modules only when a reload switches sample-mode to watch', async () => {
   const { server, exporter, dir, loaded } = await start((url, dir) => {
     writeFileSync(join(dir, 'locks.yml'), 'sample-mode: sweep');
     return [`--redis-url=${url}`, '--config', join(dir, 'locks.yml')];

@@ -30,7 +30,7 @@ async function logged(pattern: RegExp, flagsFor: (server: RedisServer) => readon
   return JSON.parse(await stdout.next(pattern, { what: String(pattern) }));
 }
 
-it('a database that Redis does not have is named', async () => {
+it('the exporter logs the database number when Redis has no such database', async () => {
   const line = await logged(/sampling does not work/, ({ url }) => ['--redis-url', `${url}/99`]);
   expect(line).toMatchObject({
     error: expect.stringContaining('DB index'),
@@ -38,7 +38,7 @@ it('a database that Redis does not have is named', async () => {
   });
 });
 
-it('a password for a Redis that wants none is one line of the log, which names the option', async () => {
+it('the exporter logs one warning that names the option when it has a password but Redis needs none', async () => {
   const dir = makeTempDir('no-password');
   undo.push(() => dir.remove());
   const file = join(dir.path, 'password');
@@ -53,7 +53,7 @@ it('a password for a Redis that wants none is one line of the log, which names t
   expect(stderr.text()).toBe('');
 });
 
-it('TLS to a port without it is named', async () => {
+it('the exporter’s log hints at the URL scheme when rediss:// points at a port without TLS', async () => {
   const line = await logged(/sampling does not work/, ({ port }) => [
     '--redis-url',
     `rediss://127.0.0.1:${port}`,
@@ -61,7 +61,7 @@ it('TLS to a port without it is named', async () => {
   expect(line.hint).toContain('instead of rediss://');
 });
 
-it('a port with TLS and a private authority: the log says what to set, without TLS and without the authority', async () => {
+it('for a TLS port with a private CA, the log suggests rediss:// if TLS is off and --redis-ca if the CA is missing', async () => {
   const dir = makeTempDir('private-ca');
   undo.push(() => dir.remove());
   const authority = makeAuthority(dir.path);
@@ -78,7 +78,7 @@ it('a port with TLS and a private authority: the log says what to set, without T
   expect(await hintFor('redis')).toContain('rediss://');
 });
 
-it('a prefix that no key has is named, and no other', async () => {
+it('the exporter warns about a --key-prefix that matches no key, and not about one that does', async () => {
   const line = await logged(/no key begins with/, ({ url }) => [
     '--redis-url',
     url,

@@ -27,17 +27,20 @@ async function redisWith(...keys: string[]): Promise<RedisServer> {
   return redis;
 }
 
-it.each(['sweep', 'held'])('--sample-commands plain: mode %s sends no script', async (mode) => {
-  const redis = await redisWith('lock:stock:1');
-  const flags = ['--redis-url', redis.url, '--sample-mode', mode, '--sample-commands', 'plain'];
-  const exporter = await start(...flags);
-  await exporter.process.stdout.next(/"msg":"sampling works"/);
-  const stats = await redis.client().info('commandstats');
-  expect(stats).toContain('cmdstat_time');
-  expect(stats).not.toMatch(/cmdstat_eval/);
-});
+it.each(['sweep', 'held'])(
+  'with --sample-commands plain, the sample mode %s sends no Lua script to Redis',
+  async (mode) => {
+    const redis = await redisWith('lock:stock:1');
+    const flags = ['--redis-url', redis.url, '--sample-mode', mode, '--sample-commands', 'plain'];
+    const exporter = await start(...flags);
+    await exporter.process.stdout.next(/"msg":"sampling works"/);
+    const stats = await redis.client().info('commandstats');
+    expect(stats).toContain('cmdstat_time');
+    expect(stats).not.toMatch(/cmdstat_eval/);
+  },
+);
 
-it('more lock keys than --sample-max-keys: metric and log say which limit it was', async () => {
+it('with more lock keys than --sample-max-keys, a metric and the log name that limit', async () => {
   const keys = Array.from({ length: 3000 }, (_, at) => `lock:stock:${at}`);
   const redis = await redisWith();
   await redis.client().mset(keys.flatMap((key) => [key, 'owner']));
@@ -71,7 +74,7 @@ it('a dead master of a cluster is named in the log, and counted', async () => {
   await waitFor(async () => (await count()) === 1, { what: 'the dead master to be counted' });
 });
 
-it('a master without a replica dies: the log says that the cluster is down, also without lock keys, and when it is over', async () => {
+it('the exporter logs cluster_down when a master without a replica dies, even with no lock keys, and logs the recovery', async () => {
   const cluster = await startCluster({ masters: 3 });
   undo.push(() => cluster.stop());
   const [first, seed] = cluster.masters;
@@ -89,7 +92,7 @@ it('a master without a replica dies: the log says that the cluster is down, also
   await exporter.process.stdout.next(/"msg":"sampling works","after":"cluster_down"/);
 });
 
-it('policies beyond the limit of resources have series, and the start says that no others will', async () => {
+it('resources with a policy get series beyond the limit of 200, and the exporter warns at startup that the limit is used up', async () => {
   const dir = makeTempDir('policies');
   undo.push(() => dir.remove());
   const lines = Array.from({ length: 201 }, (_, at) => `  r${at}: { kind: leader }`);

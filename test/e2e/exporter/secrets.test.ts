@@ -12,7 +12,7 @@ import { waitFor } from '../../support/wait-for.js';
 const RELEASE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
-it('no output has a secret from the value of a lock', async () => {
+it('secrets in lock values appear in no metric, API response, web UI, command output, log or state file', async () => {
   const [server, dir] = [await startRedis(), makeTempDir('secrets')];
   onTestFinished(() => server.stop().then(dir.remove));
   const flags = ['--reveal-keys', '--trace', 'always', '--trace-accept-risk', '--log-level', 'debug'];

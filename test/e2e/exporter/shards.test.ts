@@ -163,7 +163,7 @@ it('two shards find all overlaps between eight clients, count nothing twice, and
   }
 });
 
-it('every form of a lock is reported to the shard of its key', async () => {
+it('every lock type reports its events to the exporter shard that owns its key', async () => {
   const locks = clientAt(0);
   const masters = servers.map((server) => server.client());
   await using redlock = new Redlock({ ...COMMON, masters, emitter: bothLayouts('redlock') });

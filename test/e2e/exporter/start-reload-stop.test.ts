@@ -28,9 +28,9 @@ function batch(seq: number) {
   return { ...from, ...times, seq, events: [] };
 }
 
-describe('the end in order', () => {
+describe('graceful shutdown of the exporter', () => {
   it.each(['SIGTERM', 'SIGINT'] as const)(
-    'on %s: batches and scrapes during the grace, then 503 to come back later, then nobody, and status 0',
+    'on %s, accepts batches during the grace period, then responds with 503 and Retry-After, then exits with status 0',
     async (signal) => {
       const exporter = await start('--sample-mode=off', '--shutdown-grace=3s');
       const post = (seq: number) => httpPost(`${exporter.localUrl}/v1/events`, batch(seq));
@@ -59,12 +59,12 @@ describe('the end in order', () => {
     },
   );
 
-  it('a grace of 0 ends at once', async () => {
+  it('exits with status 0 on SIGTERM when --shutdown-grace is 0s', async () => {
     const exporter = await start('--sample-mode=off', '--shutdown-grace=0s');
     expect(await exporter.process.kill('SIGTERM')).toEqual({ code: 0, signal: null });
   });
 
-  it('a second signal, later than one press of Ctrl-C takes, ends at once with status 1', async () => {
+  it('exits at once with status 1 on a second SIGINT during the grace period', async () => {
     const exporter = await start('--sample-mode=off', '--shutdown-grace=5m');
     const ended = exporter.process.kill('SIGINT');
     await exporter.process.stdout.next(/"msg":"stopping"/, { what: 'the first signal' });
@@ -74,9 +74,9 @@ describe('the end in order', () => {
   });
 });
 
-describe('a Redis that stands still', () => {
+describe('an exporter whose Redis is frozen', () => {
   // element-hq/synapse#20214, prometheus/node_exporter#514: one hanging collector hangs the whole page.
-  it('the page answers with what events brought and says up 0, and recovers by itself', async () => {
+  it('keeps serving /metrics with its event counts and redis_lock_up 0, and recovers when Redis resumes', async () => {
     const redis = await startRedis();
     undo.push(() => redis.stop());
     const often = ['--sample-schedule=* * * * * *', '--first-increment-hold=0s'];
@@ -112,8 +112,8 @@ describe('a Redis that stands still', () => {
   });
 });
 
-describe('what is wrong is said at the start', () => {
-  it('every fault in one go, in words, with status 2', async () => {
+describe('an exporter started with invalid options', () => {
+  it('prints all the errors at once and exits with status 2', async () => {
     const args = [EXPORTER_BIN, 'foo', '--sample-schedule', '61 * * * *', '--stor=x'];
     const child = await spawnChild(process.execPath, { args });
     expect((await child.exited).code).toBe(2);
@@ -124,11 +124,11 @@ describe('what is wrong is said at the start', () => {
   });
 });
 
-describe('a Redis that cannot be used', () => {
+describe('an exporter that cannot use its Redis', () => {
   const warning = async (exporter: ExporterProcess) =>
     JSON.parse(await exporter.process.stdout.next(/"level":"warn"/, { what: 'the warning' }));
 
-  it('away: the log names the address and the error', async () => {
+  it('logs the address and the error, without credentials, when the connection is refused', async () => {
     const redis = await startRedis();
     const { port } = redis;
     await redis.stop();
@@ -141,7 +141,7 @@ describe('a Redis that cannot be used', () => {
     expect(exporter.process.stdout.text()).not.toMatch(/s3cret|user:/);
   });
 
-  it('that lets its user see one prefix of two: the log names the keys, not only the commands', async () => {
+  it('logs the key patterns that it needs when its ACL user may read only one of two prefixes', async () => {
     const redis = await startRedis();
     undo.push(() => redis.stop());
     await redis.client().acl('SETUSER', 'exporter', 'on', '>pw', '+@all', '~lock:*');
@@ -157,7 +157,7 @@ describe('a Redis that cannot be used', () => {
   it.each([
     ['no password', ''],
     ['a wrong password', 'default:wr0ng@'],
-  ])('that wants a password and gets %s: the log says which option has it', async (_, login) => {
+  ])('logs no_auth and names --redis-password-file when it connects with %s', async (_, login) => {
     const redis = await startRedis({ password: 'r1ght' });
     undo.push(() => redis.stop());
     const exporter = await start('--redis-url', `redis://${login}127.0.0.1:${redis.port}`);

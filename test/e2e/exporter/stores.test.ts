@@ -48,7 +48,7 @@ async function serve(settings: object) {
   };
 }
 
-it('30 stores with 1,000 locks each: one freezes and is down alone, and the others count exactly', async () => {
+it('when one of 30 Redis stores with 1,000 locks each freezes, only it is reported down, and the others’ counts stay exact', async () => {
   const servers: RedisServer[] = [];
   for (let at = 0; at < 30; at += 1) servers.push(await redis());
   const clients = servers.map((server) => server.client());
@@ -79,7 +79,7 @@ it('30 stores with 1,000 locks each: one freezes and is down alone, and the othe
   expect(new Set(types).size).toBe(types.length);
 });
 
-it('batches, API, page and commands know the stores', async () => {
+it('an exporter with two stores keeps them apart in its metrics, API, web UI and commands', async () => {
   const server = await redis();
   const exporter = await serve({
     'redis-url': server.url,

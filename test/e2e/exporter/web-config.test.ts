@@ -92,20 +92,20 @@ it.each([
   ],
   [`${TLS}  max_version: TLS10\n`, 'supported: TLS12, TLS13'],
   ['tls_server_config:\n\tcert_file: a\n', 'line 2 is indented with a tab'],
-])('refuses %j in one line', async (web, words) => {
+])('--web.config.file with the invalid content %j is rejected with a one-line reason', async (web, words) => {
   const { status, error } = await command('--web.config.file', write('bad.yml', web));
   expect([status, error.trim().split('\n').slice(1)]).toEqual([2, [expect.stringContaining(words)]]);
   expect(error).not.toContain('hunter2');
 });
 
-it('names every field with a problem in one run', async () => {
+it('an invalid --web.config.file is rejected with all of its faulty fields named at once', async () => {
   const web = `${TLS}  ocsp: true\n  curve_preferences: [x]\nhttp_server_config:\n  headers:\n    Server: a\nrate_limit:\n  interval: soon\nproxy: a\n`;
   const { error } = await command('--web.config.file', write('bad.yml', web));
   for (const field of ['ocsp', 'curve_preferences', 'Server', 'interval', 'proxy'])
     expect(error).toContain(field);
 });
 
-it('applies the ciphers, curves, headers and rate limit of a shared file', async () => {
+it('the exporter applies the ciphers, curves, headers and rate limit of --web.config.file', async () => {
   const {
     metricsUrl,
     localUrl,
@@ -142,7 +142,7 @@ it('applies the ciphers, curves, headers and rate limit of a shared file', async
   expect(child.stdout.text()).toMatch(/cannot log in.*bob/);
 });
 
-it('admits only the allowed clients of an intermediate authority, and logs the others', async () => {
+it('mutual TLS admits only clients of the configured intermediate CA with an allowed SAN, and logs the others', async () => {
   const [own, sibling] = [
     makeAuthority(dir.path, 'own', authority),
     makeAuthority(dir.path, 'sibling', authority),
@@ -163,7 +163,7 @@ it('admits only the allowed clients of an intermediate authority, and logs the o
     .toMatch(/none of client_allowed_sans.*UNABLE_TO.*none was given/s);
 });
 
-it('lets web users read, tokens only post, and everybody probe', async () => {
+it('with basic auth, users can read and post, bearer tokens can only post events, and the health probe needs no login', async () => {
   const { metricsUrl, localUrl } = await start(TLS + USERS, '--token-file', write('tokens', 'tok\n'));
   const statuses = (access: ExporterAccess) =>
     Promise.all([
@@ -197,7 +197,7 @@ it('lets web users read, tokens only post, and everybody probe', async () => {
   await expect.poll(() => silent.destroyed).toBe(true);
 });
 
-it('serves the client and the commands with client certificates, and names the cause of a failure', async () => {
+it('the lock client and the commands reach an exporter over mutual TLS, and name the cause when they cannot', async () => {
   const mutual = `${TLS}  client_ca_file: ca.pem\n  client_auth_type: RequireAndVerifyClientCert\n`;
   const { localUrl } = await start(mutual + USERS);
   const tls = { ca, cert: read(client.cert), key: read(client.key) };
@@ -230,7 +230,7 @@ it('serves the client and the commands with client certificates, and names the c
   await expect.poll(() => warnings.join()).toContain('use https://');
 });
 
-it('keeps the old pair while the new one is half written, and never loses its last user', async () => {
+it('a web config reload keeps the old certificate while the new pair is half written, and refuses to remove the last user', async () => {
   const fresh = makeAuthority(dir.path, 'next');
   const pair = fresh.issue('fresh');
   const live = { cert: write('live.pem', read(server.cert)), key: write('live.key', read(server.key)) };
@@ -248,7 +248,7 @@ it('keeps the old pair while the new one is half written, and never loses its la
   await expect.poll(() => logAfter({ ca: read(fresh.ca) }, 401)).toContain('removes the last user');
 });
 
-it('lets everybody read where a proxy checks the login, and takes events only with a token', async () => {
+it('with login_by_proxy, anybody can read, but posting events needs a token or the unix socket', async () => {
   const open = await start(BY_PROXY);
   expect(await statusOf(open.metricsUrl, '/metrics', {})).toBe(200);
   expect(await statusOf(open.localUrl, '/api/v1/status', {})).toBe(200);
@@ -265,7 +265,7 @@ it('lets everybody read where a proxy checks the login, and takes events only wi
   expect(await statusOf(socket, '/v1/events', {}, {})).toBe(400);
 });
 
-it('keeps its users until a restart when the file leaves the login to a proxy', async () => {
+it('a running exporter keeps requiring basic auth when its web config switches to login_by_proxy', async () => {
   const { localUrl, process: child } = await start(USERS);
   write('web.yml', BY_PROXY);
   const logAfterRefusal = async () => {
@@ -278,12 +278,15 @@ it('keeps its users until a restart when the file leaves the login to a proxy', 
 it.each([
   [BY_PROXY, ''],
   ['login_by_proxy: false\n', expect.stringContaining('can be reached from other machines')],
-])('accepts an address beyond loopback only with a login: %j', async (web, error) => {
-  const flags = ['--web.config.file', write('open.yml', web), '--local-listen', '0.0.0.0:9723'];
-  expect(await command('--check-config', ...flags)).toMatchObject({ error });
-});
+])(
+  '--check-config accepts a --local-listen address beyond loopback only if the web config has a login: %j',
+  async (web, error) => {
+    const flags = ['--web.config.file', write('open.yml', web), '--local-listen', '0.0.0.0:9723'];
+    expect(await command('--check-config', ...flags)).toMatchObject({ error });
+  },
+);
 
-it('leaves a unix socket without TLS, where only reading needs a login', async () => {
+it('with TLS and basic auth configured, a unix socket stays without TLS, and needs a login only for reading', async () => {
   const socket = `unix:${join(dir.path, 'local.sock')}`;
   await start(TLS + USERS, '--metrics-listen', '127.0.0.1:0', '--local-listen', socket);
   expect(await statusOf(socket, '/v1/events', {}, {})).toBe(400);

@@ -94,8 +94,8 @@ it('Redis accepts every ACL line and rule of the manual', async () => {
   }
 });
 
-describe('the rights in docs/reference/redis-rights.md are enough', () => {
-  it('and each line has a test below', () => {
+describe('the ACL permissions in docs/reference/redis-rights.md', () => {
+  it('have no ACL line that these tests leave out', () => {
     expect(UNTESTED_LINES).toEqual([]);
   });
 
@@ -104,63 +104,69 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     ['Ee', `${WATCH} ${EVICTIONS}`, []],
     ['KEA', `${WATCH} -client|tracking ${EVICTIONS}`, []],
     ['Ke', `${WATCH} ${DISCOVER_RIGHTS} ${FOUND_EVICTIONS}`, ['--discover', '--key-prefix=lock:']],
-  ])('for an eviction with the flags %s (%#)', async (events, line, flags) => {
-    const { url, admin } = await startCache(line, events);
-    const exporter = await start('--redis-url', url, ...flags);
-    await expectWatched(exporter);
-    await waitFor(async () => Number(await admin.pubsub('NUMPAT')) > 0, { what: 'the subscription' });
-    const take = async () => {
-      const token = seededUuid();
-      await admin.set(KEY, token, 'PX', 600_000, 'NX');
-      const locks = async () => (await httpGet(`${exporter.localUrl}/api/v1/locks`)).body;
-      await waitFor(async () => (await locks()).includes(ownerDigest(token)), { what: 'the grant' });
-    };
-    // Healthy holds show that the key is a lock.
-    for (let holds = 1; holds <= 3; holds += 1) {
+  ])(
+    'are enough to count an evicted lock as lost with notify-keyspace-events %s (%#)',
+    async (events, line, flags) => {
+      const { url, admin } = await startCache(line, events);
+      const exporter = await start('--redis-url', url, ...flags);
+      await expectWatched(exporter);
+      await waitFor(async () => Number(await admin.pubsub('NUMPAT')) > 0, { what: 'the subscription' });
+      const take = async () => {
+        const token = seededUuid();
+        await admin.set(KEY, token, 'PX', 600_000, 'NX');
+        const locks = async () => (await httpGet(`${exporter.localUrl}/api/v1/locks`)).body;
+        await waitFor(async () => (await locks()).includes(ownerDigest(token)), { what: 'the grant' });
+      };
+      // Healthy holds show that the key is a lock.
+      for (let holds = 1; holds <= 3; holds += 1) {
+        await take();
+        await admin.del(KEY);
+        await expect.poll(() => exporter.value('redis_lock_observed_released_total')).toBe(holds);
+      }
       await take();
-      await admin.del(KEY);
-      await expect.poll(() => exporter.value('redis_lock_observed_released_total')).toBe(holds);
-    }
-    await take();
-    await admin.config('SET', 'maxmemory', '1');
-    await waitFor(async () => (await admin.exists(KEY)) === 0, { what: 'the eviction' });
-    await admin.config('SET', 'maxmemory', '100mb');
-    await waitFor(() => exporter.value('redis_lock_lost_total'), { what: 'the loss' });
-    expect(refusedChannels(exporter)).toEqual([]);
-  });
+      await admin.config('SET', 'maxmemory', '1');
+      await waitFor(async () => (await admin.exists(KEY)) === 0, { what: 'the eviction' });
+      await admin.config('SET', 'maxmemory', '100mb');
+      await waitFor(() => exporter.value('redis_lock_lost_total'), { what: 'the loss' });
+      expect(refusedChannels(exporter)).toEqual([]);
+    },
+  );
 
   it.each([
     ['__keyspace@0__:lock:*', 'Ke', `${WATCH} +config|get +psubscribe &__keyspace@*`],
     ['__keyevent@0__:evicted', 'Ee', `${WATCH} +config|get`],
     ['__keyspace@0__:lock:*', 'KA', `${BY_SCRIPT} +config|get +psubscribe`],
     ['__redis__:invalidate', '', `${WATCH} resetchannels`],
-  ])('and without %s the log names it once (flags "%s")', async (channel, events, line) => {
-    const { url, admin } = await startCache(line, events);
-    const exporter = await start('--redis-url', url, ...EACH_SECOND);
-    await exporter.process.stdout.next(/refused a subscription/);
-    const refusals = async () => {
-      const info = new Info(await admin.info('commandstats'));
-      return info.rejectedCalls('subscribe') + info.rejectedCalls('psubscribe');
-    };
-    // The last reconnect shows that the exporter has handled the refusal of the one before.
-    for (let reconnects = 0; reconnects < 2; reconnects += 1) {
-      const before = await refusals();
-      await admin.call('CLIENT', 'KILL', 'USER', 'exporter');
-      await waitFor(async () => (await refusals()) > before, { what: 'the next refusal' });
-    }
-    expect(refusedChannels(exporter)).toEqual([channel]);
-  });
+  ])(
+    'if the channel %s is not granted, the exporter logs it once across reconnects (keyspace events "%s")',
+    async (channel, events, line) => {
+      const { url, admin } = await startCache(line, events);
+      const exporter = await start('--redis-url', url, ...EACH_SECOND);
+      await exporter.process.stdout.next(/refused a subscription/);
+      const refusals = async () => {
+        const info = new Info(await admin.info('commandstats'));
+        return info.rejectedCalls('subscribe') + info.rejectedCalls('psubscribe');
+      };
+      // The last reconnect shows that the exporter has handled the refusal of the one before.
+      for (let reconnects = 0; reconnects < 2; reconnects += 1) {
+        const before = await refusals();
+        await admin.call('CLIENT', 'KILL', 'USER', 'exporter');
+        await waitFor(async () => (await refusals()) > before, { what: 'the next refusal' });
+      }
+      expect(refusedChannels(exporter)).toEqual([channel]);
+    },
+  );
 
   describe.each([
-    ['a server', startAlone],
-    ['Sentinels', startBehindSentinels],
-  ] as const)('for %s', (_, startSite) => {
+    ['a standalone server', startAlone],
+    ['a master behind Sentinels', startBehindSentinels],
+  ] as const)('on %s', (_, startSite) => {
     it.each([
       ['watch', 'watch', WATCH],
       ['sweep by script', 'sweep', BY_SCRIPT],
       ['sweep by commands', 'sweep', BY_COMMANDS],
       ['held keys', 'held', HELD],
-    ] as const)('%s', async (_what, mode, line) => {
+    ] as const)('are enough to see a held lock without errors (sampling: %s)', async (_what, mode, line) => {
       const site = await startSite(line);
       const exporter = await watchLock(site.url, '--sample-mode', mode);
       await expectWhole(exporter);
@@ -168,7 +174,7 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     });
   });
 
-  it('for the trace of a server with default settings, and for the README with the rights to find locks', async () => {
+  it('are enough to trace and discover locks on a server with default settings, without warnings', async () => {
     const { url } = await startAlone(`${TRACE} ${DISCOVER_RIGHTS}`);
     const exporter = await start(url, '--trace', 'auto');
     const state = { mode: 'always', reason: 'ok' };
@@ -181,11 +187,11 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('for the connections of a server', async () => {
+  it('are enough for --watch-connections on a standalone server', async () => {
     await expectConnections((await startAlone(CONNECTIONS)).url);
   });
 
-  describe('for a cluster', () => {
+  describe('on a cluster', () => {
     let cluster: RedisCluster;
     let url: string;
     beforeAll(async () => {
@@ -209,12 +215,12 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
       ['sweep by script', CLUSTER, ['--sample-mode=sweep']],
       ['held keys', CLUSTER_HELD, ['--sample-mode=held']],
       ['sweep of replicas', CLUSTER_REPLICA, ['--sample-mode=sweep', '--sample-from=replica']],
-    ])('%s', async (_, line, flags) => {
+    ])('are enough to see a held lock without errors (sampling: %s)', async (_, line, flags) => {
       await allow(line);
       await expectWhole(await watchLock(url, ...flags));
     });
 
-    it('connections', async () => {
+    it('are enough for --watch-connections', async () => {
       await allow(CLUSTER_CONNECTIONS);
       await expectConnections(url);
     });
@@ -222,12 +228,15 @@ describe('the rights in docs/reference/redis-rights.md are enough', () => {
     it.each([
       ['cluster|slots', CLUSTER, '--sample-from=master', 'no_permission'],
       ['readonly', CLUSTER_REPLICA, '--sample-from=replica', 'moved'],
-    ])('without %s nothing works, and the page says why', async (right, line, flag, reason) => {
-      await allow(line.replace(` +${right}`, ''));
-      const exporter = await start('--redis-url', url, '--sample-mode=sweep', flag, ...EACH_SECOND);
-      const errors = () => exporter.value('redis_lock_sample_errors_total', { reason });
-      await waitFor(async () => ((await errors()) ?? 0) > 0, { what: `an error: ${reason}` });
-    });
+    ])(
+      'without the permission %s, sampling fails and the error metric has the reason',
+      async (right, line, flag, reason) => {
+        await allow(line.replace(` +${right}`, ''));
+        const exporter = await start('--redis-url', url, '--sample-mode=sweep', flag, ...EACH_SECOND);
+        const errors = () => exporter.value('redis_lock_sample_errors_total', { reason });
+        await waitFor(async () => ((await errors()) ?? 0) > 0, { what: `an error: ${reason}` });
+      },
+    );
   });
 });
 
@@ -294,7 +303,7 @@ async function expectWhole(exporter: ExporterProcess): Promise<void> {
   expect(await exporter.value('redis_lock_sample_truncated')).toBe(0);
 }
 
-it('the curl of docs/reference/events.md is taken by an exporter', async () => {
+it('the exporter accepts and counts the curl example of docs/reference/events.md', async () => {
   const exporter = await start('--sample-mode=off');
   const [script = ''] = codeBlocks(read('reference/events.md'), 'sh').filter((text) =>
     text.startsWith('curl'),
@@ -311,7 +320,7 @@ it('the curl of docs/reference/events.md is taken by an exporter', async () => {
 const PROCEDURES = readFileSync(join(ROOT, 'alerts', 'procedures.md'), 'utf8');
 
 it.each(['held', 'given back'])(
-  'the recipe from lock id to key finds the key of a lock that is %s',
+  'the documented shell script finds the key for a lock id, whether the lock is held or released (%s)',
   async (state) => {
     const redis = await startRedis();
     undo.push(() => redis.stop());
@@ -328,7 +337,7 @@ it.each(['held', 'given back'])(
   },
 );
 
-it('the recipe for tokens makes the first one, adds another, and lets nobody else read them', async () => {
+it('the documented shell scripts create a token file with mode 600 and add a token, and the exporter accepts both tokens', async () => {
   const folder = makeTempDir('tokens');
   undo.push(() => folder.remove());
   const file = join(folder.path, 'tokens');

@@ -57,7 +57,7 @@ public class Main {
   }
 }`;
 
-it('the lines for Java need only the JDK, and report only the lost lock', async () => {
+it('the guide’s Java snippet for reporting losses needs only the JDK, and reports only the lost lock', async () => {
   const { path, lines, lostKeys } = await paste('java', 'class Locks');
   const files = Object.entries({ Locks: lines, RLock: R_LOCK, Main: JAVA_MAIN }).map(([name, text]) => {
     writeFileSync(join(path, `${name}.java`), text);
@@ -95,7 +95,7 @@ await run('renews-late', SHORT_MS, 'error', (_, worker) => (block(), next(worker
 await run('ends-late', SHORT_MS, 'error', async () => block());
 `;
 
-it('the lines for BullMQ report a lock that expired, and no job that failed or moved itself', async () => {
+it('the guide’s BullMQ snippet reports expired locks as lost, but not jobs that failed or delayed themselves', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const { path, lines, lostKeys } = await paste('js', 'function reportLosses');

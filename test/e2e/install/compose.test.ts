@@ -57,7 +57,7 @@ describe('docker-compose.yml', () => {
   });
 
   it.each(services)(
-    '%s: a pinned image, a user without rights, a read-only root, a health check',
+    'the service %s has a pinned image, a non-root user, a read-only root file system and a health check',
     (name, service) => {
       const ownImage = service.build !== undefined;
       expect(ownImage || /:[a-z]*\d+\.\d+\.\d+/.test(service.image ?? '')).toBe(true);
@@ -69,13 +69,13 @@ describe('docker-compose.yml', () => {
     },
   );
 
-  it('publishes nothing beyond loopback', () => {
+  it('publishes ports only on loopback', () => {
     const ports = services.flatMap(([, { ports: own = [] }]) => own);
     expect(ports.length).toBeGreaterThan(3);
     expect(ports.filter((port) => !/^127\.0\.0\.1:\d+:\d+$/.test(port))).toEqual([]);
   });
 
-  it('mounts only what there is', () => {
+  it('mounts only paths that exist and volumes that it declares', () => {
     expect(mounts.length).toBeGreaterThan(6);
     expect(mounts.filter(([source = '']) => !existsSync(join(ROOT, source)))).toEqual([]);
     const named = services.flatMap(([, { volumes = [] }]) =>
@@ -85,7 +85,7 @@ describe('docker-compose.yml', () => {
   });
 
   it.each(services.filter(([name]) => name.startsWith('exporter')))(
-    '%s: the exporter takes its flags and variables, and listens where the others look',
+    'the service %s has valid exporter flags and variables, and listens on the expected ports',
     (_, { command = [], environment = {}, ports = [] }) => {
       const env = withDefaults(environment);
       expect(exporterFaults(command, env)).toEqual([]);
@@ -97,7 +97,7 @@ describe('docker-compose.yml', () => {
     },
   );
 
-  it('finds the locks of the own Redis, and shows their keys only on request', () => {
+  it('exporter-own-redis discovers locks and watches connections, but hides keys by default', () => {
     const { environment = {} } = compose.services['exporter-own-redis'] ?? {};
     const reading = readAsExporter([], withDefaults(environment));
     expect(reading).toMatchObject({
@@ -106,7 +106,7 @@ describe('docker-compose.yml', () => {
   });
 
   it.each(['demo', 'own-redis'])(
-    'web-ui-%s passes requests on to the loopback of its exporter',
+    'the service web-ui-%s forwards requests to its exporter’s loopback listener',
     async (profile) => {
       const { entrypoint = [], network_mode } = compose.services[`web-ui-${profile}`] ?? {};
       expect(network_mode).toBe(`service:exporter-${profile}`);
@@ -130,7 +130,7 @@ describe('docker-compose.yml', () => {
     },
   );
 
-  it('the demo’s workers read these variables, and post to where their exporter listens', () => {
+  it('the demo workers get only variables that they read, and post to their exporter’s address', () => {
     const workers = services.filter(([, { build }]) => typeof build === 'object');
     expect(workers).toHaveLength(2);
     for (const [, { build, environment = {}, network_mode }] of workers) {
@@ -142,7 +142,7 @@ describe('docker-compose.yml', () => {
     }
   });
 
-  it('names services and ports that exist', () => {
+  it('defines every service that depends_on, Prometheus and Grafana refer to', () => {
     const aliases = services.flatMap(([name, { networks }]) => [name, ...(networks?.default.aliases ?? [])]);
     const waited = services.flatMap(([, { depends_on = {} }]) => Object.keys(depends_on));
     expect(waited.filter((name) => !aliases.includes(name))).toEqual([]);
@@ -160,7 +160,7 @@ describe('docker-compose.yml', () => {
     expect(compose.services.grafana?.environment?.GF_PLUGINS_PREINSTALL_AUTO_UPDATE).toBe('false');
   });
 
-  it('Grafana finds its dashboards where the provider looks', () => {
+  it('mounts the dashboards at the path that Grafana’s provisioning file names', () => {
     const [provider] = readYaml('dashboards/provisioning/dashboards/redis-lock.yaml');
     const { path } = (provider as unknown as { providers: [{ options: { path: string } }] }).providers[0]
       .options;
@@ -198,7 +198,7 @@ describe('docker-compose.yml', () => {
 describe('the Dockerfile', () => {
   const lines = readFileSync(join(ROOT, 'Dockerfile'), 'utf8').split('\n');
 
-  it('has one base image, a user by number, a health check, and starts what the build makes', () => {
+  it('has one base image, a numeric non-root user, a health check, and the built bundle as its entry point', () => {
     const bases = lines.flatMap((line) => /^FROM (\S+:\S+)/.exec(line)?.[1] ?? []);
     expect(new Set(bases)).toEqual(new Set(['node:24-trixie-slim']));
     expect(lines.find((line) => line.startsWith('USER'))).toMatch(/^USER [1-9]\d*:[1-9]\d*$/);
@@ -209,7 +209,7 @@ describe('the Dockerfile', () => {
     expect(lines).toContain('RUN ln -s /app/dist/bundle/exporter/bin.js /usr/local/bin/redis-lock-exporter');
   });
 
-  it('copies what there is, and the build’s sources are not ignored', () => {
+  it('copies only paths that exist, and .dockerignore excludes no source of the build', () => {
     const copied = lines
       .filter((line) => /^COPY (?!--from)/.test(line))
       .flatMap((line) => line.split(' ').slice(1, -1));

@@ -37,7 +37,7 @@ async function checkHealth(args: string[], address: string) {
   return (await child.exited).code;
 }
 
-it('the image writes the dashboards', async () => {
+it('the dashboards command of the container image writes the dashboard files', async () => {
   const { path, entrypoint } = image();
   const out = join(path, 'out');
   const child = await spawnChild(process.execPath, { args: [...entrypoint, 'dashboards', '--out', out] });
@@ -45,7 +45,7 @@ it('the image writes the dashboards', async () => {
   expect(existsSync(join(out, 'redis-lock-overview.json'))).toBe(true);
 });
 
-it('the Compose demo runs: the exporter is healthy, hears the workers and traces the other libraries', async () => {
+it('in the Compose demo, the exporter is healthy, receives the workers’ events and traces other libraries’ locks', async () => {
   const redis = await startRedis({ args: services.redis.command.slice(1) });
   onTestFinished(() => redis.stop());
   const { entrypoint, healthcheck } = image();
@@ -127,7 +127,7 @@ it('a stack trace of the image names the function that failed', async () => {
   expect(before.findLast((text) => text.startsWith('// '))).toBe('// exporter/program.js');
 });
 
-it('the health check works over TLS, also where client certificates are required', async () => {
+it('the container image’s health check works over TLS, also when client certificates are required', async () => {
   const { path, healthcheck } = image();
   const { cert, key } = makeAuthority(path).issue('server', 'DNS:exporter');
   const check = async (status: number, options: ServerOptions = {}) => {

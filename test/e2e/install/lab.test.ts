@@ -19,19 +19,21 @@ async function startLab(args: readonly string[], variables: Record<string, strin
   return { child, files: () => readdirSync(folder.path), processes: () => findMarked(mark) };
 }
 
-it("ignores the shell's exporter settings, and leaves no file", { timeout: LIMIT_MS }, async () => {
+it('npm run lab ignores exporter settings in the environment, and leaves no file behind', {
+  timeout: LIMIT_MS,
+}, async () => {
   const { child, files } = await startLab(['nested-calls'], { REDIS_LOCK_STORE: 'another' });
   expect((await child.exited).code, child.stdout.text() + child.stderr.text()).toBe(0);
   expect(files()).toEqual([]);
 });
 
-it('a failed scenario is explained, and the exit status is 1', { timeout: LIMIT_MS }, async () => {
+it('npm run lab prints why a scenario failed, and exits with status 1', { timeout: LIMIT_MS }, async () => {
   const { child } = await startLab(['two-masters'], { REDIS_SERVER_BIN: '/bin/true' });
   expect((await child.exited).code).toBe(1);
   expect(child.stdout.text()).toMatch(/FAILED .*redis-server did not start.*0 passed, 1 failed/s);
 });
 
-it('Ctrl-C leaves no process and no file', { timeout: LIMIT_MS }, async () => {
+it('npm run lab leaves no process and no file behind after Ctrl-C', { timeout: LIMIT_MS }, async () => {
   const { child, files, processes } = await startLab(['stuck-watchdog']);
   const hasPrometheus = () => processes().some(({ command }) => command.includes('--storage.tsdb.path'));
   await waitFor(hasPrometheus, { what: 'Prometheus to start', timeoutMs: LIMIT_MS, everyMs: 200 });

@@ -39,7 +39,7 @@ describe('the build', () => {
     dir.remove();
   });
 
-  it('of two at once in one folder both succeed, and leave nothing but dist', async () => {
+  it('succeeds twice concurrently in one folder, and leaves no temporary files', async () => {
     const builds = await Promise.all([build(), build()]);
     expect(await Promise.all(builds.map((child) => child.exited))).toEqual(
       Array(2).fill({ code: 0, signal: null }),
@@ -54,7 +54,7 @@ describe('the build', () => {
     expect(readdirSync(join(dir.path, '.cache'))).toEqual([]);
   });
 
-  it('puts the texts of the scripts into the code, for import and for require', async () => {
+  it('embeds the Lua scripts in both the ESM and the CommonJS output', async () => {
     await (await build()).exited;
     const { TEXTS } = await import(join(dir.path, 'dist', 'client', 'index.js'));
     expect(TEXTS).toEqual({ a: 'return 1' });
@@ -62,7 +62,7 @@ describe('the build', () => {
     expect(required.TEXTS).toEqual(TEXTS);
   });
 
-  it('that fails leaves the last good one', async () => {
+  it('keeps the last good output when compilation fails', async () => {
     await (await build()).exited;
     writeFileSync(join(dir.path, 'contract', 'index.ts'), 'export const a: number = "text";\n');
     expect(await (await build()).exited).toMatchObject({ code: 1 });
@@ -70,7 +70,7 @@ describe('the build', () => {
     expect(readdirSync(join(dir.path, '.cache'))).toEqual([]);
   });
 
-  it('that is stopped stops its compiler too', async () => {
+  it('stops its compiler process on SIGTERM', async () => {
     const mark = `${process.env[RUN_MARK] ?? 'run'}.build-${process.pid}`;
     const args = [join(dir.path, 'scripts', 'build.mjs')];
     const child = await spawnChild(process.execPath, { args, cwd: dir.path, env: { [RUN_MARK]: mark } });
@@ -81,7 +81,7 @@ describe('the build', () => {
   });
 });
 
-it('a Node that is too old is told in one line, and nothing is begun', () => {
+it('npm start on Node.js 18 prints one line that asks for Node.js 20, and exits with status 1', () => {
   const script =
     'Object.defineProperty(process.versions, "node", { value: "18.0.0" }); import(process.argv[1])';
   const result = spawnSync(process.execPath, ['-e', script, join(ROOT, 'scripts', 'start.mjs')], {

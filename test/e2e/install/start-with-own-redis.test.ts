@@ -47,7 +47,7 @@ describe('npm start with REDIS_URL', () => {
       what: `${String(count)} keys of ${resource}`,
     });
 
-  it('shows the locks that redis-cli takes, those without expiry counted apart', async () => {
+  it('shows locks set with redis-cli, and counts those without an expiry separately', async () => {
     const cli = async (...args: string[]) => {
       const child = await spawnChild(requireBinary('redis-cli', 'redis-tools'), {
         args: ['-p', `${redis.port}`, ...args],
@@ -93,7 +93,7 @@ describe('npm start with REDIS_URL', () => {
     await shown('universal', undefined);
   });
 
-  it('says that Redis is up, and ends in order, also when a terminal and npm both pass one Ctrl-C on', async () => {
+  it('reports Redis as up, and exits with status 0 when one Ctrl-C arrives twice, from the terminal and from npm', async () => {
     expect(sumOf(await page(), 'redis_lock_up')).toBe(1);
     const [exit] = await Promise.all([exporter.kill('SIGINT'), exporter.kill('SIGINT')]);
     expect(exit).toEqual({ code: 0, signal: null });

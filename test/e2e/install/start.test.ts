@@ -54,7 +54,7 @@ describe('npm start', () => {
     await child?.stop();
   });
 
-  it('shows every family moving within a minute, on a page that promtool and a real Prometheus accept', async () => {
+  it('runs a demo whose main metrics all rise above 0, in a /metrics response that promtool and Prometheus accept', async () => {
     const demo = await startDemo(mark('moving'));
     child = demo.child;
     const page = async () => (await fetch(`${demo.metricsUrl}/metrics`)).text();
@@ -87,7 +87,7 @@ describe('npm start', () => {
   });
 
   it.each(['SIGTERM', 'SIGINT'] as const)(
-    '%s stops all that it started, with exit code 0',
+    'stops all of its processes on %s, and exits with status 0',
     async (signal) => {
       const demo = await startDemo(mark(signal));
       child = demo.child;
@@ -102,7 +102,7 @@ describe('npm start', () => {
   );
 
   it.each(['redis-server', 'worker.js', 'bin.js'])(
-    'the crash of a part (%s) stops the rest and is told',
+    'stops the other processes and prints an error when one (%s) crashes',
     async (part) => {
       const demo = await startDemo(mark(part));
       child = demo.child;
@@ -119,7 +119,7 @@ describe('npm start', () => {
     },
   );
 
-  it('nothing outlives the start process, even when that is killed with -9', async () => {
+  it('leaves no child process behind when it is killed with SIGKILL', async () => {
     const demo = await startDemo(mark('killed'));
     child = demo.child;
     await demo.child.kill('SIGKILL');

@@ -72,20 +72,20 @@ function lostBy(cause: string) {
   return { counts: { ...NONE, lost: 1 }, findings: [finding], verdict: { answer: 'unsafe' } };
 }
 
-it('a flush loses a held lock, and leaves other resources safe', async () => {
+it('FLUSHDB counts a held lock as lost, and the verdict of other resources stays safe', async () => {
   const { redis, ended, get } = await onServer();
   await redis.flushdb();
   expect(await ended()).toMatchObject(lostBy('flush'));
   expect((await get('verdict?resource=other')).answer).toBe('safe');
 });
 
-it('a restart without data loses a held lock', async () => {
+it('a Redis restart without data counts a held lock as lost', async () => {
   const { server, ended } = await onServer();
   await server.restart();
   expect(await ended()).toMatchObject(lostBy('restart'));
 });
 
-it('after a restart with some data, a missing lock has an unknown end', async () => {
+it('a lock that is missing after a Redis restart from a snapshot counts as an unknown end, not as lost', async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const redis = server.client().on('error', () => {});
@@ -97,7 +97,7 @@ it('after a restart with some data, a missing lock has an unknown end', async ()
 });
 
 it.each(['Ke', 'Ee', 'KEA'])(
-  'an eviction that Redis names with the flags %s loses the lock',
+  'an evicted lock counts as lost when notify-keyspace-events is %s',
   async (flags) => {
     const { redis, ended } = await onServer(...FULL_CACHE, '--notify-keyspace-events', flags);
     await waitFor(async () => Number(await redis.pubsub('NUMPAT')) > 0, { what: 'the subscription' });
@@ -106,7 +106,7 @@ it.each(['Ke', 'Ee', 'KEA'])(
   },
 );
 
-it('a full cache that names no key pages nobody, and is warned of', async () => {
+it('without keyspace events, an evicted lock counts as an unknown end, and the exporter warns about maxmemory-policy', async () => {
   const { redis, ended, exporter, get } = await onServer(...FULL_CACHE);
   await evict(redis);
   expect(await ended()).toMatchObject({

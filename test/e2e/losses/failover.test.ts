@@ -27,8 +27,8 @@ const UNLOCK_AS_REDISSON = `
   redis.call('hincrby', KEYS[1], ARGV[1], -1)
   return redis.call('del', KEYS[1])`;
 
-describe('a master that dies', () => {
-  it('loses the lock that its replica never got, and not the one that it got', async () => {
+describe('a Sentinel failover after the master is killed', () => {
+  it('counts a lock that never reached the replica as lost, but not one that was replicated', async () => {
     const {
       setup,
       old,
@@ -64,7 +64,7 @@ describe('a master that dies', () => {
     expect((await get('verdict')).answer).toBe('unsafe');
   });
 
-  it('has only likely lost a lock whose work usually ends before there is a new master', async () => {
+  it('counts an unreplicated lock only as likely lost if its holds usually end before the failover completes', async () => {
     const { setup, old, stopReplication, take, counted, total, found, findings } = await withSentinel();
     const releaseLonger = await take(old, 'lock:stock:longer');
     await untilPinged(old, 50);
@@ -80,7 +80,7 @@ describe('a master that dies', () => {
   });
 
   it.each(['auto', 'after-expiry'])(
-    'with --trace %s, loses only the lock whose holder comes back',
+    'with --trace %s, counts an unreplicated lock as lost only if its holder tries to release it on the new master',
     async (mode) => {
       const { setup, old, next, stopReplication, take, total, found, findings } = await withSentinel(
         '--trace',
@@ -116,7 +116,7 @@ describe('a master that dies', () => {
     },
   );
 
-  it('loses the lock without a token if the new master refuses the trace', async () => {
+  it('counts an unreplicated lock as lost, without waiting for its holder’s release, if the new master refuses MONITOR', async () => {
     const { setup, old, next, stopReplication, take, total, found, outlastHealthy } = await withSentinel(
       '--trace',
       'auto',
@@ -136,8 +136,8 @@ describe('a master that dies', () => {
   });
 });
 
-describe('a deposed master', () => {
-  it('may have kept a lock whose caller gave up, if its library waits for a replica', async () => {
+describe('a Sentinel failover in which the old master keeps accepting writes', () => {
+  it('counts a lock on the old master only as likely lost if its library (Redisson) waits for a replica', async () => {
     const watched = await withSentinel();
     const { old, depose, demote, total, findings } = watched;
     await depose();
@@ -149,7 +149,7 @@ describe('a deposed master', () => {
     expect(await total('lost')).toBe(0);
   });
 
-  it('loses the lock that is held at its demotion, and not those that it saw released', async () => {
+  it('counts a lock still held on the old master at its demotion as lost, but not locks that were released', async () => {
     const { old, next, stopReplication, replicated, depose, demote, take, counted, total, findings } =
       await withSentinel();
     const releaseOnNew = await take(old, 'lock:stock:moves');
@@ -171,7 +171,7 @@ describe('a deposed master', () => {
     ]);
   });
 
-  it('keeps the finding of a Redisson thread that takes the same lock again on the new master', async () => {
+  it('keeps one finding, which does not page, when a Redisson thread takes the same lock again on the new master', async () => {
     const watched = await withSentinel();
     const { old, next, depose, demote, total, found, findings } = watched;
     const take = redisson(watched);
@@ -185,7 +185,7 @@ describe('a deposed master', () => {
   });
 
   it.each(['auto', 'after-expiry'])(
-    'with --trace %s, loses a Redisson lock by a token that comes to the new master before the demotion',
+    'with --trace %s, counts a Redisson lock as lost when its release reaches the new master before the demotion',
     async (mode) => {
       const { old, next, depose, demote, total, found, findings } = await withSentinel('--trace', mode);
       const owner = `${seededUuid()}:1`;
@@ -220,7 +220,7 @@ describe('a deposed master', () => {
     },
   );
 
-  it('has likely lost a lock that it granted too late to be read', async () => {
+  it('counts a lock as likely lost if the old master stops responding right after granting it', async () => {
     const { old, depose, total, found, findings } = await withSentinel();
     await depose();
     await old.multi().set(KEY, seededUuid(), 'PX', LEASE_MS, 'NX').call('CLIENT', 'PAUSE', LEASE_MS).exec();
@@ -229,32 +229,35 @@ describe('a deposed master', () => {
     expect(await total('lost')).toBe(0);
   });
 
-  it.each(['old', 'next'] as const)('and the new one grant one key, the %s master first', async (first) => {
-    const watched = await withSentinel();
-    const { depose, take, counted, total, found, exporter } = watched;
-    await depose();
-    const release = await take(watched[first]);
-    const releaseOther = await take(watched[first === 'old' ? 'next' : 'old']);
-    // The release must be known to be later than the other grant.
-    await untilPinged(watched[first], 10);
-    await counted('observed_released', release);
-    await counted('observed_released', releaseOther);
-    const finding = await found('lost');
-    expect(finding).toMatchObject({
-      key: KEY,
-      failover: 'granted_twice',
-      other: { owner: expect.any(String) },
-      paging: PAGES,
-    });
-    expect(finding.other.serverId).not.toBe(finding.holder.serverId);
-    expect(await total('lost')).toBe(1);
-    expect(await (await fetch(exporter.localUrl)).text()).toContain(
-      'Two Redis masters granted the same lock',
-    );
-  });
+  it.each(['old', 'next'] as const)(
+    'counts one loss when both masters grant the same key, the %s master first',
+    async (first) => {
+      const watched = await withSentinel();
+      const { depose, take, counted, total, found, exporter } = watched;
+      await depose();
+      const release = await take(watched[first]);
+      const releaseOther = await take(watched[first === 'old' ? 'next' : 'old']);
+      // The release must be known to be later than the other grant.
+      await untilPinged(watched[first], 10);
+      await counted('observed_released', release);
+      await counted('observed_released', releaseOther);
+      const finding = await found('lost');
+      expect(finding).toMatchObject({
+        key: KEY,
+        failover: 'granted_twice',
+        other: { owner: expect.any(String) },
+        paging: PAGES,
+      });
+      expect(finding.other.serverId).not.toBe(finding.holder.serverId);
+      expect(await total('lost')).toBe(1);
+      expect(await (await fetch(exporter.localUrl)).text()).toContain(
+        'Two Redis masters granted the same lock',
+      );
+    },
+  );
 });
 
-it('with the trace, the counter of a failover exists before it, so that its page is not held back', async () => {
+it('with the trace on, the counter of failover losses is exported as 0 before any failover, so that its page is not delayed', async () => {
   const { old, exporter, take, counted } = await withSentinel('--trace', 'auto');
   const counter = () => exporter.value('redis_lock_lost_total', { detected_by: 'failover' });
   await waitFor(
@@ -267,7 +270,7 @@ it('with the trace, the counter of a failover exists before it, so that its page
   expect(await counter()).toBe(0);
 });
 
-it('a planned failover of a cluster under load loses nothing', async () => {
+it('a planned cluster failover while locks are held counts no loss and gives no finding', async () => {
   const cluster = await startCluster({ masters: 1, replicasPerMaster: 1 });
   onTestFinished(() => cluster.stop());
   const [[master], [replica]] = [cluster.masters as [RedisServer], cluster.replicas as [RedisServer]];
@@ -321,7 +324,7 @@ async function behindAddress(nextArgs: (old: RedisServer) => string[], ...flags:
 
 const asReplica = ({ host, port }: RedisServer) => ['--replicaof', host, String(port)];
 
-it('behind an address that moves, a demoted master loses the lock that the new one never got', async () => {
+it('when a DNS-like address moves to a new master, a lock that was never replicated counts as lost', async () => {
   const { next, admin, move, take, found, outlastHealthy } = await behindAddress(asReplica);
   const promoted = connect(next);
   await promoted.replicaof('NO', 'ONE');
@@ -334,7 +337,7 @@ it('behind an address that moves, a demoted master loses the lock that the new o
   expect(await found('lost')).toMatchObject({ key: KEY, failover: 'not_replicated', paging: PAGES });
 });
 
-it('an address that moves only after the demotion is followed, and nothing is lost', async () => {
+it('the exporter follows a DNS-like address that moves to the new master only after the demotion, and reports no loss', async () => {
   const { next, admin, move, take, counted, findings } = await behindAddress(asReplica);
   const promoted = connect(next);
   const connections = async () =>
@@ -353,7 +356,7 @@ it('an address that moves only after the demotion is followed, and nothing is lo
   expect(await findings()).toEqual([]);
 });
 
-it('a lock that is missing on a master that does not say where it came from is lost by its token', async () => {
+it('a lock missing on a new master without replication history is likely lost, then lost once its holder’s release fails', async () => {
   const { old, next, admin, move, take, found, exporter } = await behindAddress(
     () => [],
     '--trace',
@@ -376,7 +379,7 @@ it('a lock that is missing on a master that does not say where it came from is l
   expect(await found('lost')).toMatchObject({ key: KEY, paging: PAGES });
 });
 
-it('a first replica interrupts nothing', async () => {
+it('attaching the first replica to Redis does not interrupt the exporter’s watch of a held lock', async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const redis = connect(server);

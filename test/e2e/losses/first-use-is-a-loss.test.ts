@@ -56,7 +56,7 @@ async function withLoss(key: string) {
   return { ...started, finding: await get(`findings/${id}`) };
 }
 
-it('the trace pages for a lock whose first use is a loss, and calls its library a guess', async () => {
+it('a traced lock that is lost at its first use pages, and its library is marked as guessed', async () => {
   const { finding, exporter, get } = await withLoss('digest:1');
   expect(finding).toMatchObject({
     key: 'digest:1',
@@ -75,7 +75,7 @@ it('the trace pages for a lock whose first use is a loss, and calls its library 
   );
 });
 
-it('a throttle gives one finding and no ticket', async () => {
+it('a key that always expires, such as a throttle, gives one finding that suggests kind: cron, and no ticket', async () => {
   const { redis, exporter, get } = await start();
   const expired = async () => (await exporter.value('redis_lock_observed_expired_total')) ?? 0;
   await waitFor(
@@ -90,7 +90,7 @@ it('a throttle gives one finding and no ticket', async () => {
   expect((await get('verdict')).reasons[0].advice).toContain('kind: cron');
 });
 
-it('the series of names go away once they are many', async () => {
+it('once many keys differ only in a name segment, they merge into one resource and the per-name series disappear', async () => {
   const { exporter, asRedisson, isWatched } = await start();
   const names = ['amber', 'birch', 'cedar', 'delta', 'ember', 'fjord', 'grove', 'heath'];
   for (const name of names.slice(1)) await asRedisson(`lock:${name}:cart`);
@@ -121,8 +121,8 @@ function paste(command: string, cwd: string, env: Record<string, string> = {}) {
 const printedIn = (text: string) =>
   text.match(/redis-lock-exporter (?:findings|locks|who|release|timeline) [^`\n]*/g) ?? [];
 
-describe('locks in a database that the address does not name', () => {
-  it('get a store, which the commands know and a restart keeps', async () => {
+describe('locks in a database other than the one in the Redis URL', () => {
+  it('get their own store, which the who and release commands find and which survives a restart', async () => {
     const { server, dir, exporter, get, asRedisson, isWatched, startExporter } = await start();
     await asRedisson('seat:1', 2);
     await isWatched({ store: 'db2', resource: 'seat' });
@@ -160,8 +160,8 @@ it('the search of the web UI says why a key is not watched', async () => {
   for (const [key, reason] of Object.entries(reasons)) expect(await search(key)).toContain(reason);
 });
 
-describe('as printed', () => {
-  it('each command of the runbooks works on a lock that only the exporter has found', async () => {
+describe('commands pasted into a shell exactly as printed', () => {
+  it('each command of the runbooks works on a lock that the exporter discovered without configuration', async () => {
     const { server, dir, redis, exporter, finding } = await withLoss('stock:1');
     const token = seededUuid();
     await redis.set('stock:1', token, 'PX', LONG_MS, 'NX');

@@ -14,7 +14,7 @@ const LEASE = { leaseMs: 120_000, waitMs: 60_000 };
 describe.concurrent.for([
   { layout: 'one exporter', modes: ['watch'] },
   { layout: 'a sidecar', modes: ['held', 'sweep'] },
-])('with $layout', ({ modes }) => {
+])('marking losses as part of a Redis incident, with $layout', ({ modes }) => {
   /** The client posts to the first exporter. A second one learns of losses from their notes. */
   async function startSite({ onTestFinished }: TestContext, url: string, redis: Redis) {
     redis.on('error', () => {});
@@ -48,7 +48,7 @@ describe.concurrent.for([
 
   const answers = (redis: Redis) => waitFor(() => redis.ping(), { what: 'the reconnect' });
 
-  it('a loss in a restart belongs to an incident', async (context) => {
+  it('marks a lock that is lost in a Redis restart', async (context) => {
     const { server, redis, locks, inIncident } = await withOneServer(context);
     const lease = await locks.acquire(KEY, LEASE);
     await server.restart();
@@ -57,14 +57,14 @@ describe.concurrent.for([
     expect(await inIncident()).toEqual(modes.map(() => true));
   });
 
-  it('so does a lease that ends while Redis is down', async (context) => {
+  it('marks a lease that expires while Redis is down', async (context) => {
     const { server, locks, exporters, inIncident } = await withOneServer(context);
     const { signal } = await locks.acquire(KEY, { ...LEASE, leaseMs: 6000, watchdog: true });
     await Promise.all([server.kill(), once(signal, 'abort')]);
     expect(await inIncident(exporters.slice(0, 1))).toEqual([true]);
   });
 
-  it('so does a lock that a failover drops', async (context) => {
+  it('marks a lock that a failover drops', async (context) => {
     const setup = await startSentinel();
     context.onTestFinished(() => setup.stop());
     const hosts = setup.sentinels.map(({ host, port }) => `${host}:${port}`).join();
@@ -83,7 +83,7 @@ describe.concurrent.for([
     expect(await inIncident()).toEqual(modes.map(() => true));
   });
 
-  it('a deleted key is no incident, also after a reconnect to the same server', async (context) => {
+  it('does not mark a deleted key, even after a reconnect to the same server', async (context) => {
     const { redis, locks, inIncident } = await withOneServer(context);
     const lease = await locks.acquire(KEY, LEASE);
     await redis.call('CLIENT', 'KILL', 'TYPE', 'normal');

@@ -65,7 +65,7 @@ async function listFindings({ localUrl }: ExporterProcess, resource: string): Pr
 }
 
 it.each([[[]], [['--discover', '--trace=always']]])(
-  'a loss has one name on both exporters, with %j',
+  'a loss gets the same resource name on the sidecar and on the central exporter with the flags %j',
   async (flags) => {
     const { sidecar, beside, connect } = await startSite(flags);
     await Promise.all(
@@ -88,7 +88,7 @@ it.each([[[]], [['--discover', '--trace=always']]])(
   },
 );
 
-it('a loss that the watch sees before the client has the sidecar’s name', async () => {
+it('a loss that the central exporter sees before the client does gets the resource name that the sidecar uses', async () => {
   const { sidecar, beside, connect } = await startSite([
     '--sample-schedule=* * * * * *',
     '--first-increment-hold=0s',
@@ -110,7 +110,7 @@ it('a loss that the watch sees before the client has the sidecar’s name', asyn
   expect(await listFindings(beside, 'shard')).toMatch(/ lost +shard /);
 });
 
-it('a client that posts to the exporter beside Redis keeps the name of its other series', async () => {
+it('a loss that a client posts to the central exporter has the same resource name as the client’s other series', async () => {
   const { beside, connect } = await startSite();
   const { redis, locks } = connect(beside);
   const lease = await locks.acquire('lock:shard1:7', { leaseMs: 600_000 });

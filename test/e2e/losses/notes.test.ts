@@ -70,7 +70,7 @@ async function pod(redis: Redis | Cluster) {
   return { locks, lose };
 }
 
-it('a note outlives its exporter, with a keyPrefix and auto-pipelining, and no sidecar reads it', async () => {
+it('a loss note from a client with keyPrefix and auto-pipelining counts once across an exporter restart; sidecars ignore it', async () => {
   const redis = await own(startRedis());
   const flags = ['--redis-url', redis.url, '--key-prefix=app:lock:', '--state-dir', tempPath()];
   const [first, sidecar] = await Promise.all([
@@ -91,7 +91,7 @@ it('a note outlives its exporter, with a keyPrefix and auto-pipelining, and no s
   expect([await next.value(LOST), await sidecar.value(LAST_EVENT)]).toEqual([undefined, undefined]);
 });
 
-it('an address alone finds the note of a lock that it never saw, in another database', async () => {
+it('an exporter given only a Redis URL finds the loss note of a lock that it never saw, in another database', async () => {
   const redis = await own(startRedis());
   await (await pod(redis.client({ db: 3 }))).lose('billing:1');
   const exporter = await start(redis.url, '--trace=always');
@@ -102,7 +102,7 @@ it('an address alone finds the note of a lock that it never saw, in another data
   expect(await exporter.metrics()).not.toMatch(/resource="[^"]*(fence|losses)/);
 });
 
-it('notes are read again after a wrong type, a huge entry and ids that start again', async () => {
+it('the exporter keeps reading loss notes after their key had the wrong type, a huge entry, or restarted stream ids', async () => {
   const redis = await own(startRedis());
   const admin = redis.client();
   const { lose } = await pod(redis.client());
@@ -129,7 +129,7 @@ it('notes are read again after a wrong type, a huge entry and ids that start aga
 });
 
 it.each(['~lock:* +@all', '~lock:* ~redis* +@all -xrevrange'])(
-  'a user with %s is refused once, and reads after a reload with the rights',
+  'an exporter with the ACL %s is denied loss notes once, and reads them after a grant of the permissions and a reload',
   async (rules) => {
     const redis = await own(startRedis({ acl: [`exporter on >secret allchannels ${rules}`] }));
     const admin = redis.client();
@@ -151,7 +151,7 @@ it.each(['~lock:* +@all', '~lock:* ~redis* +@all -xrevrange'])(
   },
 );
 
-it('through Sentinel, a note counts once across a failover, and a loss in it belongs to the failover', async () => {
+it('with Sentinel, a loss note counts once across a failover, and a loss during the failover is attributed to it', async () => {
   const set = await own(startSentinel());
   const url = `redis+sentinel://127.0.0.1:${set.sentinels[0]?.port}/${set.masterName}`;
   const { noted, value, shows } = await start('--redis-url', url);
@@ -168,7 +168,7 @@ it('through Sentinel, a note counts once across a failover, and a loss in it bel
   expect([await value(LOST, { detected_by: 'failover' }), await value(LOST)]).toEqual([1, 2]);
 });
 
-it('in a Cluster, the notes follow their slot', async () => {
+it('in a Cluster, the exporter keeps reading loss notes after their slot migrates to another master', async () => {
   const cluster = await own(startCluster());
   const { noted, value } = await start(
     '--redis-url',

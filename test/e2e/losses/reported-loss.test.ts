@@ -5,7 +5,7 @@ import { httpGet, httpPost } from '../../support/http.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
 
-it('the manual’s report survives an immediate stop, and its repeat does not count after the restart', async () => {
+it('a loss posted as the manual shows survives an immediate exporter stop, and is not counted again when reposted', async () => {
   const manual = readFileSync(new URL('../../../docs/other-libraries.md', import.meta.url), 'utf8');
   const [, path, body = ''] = /curl http:\/\/[^/]+(\S+).*?-d '(.*?)'/s.exec(manual) ?? [];
   const dir = makeTempDir('reports');
@@ -33,7 +33,7 @@ it('the manual’s report survives an immediate stop, and its repeat does not co
   expect(page).not.toContain('<b>web-8');
 });
 
-it('every refused report is in the log by the end, without its key', async () => {
+it('every rejected loss report is logged by shutdown, without its lock key', async () => {
   const exporter = await startExporterProcess(['--sample-mode=off', '--reveal-keys', '--shutdown-grace=0s']);
   onTestFinished(async () => void (await exporter.process.stop()));
   const key = 'lock:secret:1';

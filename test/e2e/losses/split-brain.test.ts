@@ -47,7 +47,7 @@ async function findings(resource: string): Promise<Record<string, unknown>[]> {
   return all.filter((one) => one.resource === resource);
 }
 
-it('an orderly change of the master is no split brain: the old one’s hold was released before the new grant', async () => {
+it('no split brain is reported when a lock is released on the old master before the new master grants it', async () => {
   const key = 'lock:orderly:1';
   for (const client of [old(), present()]) {
     const { hold } = await client.ask({ op: 'acquire', key, leaseMs: LEASE_MS });
@@ -62,7 +62,7 @@ it('an orderly change of the master is no split brain: the old one’s hold was 
   expect(await findings('orderly')).toEqual([]);
 });
 
-it('two masters that grant one lock are found while both holders work, and shown with both', async () => {
+it('a lock granted by two masters is reported as a split brain while both holders work, and the finding names both', async () => {
   const key = 'lock:stock:1001';
   const first = await old().ask({ op: 'acquire', key, leaseMs: LEASE_MS, watchdog: true });
   const second = await present().ask({ op: 'acquire', key, leaseMs: LEASE_MS, watchdog: true });

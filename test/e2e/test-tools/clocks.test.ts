@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { FakeClock, seededRandom } from '../../support/clocks.js';
 
 describe('FakeClock', () => {
-  it('fires timers in order, each at its due time, and new ones on the way', async () => {
+  it('fires timers in order at their due times, including timers set while it advances', async () => {
     const clock = new FakeClock(1000, 0);
     const fired: [string, number, number][] = [];
     const note = (name: string) => () => fired.push([name, clock.monoMs(), clock.wallMs()]);
@@ -55,7 +55,7 @@ describe('FakeClock', () => {
     expect(clock.nextTimerInMs).toBeUndefined();
   });
 
-  it('moves the wall clock alone', async () => {
+  it('jumpWall() moves only the wall clock, and fires no timer', async () => {
     const clock = new FakeClock(0, 0);
     let fired = false;
     clock.setTimer(() => (fired = true), 10);
@@ -64,7 +64,7 @@ describe('FakeClock', () => {
     expect([clock.wallMs(), clock.monoMs(), fired]).toEqual([-3_600_000, 0, false]);
   });
 
-  it('stalls: time has passed at once, timers fire in the next turn, late', async () => {
+  it('stall() advances the time at once, and fires overdue timers only in the next turn', async () => {
     const clock = new FakeClock(0, 0);
     const firedAt: number[] = [];
     clock.setTimer(() => firedAt.push(clock.monoMs()), 10);
@@ -77,14 +77,14 @@ describe('FakeClock', () => {
     expect(firedAt).toEqual([3000, 3000]);
   });
 
-  it('ends a loop that never lets time pass', async () => {
+  it('throws when zero-delay timers loop forever', async () => {
     const clock = new FakeClock();
     const again = () => void clock.setTimer(again, 0);
     again();
     await expect(clock.advance(1)).rejects.toThrow('a hot loop');
   });
 
-  it('moves monotonic time alone', async () => {
+  it('jumpMono() moves only the monotonic clock', async () => {
     const clock = new FakeClock(0, 0);
     clock.jumpMono(50);
     await clock.settle();

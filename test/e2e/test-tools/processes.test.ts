@@ -25,14 +25,14 @@ describe('spawnChild', () => {
     expect([child.running, livingChildren()]).toEqual([false, []]);
   });
 
-  it('rejects a line that never comes, with what came instead', async () => {
+  it('rejects a wait for a line that never comes, and quotes the actual output', async () => {
     const child = await spawnChild(shell, { args: ['-c', 'echo something else'] });
     await expect(child.stdout.next(/wanted/)).rejects.toThrow(
       /the output ended.*wanted[\s\S]*something else/,
     );
   });
 
-  it('marks the child and its children, and the registry kills them by pid', async () => {
+  it('registers the child, and marks it and its descendants so that they can be found by pid', async () => {
     const child = await spawnChild(shell, { args: ['-c', 'sleep 311 & echo started; wait'] });
     await child.stdout.next(/started/);
     const mark = process.env.RLX_TEST_RUN ?? '';
@@ -58,7 +58,7 @@ describe('spawnChild', () => {
     expect(await deaf.stop(50)).toEqual({ code: null, signal: 'SIGKILL' });
   });
 
-  it('ends with its parent, even when that is killed', async () => {
+  it('starts a child that exits when its parent is killed', async () => {
     const parent = await spawnNode(dyingParent);
     const { pid } = await parent.next('child');
     // The child is tied to its parent only once `setpriv`, whose arguments are the same words, has become `sleep`.
@@ -67,13 +67,13 @@ describe('spawnChild', () => {
     await waitFor(() => commandOf(Number(pid)) === '', { what: 'the orphan to be gone' });
   });
 
-  it('names the package of a missing program', () => {
+  it('requireBinary() names the Debian package of a missing program', () => {
     expect(() => requireBinary('no-such-server', 'no-such-package')).toThrow(
       'install the Debian package no-such-package',
     );
   });
 
-  it('takes the program that a variable names, and never another one when that is missing', () => {
+  it('requireBinary() uses the program in REDIS_SERVER_BIN, and throws instead of falling back if it is missing', () => {
     vi.stubEnv('REDIS_SERVER_BIN', shell);
     expect(requireBinary('redis-server', 'redis-server')).toBe(shell);
     vi.stubEnv('REDIS_SERVER_BIN', '/no/such/server');
@@ -84,7 +84,7 @@ describe('spawnChild', () => {
 });
 
 describe('spawnNode', () => {
-  it('talks in lines of JSON', async () => {
+  it('exchanges requests and replies with the child as JSON lines', async () => {
     const child = await spawnNode(echoChild, { env: { EXTRA: 'yes' } });
     expect(await child.next('ready')).toMatchObject({ pid: child.pid });
     const [first, second] = await Promise.all([
@@ -105,7 +105,7 @@ describe('spawnNode', () => {
     await expect(child.next('tick', 20)).rejects.toThrow('20 ms passed while waiting for the event "tick"');
   });
 
-  it('passes failures on, and keeps the child busy or paused', async () => {
+  it('returns the child’s errors as replies, and gets replies after the child was busy or paused', async () => {
     const child = await spawnNode(echoChild);
     expect(await child.ask({ op: 'fail' })).toMatchObject({ ok: false, error: { name: 'TypeError' } });
     expect(await child.ask({ op: 'nothing' })).toMatchObject({

@@ -44,11 +44,11 @@ describe('startPrometheus', () => {
     expect(prometheus.log().length).toBeGreaterThan(3);
   });
 
-  it('passes on why a query was refused', async () => {
+  it('rejects an invalid query with Prometheus’s error message', async () => {
     await expect(prometheus.query('sum(')).rejects.toThrow('parse error');
   });
 
-  it('says why it did not start', async () => {
+  it('rejects with the reason when Prometheus fails to start', async () => {
     await expect(startPrometheus({ config: { nonsense: true } })).rejects.toThrow(
       /did not start[\s\S]*nonsense/,
     );

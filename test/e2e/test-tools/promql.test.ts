@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePromql } from '../../support/promql.js';
 
 describe('a parsed PromQL query', () => {
-  it('shows each selector with its matchers, window and what it is wrapped in', () => {
+  it('lists each selector with its matchers, its range and the functions around it', () => {
     const tree = parsePromql('sum by (le) (rate(a_bucket{job="x",le=~"1|2"}[5m])) / on () b{c!~"d\\\\."}');
     expect(tree.selectors()).toEqual([
       {
@@ -19,7 +19,7 @@ describe('a parsed PromQL query', () => {
     expect(tree.errors()).toEqual([]);
   });
 
-  it('finds the name in quotes and in __name__', () => {
+  it('finds a metric name that is quoted or given as __name__', () => {
     expect(parsePromql('{__name__="a", b="c"}').selectors()[0]).toMatchObject({
       name: 'a',
       matchers: [{ label: 'b' }],
@@ -27,7 +27,7 @@ describe('a parsed PromQL query', () => {
     expect(parsePromql('{"a.b", c="d"}').selectors()[0]).toMatchObject({ name: 'a.b' });
   });
 
-  it('reads the variables of Grafana outside of strings and gives them back as written', () => {
+  it('accepts Grafana variables outside of strings, and returns them as written', () => {
     const tree = parsePromql('topk($n, rate(a_total{job=~"$job"}[$__rate_interval])) > $limit');
     expect(tree.errors()).toEqual([]);
     expect(tree.selectors()[0]).toMatchObject({ range: '$__rate_interval', matchers: [{ value: '$job' }] });
@@ -55,11 +55,11 @@ describe('a parsed PromQL query', () => {
     ['a > 1 or b', false],
     ['a > bool 1', false],
     ['sum(a > 1)', false],
-  ])('knows whether %s is filtered by a comparison: %s', (text, expected) => {
+  ])('topIsComparison() of %s is %s', (text, expected) => {
     expect(parsePromql(text).topIsComparison()).toBe(expected);
   });
 
-  it.each(['sum(', 'a{b=}', 'rate(a[5])[', ''])('says where %j is no PromQL', (text) => {
+  it.each(['sum(', 'a{b=}', 'rate(a[5])[', ''])('reports a syntax error for %j', (text) => {
     expect(parsePromql(text).errors()).not.toEqual([]);
   });
 });

@@ -11,23 +11,23 @@ function fail(): void {
   throw new Error('as always');
 }
 
-describe('a property', () => {
+describe('the setup of property-based tests', () => {
   afterEach(() => {
     vi.unstubAllEnvs();
     seedProperties();
   });
 
   it.each([
-    ['the same cases in each run of the tests', undefined, 20_240_101],
-    ['other ones where somebody hunts', '7', 7],
-  ])('is given %s', (_, asked, seed) => {
+    ['a fixed seed by default', undefined, 20_240_101],
+    ['the seed in PROPERTY_SEED if it is set', '7', 7],
+  ])('uses %s', (_, asked, seed) => {
     vi.stubEnv('PROPERTY_SEED', asked);
     seedProperties();
     expect(fc.check(fc.property(numbers, () => {})).seed).toBe(seed);
     expect(propertySeed()).toBe(seed);
   });
 
-  it('is run as often as its test asks, times the factor for hunting', () => {
+  it('multiplies the number of runs by PROPERTY_RUNS_FACTOR', () => {
     vi.stubEnv('PROPERTY_RUNS_FACTOR', '3');
     expect(runs(7)).toBe(21);
     seedProperties();
@@ -35,10 +35,10 @@ describe('a property', () => {
   });
 
   it.each([
-    ['at once', fc.property(numbers, fail)],
-    ['later', fc.asyncProperty(numbers, async () => fail())],
+    ['synchronous', fc.property(numbers, fail)],
+    ['asynchronous', fc.asyncProperty(numbers, async () => fail())],
   ])(
-    'that answers %s fails with the smallest counterexample found in the time for shrinking',
+    'stops shrinking a failing %s property at the time limit, and still reports its failure',
     async (_, property) => {
       const result = await fc.check(property as fc.IRawProperty<unknown>, { plugins: [boundShrinking(30)] });
       expect(result).toMatchObject({

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { startCluster } from '../../support/redis-cluster.js';
 
 describe('startCluster', () => {
-  it('covers all slots at once, and a client and every node follow them', async () => {
+  it('returns a ready cluster that spreads keys over all masters and redirects with MOVED', async () => {
     const cluster = await startCluster({ masters: 3 });
     const client = cluster.client();
     for (let index = 0; index < 30; index += 1) expect(await client.set(`key:${index}`, '1')).toBe('OK');

@@ -17,7 +17,7 @@ describe('startSentinel', () => {
     await setup.stop();
   });
 
-  it('has a majority of three sentinels promote after a kill', async () => {
+  it('promotes a replica through three Sentinels after the master is killed', async () => {
     const setup = await startSentinel({ replicas: 1, sentinels: 3, masterName: 'locks' });
     expect(setup.sentinels).toHaveLength(3);
     const old = await setup.master();

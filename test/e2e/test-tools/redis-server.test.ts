@@ -18,7 +18,7 @@ afterEach(async () => {
 });
 
 describe('startRedis', () => {
-  it('serves at once, and stop() closes connections, process and folder', async () => {
+  it('returns a ready server, whose stop() closes the connections, ends the process and removes the folder', async () => {
     const server = await redis({ unixSocket: true });
     const client = server.client();
     expect(await client.set('a', '1')).toBe('OK');
@@ -38,7 +38,7 @@ describe('startRedis', () => {
     expect(await client.ping()).toBe('PONG');
   });
 
-  it('asks for the password, and knows ACL users after a restart too', async () => {
+  it('applies the password and the ACL users, and keeps the users across a restart', async () => {
     const server = await redis({ password: 'p@ss:w/o#r%d', acl: ['app on >secret ~lock:* +@all'] });
     expect(await server.client().set('free', '1')).toBe('OK');
     await server.restart();
@@ -48,7 +48,7 @@ describe('startRedis', () => {
     expect(server.url).toContain(encodeURIComponent('p@ss:w/o#r%d'));
   });
 
-  it('comes back empty on the same port, and clients find it again', async () => {
+  it('restarts the server empty on the same port, and clients reconnect', async () => {
     const server = await redis();
     const client = server.client({ retryStrategy: () => 10 });
     await client.set('a', '1');
@@ -59,7 +59,7 @@ describe('startRedis', () => {
     expect(await client.get('a')).toBeNull();
   });
 
-  it('stands still between pause() and resume()', async () => {
+  it('freezes the server between pause() and resume()', async () => {
     const server = await redis();
     const client = server.client({ commandTimeout: 50 });
     await waitFor(() => client.set('a', '1'), { what: 'the server to answer in time' });

@@ -25,7 +25,7 @@ afterEach(async () => {
 
 describe('startRespStub', () => {
   it.each([2, 3] as const)(
-    'lets ioredis connect over RESP%i and answers what the handler says',
+    'lets ioredis connect over RESP%i, and replies with the handler’s return value',
     async (protocol) => {
       const server = await stub({
         handler: (_args, { command }) => {
@@ -56,12 +56,12 @@ describe('startRespStub', () => {
       MISCONF: redisErrors.misconf(),
       OOM: redisErrors.oom(),
     }),
-  )('answers %s as an error', async (code, reply) => {
+  )('can reply with a %s error', async (code, reply) => {
     const server = await stub({ handler: (_args, { command }) => (command === 'SET' ? reply : undefined) });
     await expect(client(server).set('a', '1')).rejects.toThrow(new RegExp(`^${code} `));
   });
 
-  it('turns a client away as a full server does', async () => {
+  it('can reject a connection with the maxclients error', async () => {
     const server = await stub({ greeting: redisErrors.maxClients() });
     const redis = client(server, { retryStrategy: () => null, lazyConnect: true });
     await expect(redis.connect()).rejects.toThrow();
@@ -69,7 +69,7 @@ describe('startRespStub', () => {
     expect(await client(server).ping()).toBe('PONG');
   });
 
-  it('can be loading first and ready later', async () => {
+  it('can report loading in the first INFO reply and ready in the next', async () => {
     const server = await stub({
       handler: (_args, { command, count }) =>
         command === 'INFO' && count === 1 ? stubInfo({ loading: 1, loading_eta_seconds: 0.01 }) : undefined,
@@ -78,7 +78,7 @@ describe('startRespStub', () => {
     expect(server.requestsOf('info')).toHaveLength(2);
   });
 
-  it('can keep silent, and answer in order when a handler takes its time', async () => {
+  it('can withhold a reply, and keeps replies in order when a handler is slow', async () => {
     const server = await stub({
       handler: async (_args, { command }) => {
         if (command === 'GET') return silence();
@@ -92,7 +92,7 @@ describe('startRespStub', () => {
     await expect(silent.get('a')).rejects.toThrow('Command timed out');
   });
 
-  it('refuses what nobody has told it', async () => {
+  it('replies "unknown command" to a command without a handler', async () => {
     await expect(client(await stub()).get('a')).rejects.toThrow("unknown command 'get'");
   });
 });

@@ -14,12 +14,12 @@ describe('waitFor', () => {
     expect(await waitFor(() => values.shift(), { what: 'a value', everyMs: 1 })).toBe('found');
   });
 
-  it('tells what was awaited and the last value', async () => {
+  it('names what it waited for and the last value when it times out', async () => {
     const wait = waitFor(() => 0, { what: 'a miracle', timeoutMs: 5, everyMs: 1 });
     await expect(wait).rejects.toThrow('waited 5 ms for a miracle, in vain; last value: 0');
   });
 
-  it('goes on after an error of the probe, and tells the last one', async () => {
+  it('keeps polling after the probe throws, and reports the last error when it times out', async () => {
     const fail = () => Promise.reject(new Error('not yet'));
     await expect(waitFor(fail, { what: 'a calm probe', timeoutMs: 5 })).rejects.toThrow(
       /failed last with.*not yet/,
@@ -28,21 +28,21 @@ describe('waitFor', () => {
 });
 
 describe('waitFor with a probe that hangs', () => {
-  it('gives up in time', async () => {
+  it('still rejects at its timeout', async () => {
     const wait = waitFor(() => new Promise(() => {}), { what: 'an answer', timeoutMs: 20 });
     await expect(wait).rejects.toThrow(/for an answer.*the probe to answer/);
   });
 });
 
 describe('within', () => {
-  it('passes a result on and names what is late', async () => {
+  it('returns a result that comes in time, and otherwise rejects with what it waited for', async () => {
     expect(await within(Promise.resolve(1), 50, 'one')).toBe(1);
     await expect(within(new Promise(() => {}), 5, 'nothing')).rejects.toThrow('waited 5 ms for nothing');
   });
 });
 
-describe('ports and folders', () => {
-  it('tries another port while the address is in use', async () => {
+describe('test helpers for ports and temporary folders', () => {
+  it('onFreePort() tries another port while the address is in use', async () => {
     const ports: number[] = [];
     const launch = async (port: number) => {
       ports.push(port);
@@ -58,7 +58,7 @@ describe('ports and folders', () => {
     expect(await reservePort(await freePort())).toBe(false);
   });
 
-  it('makes short folders inside that of the run', () => {
+  it('makeTempDir() creates its folder inside the test run’s folder, and remove() can be called twice', () => {
     const dir = makeTempDir('socket');
     expect(dir.path.startsWith(process.env.RLX_TEST_DIR ?? '?')).toBe(true);
     dir.remove();
@@ -67,8 +67,8 @@ describe('ports and folders', () => {
   });
 });
 
-describe('http', () => {
-  it.each(['a port', 'a unix socket'])('posts and gets over %s', async (way) => {
+describe('the httpGet and httpPost test helpers', () => {
+  it.each(['a port', 'a unix socket'])('send GET and POST requests over %s', async (way) => {
     const dir = makeTempDir('http');
     const unixSocket = join(dir.path, 'web.sock');
     const server = createServer(async (request, response) => {
@@ -93,7 +93,7 @@ describe('http', () => {
 });
 
 describe('promtoolCheckMetrics', () => {
-  it('tells good text from bad', async () => {
+  it('accepts valid metrics text and rejects malformed text', async () => {
     const good = '# HELP a_total Things.\n# TYPE a_total counter\na_total 1\n';
     expect(await promtoolCheckMetrics(good)).toEqual({ ok: true, output: '' });
     const bad = await promtoolCheckMetrics('a{b="unclosed} 1\n');

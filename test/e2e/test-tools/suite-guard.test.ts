@@ -53,18 +53,18 @@ function leftoversOf(run: ChildHandle): string[] {
   return pids.map(commandOf);
 }
 
-describe('the checks after each test file', () => {
+describe('the leak checks after each test file', () => {
   let run: ChildHandle;
   beforeAll(async () => {
     run = await runFixtures('clean', ...Object.keys(broken));
   });
 
-  it.each(Object.entries(broken))('fail %s, with the reason', (name, reason) => {
+  it.each(Object.entries(broken))('fail the fixture %s and print the reason', (name, reason) => {
     expect(failureOf(run, name)).toMatch(/this test file left a mess:/);
     expect(failureOf(run, name)).toMatch(reason);
   });
 
-  it('let a clean file pass, end what was left, and fail the run', async () => {
+  it('pass a clean file, kill leftover processes, and fail the run', async () => {
     expect(failureOf(run, 'clean')).toBe('');
     expect(run.stdout.text()).toMatch(/Test Files +9 failed \| 1 passed/);
     expect(await run.exited).toEqual({ code: 1, signal: null });
@@ -72,8 +72,8 @@ describe('the checks after each test file', () => {
   });
 });
 
-describe('the check after the whole run', () => {
-  it('ends and names a process that no file is to blame for, and fails a run whose tests all passed', async () => {
+describe('the leak check after the whole test run', () => {
+  it('kills and names a leftover process that belongs to no test file, and fails the run although all tests passed', async () => {
     const run = await runFixtures('escaped-process');
     expect(run.stdout.text()).toMatch(/Test Files +1 passed/);
     expect(run.stderr.text()).toMatch(
@@ -83,7 +83,7 @@ describe('the check after the whole run', () => {
     expect(leftoversOf(run)).toEqual(['']);
   });
 
-  it('removes the folder of the run', async () => {
+  it('removes the run’s temporary folder', async () => {
     expect(readdirSync(tmp.path).filter((name) => name.startsWith('rlx-'))).toEqual([]);
   });
 });

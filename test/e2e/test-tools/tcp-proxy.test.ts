@@ -28,8 +28,8 @@ async function readyClient({ commandTimeout, ...options }: ClientOptions = {}): 
   return client;
 }
 
-describe('a proxy in front of Redis', () => {
-  it('passes everything on and counts requests, pipelined ones too', async () => {
+describe('the fault-injecting TCP proxy in front of Redis', () => {
+  it('forwards all traffic and counts requests, including pipelined ones', async () => {
     const client = await readyClient();
     const before = proxy.forwarded;
     const replies = await client.pipeline().set('a', 'x'.repeat(100_000)).get('a').strlen('a').exec();
@@ -40,7 +40,7 @@ describe('a proxy in front of Redis', () => {
     expect(proxy.connections).toBe(1);
   });
 
-  it('cuts after a request: the command fails although the key is set', async () => {
+  it('can cut the connection after a request, so that the command fails although Redis ran it', async () => {
     const client = await readyClient({ retryStrategy: () => null });
     const cut = proxy.cutAfterRequest({ matches: isCommand('set'), nth: 2 });
     expect(await client.set('first', '1')).toBe('OK');
@@ -49,7 +49,7 @@ describe('a proxy in front of Redis', () => {
     expect(await server.client().get('second')).toBe('1');
   });
 
-  it('cuts after a request: ioredis resends, and SET NX answers null to its own token', async () => {
+  it('can cut the connection after SET NX, so that ioredis resends it and gets null although it holds the key', async () => {
     const client = await readyClient({ retryStrategy: () => 1 });
     const cut = proxy.cutAfterRequest({ matches: isCommand('set') });
     expect(await client.set('lock:a', 'token', 'PX', 30_000, 'NX')).toBeNull();
@@ -57,7 +57,7 @@ describe('a proxy in front of Redis', () => {
     expect(await client.get('lock:a')).toBe('token');
   });
 
-  it('cuts at the next reply', async () => {
+  it('can cut the connection at the next reply, after Redis ran the command', async () => {
     const client = await readyClient({ retryStrategy: () => null });
     const cut = proxy.cutAtNextReply();
     await expect(client.set('a', '1')).rejects.toThrow('Connection is closed');
@@ -65,7 +65,7 @@ describe('a proxy in front of Redis', () => {
     expect(await server.client().get('a')).toBe('1');
   });
 
-  it('holds requests: they are seen but not executed until released', async () => {
+  it('can hold back requests, which Redis runs only after releaseRequests()', async () => {
     const client = await readyClient();
     proxy.holdRequests();
     const seen = proxy.request({ matches: isCommand('set') });
@@ -77,7 +77,7 @@ describe('a proxy in front of Redis', () => {
     expect(await reply).toBe('OK');
   });
 
-  it('holds replies: the command is executed, its answer waits', async () => {
+  it('can hold back the reply of an executed command until releaseReplies()', async () => {
     const client = await readyClient();
     proxy.holdReplies();
     let answered = false;
@@ -100,7 +100,7 @@ describe('a proxy in front of Redis', () => {
     expect(performance.now() - start).toBeGreaterThanOrEqual(99);
   });
 
-  it('drops one reply: the client never hears of it', async () => {
+  it('can drop one reply, so that the client times out although Redis ran the command', async () => {
     const client = await readyClient({ commandTimeout: 60 });
     const dropped = proxy.dropNextReply();
     await expect(client.set('a', '1')).rejects.toThrow('Command timed out');
@@ -108,7 +108,7 @@ describe('a proxy in front of Redis', () => {
     expect(await server.client().get('a')).toBe('1');
   });
 
-  it('black-holes a connection that stays open', async () => {
+  it('can discard all traffic while the connection stays open', async () => {
     const client = await readyClient({ commandTimeout: 60 });
     proxy.blackHole();
     await expect(client.set('a', '1')).rejects.toThrow('Command timed out');
@@ -137,8 +137,8 @@ describe('a proxy in front of Redis', () => {
   });
 });
 
-describe('a raw proxy', () => {
-  it('carries HTTP and cuts after a request was served', async () => {
+describe('the fault-injecting TCP proxy with raw framing', () => {
+  it('forwards HTTP, and can cut the connection after the server has handled a request', async () => {
     let served = 0;
     const web = createServer((_request, response) => {
       served += 1;

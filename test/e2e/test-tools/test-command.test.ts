@@ -39,7 +39,7 @@ async function npmTest(args: string[], variables = {}, before = '') {
   return { code, lastLines: child.stdout.lines.slice(-2), errors: child.stderr.lines };
 }
 
-describe('a stage that cannot run is a failure', () => {
+describe('npm test with a stage that cannot run', () => {
   const failure = (reason: string) => ({
     code: 1,
     lastLines: [expect.stringMatching(`^FAILED: ${reason}$`), '0 passed, 1 failed'],
@@ -49,39 +49,39 @@ describe('a stage that cannot run is a failure', () => {
     for (const name of ['openssl', 'redis-cli']) program(name, '');
   });
 
-  it('where nothing can install its server', async () => {
+  it('fails the stage when micromamba is missing to install its server', async () => {
     expect(await npmTest(['--stage', 'valkey'])).toEqual(
       failure('valkey: Valkey 9.1.0 is not available: install micromamba, which fetches it'),
     );
   });
 
-  it('and the next stage still runs', async () => {
+  it('still runs the next stage', async () => {
     expect((await npmTest(['--stage', 'redis-8', 'valkey'])).lastLines).toEqual([
       expect.stringMatching(/^FAILED: valkey/),
       '0 passed, 2 failed',
     ]);
   });
 
-  it('where the installation fails', async () => {
+  it('fails the stage with the installer’s error when the installation fails', async () => {
     program('micromamba', 'echo first >&2; echo "no such package" >&2; exit 1');
     expect(await npmTest(['--stage=redis-8'])).toEqual(
       failure('redis-8: Redis 8.8.0 is not available: "micromamba create" failed: no such package'),
     );
   });
 
-  it('where the installation gives nothing that runs', async () => {
+  it('fails the stage when the installed tool does not run', async () => {
     program('go', 'exit 0');
     expect(await npmTest(['--stage', 'promtool-3'])).toEqual(failure('promtool-3: .*promtool does not run'));
   });
 
-  it('where the installed server has another version', async () => {
+  it('fails the stage when the installed server has the wrong version', async () => {
     program('redis-lock-exporter/valkey-server-9.1.0/bin/valkey-server', 'echo Valkey server v=9.1.01');
     expect(await npmTest(['--stage', 'valkey'])).toEqual(
       failure('valkey: .*valkey-server is version 9.1.01'),
     );
   });
 
-  it('in CI, where Redis is not the version that the README names', async () => {
+  it('fails the stage in CI when Redis is not version 7.0', async () => {
     program('my-redis', 'echo Redis server v=7.2.4 sha=0');
     const variables = { CI: 'true', REDIS_SERVER_BIN: join(dir.path, 'my-redis') };
     expect(await npmTest(['--stage', 'redis'], variables)).toEqual(
@@ -90,7 +90,7 @@ describe('a stage that cannot run is a failure', () => {
   });
 });
 
-it('no stage runs if one name is wrong', async () => {
+it('npm test runs no stage if one --stage name is unknown', async () => {
   expect(await npmTest(['--stage', 'checks', 'shrot'])).toEqual({
     code: 1,
     lastLines: [],
@@ -98,7 +98,7 @@ it('no stage runs if one name is wrong', async () => {
   });
 });
 
-describe('an installation', () => {
+describe('installing the test dependencies', () => {
   /** A line of shell that fails in the first two calls. */
   const failTwice = () =>
     `for n in 1 2; do [ -e "${dir.path}/$n" ] || { : > "${dir.path}/$n"; exit 1; }; done`;
@@ -114,18 +114,18 @@ describe('an installation', () => {
     vi.stubEnv('XDG_CACHE_HOME', dir.path);
   });
 
-  it('of packages survives two broken downloads', () => {
+  it('retries npm ci, and succeeds after two failures', () => {
     program('npm', `${failTwice()}; mkdir node_modules`);
     installPackages();
     expect(existsSync(join(dir.path, 'node_modules'))).toBe(true);
   });
 
-  it('of packages that keeps failing shows the reason', () => {
+  it('shows npm’s error when npm ci keeps failing', () => {
     program('npm', 'echo "npm error code E404" >&2; exit 1');
     expect(installPackages).toThrow(/E404\nnpm ci .* failed/);
   });
 
-  it('of a tool survives two broken downloads', () => {
+  it('retries the download of a tool, and succeeds after two failures', () => {
     program('package/bin/valkey-server', 'echo Valkey server v=9.1.0');
     program('micromamba', `${failTwice()}; cp -R "${dir.path}/package/bin" .`);
     const script = "console.log((await installTool('valkey')).version)";
@@ -133,7 +133,7 @@ describe('an installation', () => {
   });
 });
 
-describe('without redis-server, one line says what to install', () => {
+describe('npm test without redis-server', () => {
   const user = (platform: string) =>
     `process.getuid = () => 1000; Object.defineProperty(process, 'platform', { value: '${platform}' })`;
 
@@ -141,7 +141,7 @@ describe('without redis-server, one line says what to install', () => {
     ['linux', 'apt-get', 'Run "sudo apt-get install redis-server".'],
     ['darwin', 'brew', 'Run "brew install redis".'],
     ['linux', 'dnf', 'Install redis-server and add it to PATH.'],
-  ])('on %s with %s', async (platform, manager, hint) => {
+  ])('prints one line on how to install it on %s with %s', async (platform, manager, hint) => {
     program(manager, 'exit 1');
     expect(await npmTest([], {}, user(platform))).toEqual({
       code: 1,
@@ -150,13 +150,13 @@ describe('without redis-server, one line says what to install', () => {
     });
   });
 
-  it('and CI still gets its last line', async () => {
+  it('still prints the final "0 passed, 1 failed" line in CI', async () => {
     const { code, lastLines } = await npmTest(['--all'], { CI: 'true' }, user('linux'));
     expect([code, lastLines]).toEqual([1, ['0 passed, 1 failed']]);
   });
 });
 
-it('a test file needs only its own tools', () => {
+it('needsOfTests() lists only the external tools that the given test path needs', () => {
   const expected = {
     'test/unit/contract/clock.test.ts': [],
     './test/redis/lua/': ['redis-server'],
@@ -179,15 +179,18 @@ it.each([
       skipped: [],
     },
   ],
-])('with CI=%j, only a named platform skip can be allowed', (ci, expected) => {
-  vi.stubEnv('CI', ci);
-  const assertionResults = [
-    { status: 'passed', fullName: 'works' },
-    { status: 'skipped', fullName: 'forgotten' },
-    { status: 'skipped', fullName: 'listens (needs IPv6)' },
-  ];
-  const script = `console.log(JSON.stringify(countTests(${JSON.stringify([{ name: 'a.test.ts', assertionResults }])}, {})))`;
-  expect(JSON.parse(runNodeScript(script, { 'scripts/testing/runners.mjs': 'countTests' }))).toEqual(
-    expected,
-  );
-});
+])(
+  'with CI=%j, a skipped test counts as a failure, unless it names a platform need and runs outside CI',
+  (ci, expected) => {
+    vi.stubEnv('CI', ci);
+    const assertionResults = [
+      { status: 'passed', fullName: 'works' },
+      { status: 'skipped', fullName: 'forgotten' },
+      { status: 'skipped', fullName: 'listens (needs IPv6)' },
+    ];
+    const script = `console.log(JSON.stringify(countTests(${JSON.stringify([{ name: 'a.test.ts', assertionResults }])}, {})))`;
+    expect(JSON.parse(runNodeScript(script, { 'scripts/testing/runners.mjs': 'countTests' }))).toEqual(
+      expected,
+    );
+  },
+);

@@ -114,14 +114,17 @@ const WAYS = {
   'a pin': () => ['--redis-ca', named.cert],
 };
 
-describe.each(KINDS)('a %s whose certificate is for another name', (kind) => {
-  it.each(Object.entries(WAYS))('is read, monitored and traced with %s', async (_, flags) => {
-    const log = await start(['--redis-url', urls[kind], '--trace', 'always', ...flags()]);
-    for (const line of ['sampling works', 'every change of a lock is seen', 'tracing works'])
-      await waitFor(() => log.text().includes(line), { what: line });
-  });
+describe.each(KINDS)('a Redis %s whose TLS certificate is for another host name', (kind) => {
+  it.each(Object.entries(WAYS))(
+    'is sampled, watched and traced when the exporter trusts the certificate by %s',
+    async (_, flags) => {
+      const log = await start(['--redis-url', urls[kind], '--trace', 'always', ...flags()]);
+      for (const line of ['sampling works', 'every change of a lock is seen', 'tracing works'])
+        await waitFor(() => log.text().includes(line), { what: line });
+    },
+  );
 
-  it('is refused in spite of ssl_cert_reqs=none, and the log shows both ways', async () => {
+  it('is rejected despite ssl_cert_reqs=none, and the log suggests --redis-server-name or pinning the certificate', async () => {
     const flags = ['--redis-url', `${urls[kind]}?ssl_cert_reqs=none`, '--redis-ca', authority.ca];
     const log = await start(flags);
     const { error, hint } = JSON.parse(await log.next(/sampling does not work/));
@@ -133,9 +136,9 @@ describe.each(KINDS)('a %s whose certificate is for another name', (kind) => {
 
   it.each([
     ['a wrong name', () => ['--redis-ca', authority.ca, '--redis-server-name', 'other.example'], NAME],
-    ['its name without its authority', () => ['--redis-server-name', NAME], 'not trusted here'],
+    ['the right name but no CA', () => ['--redis-server-name', NAME], 'not trusted here'],
     ['the pin of another certificate', () => ['--redis-ca', sibling.cert], 'not pinned there'],
-  ])('is refused with %s', async (_, flags, cause) => {
+  ])('is rejected by the locks command when it is given %s', async (_, flags, cause) => {
     const env = { NODE_TLS_REJECT_UNAUTHORIZED: '0' };
     expect(await command(['locks', '--redis-url', urls[kind], ...flags()], env)).toEqual({
       code: 1,
@@ -144,7 +147,7 @@ describe.each(KINDS)('a %s whose certificate is for another name', (kind) => {
   });
 });
 
-it('Sentinels and servers may have different certificates', async () => {
+it('the locks command connects when Sentinels and servers have different certificates, if both are pinned or named', async () => {
   const url = await startSentinel(Number(new URL(urls.server).port), sibling);
   writeFileSync(pathOf('pins.pem'), (read(sibling.cert) + read(named.cert)).replaceAll('\n', '\r\n'));
   const locks = async (...flags: string[]) => (await command(['locks', '--redis-url', url, ...flags])).code;
@@ -155,7 +158,7 @@ it('Sentinels and servers may have different certificates', async () => {
   expect(await locks('--redis-ca', authority.ca, '--redis-server-name', '*.sentinels.example')).toBe(1);
 });
 
-it('a self-signed certificate with only a CN is named in the message, and can be pinned', async () => {
+it('a self-signed Redis certificate with only a CN can be pinned, and otherwise the error names its CN', async () => {
   const files = { cert: pathOf('self.pem'), key: pathOf('self.key') };
   const out = ['-keyout', files.key, '-out', files.cert];
   openssl(['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...out, '-subj', '/CN=self.example']);
@@ -165,23 +168,26 @@ it('a self-signed certificate with only a CN is named in the message, and can be
   expect(text).toContain('its CN is self.example');
 });
 
-it.each(Object.entries(WAYS))('every command connects with %s', async (_, flags) => {
-  await single.client().set('lock:stock:1', 'token-of-the-holder', 'PX', 600_000);
-  const run = async (...words: string[]) => {
-    const { code, text } = await command([...words, '--redis-url', urls.server, ...flags()]);
-    expect(code, text).toBe(0);
-    return text;
-  };
-  expect(await run('locks')).toContain('lock:stock:1');
-  await run('trace', '--for', '1s');
-  const found = await run('discover', '--for', '1s');
-  expect(found.includes(`redis-server-name: ${NAME}`)).toBe(flags().includes(NAME));
-  const [owner = ''] = /\b[0-9a-f]{16}\b/.exec(await run('who', 'lock:stock:1')) ?? [];
-  await run('release', 'lock:stock:1', '--owner', owner, '--yes', '--force');
-  expect(await single.client().exists('lock:stock:1')).toBe(0);
-});
+it.each(Object.entries(WAYS))(
+  'every command connects to a TLS Redis when it trusts the certificate by %s',
+  async (_, flags) => {
+    await single.client().set('lock:stock:1', 'token-of-the-holder', 'PX', 600_000);
+    const run = async (...words: string[]) => {
+      const { code, text } = await command([...words, '--redis-url', urls.server, ...flags()]);
+      expect(code, text).toBe(0);
+      return text;
+    };
+    expect(await run('locks')).toContain('lock:stock:1');
+    await run('trace', '--for', '1s');
+    const found = await run('discover', '--for', '1s');
+    expect(found.includes(`redis-server-name: ${NAME}`)).toBe(flags().includes(NAME));
+    const [owner = ''] = /\b[0-9a-f]{16}\b/.exec(await run('who', 'lock:stock:1')) ?? [];
+    await run('release', 'lock:stock:1', '--owner', owner, '--yes', '--force');
+    expect(await single.client().exists('lock:stock:1')).toBe(0);
+  },
+);
 
-describe('a server that shows a refused certificate', () => {
+describe('a TLS server whose certificate does not match its address', () => {
   /** Records what it can decrypt. */
   async function startRecorder() {
     const seen = { text: '', closed: 0, names: [] as unknown[] };
@@ -203,7 +209,7 @@ describe('a server that shows a refused certificate', () => {
     ['the right authority but another name', () => authority.ca],
   ] as const;
 
-  it.each(REFUSED)('gets no password from an exporter with %s', async (_, ca) => {
+  it.each(REFUSED)('receives no password from an exporter that is configured with %s', async (_, ca) => {
     const { seen, port } = await startRecorder();
     writeFileSync(pathOf('trusted.pem'), read(ca()));
     await start([
@@ -219,7 +225,7 @@ describe('a server that shows a refused certificate', () => {
   });
 
   it.each(REFUSED)(
-    'gets no password from a trace with %s, which writes before the handshake',
+    'receives no password from a MONITOR connection with %s, although AUTH is queued before the handshake',
     async (_, ca) => {
       const { seen, port } = await startRecorder();
       const open = (file: string, servername: string) => {
@@ -237,7 +243,7 @@ describe('a server that shows a refused certificate', () => {
     },
   );
 
-  it('is asked for the host of the address by SNI, unless that is an IP address', async () => {
+  it('receives the host of the Redis URL as SNI, unless the host is an IP address', async () => {
     const [byName, byNumber] = [await startRecorder(), await startRecorder()];
     await start(['--redis-url', `rediss://localhost:${byName.port}`, '--redis-ca', named.cert]);
     await start(['--redis-url', `rediss://127.0.0.1:${byNumber.port}`, '--redis-ca', named.cert]);
@@ -245,7 +251,7 @@ describe('a server that shows a refused certificate', () => {
     expect([byName.seen.names[0], byNumber.seen.names[0]]).toEqual(['localhost', false]);
   });
 
-  it('is asked for the first name by SNI', async () => {
+  it('receives the name in --redis-server-name as SNI', async () => {
     const { seen, port } = await startRecorder();
     await start(['--redis-url', `rediss://127.0.0.1:${port}`, ...WAYS['its name']()]);
     await waitFor(() => seen.names.includes(NAME), { what: 'the name' });

@@ -82,7 +82,7 @@ it.each([
   ['a cluster', () => `rediss+cluster://127.0.0.1:${clusterPort}`],
   ['a cluster whose certificate names a host', () => `rediss+cluster://localhost:${namedPort}`],
   ['Sentinels and their master', () => `rediss+sentinel://127.0.0.1:${sentinelPort}/main`],
-])('%s that wants a certificate of each client is sampled with one', async (_, url) => {
+])('the exporter samples %s over mutual TLS with --redis-cert and --redis-key', async (_, url) => {
   const { sampler, records } = sample(['--redis-url', url(), ...tlsFlags(own)]);
   await waitFor(() => sampler.tick().then(() => records.up === 'ok'), { what: 'a good sample' });
 });
@@ -97,7 +97,7 @@ it('a lock client reaches a cluster whose certificate names a host', async () =>
   expect(await lease.release()).toEqual({ outcome: 'released' });
 });
 
-it('a renewed certificate is used at the next connect, though its key comes a little later', async () => {
+it('a renewed client certificate is used at the next reconnect, even if its key file is replaced later', async () => {
   const strange = makeAuthority(dir.path, 'strange').issue('old');
   const used = { cert: pathOf('used.pem'), key: pathOf('used.key') };
   copyFileSync(strange.cert, used.cert);
@@ -112,7 +112,7 @@ it('a renewed certificate is used at the next connect, though its key comes a li
   await waitFor(() => sampler.tick().then(() => records.up === 'ok'), { what: 'a good sample' });
 });
 
-it('files that cannot be used are faults of the configuration, in words', () => {
+it('unusable --redis-cert, --redis-key and --redis-ca files are configuration errors that name the problem', () => {
   const other = authority.issue('other');
   const [encrypted, der] = [pathOf('encrypted.key'), pathOf('own.der')];
   openssl(['pkcs8', '-topk8', '-in', own.key, '-passout', 'pass:x', '-out', encrypted]);

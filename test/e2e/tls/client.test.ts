@@ -66,7 +66,7 @@ test.each([
   { kind: 'Sentinel' },
   { kind: 'Cluster' },
 ])(
-  'each lease that a pause ends has one note: %j',
+  'a process that exits on its first lost lease still writes one loss note for each lease that a pause expired: %j',
   async ({
     kind,
     losses = 3,
@@ -93,7 +93,7 @@ test.each([
   },
 );
 
-test('a note also arrives if another was written just before', async () => {
+test('over TLS, a loss note written at exit reaches Redis even right after another note', async () => {
   const { options, noted } = await setUp();
   const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
     const leases = [await take('first'), await take('second')];
@@ -104,15 +104,18 @@ test('a note also arrives if another was written just before', async () => {
   await expect.poll(noted).toEqual(['first', 'second']);
 });
 
-test.each(['TLS', 'Sentinel', 'Cluster'])('a process ends with its first connection: %s', async (kind) => {
-  const { options } = await setUp(kind);
-  const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
+test.each(['TLS', 'Sentinel', 'Cluster'])(
+  'the spare connection for loss notes does not keep the process alive after the main connection quits: %s',
+  async (kind) => {
+    const { options } = await setUp(kind);
+    const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
     await (await take('stock')).release();
     console.log(await redis.quit());`;
-  expect(runNodeScript(script, IMPORTS)).toBe('OK\n');
-});
+    expect(runNodeScript(script, IMPORTS)).toBe('OK\n');
+  },
+);
 
-test('clients share the second connection, which returns after a break, and ends with the last of them', async () => {
+test('lock clients share one spare TLS connection for loss notes, which reconnects and closes with the last client', async () => {
   const { admin, options, connections, noted } = await setUp();
   const redis = createLockConnection(options);
   onTestFinished(() => redis.disconnect());

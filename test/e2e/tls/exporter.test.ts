@@ -42,7 +42,7 @@ afterAll(async () => {
   dir.remove();
 });
 
-it('with the CA of the server it samples', async () => {
+it('the sampler reads locks over TLS when it has the server’s CA', async () => {
   await server.client().set('lock:a', 'v');
   const ca = readFileSync(certificate, 'utf8');
   const { sampler, records, keys, stop } = makeSampler(tlsPort, { connection: { readTls: () => ({ ca }) } });
@@ -51,14 +51,14 @@ it('with the CA of the server it samples', async () => {
   await stop();
 });
 
-it('a server that the CA does not vouch for is not talked to', async () => {
+it('the sampler reports a connection failure and takes no sample when the TLS certificate is untrusted', async () => {
   const { sampler, records, stop } = makeSampler(tlsPort, { connection: { readTls: () => ({}) } });
   await sampler.tick();
   expect([records.up, records.samples.length]).toEqual(['connection', 0]);
   await stop();
 });
 
-it('a trace uses the current certificates, and verifies the server', async () => {
+it('a MONITOR connection over TLS uses the current CA setting, and rejects an untrusted server', async () => {
   let tls: { ca?: string } = { ca: readFileSync(certificate, 'utf8') };
   const node = await testNode(tlsPort, { readTls: () => tls });
   const { units, untilUnits } = await startMonitor(node, { needsServerLimit: true });
@@ -78,7 +78,7 @@ it('a trace uses the current certificates, and verifies the server', async () =>
   });
 });
 
-it('a second error of one socket does not end the process', async () => {
+it('a second error event on a rejected TLS socket does not crash the process', async () => {
   const sockets: Socket[] = [];
   const connect = nodeTls.connect;
   const spy = vi.spyOn(nodeTls, 'connect').mockImplementation((...args) => {
