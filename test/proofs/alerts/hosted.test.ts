@@ -71,60 +71,65 @@ const LOST = ofStock('lost_total', 'detected_by="deadline"');
 const pagesBy = (labels: string) =>
   `group by (${labels}) (ALERTS{alertstate="firing", page="true", signal="event"})`;
 
-describe.each(FORMS.map((flags) => ({ flags })))('rules $flags', ({ flags }) => {
-  it('has at most 20 rules in a group, and each recording rule before its readers', async () => {
-    const groups = await groupsOf(flags);
-    expect(Math.max(...groups.map(({ rules }) => rules.length))).toBeLessThanOrEqual(20);
-    expect(new Set(groups.map(({ name }) => name)).size).toBe(groups.length);
-    const rules = groups.flatMap((group) => group.rules);
-    const early = rules.flatMap((rule, at) =>
-      'record' in rule
-        ? rules.slice(0, at).filter(({ expr }) => new RegExp(`${rule.record}(?![\\w:])`).test(expr))
-        : [],
-    );
-    expect(early).toEqual([]);
-  });
-
-  it('has every recording rule that a page reads in the group of that page', async () => {
-    for (const { rules } of (await groupsOf(flags)).filter(({ rules }) => rules.some(isPage))) {
-      const read = recordsIn(
-        JSON.stringify(rules, (key, value) => (key === 'expr' ? value.split('\n') : value)),
+describe.each(FORMS.map((flags) => ({ flags })))(
+  'the output of the rules command with the flags $flags',
+  ({ flags }) => {
+    it('has at most 20 rules in a group, and each recording rule before its readers', async () => {
+      const groups = await groupsOf(flags);
+      expect(Math.max(...groups.map(({ rules }) => rules.length))).toBeLessThanOrEqual(20);
+      expect(new Set(groups.map(({ name }) => name)).size).toBe(groups.length);
+      const rules = groups.flatMap((group) => group.rules);
+      const early = rules.flatMap((rule, at) =>
+        'record' in rule
+          ? rules.slice(0, at).filter(({ expr }) => new RegExp(`${rule.record}(?![\\w:])`).test(expr))
+          : [],
       );
-      expect(new Set(read)).toEqual(new Set(recordsOf(rules)));
-    }
-  });
+      expect(early).toEqual([]);
+    });
 
-  it('records each name once, with a comment, and every name that it reads', async () => {
-    const text = await printed(flags);
-    const records = recordsOf((await groupsOf(flags)).flatMap(({ rules }) => rules));
-    expect([...new Set(recordsIn(text))].sort()).toEqual([...records].sort());
-    expect(text.match(/^ +# \S.*\.\n +- record: /gm)).toHaveLength(records.length);
-  });
-
-  it('evaluates only the pages about events every 5 s', async () => {
-    for (const { interval, rules } of await groupsOf(flags))
-      for (const rule of rules.filter((rule) => 'alert' in rule))
-        expect(interval, rule.alert).toBe(isPage(rule) && rule.labels.signal === 'event' ? '5s' : '30s');
-  });
-
-  it('has no expression or annotation that is too long to read', async () => {
-    for (const rule of (await groupsOf(flags)).flatMap(({ rules }) => rules)) {
-      expect(rule.expr.replace(/^ *#.*$/gm, '').replace(/\s+/g, ' ').length, rule.expr).toBeLessThanOrEqual(
-        1300,
-      );
-      for (const text of Object.values('alert' in rule ? rule.annotations : {})) {
-        expect(text.length, text).toBeLessThanOrEqual(1000);
-        expect(text).not.toMatch(/\bquery \(.*\bquery \(/s);
+    it('has every recording rule that a paging alert reads in that alert’s group', async () => {
+      for (const { rules } of (await groupsOf(flags)).filter(({ rules }) => rules.some(isPage))) {
+        const read = recordsIn(
+          JSON.stringify(rules, (key, value) => (key === 'expr' ? value.split('\n') : value)),
+        );
+        expect(new Set(read)).toEqual(new Set(recordsOf(rules)));
       }
-    }
-  });
+    });
 
-  it('has keep_firing_for unless it is told not to', async () => {
-    expect((await printed(flags)).includes('keep_firing_for')).toBe(!flags.includes('--no-keep-firing-for'));
-  });
-});
+    it('defines each recording rule that it reads exactly once, with a comment', async () => {
+      const text = await printed(flags);
+      const records = recordsOf((await groupsOf(flags)).flatMap(({ rules }) => rules));
+      expect([...new Set(recordsIn(text))].sort()).toEqual([...records].sort());
+      expect(text.match(/^ +# \S.*\.\n +- record: /gm)).toHaveLength(records.length);
+    });
 
-it('an alert is short with all the rules behind it, and none of those reads itself', async () => {
+    it('evaluates paging alerts about events every 5 s, and all other alerts every 30 s', async () => {
+      for (const { interval, rules } of await groupsOf(flags))
+        for (const rule of rules.filter((rule) => 'alert' in rule))
+          expect(interval, rule.alert).toBe(isPage(rule) && rule.labels.signal === 'event' ? '5s' : '30s');
+    });
+
+    it('has no expression above 1,300 characters, no annotation above 1,000, and no annotation with two queries', async () => {
+      for (const rule of (await groupsOf(flags)).flatMap(({ rules }) => rules)) {
+        expect(rule.expr.replace(/^ *#.*$/gm, '').replace(/\s+/g, ' ').length, rule.expr).toBeLessThanOrEqual(
+          1300,
+        );
+        for (const text of Object.values('alert' in rule ? rule.annotations : {})) {
+          expect(text.length, text).toBeLessThanOrEqual(1000);
+          expect(text).not.toMatch(/\bquery \(.*\bquery \(/s);
+        }
+      }
+    });
+
+    it('uses keep_firing_for unless --no-keep-firing-for is given', async () => {
+      expect((await printed(flags)).includes('keep_firing_for')).toBe(
+        !flags.includes('--no-keep-firing-for'),
+      );
+    });
+  },
+);
+
+it('RedisLockLost and the median alert stay within 2,500 characters with their recording rules, none of which reads itself', async () => {
   const rules = (await groupsOf([])).flatMap((group) => group.rules);
   const [alerts, records] = [
     rules.filter((rule) => 'alert' in rule),
@@ -149,35 +154,41 @@ describe.each([
   { interval: '60s', scrapes: 4, flags: [] },
   { interval: '60s', scrapes: 4, flags: ['--no-keep-firing-for'] },
   { interval: '2m', scrapes: 8, flags: ['--no-keep-firing-for'] },
-])('promtool proves, at an interval of $interval with $flags', ({ interval, scrapes, flags }) => {
-  const losses = {
-    RedisLockLost: LOST,
-    RedisLockOverlap: ofStock('overlaps_total'),
-    RedisLockOverrun: ofStock('overruns_total'),
-    RedisLockFailover: ofStock('lost_total', 'detected_by="failover"'),
-  };
+])(
+  'alert rules evaluated every $interval, generated with the flags $flags',
+  ({ interval, scrapes, flags }) => {
+    const losses = {
+      RedisLockLost: LOST,
+      RedisLockOverlap: ofStock('overlaps_total'),
+      RedisLockOverrun: ofStock('overruns_total'),
+      RedisLockFailover: ofStock('lost_total', 'detected_by="failover"'),
+    };
 
-  it.each(Object.entries(losses))('%s pages for a loss that one scrape saw, at any moment', (alert, loss) => {
-    const phases = Array.from({ length: scrapes }, (_, phase) => phase);
-    const names = alert === 'RedisLockFailover' ? [alert, 'RedisLockLost'] : [alert];
-    const paged = names.map((name) => `{alertname="${name}"}`);
-    const stories = phases.map((phase) => ({
-      name: `scrape ${phase} after an evaluation`,
-      series: {
-        [loss]: `0x${8 + phase} 1 stale`,
-        [ofStock('resource_listed')]: `1x${9 + phase} stale`,
-        [ofStock('resource_info', 'kind="mutex"')]: `1x${9 + phase} stale`,
+    it.each(Object.entries(losses))(
+      '%s pages for a loss that only one scrape saw, wherever that scrape falls between evaluations',
+      (alert, loss) => {
+        const phases = Array.from({ length: scrapes }, (_, phase) => phase);
+        const names = alert === 'RedisLockFailover' ? [alert, 'RedisLockLost'] : [alert];
+        const paged = names.map((name) => `{alertname="${name}"}`);
+        const stories = phases.map((phase) => ({
+          name: `scrape ${phase} after an evaluation`,
+          series: {
+            [loss]: `0x${8 + phase} 1 stale`,
+            [ofStock('resource_listed')]: `1x${9 + phase} stale`,
+            [ofStock('resource_info', 'kind="mutex"')]: `1x${9 + phase} stale`,
+          },
+          expects: [
+            [pagesBy('alertname'), 2, []],
+            [pagesBy('alertname'), 6, paged],
+          ] as Story['expects'],
+        }));
+        return prove(flags, interval, stories);
       },
-      expects: [
-        [pagesBy('alertname'), 2, []],
-        [pagesBy('alertname'), 6, paged],
-      ] as Story['expects'],
-    }));
-    return prove(flags, interval, stories);
-  });
-});
+    );
+  },
+);
 
-it('promtool proves that a page lasts as long without keep_firing_for, and ends', async () => {
+it('RedisLockLost fires for about as long with --no-keep-firing-for as without it, and then resolves', async () => {
   const expects: Story['expects'] = [
     [pagesBy('alertname'), 34, ['{alertname="RedisLockLost"}']],
     [pagesBy('alertname'), 39, []],
@@ -187,7 +198,7 @@ it('promtool proves that a page lasts as long without keep_firing_for, and ends'
 });
 
 describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
-  'promtool proves, with $flags',
+  'alert rules generated with the flags $flags',
   ({ flags }) => {
     const timeOf = (kind: string, resource: string, instance?: string) =>
       ofStock('last_event_timestamp_seconds', `kind="${kind}"`, instance).replace('stock', resource);
@@ -203,7 +214,7 @@ describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
       `group by (${labels}) (last_over_time((${alerts})[80m:1m]))`;
     const lost = 'ALERTS{alertname="RedisLockLost"}';
 
-    it('that a loss keeps its label after_incident until its alert ends', () => {
+    it('keep the after_incident label of a loss unchanged until its alert ends', () => {
       const later = happen('lost', { unrelated: 2 });
       const expects: Story['expects'] = [
         [
@@ -220,7 +231,7 @@ describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
       ]);
     });
 
-    it('that a pod with one scrape gives its team and policy to the one alert of two exporters', () => {
+    it('fire one alert for a loss that two exporters report, with the team and page labels of a pod scraped only once', () => {
       const series = {
         [timeOf('lost', 'stock', 'pod')]: '_x3 40 stale',
         [ofStock('resource_info', 'page="false", team="shop"', 'pod')]: '_x3 1 stale',
@@ -238,7 +249,7 @@ describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
   },
 );
 
-describe('promtool proves that the team', () => {
+describe('the team label of alerts', () => {
   const owner = (labels: string, instance?: string) => ofStock('resource_info', labels, instance);
   const story = (name: string, owners: Story['series'], labels: string): Story => ({
     name,
@@ -249,7 +260,7 @@ describe('promtool proves that the team', () => {
     ],
   });
 
-  it('is the same on one page, whatever happens to the exporters', () =>
+  it('is right, on a single alert, when the team is missing, renamed or overridden, or its exporter is gone', () =>
     prove([], '60s', [
       story('no team', { [owner('page="true"')]: '1x48' }, '{}'),
       story('gone', { [owner('team="shop"')]: '1x8 stale' }, '{team="shop"}'),
@@ -262,7 +273,7 @@ describe('promtool proves that the team', () => {
       story("the target's", { [owner('team="infra", exported_team="shop"')]: '1x48' }, '{team="shop"}'),
     ]));
 
-  it('breaks no alert when two exporters disagree', () =>
+  it('does not keep RedisLockLost from firing when two exporters disagree on the team', () =>
     prove([], '60s', [
       {
         name: 'two teams',
@@ -271,7 +282,7 @@ describe('promtool proves that the team', () => {
       },
     ]));
 
-  it('breaks no alert while an old series of it lingers, as after a restart of Prometheus', () =>
+  it('does not keep RedisLockLost from firing while an old team’s series lingers, as after a Prometheus restart', () =>
     prove([], '60s', [
       {
         name: 'renamed meanwhile',
@@ -284,13 +295,13 @@ describe('promtool proves that the team', () => {
       },
     ]));
 
-  it('comes before a fixed one', () =>
+  it('comes from the resource if it has a team, and otherwise from --label team=…', () =>
     prove(['--label', 'team=sre', '--label', 'site=Köln "1", a\\b'], '60s', [
       story('none', {}, '{team="sre", site="Köln \\"1\\", a\\\\b"}'),
       story('own', { [owner('team="shop"')]: '1x48' }, '{team="shop", site="Köln \\"1\\", a\\\\b"}'),
     ]));
 
-  it('is a label of every alert about a resource or a store', async () => {
+  it('is set on every alert about a resource or a store', async () => {
     const owned = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
       .filter(({ scope }) => scope === 'resource' || scope === 'store')
       .map(({ name }) => `RedisLock${name}`);
@@ -332,6 +343,6 @@ it.each([
   [['--label', 'site={{ .Value }}'], 'without braces'],
   [['--label', 'site=a', '--label', 'site=b'], 'sets site twice'],
   [['--interval', '5m'], '2m'],
-])('rules refuses %s', async (flags, problem) => {
+])('the rules command rejects the flags %s and says why', async (flags, problem) => {
   expect((await runCli(['rules', ...flags])).error).toContain(problem);
 });

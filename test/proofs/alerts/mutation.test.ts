@@ -9,20 +9,20 @@ import { shippedPack } from '../../unit/alerts/shipped-pack.js';
 import { findKillers, survivors } from './mutant-search.js';
 import { MEMORY, partMutants, thresholdMutants } from './mutations.js';
 
-describe('a change of the rules that no test would notice', () => {
-  it('is none of a threshold', async () => {
+describe('mutation testing of the alert rules', () => {
+  it('every changed threshold fails a rule test', async () => {
     const mutants = thresholdMutants(shippedAlerts());
     expect(mutants.length).toBeGreaterThan(100);
     expect(await survivors(mutants, 'thresholds')).toEqual([]);
   });
 
-  it('is none of a part that is taken away', async () => {
+  it('every removed part of a rule fails a rule test', async () => {
     const mutants = partMutants(shippedAlerts());
     expect(mutants.length).toBeGreaterThan(250);
     expect(await survivors(mutants, 'parts')).toEqual([]);
   });
 
-  it('is found whatever the record of killers says', async () => {
+  it('finds which test kills a mutant even when the saved list of killing tests is stale', async () => {
     const alert = 'RedisLockOrphanKeys';
     const own = shippedAlerts().filter((rule) => rule.alert === alert);
     const rules = [...MEMORY, ...own];
@@ -38,7 +38,7 @@ describe('a change of the rules that no test would notice', () => {
   });
 });
 
-describe('a deletion that no lint would notice', () => {
+describe('mutation testing of the alert lints', () => {
   const pack = shippedPack();
   const lints = LINTS.filter(({ name }) => ['runbooks', 'seeded-words'].includes(name));
   const unnoticed = (mutants: readonly [string, Pack][]) =>
@@ -46,7 +46,7 @@ describe('a deletion that no lint would notice', () => {
       .filter(([, mutant]) => lints.every(({ check }) => check(mutant).length === 0))
       .map(([name]) => name);
 
-  it('is none of a runbook', () => {
+  it('deleting any runbook fails a lint', () => {
     const mutants = [...pack.runbooks.keys()].map((page): [string, Pack] => {
       const runbooks = new Map([...pack.runbooks].filter(([name]) => name !== page));
       return [page, { ...pack, runbooks }];
@@ -55,7 +55,7 @@ describe('a deletion that no lint would notice', () => {
     expect(unnoticed(mutants)).toEqual([]);
   });
 
-  it('is none of a seeded zero that an event alert asks for, or of all of a family', () => {
+  it('deleting the initial zero series of a counter that an event alert reads fails a lint', () => {
     const events = pack.alerts.filter(({ labels }) => labels.signal === 'event');
     const selectors = events
       .flatMap(({ expr }) => withRecorded(expr, pack))

@@ -10,12 +10,12 @@ import { failedCases, type PromtoolCase } from './promtool-batch.js';
 
 const RULE_FILES = ['alert-rules.yml', 'recording-rules.yml', 'recording-rules-daily.yml'];
 
-describe('the shipped files', () => {
+describe('the shipped Prometheus rule files', () => {
   it.each(RULE_FILES)('%s is what the generator writes', (name) => {
     expect(readAlertsFile(name)).toBe(ruleFiles().get(name));
   });
 
-  it('starter-rules.yml has some of the proven alerts', () => {
+  it('starter-rules.yml is up to date, and has 24 alerts that are identical to those in alert-rules.yml', () => {
     expect(readAlertsFile('starter-rules.yml')).toBe(starterFile());
     const rules = alertsOf('starter-rules.yml');
     const names = new Set(rules.map(({ alert }) => alert));
@@ -34,7 +34,7 @@ describe('the shipped files', () => {
   });
 });
 
-describe('promtool proves', () => {
+describe('promtool test rules', () => {
   const tests = [...RULE_TESTS];
   const alerts = alertsOf('alert-rules.yml');
   const memory = shippedMemory();
@@ -46,21 +46,21 @@ describe('promtool proves', () => {
     return { name, rules: [...memory, ...rules], test };
   };
 
-  it('each alert: labels, texts, thresholds, waits, gaps, restarts', async () => {
+  it('passes each alert’s own tests of labels, texts, thresholds, delays, gaps and restarts', async () => {
     const cases = tests.filter(([name]) => alertOfTest(name) !== undefined).map(toCase);
     expect(cases.length).toBeGreaterThan(40);
     expect(await failedCases(cases)).toEqual([]);
   });
 
-  it('near misses and field cases, with all rules at once', async () => {
+  it('passes the near-miss and real-world scenarios with all alerts loaded', async () => {
     const cases = tests.filter(([name]) => alertOfTest(name) === undefined).map(toCase);
     expect(cases.length).toBeGreaterThan(10);
     expect(await failedCases(cases)).toEqual([]);
   });
 });
 
-describe('rules for a live proof', () => {
-  it('have every duration divided by the factor, and the same limits', () => {
+describe('alert rules sped up for live tests', () => {
+  it('have their durations divided by the speed factor, and unchanged thresholds', () => {
     const fast = ruleFiles(scaleDurations(THRESHOLDS, 10), DEFAULT_OPTIONS).get('alert-rules.yml') ?? '';
     expect(fast).toContain('increase(redis_lock_overlaps_total[90s]) > 0');
     expect(fast).toContain('[90s]) > time() - 90\n');

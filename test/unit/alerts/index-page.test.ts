@@ -36,7 +36,7 @@ function rowsOf(text: string) {
 }
 
 it.each(Object.entries(HEADINGS))(
-  'the index lists the alerts that need %s, the worst first',
+  'alerts/README.md lists the alerts that need the data source "%s" in their section, most severe first',
   (need, heading) => {
     const section = index.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
     expect(rowsOf(section).map(({ alert, meaning, pages }) => [alert, meaning, pages])).toEqual(
@@ -47,7 +47,7 @@ it.each(Object.entries(HEADINGS))(
   },
 );
 
-it('the index marks the alerts that are no starter alerts', () => {
+it('alerts/README.md marks exactly the alerts that are not in the starter rules', () => {
   const starters = new Set(
     alertSpecs(THRESHOLDS, DEFAULT_OPTIONS)
       .filter(isStarter)
@@ -56,7 +56,7 @@ it('the index marks the alerts that are no starter alerts', () => {
   expect(new Set(rowsOf(index).flatMap(({ alert, mark }) => (mark ? [] : alert)))).toEqual(starters);
 });
 
-it('no alert that is listed for any library reads a metric that only our client has', () => {
+it('no alert that is documented to work with any lock library reads a metric that only our lock client provides', () => {
   const ofClient = CATALOGUE.filter(({ sources }) => sources.join() === 'client');
   const misplaced = specs.filter(
     ({ needs, expr, reads = [] }) =>
@@ -66,20 +66,23 @@ it('no alert that is listed for any library reads a metric that only our client 
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });
 
-it.each(rowsOf(index))('the first step of $alert is that of its runbook', ({ alert, step }) => {
-  const [, first = ''] = readAlertsFile(`runbooks/${alert}.md`).split(/^## /m);
-  for (const [, command = ''] of step.matchAll(/`([^`]+)`/g)) expect(first).toContain(command);
-});
+it.each(rowsOf(index))(
+  'the commands that alerts/README.md gives as the first step for $alert are in its runbook’s first section',
+  ({ alert, step }) => {
+    const [, first = ''] = readAlertsFile(`runbooks/${alert}.md`).split(/^## /m);
+    for (const [, command = ''] of step.matchAll(/`([^`]+)`/g)) expect(first).toContain(command);
+  },
+);
 
 it.each(specs.filter(({ scope }) => scope === 'resource'))(
-  'the runbook of $name begins with a command that names lock and holder',
+  'the runbook of $name begins with the findings or locks command for the resource',
   ({ name }) => {
     const [, first] = /```sh\n(.*)/.exec(readAlertsFile(`runbooks/RedisLock${name}.md`)) ?? [];
     expect(first).toMatch(/^redis-lock-exporter (findings|locks) --resource stock/);
   },
 );
 
-it('the example of a threshold is the shipped alert', () => {
+it('the threshold example in alerts/README.md matches the shipped alert rule', () => {
   const [example] = parse(/```yaml\n(.*?)```/s.exec(index)?.[1] ?? '');
   expect(alertsOf('starter-rules.yml').find(({ alert }) => alert === example.alert)).toMatchObject(example);
 });

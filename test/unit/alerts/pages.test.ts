@@ -15,13 +15,13 @@ function anchorsOf(markdown = ''): string[] {
   );
 }
 
-describe('the pages that `npm run alerts -- --runbooks` writes', () => {
-  it('have every page that an alert links to', () => {
+describe('the documents that `npm run alerts -- --runbooks` writes', () => {
+  it('include every runbook that an alert links to', () => {
     for (const { annotations } of shippedAlerts())
       expect([...pages.keys()]).toContain(annotations.runbook_url?.split('/').at(-1));
   });
 
-  it.each([...pages])('%s links only to parts of these pages', (name, text) => {
+  it.each([...pages])('%s links only to documents and headings that exist among them', (name, text) => {
     for (const [, to = ''] of text.matchAll(/\]\(([^)]+)\)/g)) {
       const [page, anchor] = to.split('#');
       expect([...pages.keys()], to).toContain(page || name);
@@ -29,7 +29,7 @@ describe('the pages that `npm run alerts -- --runbooks` writes', () => {
     }
   });
 
-  it.each([...pages])('%s has only commands that there are, with their flags', (_, text) => {
+  it.each([...pages])('%s mentions only commands and flags that exist', (_, text) => {
     for (const [, name = '', rest = ''] of text.matchAll(/redis-lock-exporter ([a-z]+)\b([^`\n#|]*)/g)) {
       const command = COMMANDS.find((one) => one.name === name);
       expect(command, name).toBeDefined();

@@ -16,7 +16,7 @@ describe('alerts/procedures.md', () => {
     .flatMap(([, block = '']) => block.trim().split('\n'))
     .filter((line) => !line.startsWith('#'));
 
-  it('has queries that can be asked, each with a condition', () => {
+  it('has only valid PromQL queries on known metrics, each ending in a threshold', () => {
     expect(queries.length).toBeGreaterThan(3);
     for (const query of queries) {
       expect([...parsePromql(query).errors(), ...unknownNames(query, pack)], query).toEqual([]);
@@ -24,13 +24,13 @@ describe('alerts/procedures.md', () => {
     }
   });
 
-  it('names each cause that a finding may have in a row of what to check', () => {
+  it('lists every possible cause of a finding in its table of checks', () => {
     const rows = [...text.matchAll(/^\| \d \| ([^|]+) \|/gm)].map(([, causes]) => causes).join(' ');
     const named = new Set([...rows.matchAll(/`(\w+)`/g)].map(([, cause]) => cause));
     expect([...named, 'unknown'].sort()).toEqual(Object.keys(CAUSES).sort());
   });
 
-  it('runs commands in the containers, and with the settings, of the shipped deployments', () => {
+  it('uses the container names, service names and settings of the shipped deployments in its commands', () => {
     const [, deployment, container] =
       /kubectl exec deploy\/(\S+) -c (\S+) -- redis-lock-exporter'/.exec(text) ?? [];
     const manifest = readYaml('deploy/kubernetes/exporter.yaml').find(({ kind }) => kind === 'Deployment');

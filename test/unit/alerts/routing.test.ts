@@ -11,8 +11,8 @@ const timesIn = (text: string) =>
     toSeconds(time),
   );
 
-describe('routing for a live proof', () => {
-  it('has every time of every route divided by the factor, and nothing else changed', () => {
+describe('Alertmanager routes sped up for live tests', () => {
+  it('have every duration divided by the speed factor, and nothing else changed', () => {
     const fast = scaleRouting(shipped, 30);
     expect(timesIn(shipped).length).toBeGreaterThan(8);
     for (const [index, seconds] of timesIn(shipped).entries())
@@ -22,7 +22,7 @@ describe('routing for a live proof', () => {
     expect(withoutTimes(fast)).toBe(withoutTimes(shipped));
   });
 
-  it('refuses what is no time', () => {
+  it('cannot be made from a configuration with an invalid duration', () => {
     expect(() => scaleRouting('route: {group_wait: soon}', 2)).toThrow('"soon" is not a time such as 30s');
   });
 });

@@ -8,7 +8,7 @@ const starters = pagesOf('starter-rules.yml');
 const isMissing = (name: string) => !starters.some(({ alert }) => alert === name);
 const alertsIn = (text: string): string[] => text.match(/RedisLock\w+/g) ?? [];
 
-it('the starter rules have every page, except the one that the list of runbooks names, which sums up single losses', () => {
+it('the starter rules have every paging alert except RedisLockHoldBeyondLease, as alerts/README.md says', () => {
   const missing = new Set(
     pagesOf('alert-rules.yml')
       .map(({ alert }) => alert)
@@ -19,7 +19,7 @@ it('the starter rules have every page, except the one that the list of runbooks 
   expect(alertsIn(named)).toEqual([...missing]);
 });
 
-it('every alert under "What pages" is a page of the starter rules', () => {
+it('every alert under "What pages" in docs/alerts.md is a paging alert of the starter rules', () => {
   const [, section = ''] = /^## What pages$(.*?)^## /ms.exec(readAlertsFile('../docs/alerts.md')) ?? [];
   const promised = alertsIn(section);
   expect(promised).toContain('RedisLockSplitBrain');
@@ -30,7 +30,7 @@ it.each([
   ['a late holder', ['Overrun', 'Lost']],
   ['two holders', ['Overlap', 'Lost']],
   ['an order that two holders charged', ['Overlap', 'Lost', 'DuplicateExecution']],
-])('%s is one page', (_, firing) => {
+])('with the starter rules, inhibition leaves a single page for %s', (_, firing) => {
   const rules: Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;
   const isMuted = (target: string) =>
     firing.some((source) =>
