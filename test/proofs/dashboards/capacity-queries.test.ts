@@ -79,45 +79,48 @@ const ODD_KEY = 'lock:"a" $1 $job {{lock}} <b>&\\';
 /** Four of the twenty steps that are shown. */
 const RUSH = { from: 6, to: 10 };
 
-describe('the fullest keys', () => {
+describe('the capacity dashboard’s panels of the busiest keys', () => {
   it.each([
     ['one exporter', ['a']],
     ['four sidecars, of which two publish keys', ['a', 'b', 'c', 'd']],
-  ])('are those of the time shown, with %s', async (_, instances) => {
-    const parts = instances.flatMap((instance, at) => {
-      const part = (lock: string, busy: number, key: string, more = {}) =>
-        hot(lock, busy / instances.length, { instance, ...more, ...(at < 2 && { key }) });
-      return [
-        ...['stock', 'sale', 'mail'].map((name) => resource(name, { instance })),
-        resource('boss', { instance, kind: 'leader' }),
-        part('stock-1', 0.72, 'lock:stock:1'),
-        part('mail-1', 0.4, ODD_KEY),
-        part('sale-1', 0.95, 'lock:sale:1', RUSH),
-        part('boss-1', 1, 'lock:boss'),
-      ];
-    });
-    const choice = { fullest: ['stock-1', 'mail-1', 'sale-1'], saturated: ['sale-1'], giving_up: [] };
-    await expectOf(merged(parts), [
-      ...Object.entries(choice).map(([name, locks]) => ranks(locks, name, choice)),
-      keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }, choice),
-      keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }, choice),
-      keysOf('Busy share of the fullest keys', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }, choice),
-      ...shows(
-        {
-          [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
-          [`${KEYS} / Can grow`]: { mail: 1.75 },
-          [`${KEYS} / Advice`]: {
-            stock: 'Nearly full: plan a split',
-            mail: 'Below 70 %; failed calls not known',
-            sale: 'Saturated: split this key, or shorten the work',
+  ])(
+    'rank the keys by busy share over the selected time range, without leader locks, with %s',
+    async (_, instances) => {
+      const parts = instances.flatMap((instance, at) => {
+        const part = (lock: string, busy: number, key: string, more = {}) =>
+          hot(lock, busy / instances.length, { instance, ...more, ...(at < 2 && { key }) });
+        return [
+          ...['stock', 'sale', 'mail'].map((name) => resource(name, { instance })),
+          resource('boss', { instance, kind: 'leader' }),
+          part('stock-1', 0.72, 'lock:stock:1'),
+          part('mail-1', 0.4, ODD_KEY),
+          part('sale-1', 0.95, 'lock:sale:1', RUSH),
+          part('boss-1', 1, 'lock:boss'),
+        ];
+      });
+      const choice = { fullest: ['stock-1', 'mail-1', 'sale-1'], saturated: ['sale-1'], giving_up: [] };
+      await expectOf(merged(parts), [
+        ...Object.entries(choice).map(([name, locks]) => ranks(locks, name, choice)),
+        keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }, choice),
+        keysOf(TO_SPLIT, { 'lock:sale:1': 0.95 }, choice),
+        keysOf('Busy share of the fullest keys', { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4 }, choice),
+        ...shows(
+          {
+            [`${KEYS} / Busy at its peak`]: { stock: 0.72, mail: 0.4, sale: 0.95 },
+            [`${KEYS} / Can grow`]: { mail: 1.75 },
+            [`${KEYS} / Advice`]: {
+              stock: 'Nearly full: plan a split',
+              mail: 'Below 70 %; failed calls not known',
+              sale: 'Saturated: split this key, or shorten the work',
+            },
           },
-        },
-        choice,
-      ),
-    ]);
-  });
+          choice,
+        ),
+      ]);
+    },
+  );
 
-  it('include a short rush and a key whose callers give up beside ten fuller keys, but no cold key, long job or leader', async () => {
+  it('add a briefly saturated key and one whose callers give up to the top ten, but no cold key, long job or leader lock', async () => {
     const steady = Array.from({ length: 10 }, (_, n) => `stock-${n}`);
     const cold = Array.from({ length: 200 }, (_, n) =>
       hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
@@ -145,7 +148,7 @@ describe('the fullest keys', () => {
     ]);
   });
 
-  it('have their ids and the name of the setting if no key is published', async () => {
+  it('show lock ids and mention --publish-hot-keys when no key is published', async () => {
     const shown = { 'id stock-1 (see --publish-hot-keys)': 0.9 };
     await expectOf({ ...resource('stock'), ...hot('stock-1', 0.9) }, [
       keysOf(MEAN, shown),
@@ -153,12 +156,12 @@ describe('the fullest keys', () => {
     ]);
   });
 
-  it('have only their ids if other keys are published', async () => {
+  it('show the lock id of an unpublished key beside the names of published keys', async () => {
     const series = { ...resource('stock'), ...hot('stock-1', 0.5), ...hot('stock-2', 0.2, { key: 'two' }) };
     await expectOf(series, [keysOf(MEAN, { 'id stock-1 (see --publish-hot-keys)': 0.5, two: 0.2 })]);
   });
 
-  it('keep their keys and shares after the exporter was replaced, and a leader that is gone stays out', async () => {
+  it('keep key names and busy shares after the exporter is replaced, and still omit a former leader lock', async () => {
     const [before, after] = [{ to: 12 }, { instance: 'b', from: 12 }];
     const series = merged([
       resource('stock', before),
@@ -173,12 +176,12 @@ describe('the fullest keys', () => {
     await expectOf(series, [ranks(fullest), keysOf(MEAN, { 'lock:stock:1': 0.6 }, { fullest })]);
   });
 
-  it('have one row if two exporters give different texts for a key', async () => {
+  it('show one row for a lock whose key two exporters publish differently', async () => {
     const parts = ['a', 'b'].map((instance) => hot('stock-1', 0.3, { instance, key: `text of ${instance}` }));
     await expectOf(merged([resource('stock'), ...parts]), shows({ [MEAN]: { stock: 0.6 } }));
   });
 
-  it('are not saturated by one long hold, or without a caller that met a holder', async () => {
+  it('do not call a key saturated because of one long hold, or when no caller had to compete for it', async () => {
     const series = merged([
       ...['job', 'solo'].map((name) => resource(name)),
       hot('job-1', 1, { ...RUSH, holds: 1 }),
@@ -210,7 +213,7 @@ function holds(name: string, upTo: number, { instance = 'a', kind = 'mutex', ste
 
 const counter = (name: string, of: string) => one(`${name}_total`, { resource: of }, '0x9 1x12');
 
-it('says in words which lease should change', async () => {
+it('the capacity dashboard advises for each resource whether to lengthen its lease, renew earlier, investigate or keep it', async () => {
   const series = merged([
     holds('tight', 0.95, { steps: 8 }),
     holds('near', 0.7),
@@ -245,7 +248,7 @@ it('says in words which lease should change', async () => {
   await expectOf(series, shows(shown));
 });
 
-it('without the rules, no tile says that nothing is to be done', async () => {
+it('without recording rules, the tiles of keys to split and leases to lengthen show no data instead of "none"', async () => {
   const series = merged([holds('sale', 0.7), hot('sale-1', 0.96)]);
   const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
   await expectOfRules(input, shows({ [TO_SPLIT]: {}, [TO_LENGTHEN]: {} }), [], AT);

@@ -319,22 +319,25 @@ const OPENINGS: Readonly<Record<Answer, string>> = {
   unjudged: 'Not judged',
 };
 
-it.each(Object.entries(SITUATIONS))('rules, dashboard, web UI and API agree on %s', async (_, situation) => {
-  const { answer, tile, pages = [], tickets } = situation;
-  const shown = await play(situation);
-  expect([shown.answer, /class="verdict (\w+)"/.exec(shown.page)?.[1]]).toEqual([answer, answer]);
-  if (situation.webUi) expect(shown.page).toContain(situation.webUi);
-  const opening = shown.page.includes('<b>Saturated:</b>') ? 'Saturated' : OPENINGS[answer];
-  expect(tile.startsWith(opening) && !(answer === 'safe' && pages.length > 0)).toBe(true);
-  if (answer === 'safe') expect(shown.page).not.toContain('Next step:');
+it.each(Object.entries(SITUATIONS))(
+  'alerts, dashboard, web UI and API give the same verdict for: %s',
+  async (_, situation) => {
+    const { answer, tile, pages = [], tickets } = situation;
+    const shown = await play(situation);
+    expect([shown.answer, /class="verdict (\w+)"/.exec(shown.page)?.[1]]).toEqual([answer, answer]);
+    if (situation.webUi) expect(shown.page).toContain(situation.webUi);
+    const opening = shown.page.includes('<b>Saturated:</b>') ? 'Saturated' : OPENINGS[answer];
+    expect(tile.startsWith(opening) && !(answer === 'safe' && pages.length > 0)).toBe(true);
+    if (answer === 'safe') expect(shown.page).not.toContain('Next step:');
 
-  const queries = [
-    ...shows({ Status: tile, 'Resources / Status': { stock: tile }, ...situation.panels }),
-    alertsQuery('page="true"', pages),
-    ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
-  ];
-  await expectOfRules(shown.input_series, queries);
-});
+    const queries = [
+      ...shows({ Status: tile, 'Resources / Status': { stock: tile }, ...situation.panels }),
+      alertsQuery('page="true"', pages),
+      ...(tickets ? [alertsQuery('page="false"', tickets)] : []),
+    ];
+    await expectOfRules(shown.input_series, queries);
+  },
+);
 
 const CONNECTIONS = 'watch-connections: true';
 const withClients =
@@ -344,12 +347,12 @@ const withClients =
   };
 
 it.each<[string, Partial<Situation>, string | undefined]>([
-  ['calm connections', { config: CONNECTIONS }, 'Overrun'],
+  ['stable client connections', { config: CONNECTIONS }, 'Overrun'],
   ['no --watch-connections', {}, undefined],
   ['page: false', { config: CONNECTIONS, policy: 'page: false' }, undefined],
   ['a leader', { config: CONNECTIONS, policy: 'kind: leader' }, undefined],
   ['a cron job', { config: CONNECTIONS, policy: 'kind: cron' }, undefined],
-  ['no right to list clients', { config: CONNECTIONS, before: withClients('refused') }, undefined],
+  ['no ACL permission to list clients', { config: CONNECTIONS, before: withClients('refused') }, undefined],
   ['churn', { config: CONNECTIONS, before: withClients('churn') }, undefined],
   ['a lock client', { before: HEALTHY_CLIENT, once: reports(acquired(), lost()) }, 'Lost'],
   [
@@ -358,7 +361,7 @@ it.each<[string, Partial<Situation>, string | undefined]>([
     undefined,
   ],
 ])(
-  'the web UI, the gauge and the finding promise the page that the rules send, with %s',
+  'the web UI, the loss_would_page gauge and the finding correctly predict whether a loss pages, with %s',
   async (_, own, alert) => {
     const shown = await play({ once: (bench) => take(bench, 4000), ...own });
     const pages = alert !== undefined;

@@ -32,7 +32,7 @@ it.each([
   ['Yes', 'there never was a central exporter', SIDECAR],
   [
     'Not always: a central exporter is missing',
-    'it has left',
+    'the central exporter has left',
     [...SIDECAR, ...exporter('central', 'sweep', GONE)],
   ],
   [
@@ -40,13 +40,13 @@ it.each([
     'a sidecar is down',
     [...SIDECAR, ...exporter('b', 'held', GONE, '1x10 0x9')],
   ],
-  ['No: every exporter is down', 'the only one is down', exporter('central', 'sweep', GONE, '1x10 0x9')],
+  ['No: every exporter is down', 'the only exporter is down', exporter('central', 'sweep', GONE, '1x10 0x9')],
   [
     'Not in every resource',
-    'one lacks evidence',
+    'one resource lacks evidence of losses',
     [...SIDECAR, ...target('central', { 'loss_would_page resource="mail",reason="no_evidence"': '0x20' })],
   ],
-])('Exporter health answers "%s" when %s', (answer, _, series) =>
+])('the dashboard panel "Would a loss page now?" shows "%s" when %s', (answer, _, series) =>
   expectOfRules(series, shows({ 'Would a loss page now?': answer }), ['recording-rules.yml']),
 );
 
@@ -54,7 +54,7 @@ it.each([
   { kind: 'mutex', failed: 0.5 },
   { kind: 'leader', failed: 0 },
 ])(
-  'Resource detail names the pod with the losses and failures of a $kind, and not the central exporter',
+  'the resource dashboard attributes losses and failed calls of a $kind lock to their pod, not to the central exporter',
   ({ kind, failed }) => {
     const counts = (instance: string, lost: number, failures: number) =>
       target(instance, {

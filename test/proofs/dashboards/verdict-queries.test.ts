@@ -129,7 +129,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     { ...TRACED, ...held('b'), ...once('lost', lock('b')), ...one('lost_total', lock(), '0x19 1') },
     { 'Lost locks': 0, Lost: { stock: 1 } },
   ],
-  'it sees losses that no sidecar has counted': [
+  'the central exporter sees losses that no sidecar has counted': [
     {
       ...TRACED,
       ...held('b'),
@@ -151,7 +151,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     { ...WATCHED, ...timeOf('overlap', lock('b'), '_x10 290 stale') },
     { [TILE]: REASONS.overlap.text },
   ],
-  'the time of a loss long ago': [
+  'the last loss is older than the time range': [
     { ...TRACED, ...timeOf('lost', lock(), '-1000x20') },
     { [TILE]: SAFE, 'Lost locks': 0, Lost: { Seen: 0 }, 'Last loss': {} },
   ],
@@ -166,7 +166,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     },
     { [TILE]: LOST, Lost: { stock: 1 }, 'Resources / Lost': { stock: 1 } },
   ],
-  'that loss, and one that a Job has posted to the exporter beside Redis': [
+  'a loss seen by a sidecar and in a note, plus one that a Job posted to the central exporter': [
     {
       ...WATCHED,
       ...source('client'),
@@ -194,7 +194,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     },
     { 'Resources / Failed': { stock: 0.4 }, 'Failure rate': { stock: 0.4 }, 'Calls a second': 1 },
   ],
-  'standbys that wait in vain, and some errors': [
+  'standbys of a leader lock time out, and some calls have connection errors': [
     {
       ...exporter('a'),
       ...info(lock(), 'kind="leader"'),
@@ -253,7 +253,10 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
       'Resources / Renewals a minute': { stock: 0 },
     },
   ],
-  'the trace': [TRACED, { 'Resources / Lost': { stock: 0 }, 'Unlock returned 0': { stock: 0 } }],
+  'the trace is on and has seen no loss': [
+    TRACED,
+    { 'Resources / Lost': { stock: 0 }, 'Unlock returned 0': { stock: 0 } },
+  ],
   'a trace that stopped': [
     {
       ...WATCHED,
@@ -278,7 +281,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     { ...WATCHED, ...exporter('b'), ...says('no_lock', `${target('b')}, store="default"`) },
     { [TILE]: SAFE },
   ],
-  'a sidecar that hears what another exporter only scans': [
+  'a sidecar gets events for a resource that another exporter only scans': [
     { ...BASE, ...says('only_scanned'), ...sidecar('b') },
     { [TILE]: SAFE },
   ],
@@ -302,7 +305,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     { ...WATCHED, ...says('overlap', lock(), 'x5 stale') },
     { [TILE]: PROMETHEUS_REASONS.unsafe_earlier.text },
   ],
-  'a page that no exporter knows of': [
+  'a paging alert fires while every exporter’s verdict is safe': [
     {
       ...WATCHED,
       [`ALERTS{${lock()}, alertname="RedisLockAcquireFailing", alertstate="firing", page="true", signal="state"}`]:
@@ -318,7 +321,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     { ...WATCHED, ...once('lost', `${lock()}, detected_by="max_hold"`) },
     { Lost: {} },
   ],
-  'one loss with several signs': [
+  'one loss that raises several counters': [
     {
       ...TRACED,
       ...once('lost'),
@@ -411,13 +414,13 @@ function inputOf(series: Series) {
 }
 
 it.each(Object.entries(CASES))(
-  'the panels show what is known, and no more, with %s',
+  'the dashboard panels show the expected status and figures, and none without data, in the case: %s',
   async (_, [series, shown, choice]) => {
     await expectOfRules(inputOf(series), shows(shown, choice), ['recording-rules.yml']);
   },
 );
 
-it('without the rules nothing is called safe, but trouble is still shown', async () => {
+it('without recording rules, the dashboard shows no resource as safe, but still shows a loss', async () => {
   const series = {
     ...WATCHED,
     ...one('loss_would_page', `${lock()}, reason="ok"`),
@@ -430,7 +433,7 @@ it('without the rules nothing is called safe, but trouble is still shown', async
   await expectOfRules(inputOf(series), shows(shown), []);
 });
 
-it('with older rules nothing is called safe either', async () => {
+it('with outdated recording rules, the dashboard does not show the status as safe', async () => {
   const recorded = {
     'resource:redis_lock_verdict:max{job="redis-lock", store="default", resource="stock"}': '100x20',
   };
@@ -442,7 +445,7 @@ it('with older rules nothing is called safe either', async () => {
 });
 
 it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
-  'one loss is one bar of height 1, with the counter %s',
+  'the "Lost locks" graph draws one loss as one bar of height 1, for the counter values %s',
   async (values) => {
     const expr = queryOf('Lost locks')
       .all.map((bars) => `(${bars} or vector(0))`)
@@ -461,7 +464,7 @@ it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
   },
 );
 
-it('a figure that no rule has recorded is unknown, but a loss is shown at once', async () => {
+it('dashboard panels whose recording rule is missing show no data, but a loss is shown at once', async () => {
   const series = {
     ...TRACED,
     ...one('acquire_total', lock(), '0+100x20'),
@@ -480,7 +483,7 @@ it('a figure that no rule has recorded is unknown, but a loss is shown at once',
   await expectOfRules(inputOf(series), shows(shown), []);
 });
 
-it('the overview and the detail add up the pods, whichever is chosen', async () => {
+it('the overview and resource dashboards sum renewals over all pods, even when one instance is selected', async () => {
   const series = {
     ...sidecar('b'),
     ...one('renewals_total', lock('b'), '0+5x20'),
@@ -498,12 +501,12 @@ it('the overview and the detail add up the pods, whichever is chosen', async () 
   await expectOfRules(inputOf(series), queries, ['recording-rules.yml']);
 });
 
-it('each reason has a rank of its own', () => {
+it('each verdict reason has a unique rank', () => {
   const ranks = Object.values({ ...REASONS, ...PROMETHEUS_REASONS }).map(({ rank }) => rank);
   expect(ranks).toEqual([...new Set(ranks)]);
 });
 
-it('"Exporter started" marks no other process', async () => {
+it('the "Exporter started" dashboard annotation marks only starts of exporters, not of other processes', async () => {
   const restarts = shippedDashboards()[0]?.annotations.list.find(({ name }) => name === 'Restarts');
   const starts = ['a', 'app'].map((name) => [`process_start_time_seconds{${target(name)}}`, ALWAYS]);
   const expr = substitute(restarts?.expr ?? '', { rateInterval: '2m', range: '10m', intervalMs: 30_000 });
@@ -511,7 +514,7 @@ it('"Exporter started" marks no other process', async () => {
   await expectOfRules(inputOf({ ...BASE, ...Object.fromEntries(starts) }), [{ expr, exp_samples }], []);
 });
 
-it('no graph or table of locks calls an empty Redis not sampled', () => {
+it('no graph or table of locks shows "Redis is not sampled" when it is merely empty', () => {
   const ofLocks = shippedDashboards()
     .flatMap((dashboard) => queryPanels(dashboard))
     .filter(
@@ -522,7 +525,7 @@ it('no graph or table of locks calls an empty Redis not sampled', () => {
   expect(wrong.map(({ title }) => title)).toEqual([]);
 });
 
-it('adds no parts of different minutes while sidecars are scraped in turn', async () => {
+it('the dashboard’s busy share does not add values of different minutes when sidecars are scraped at different times', async () => {
   // A job runs for half of each minute, in one pod or the other. Pod c shows a new minute ten seconds after pod b.
   const series = {
     ...info(),

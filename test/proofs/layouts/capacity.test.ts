@@ -170,17 +170,17 @@ async function review(series: readonly WrittenSeries[], without: readonly string
   }
 }
 
-describe.each(['central', 'sidecar'] as const)('when the pods report to a %s exporter', (reportsTo) => {
-  let played: Awaited<ReturnType<typeof play>>;
-  let seen: Awaited<ReturnType<typeof review>>;
-  beforeAll(async () => {
-    played = await play(WORKLOAD, { reportsTo, central: [] });
-    seen = await review(played.series);
-  }, 1_800_000);
+describe.each(['central', 'sidecar'] as const)(
+  'the capacity dashboard and the report command, when pods report to a %s exporter',
+  (reportsTo) => {
+    let played: Awaited<ReturnType<typeof play>>;
+    let seen: Awaited<ReturnType<typeof review>>;
+    beforeAll(async () => {
+      played = await play(WORKLOAD, { reportsTo, central: [] });
+      seen = await review(played.series);
+    }, 1_800_000);
 
-  it.each(ALL)(
-    'the dashboard and the report give the key of $name the advice $advice',
-    ({ name, advice }) => {
+    it.each(ALL)('both give the key of the workload $name the advice $advice', ({ name, advice }) => {
       const { shown, reports } = seen;
       expect(shown.advice[name]).toBe(advice && adviceText(advice));
       expect([name in shown.toSplit, name in shown.factor]).toEqual([
@@ -194,68 +194,72 @@ describe.each(['central', 'sidecar'] as const)('when the pods report to a %s exp
         expect(hot?.busyRatio).toBeCloseTo(Number(shown.peak[name]));
         expect(hot?.gaveUpRatio).toBeCloseTo(Number(shown.gaveUp[name]));
       }
-    },
-  );
+    });
 
-  it.each(ALL.filter(({ lease }) => lease !== 'none'))(
-    'both give the lease of $name the same advice',
-    ({ name, lease = 'keep' }) => {
-      const advice = new RegExp(`^${lease}`, 'i');
-      expect(seen.shown.lease[name]).toMatch(advice);
+    it.each(ALL.filter(({ lease }) => lease !== 'none'))(
+      'both give the expected lease advice for the workload $name',
+      ({ name, lease = 'keep' }) => {
+        const advice = new RegExp(`^${lease}`, 'i');
+        expect(seen.shown.lease[name]).toMatch(advice);
+        for (const { resources } of seen.reports)
+          expect(resources.find(({ resource }) => resource === name)?.leaseAdvice).toMatch(advice);
+      },
+    );
+
+    it('the dashboard’s share of callers that gave up matches the pods’ log, and excludes failures in a Redis outage', () => {
+      const calls = played.log.filter(({ resource }) => resource === 'bursts');
+      expect(seen.shown.gaveUp.bursts).toBeCloseTo(
+        calls.filter(({ outcome }) => outcome === 'failed').length / calls.length,
+      );
+      expect(played.log.some(({ resource, outcome }) => resource === 'steady' && outcome === 'failed')).toBe(
+        true,
+      );
+      expect(seen.shown.gaveUp.steady).toBe(0);
+    });
+
+    it('neither advises a longer lease because a holder was killed', () => {
+      // Only an exporter that gets no reports from the holder counts its lock as expired.
+      const [shown, printed] =
+        reportsTo === 'sidecar' ? [/find out why/, /1 holder died/] : [/^Keep/, /^keep/];
+      expect(seen.shown.lease.killed).toMatch(shown);
       for (const { resources } of seen.reports)
-        expect(resources.find(({ resource }) => resource === name)?.leaseAdvice).toMatch(advice);
-    },
-  );
+        expect(resources.find(({ resource }) => resource === 'killed')?.leaseAdvice).toMatch(printed);
+    });
 
-  it("the share that gave up is that of the pods' log, and an outage of Redis adds nothing", () => {
-    const calls = played.log.filter(({ resource }) => resource === 'bursts');
-    expect(seen.shown.gaveUp.bursts).toBeCloseTo(
-      calls.filter(({ outcome }) => outcome === 'failed').length / calls.length,
+    it('both show how much a key’s traffic can grow until it is busy 70 % of the time at its peak', () => {
+      const { factor, peak } = seen.shown;
+      expect(Number(factor.steady) * Number(peak.steady)).toBeCloseTo(0.7);
+      for (const { text } of seen.reports)
+        expect(1 + Number(/steady .* \+(\d+)%/.exec(text)?.[1]) / 100).toBeCloseTo(Number(factor.steady), 1);
+    });
+
+    it('a leader lock gets no lease advice, and its waiting standbys do not count as failures', () => {
+      expect([seen.shown.lease.leader, seen.shown.refused.leader]).toEqual([undefined, undefined]);
+      // Only its calls in the outage have failed.
+      for (const { text } of seen.reports) expect(text).toMatch(/^leader +\d+ +\d(\.\d)?% /m);
+    });
+
+    it.each([
+      { older: 'exporters', without: [] },
+      { older: 'exporters and rules', without: NEW_RULES },
+    ])(
+      'with data from older $older, both still show a saturated key, and no key is said to have spare capacity',
+      async ({ without }) => {
+        const { shown, reports } = await review(
+          played.series.filter(({ labels }) => !/gave_up|longest_hold/.test(String(labels.__name__))),
+          without,
+        );
+        for (const [name, advice] of [
+          ['rush', 'saturated'],
+          ['busy', 'nearly_full'],
+          ['steady', 'calls_unknown'],
+        ] as const) {
+          expect(shown.advice[name]).toBe(adviceText(advice));
+          for (const { hotLocks } of reports)
+            expect(hotLocks.find(({ resource }) => resource === name)?.advice).toBe(advice);
+        }
+        expect(Object.values(shown.advice)).not.toContain(adviceText('room'));
+      },
     );
-    expect(played.log.some(({ resource, outcome }) => resource === 'steady' && outcome === 'failed')).toBe(
-      true,
-    );
-    expect(seen.shown.gaveUp.steady).toBe(0);
-  });
-
-  it('neither asks for a longer lease because a holder was killed', () => {
-    // Only an exporter that gets no reports from the holder counts its lock as expired.
-    const [shown, printed] = reportsTo === 'sidecar' ? [/find out why/, /1 holder died/] : [/^Keep/, /^keep/];
-    expect(seen.shown.lease.killed).toMatch(shown);
-    for (const { resources } of seen.reports)
-      expect(resources.find(({ resource }) => resource === 'killed')?.leaseAdvice).toMatch(printed);
-  });
-
-  it('a key can grow until its peak is 70 %', () => {
-    const { factor, peak } = seen.shown;
-    expect(Number(factor.steady) * Number(peak.steady)).toBeCloseTo(0.7);
-    for (const { text } of seen.reports)
-      expect(1 + Number(/steady .* \+(\d+)%/.exec(text)?.[1]) / 100).toBeCloseTo(Number(factor.steady), 1);
-  });
-
-  it('a leader gets no advice on its lease, and its standbys are no failures', () => {
-    expect([seen.shown.lease.leader, seen.shown.refused.leader]).toEqual([undefined, undefined]);
-    // Only its calls in the outage have failed.
-    for (const { text } of seen.reports) expect(text).toMatch(/^leader +\d+ +\d(\.\d)?% /m);
-  });
-
-  it.each([
-    { older: 'exporters', without: [] },
-    { older: 'exporters and rules', without: NEW_RULES },
-  ])('data of older $older still shows the rush, and no key is said to have room', async ({ without }) => {
-    const { shown, reports } = await review(
-      played.series.filter(({ labels }) => !/gave_up|longest_hold/.test(String(labels.__name__))),
-      without,
-    );
-    for (const [name, advice] of [
-      ['rush', 'saturated'],
-      ['busy', 'nearly_full'],
-      ['steady', 'calls_unknown'],
-    ] as const) {
-      expect(shown.advice[name]).toBe(adviceText(advice));
-      for (const { hotLocks } of reports)
-        expect(hotLocks.find(({ resource }) => resource === name)?.advice).toBe(advice);
-    }
-    expect(Object.values(shown.advice)).not.toContain(adviceText('room'));
-  });
-});
+  },
+);

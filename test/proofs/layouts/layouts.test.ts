@@ -75,9 +75,12 @@ const near = (value: unknown, share: number) =>
     : value;
 
 function checkOverview(runOf: () => Run): void {
-  it.each(Object.keys(FIGURES))('the overview’s %s is true at every minute', (name) => {
-    expect(checks.get(name)?.(runOf().overview.get(name) ?? {})).toEqual([]);
-  });
+  it.each(Object.keys(FIGURES))(
+    'the overview dashboard’s figure "%s" matches the pods’ own call log at every minute',
+    (name) => {
+      expect(checks.get(name)?.(runOf().overview.get(name) ?? {})).toEqual([]);
+    },
+  );
 }
 
 let one: Run;
@@ -89,17 +92,17 @@ beforeAll(async () => {
   checks = new Map(Object.entries(FIGURES).map(([name, figure]) => [name, checkOf(figure, one.log)]));
 }, RUN_LIMIT_MS);
 
-describe('one exporter', () => {
+describe('a simulated workload monitored by one exporter', () => {
   checkOverview(() => one);
 
-  it('goes through a storm, losses and an outage', () => {
+  it('includes a burst of failed calls, four lost locks and a Redis outage', () => {
     const stock = one.log.filter(({ resource }) => resource === 'stock');
     expect(share(stock, 23 * MINUTE, 'failed')[0]).toBeGreaterThan(0.5);
     expect(share(stock, WORKLOAD.outage.untilMs, 'failed')[0]).toBeGreaterThan(0.25);
     expect([losses(one.log).length, zeroUnlocks(one.log).length]).toEqual([4, 4]);
   });
 
-  it('has a verdict for each kind of trouble in the workload', () => {
+  it('gives each resource the verdict that matches its staged problem', () => {
     const verdicts = [...(one.answers.get(VERDICT_RULE)?.lines ?? [])].map(([labels, line]) => [
       JSON.parse(labels).resource,
       Object.entries(REASONS).find(([, { rank }]) => rank === line[(19 * MINUTE) / STEP_MS])?.[0],
@@ -116,7 +119,7 @@ describe('one exporter', () => {
     });
   });
 
-  it('fires their alerts', () => {
+  it('fires the alert of each staged problem', () => {
     const fired = [...one.answers].filter(([, { lines }]) => [...lines.values()].flat().includes(1));
     const names = [
       'Overlap',
@@ -131,7 +134,7 @@ describe('one exporter', () => {
     );
   });
 
-  it('agrees with the pods on how long the hot key was held', () => {
+  it('records a busy share of the hot key within one percent of the pods’ own call log', () => {
     const heldMs = sumBy(granted(one.log), ({ resource, workMs }) => (resource === 'sale' ? workMs : 0));
     const lines = [...(one.answers.get('resource_lock:redis_lock_hot_busy_ratio:sum')?.lines ?? [])];
     const shares = lines.flatMap(([labels, line]) =>
@@ -141,7 +144,7 @@ describe('one exporter', () => {
   });
 });
 
-describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
+describe.each(Object.entries(LAYOUTS))('a simulated workload monitored by %s', (_, layout) => {
   let other: Run;
 
   beforeAll(async () => {
@@ -150,11 +153,11 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
 
   checkOverview(() => other);
 
-  it('had the same calls as one exporter', () => {
+  it('makes the same lock calls as with one exporter', () => {
     expect(other.log).toEqual(one.log);
   });
 
-  it('fire the same alerts, and come close in every rule, panel and query of the manual', () => {
+  it('fires the same alerts as with one exporter, with similar results in rules, panels and documented queries', () => {
     const compared = [...one.answers].filter(([name, answer]) => !mayDiffer(name, answer.expr));
     const found = compared.flatMap(([name, answer]) =>
       differences(name, answer, other.answers.get(name) as Answer).map((text) => `${name} ${text}`),
@@ -163,7 +166,7 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
     expect(found).toEqual([]);
   });
 
-  it('give the same report', () => {
+  it('gives nearly the same figures in the report command as with one exporter', () => {
     // The texts quote numbers that are compared here.
     for (const { review: _, leaseAdvice: _advice, sources: _sources, ...numbers } of one.report.resources)
       expect(other.report.resources.find(({ resource }) => resource === numbers.resource)).toMatchObject({

@@ -14,7 +14,7 @@ describe("a query to the user's Prometheus", () => {
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
 
-  it('keeps the path of its address, and sends name and password as a header', async () => {
+  it('keeps the path of the URL, and sends the URL’s credentials as a basic auth header', async () => {
     const host = await serve(({ url, headers }, response) =>
       response.end(JSON.stringify({ url, login: headers.authorization })),
     );
@@ -25,7 +25,7 @@ describe("a query to the user's Prometheus", () => {
     });
   });
 
-  it('that is answered by a page or by nobody is an error in the words of a user', async () => {
+  it('returns a readable error when the server responds with an HTML 403 or is unreachable', async () => {
     const host = await serve((_, response) => response.writeHead(403).end('<html>'));
     const ask = async () => JSON.parse(await askPrometheus(`http://${host}`, 'api/v1/query?query=up'));
     expect(await ask()).toEqual({ status: 'error', error: `http://${host} answers with status 403` });

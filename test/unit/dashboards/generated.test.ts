@@ -22,15 +22,15 @@ function differences(made: ReadonlyMap<string, string>, found: ReadonlyMap<strin
 }
 
 describe('the generated dashboards', () => {
-  it('are what the sources give; else run npm run dashboards', () => {
+  it('are up to date with their sources (if not, run npm run dashboards)', () => {
     expect(differences(dashboardFiles(), filesOnDisk())).toEqual([]);
   });
 
-  it('come out the same each time', () => {
+  it('are identical each time they are generated', () => {
     expect(dashboardFiles()).toEqual(dashboardFiles());
   });
 
-  it('a stale, missing or left-over file is found out', () => {
+  it('are compared by a check that detects stale, missing and leftover files', () => {
     const made = new Map([
       ['a', 'new'],
       ['b', 'b'],
@@ -42,7 +42,7 @@ describe('the generated dashboards', () => {
     expect(differences(made, found)).toEqual(['a', 'b', 'c']);
   });
 
-  it('for import differ by what only an import needs, and have no placeholders', () => {
+  it('have import variants that differ only in id, __requires and editable, and contain no placeholders', () => {
     const made = dashboardFiles();
     for (const [name, text] of made) {
       if (!name.startsWith('import/')) continue;
@@ -57,7 +57,7 @@ describe('the generated dashboards', () => {
 });
 
 describe('jsonText', () => {
-  it('gives JSON of the same value', () => {
+  it('writes JSON that parses back to the same value', () => {
     const value = { a: [1, 2], b: [], c: {}, d: [{ e: null }], f: 'g"h', i: undefined };
     expect(JSON.parse(jsonText(value))).toEqual(JSON.parse(JSON.stringify(value)));
   });
@@ -71,14 +71,14 @@ describe('jsonText', () => {
 it.each([
   ['daily', /1d\{/],
   ['weeks', /offset 7d/],
-] as const)('queries that are due %s ask for %s', (due, asks) => {
+] as const)('dashboard queries marked as needing "%s" history contain %s', (due, asks) => {
   const queries = listQueries().filter((query) => query.due === due);
   expect(queries.length).toBeGreaterThan(0);
   expect(queries.filter(({ expr }) => !asks.test(expr)).map(({ where }) => where)).toEqual([]);
 });
 
 it.each(['overview', 'capacity'])(
-  'the %s has queries that a person can adapt: half below 400 characters, and only counts of losses above 1,000',
+  'the %s dashboard keeps most queries within 400 characters, and only loss counts exceed 1,000',
   (name) => {
     const queries = listQueries()
       .filter(({ kind, where }) => kind === 'panel' && where.startsWith(`redis-lock-${name}`))
@@ -88,7 +88,7 @@ it.each(['overview', 'capacity'])(
   },
 );
 
-it('no graph reads only the moments of its points, except a time that rises until the next grant', () => {
+it('every graph query covers the interval between its points, except "Time since the last grant"', () => {
   const graphs = listQueries().filter(({ kind, instant }) => kind === 'panel' && !instant);
   const skipping = graphs.filter(({ expr }) => !/\$__(rate_)?interval/.test(expr));
   expect(skipping.map(({ where }) => where)).toEqual(['redis-lock-resource / Time since the last grant / A']);

@@ -16,13 +16,13 @@ export interface Broken {
 export function describeLint(name: string, lint: Lint, broken: readonly Broken[]): void {
   describe(name, () => {
     it.each(shippedDashboards().map((dashboard) => [dashboard.uid, dashboard] as const))(
-      '%s holds it',
+      'the shipped dashboard %s passes this lint',
       (_, dashboard) => {
         expect(lint(dashboard)).toEqual([]);
       },
     );
 
-    it.each(broken)('$what is found out', ({ dashboard, fault }) => {
+    it.each(broken)('the lint rejects a dashboard with $what', ({ dashboard, fault }) => {
       expect(lint(dashboard).join('\n')).toContain(fault);
     });
   });

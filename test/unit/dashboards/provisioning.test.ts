@@ -7,7 +7,7 @@ function read(path: string): string {
   return readFileSync(fileURLToPath(new URL(`../../../${path}`, import.meta.url)), 'utf8');
 }
 
-describe('the provisioning files', () => {
+describe('the Grafana provisioning files', () => {
   it('name no uid of a data source, so that dashboards cannot come to depend on it', () => {
     const { apiVersion, datasources } = parse(read('dashboards/provisioning/datasources/redis-lock.yaml'));
     expect(apiVersion).toBe(1);
@@ -16,7 +16,7 @@ describe('the provisioning files', () => {
     expect(datasources[0]).not.toHaveProperty('uid');
   });
 
-  it('load files from the path that the page on dashboards says', () => {
+  it('load dashboards from the path that docs/dashboards.md names', () => {
     const { apiVersion, providers } = parse(read('dashboards/provisioning/dashboards/redis-lock.yaml'));
     expect(apiVersion).toBe(1);
     expect(providers).toHaveLength(1);

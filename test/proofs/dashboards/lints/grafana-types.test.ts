@@ -29,14 +29,14 @@ function faults(dashboards: readonly object[]): string[] {
     .map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'));
 }
 
-describe('the shipped JSON is what Grafana publishes types for', () => {
-  it('has no fault', () => {
+describe('type-checking dashboard JSON against Grafana’s published types', () => {
+  it('finds no error in the four shipped dashboards', () => {
     const good = shippedDashboards();
     expect(good.length).toBe(4);
     expect(faults(good)).toEqual([]);
   });
 
-  it('a fault in a copy is found out', () => {
+  it('reports a wrong type, an unknown field and unknown values in broken copies', () => {
     const broken = (change: object): object =>
       ({ ...anyDashboard(), ...change }) satisfies Partial<ClassicDashboard>;
     const legend = { calcs: [], placement: 'top', showLegend: true };

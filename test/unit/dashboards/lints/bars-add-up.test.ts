@@ -24,7 +24,7 @@ const lint: Lint = (dashboard) =>
         .map(({ refId }) => `${dashboard.uid} / ${title} / ${refId}: bars count twice`),
     );
 
-describeLint('bars add up to the true number', lint, [
+describeLint('bar graphs use increase() over $__interval, so that no event is counted twice', lint, [
   {
     what: 'an increase over the rate interval',
     dashboard: panelWith({

@@ -57,8 +57,8 @@ function ruleLabels(name: string): string[] {
       ];
 }
 
-describeLint('every family, rule and label exists', lint, [
-  { what: 'an unknown family', dashboard: graphOf('redis_lock_loses_total'), fault: 'no family or rule' },
+describeLint('dashboard queries use only metrics, recording rules and labels that exist', lint, [
+  { what: 'an unknown metric', dashboard: graphOf('redis_lock_loses_total'), fault: 'no family or rule' },
   {
     what: 'an unknown rule',
     dashboard: graphOf('resource:redis_lock_lost:rate1y'),
@@ -75,5 +75,5 @@ describeLint('every family, rule and label exists', lint, [
     dashboard: graphOf('sum by (shop) (redis_lock_up)'),
     fault: 'no label shop',
   },
-  { what: 'a query that is none', dashboard: graphOf('sum by (redis_lock_up'), fault: 'no PromQL' },
+  { what: 'invalid PromQL', dashboard: graphOf('sum by (redis_lock_up'), fault: 'no PromQL' },
 ]);

@@ -30,26 +30,30 @@ const LOST = 'redis_lock_lost_total{job=~"$job"}';
 
 // prometheus/prometheus#12967, #7074; prometheus/client_js#364; OutlineFoundation/outline-server#893: a rate over a
 // sum makes a false spike when one pod restarts.
-describeLint('counters are only seen through rate or increase', lint, [
-  { what: 'a bare counter', dashboard: graphOf(`sum(${LOST})`), fault: 'outside of rate' },
-  {
-    what: 'a bare bucket',
-    dashboard: graphOf('redis_lock_hold_seconds_bucket'),
-    fault: 'redis_lock_hold_seconds_bucket outside of rate',
-  },
-  {
-    what: 'a rate of a sum',
-    dashboard: graphOf(`increase(sum(${LOST})[10m:1m])`),
-    fault: 'redis_lock_lost_total outside of rate',
-  },
-  {
-    what: 'delta of a counter',
-    dashboard: graphOf(`delta(${LOST}[10m])`),
-    fault: 'redis_lock_lost_total outside of rate',
-  },
-  {
-    what: 'a rate of a gauge',
-    dashboard: graphOf('rate(redis_lock_keys[$__rate_interval])'),
-    fault: 'redis_lock_keys is no counter',
-  },
-]);
+describeLint(
+  'dashboard queries apply rate() or increase() directly to every counter, and to no gauge',
+  lint,
+  [
+    { what: 'a bare counter', dashboard: graphOf(`sum(${LOST})`), fault: 'outside of rate' },
+    {
+      what: 'a bare bucket',
+      dashboard: graphOf('redis_lock_hold_seconds_bucket'),
+      fault: 'redis_lock_hold_seconds_bucket outside of rate',
+    },
+    {
+      what: 'a rate of a sum',
+      dashboard: graphOf(`increase(sum(${LOST})[10m:1m])`),
+      fault: 'redis_lock_lost_total outside of rate',
+    },
+    {
+      what: 'delta of a counter',
+      dashboard: graphOf(`delta(${LOST}[10m])`),
+      fault: 'redis_lock_lost_total outside of rate',
+    },
+    {
+      what: 'a rate of a gauge',
+      dashboard: graphOf('rate(redis_lock_keys[$__rate_interval])'),
+      fault: 'redis_lock_keys is no counter',
+    },
+  ],
+);

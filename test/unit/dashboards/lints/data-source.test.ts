@@ -28,9 +28,9 @@ const lint: Lint = (dashboard) => {
 
 // blinklabs-io/dingo#3737; grafana/grafana#10786, #11018; natrontech/pbs-exporter#75; agglayer/agglayer#1674:
 // dashboards bound to one data source id or to an import-only placeholder.
-describeLint('everything asks the chosen data source', lint, [
+describeLint('every dashboard query uses the data source variable', lint, [
   {
-    what: 'a uid',
+    what: 'a fixed data source uid',
     dashboard: panelWith({ datasource: { type: 'prometheus', uid: 'P1809F7CD0C75ACF3' } }),
     fault: 'does not ask the chosen',
   },
@@ -40,7 +40,7 @@ describeLint('everything asks the chosen data source', lint, [
     fault: 'does not ask the chosen',
   },
   {
-    what: 'a placeholder',
+    what: 'an import placeholder',
     dashboard: dashboardWith({ description: `\${DS_PROMETHEUS}` }),
     fault: 'a placeholder of an import',
   },

@@ -28,7 +28,7 @@ function moved(change: Partial<GridPosition>): ClassicDashboard {
   return dashboardWith({ panels });
 }
 
-describeLint('panels stay in the grid and apart', lint, [
+describeLint('dashboard panels stay inside the grid and do not overlap', lint, [
   { what: 'a panel over another', dashboard: moved({ x: 0, y: 1 }), fault: 'covers' },
   {
     what: 'a panel beyond the last column',

@@ -39,16 +39,20 @@ function graph(mode: string, legendFormat: string) {
   });
 }
 
-describeLint('lines can be told apart', lint, [
-  { what: 'shades of one colour', dashboard: graph('shades', '{{reason}}'), fault: 'share a colour' },
-  {
-    what: 'resources coloured in turn',
-    dashboard: graph('palette-classic', NAMED),
-    fault: 'not coloured by name',
-  },
-  {
-    what: 'a resource with a prefix',
-    dashboard: graph('palette-classic-by-name', `busy: ${NAMED}`),
-    fault: 'another name',
-  },
-]);
+describeLint(
+  'lines in a graph have distinct colours, and a resource has the same colour in every graph',
+  lint,
+  [
+    { what: 'shades of one colour', dashboard: graph('shades', '{{reason}}'), fault: 'share a colour' },
+    {
+      what: 'resources coloured by position',
+      dashboard: graph('palette-classic', NAMED),
+      fault: 'not coloured by name',
+    },
+    {
+      what: 'a prefix in a resource’s legend',
+      dashboard: graph('palette-classic-by-name', `busy: ${NAMED}`),
+      fault: 'another name',
+    },
+  ],
+);

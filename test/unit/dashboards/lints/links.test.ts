@@ -89,14 +89,26 @@ function cellLink(url: string): ClassicDashboard {
   return panelWith({ fieldConfig: { defaults: { unit: 's', noValue: 'a' }, overrides } });
 }
 
-describeLint('every link resolves and carries variables and time', lint, [
-  { what: 'a link to nowhere', dashboard: topLink({ url: '/d/redis-locks' }), fault: 'leads nowhere' },
-  { what: 'a link without variables', dashboard: topLink({ includeVars: false }), fault: 'drops variables' },
-  { what: 'no links', dashboard: dashboardWith({ links: [] }), fault: 'no link to' },
-  { what: 'a cell that leads nowhere', dashboard: cellLink('/d/lock?a=b'), fault: 'leads nowhere' },
-  {
-    what: 'a cell that drops variables',
-    dashboard: cellLink('/d/redis-lock-resource?a'),
-    fault: 'drops $store',
-  },
-]);
+describeLint(
+  'every dashboard link has an existing target, and keeps the variables and the time range',
+  lint,
+  [
+    {
+      what: 'a link to an unknown dashboard',
+      dashboard: topLink({ url: '/d/redis-locks' }),
+      fault: 'leads nowhere',
+    },
+    {
+      what: 'a link without variables',
+      dashboard: topLink({ includeVars: false }),
+      fault: 'drops variables',
+    },
+    { what: 'no links', dashboard: dashboardWith({ links: [] }), fault: 'no link to' },
+    { what: 'a broken link in a table cell', dashboard: cellLink('/d/lock?a=b'), fault: 'leads nowhere' },
+    {
+      what: 'a cell link that drops variables',
+      dashboard: cellLink('/d/redis-lock-resource?a'),
+      fault: 'drops $store',
+    },
+  ],
+);

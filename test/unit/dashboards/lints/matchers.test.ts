@@ -49,15 +49,15 @@ function required(name: string): string[] {
 
 const TARGET = 'job=~"$job", instance=~"$instance", cluster=~"$cluster", namespace=~"$namespace"';
 
-describeLint('every selector follows the variables', lint, [
+describeLint('every PromQL selector filters by the dashboard variables', lint, [
   { what: 'no matcher at all', dashboard: graphOf('up'), fault: 'up does not follow $job' },
   {
-    what: 'no matcher of the resource',
+    what: 'no resource matcher',
     dashboard: graphOf(`redis_lock_keys{${TARGET}, store=~"$store"}`),
     fault: 'redis_lock_keys does not follow $resource',
   },
   {
-    what: 'an exact match, which fails for several values',
+    what: '= instead of =~ for a variable',
     dashboard: graphOf(`up{${TARGET.replace('instance=~', 'instance=')}}`),
     fault: 'up does not follow $instance',
   },

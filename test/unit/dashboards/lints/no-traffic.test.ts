@@ -32,12 +32,16 @@ function isSafe(divisor: string): boolean {
 }
 
 // prometheus/prometheus#597; slok/sloth#133; etcd-io/etcd#10629; nuwa-protocol/x402-exec#69: 0/0 with no traffic.
-describeLint('no traffic is never NaN', lint, [
-  { what: 'a bare divisor', dashboard: graphOf('sum(rate(a[5m])) / sum(rate(b[5m]))'), fault: 'may be 0' },
-  { what: 'a divisor of at least 0', dashboard: graphOf('a / (b >= 0)'), fault: 'may be 0' },
-  { what: 'an amplification without a cap', dashboard: graphOf('1 / (1 - a)'), fault: 'may be 0' },
+describeLint('dashboard queries cannot return NaN when there is no traffic', lint, [
   {
-    what: 'a bare quantile',
+    what: 'an unguarded divisor',
+    dashboard: graphOf('sum(rate(a[5m])) / sum(rate(b[5m]))'),
+    fault: 'may be 0',
+  },
+  { what: 'a divisor guarded only by >= 0', dashboard: graphOf('a / (b >= 0)'), fault: 'may be 0' },
+  { what: '1 / (1 - x) without a cap on x', dashboard: graphOf('1 / (1 - a)'), fault: 'may be 0' },
+  {
+    what: 'an unguarded quantile',
     dashboard: graphOf('histogram_quantile(0.9, sum by (le) (rate(a_bucket[5m])))'),
     fault: 'a quantile may be NaN',
   },

@@ -31,14 +31,14 @@ function isGrey(mappings: unknown): boolean {
 
 const column = { matcher: { id: 'byName', options: 'Lost' }, properties: [{ id: 'unit', value: 'locale' }] };
 
-describeLint('what is not evaluated is grey', lint, [
+describeLint('stat panels and table columns show missing values in grey', lint, [
   {
-    what: 'a number without a colour for nothing',
+    what: 'a stat with no colour for null',
     dashboard: panelWith({ type: 'stat', fieldConfig: { defaults: { mappings: [] }, overrides: [] } }),
     fault: 'nothing is not grey',
   },
   {
-    what: 'a column without one',
+    what: 'a column with no colour for null',
     dashboard: panelWith({ type: 'table', fieldConfig: { defaults: {}, overrides: [column] } }),
     fault: 'Lost: nothing is not grey',
   },

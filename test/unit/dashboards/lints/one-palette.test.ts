@@ -19,9 +19,9 @@ function coloursIn(value: unknown): string[] {
   );
 }
 
-describeLint('a colour has one meaning', lint, [
+describeLint('dashboard panels use only colours of the shared palette', lint, [
   {
-    what: 'a colour of its own',
+    what: 'a colour outside the palette',
     dashboard: panelWith({
       fieldConfig: { defaults: { color: { mode: 'fixed', fixedColor: 'pink' } }, overrides: [] },
     }),

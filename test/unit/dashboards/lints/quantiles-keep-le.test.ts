@@ -29,9 +29,9 @@ function ofBuckets(body: string): boolean {
 
 const RATE = 'rate(redis_lock_hold_seconds_bucket[$__rate_interval])';
 
-describeLint('quantiles keep le', lint, [
+describeLint('histogram quantiles read bucket series and keep the le label', lint, [
   {
-    what: 'a sum by other labels',
+    what: 'a sum by labels other than le',
     dashboard: graphOf(`histogram_quantile(0.99, sum by (store) (${RATE}))`),
     fault: 'le is lost',
   },
@@ -40,7 +40,11 @@ describeLint('quantiles keep le', lint, [
     dashboard: graphOf(`histogram_quantile(0.99, sum without (le) (${RATE}))`),
     fault: 'le is lost',
   },
-  { what: 'a sum of all', dashboard: graphOf(`histogram_quantile(0.99, sum(${RATE}))`), fault: 'le is lost' },
+  {
+    what: 'a sum over all labels',
+    dashboard: graphOf(`histogram_quantile(0.99, sum(${RATE}))`),
+    fault: 'le is lost',
+  },
   {
     what: 'a quantile of a count',
     dashboard: graphOf(

@@ -15,6 +15,10 @@ const lint: Lint = (dashboard) =>
 
 describeLint('every rate is over $__rate_interval', lint, [
   { what: 'a fixed window', dashboard: graphOf('sum(rate(a_total[5m]))'), fault: 'over 5m' },
-  { what: '$__interval', dashboard: graphOf('rate(a_total[$__interval])'), fault: 'over $__interval' },
+  {
+    what: 'a rate over $__interval',
+    dashboard: graphOf('rate(a_total[$__interval])'),
+    fault: 'over $__interval',
+  },
   { what: 'irate', dashboard: graphOf('irate(a_total[$__rate_interval])'), fault: 'rate of a_total' },
 ]);

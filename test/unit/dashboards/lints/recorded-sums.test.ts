@@ -20,9 +20,9 @@ const lint: Lint = (dashboard) =>
       .map(({ name }) => `${where}: reads ${name} of every pod`),
   );
 
-describeLint('sums over all pods come from the rules', lint, [
+describeLint('the overview and capacity dashboards read sums over all pods from recording rules', lint, [
   {
-    what: 'scraped buckets',
+    what: 'a query of raw histogram buckets',
     dashboard: { ...graphOf('rate(redis_lock_hold_seconds_bucket[5m])'), uid: 'redis-lock-overview' },
     fault: 'of every pod',
   },

@@ -33,16 +33,24 @@ function addsOnlySidecars(name: string, expr: string): boolean {
   return sums.length > 0 && sums.every(({ body }) => body.endsWith(`and on (${AT_EXPORTER}) ${PARTIAL}`));
 }
 
-describeLint('what several exporters sample is counted once', lint, [
-  {
-    what: 'a sum',
-    dashboard: graphOf('sum by (store) (redis_lock_keys)'),
-    fault: 'redis_lock_keys is counted once for each exporter',
-  },
-  {
-    what: 'a sum of what each saw happen',
-    dashboard: graphOf('sum(rate(redis_lock_observed_expired_total[$__rate_interval]))'),
-    fault: 'is counted once',
-  },
-  { what: 'an average', dashboard: graphOf('avg(redis_lock_oldest_hold_seconds)'), fault: 'is counted once' },
-]);
+describeLint(
+  'dashboard queries count sampled metrics once when several exporters sample the same Redis',
+  lint,
+  [
+    {
+      what: 'a sum of a sampled gauge',
+      dashboard: graphOf('sum by (store) (redis_lock_keys)'),
+      fault: 'redis_lock_keys is counted once for each exporter',
+    },
+    {
+      what: 'a sum of a sampled counter’s rate',
+      dashboard: graphOf('sum(rate(redis_lock_observed_expired_total[$__rate_interval]))'),
+      fault: 'is counted once',
+    },
+    {
+      what: 'an average of a sampled gauge',
+      dashboard: graphOf('avg(redis_lock_oldest_hold_seconds)'),
+      fault: 'is counted once',
+    },
+  ],
+);

@@ -45,10 +45,10 @@ function isTop({ series, floor }: Quantile): boolean {
 const P99 = 'histogram_quantile(0.99, sum by (le) (rate(redis_lock_hold_seconds_bucket[$__rate_interval])))';
 
 // prometheus/prometheus#13020, #12740; scylladb/scylladb#20255: a quantile saturates at the top finite bucket.
-describeLint('a saturated quantile is marked', lint, [
-  { what: 'no mark', dashboard: graphOf(`${P99} >= 0`), fault: 'is not marked' },
+describeLint('graphs mark where a high quantile reaches the largest histogram bucket', lint, [
+  { what: 'an unmarked P99', dashboard: graphOf(`${P99} >= 0`), fault: 'is not marked' },
   {
-    what: 'a mark at another bucket',
+    what: 'a mark at the wrong bucket',
     dashboard: graphOf([`${P99} >= 0`, `${P99} >= 60`]),
     fault: 'is not marked',
   },

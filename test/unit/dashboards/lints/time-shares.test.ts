@@ -28,10 +28,10 @@ function hasUncappedShare(expr: string): boolean {
 
 const OPEN = 'rate(redis_lock_trace_open_seconds_total[$__rate_interval])';
 
-describeLint('no share of time is above 100 %', lint, [
-  { what: 'a bare rate of seconds', dashboard: graphOf(OPEN, 'percentunit'), fault: 'above 100 %' },
+describeLint('panels that show a share of time cap it at 100 %', lint, [
+  { what: 'an uncapped rate of seconds', dashboard: graphOf(OPEN, 'percentunit'), fault: 'above 100 %' },
   {
-    what: 'a sum of busy shares',
+    what: 'an uncapped sum of busy shares',
     dashboard: graphOf('sum by (lock) (redis_lock_hot_busy_ratio)', 'percentunit'),
     fault: 'above 100 %',
   },

@@ -11,9 +11,9 @@ const lint: Lint = (dashboard) =>
     .filter(({ fieldConfig }) => (Object(fieldConfig.defaults).color?.mode ?? 'thresholds') === 'thresholds')
     .map(({ title }) => `${dashboard.uid} / ${title}: thresholds hide its states`);
 
-describeLint('a timeline shows its states', lint, [
+describeLint('state timelines are not coloured by thresholds, which would hide their states', lint, [
   {
-    what: 'colours by thresholds',
+    what: 'a timeline coloured by thresholds',
     dashboard: panelWith({
       type: 'state-timeline',
       fieldConfig: { defaults: { color: { mode: 'thresholds' } }, overrides: [] },

@@ -25,11 +25,15 @@ function isOfTheEnd(ranking: string): boolean {
   return selectors > 0 && ranking.split('@ end()').length - 1 === selectors;
 }
 
-describeLint('topk is only asked as of now or of the end', lint, [
-  { what: 'a graph of the top five', dashboard: graphOf('topk(5, up)'), fault: 'topk over time' },
-  {
-    what: 'a ranking that is only partly of the end',
-    dashboard: graphOf('topk(5, up @ end() + up)'),
-    fault: 'topk over time',
-  },
-]);
+describeLint(
+  'topk is used only in instant queries or with @ end(), so that a graph’s lines stay the same',
+  lint,
+  [
+    { what: 'a plain topk in a graph', dashboard: graphOf('topk(5, up)'), fault: 'topk over time' },
+    {
+      what: '@ end() on only part of a topk',
+      dashboard: graphOf('topk(5, up @ end() + up)'),
+      fault: 'topk over time',
+    },
+  ],
+);

@@ -19,20 +19,28 @@ function repeated(names: readonly string[]): string[] {
   return names.filter((name, index) => names.indexOf(name) !== index);
 }
 
-describe('uids, titles and ids are unique', () => {
-  it('in all dashboards', () => {
+describe('dashboard uids and titles, and panel ids and titles, are unique', () => {
+  it('the shipped dashboards have no duplicates', () => {
     expect(duplicates(shippedDashboards())).toEqual([]);
   });
 
   it.each([
-    ['two dashboards of one uid', [anyDashboard(), dashboardWith({ title: 'Other' })], 'uid redis-lock'],
-    ['two of one title', [anyDashboard(), dashboardWith({ uid: 'other' })], 'title Redis locks'],
     [
-      'a panel twice',
+      'two dashboards with the same uid',
+      [anyDashboard(), dashboardWith({ title: 'Other' })],
+      'uid redis-lock',
+    ],
+    [
+      'two dashboards with the same title',
+      [anyDashboard(), dashboardWith({ uid: 'other' })],
+      'title Redis locks',
+    ],
+    [
+      'a duplicated panel',
       [dashboardWith({ panels: anyDashboard().panels.flatMap((panel) => [panel, panel]) })],
       'panel id 1',
     ],
-  ] as const)('%s are found out', (_, dashboards, fault) => {
+  ] as const)('the lint rejects %s', (_, dashboards, fault) => {
     expect(duplicates(dashboards).join('\n')).toContain(fault);
   });
 });

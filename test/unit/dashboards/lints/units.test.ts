@@ -75,21 +75,25 @@ const HOLD =
   'histogram_quantile(0.99, sum by (le) (rate(redis_lock_hold_seconds_bucket[$__rate_interval]))) >= 0';
 
 // fluxcd/flagger#1161; grafana/loki#22155, #13260; rustyrazorblade/easy-db-lab#908: milliseconds shown as seconds.
-describeLint('the unit is that of the data', lint, [
-  { what: 'seconds as milliseconds', dashboard: graphOf(HOLD, 'ms'), fault: 'ms does not fit' },
-  { what: 'seconds as a ratio', dashboard: graphOf(HOLD, 'percentunit'), fault: 'percentunit does not fit' },
+describeLint('each panel’s unit matches the unit of its query', lint, [
+  { what: 'seconds shown as milliseconds', dashboard: graphOf(HOLD, 'ms'), fault: 'ms does not fit' },
   {
-    what: 'a ratio as seconds',
+    what: 'seconds shown as a ratio',
+    dashboard: graphOf(HOLD, 'percentunit'),
+    fault: 'percentunit does not fit',
+  },
+  {
+    what: 'a ratio shown as seconds',
     dashboard: graphOf('max by (store) (redis_lock_last_hold_lease_ratio)', 's'),
     fault: 's does not fit',
   },
   {
-    what: 'a number each second as a number',
+    what: 'a rate shown as a count',
     dashboard: graphOf('sum(rate(redis_lock_lost_total[$__rate_interval]))', 'locale'),
     fault: 'locale does not fit',
   },
   {
-    what: 'a percentage of 100',
+    what: 'a 0–1 ratio shown as 0–100 percent',
     dashboard: graphOf('redis_lock_hot_busy_ratio', 'percent'),
     fault: 'percent does not',
   },
@@ -99,7 +103,7 @@ describeLint('the unit is that of the data', lint, [
     fault: 'do not fit',
   },
   {
-    what: 'a time of the clock as a duration',
+    what: 'a timestamp shown as a duration',
     dashboard: graphOf('max(redis_lock_sample_timestamp_seconds)', 's'),
     fault: 's does not fit "time"',
   },

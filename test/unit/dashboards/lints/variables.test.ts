@@ -60,37 +60,45 @@ function changed(name: string, change: Partial<Variable>) {
   return dashboardWith({ templating: { list } });
 }
 
-describeLint('variables are the same and take several values', lint, [
+describeLint('all dashboards have the same chained, multi-value template variables', lint, [
   { what: 'a missing variable', dashboard: dashboardWith({ templating: { list: [] } }), fault: 'variables ' },
-  { what: 'All as a list of every name', dashboard: changed('store', { allValue: '' }), fault: 'All as .*' },
   {
-    what: 'a regular expression on names, which some managed services refuse',
+    what: '"All" expanding to every value',
+    dashboard: changed('store', { allValue: '' }),
+    fault: 'All as .*',
+  },
+  {
+    what: 'a regex on metric names',
     dashboard: changed('store', { query: { query: 'label_values({__name__=~"a|b"}, store)' } }),
     fault: 'matches names',
   },
   {
-    what: 'a hidden variable that links carry',
+    what: 'a hidden variable kept in the URL',
     dashboard: changed('job', { hide: 2 }),
     fault: 'may be stale',
   },
-  { what: 'a single value', dashboard: changed('resource', { multi: false }), fault: 'not several values' },
   {
-    what: 'values of the page load only',
+    what: 'a single-value variable',
+    dashboard: changed('resource', { multi: false }),
+    fault: 'not several values',
+  },
+  {
+    what: 'a variable refreshed only on load',
     dashboard: changed('job', { refresh: 1 }),
     fault: 'refreshed with',
   },
   {
-    what: 'a data source chosen for everybody',
+    what: 'a hard-coded default data source',
     dashboard: changed('datasource', { current: { text: 'mine', value: 'P1809F7CD0C75ACF3' } }),
     fault: 'not any Prometheus',
   },
   {
-    what: 'the first data source by name',
+    what: 'an empty default data source',
     dashboard: changed('datasource', { current: { text: '', value: '' } }),
     fault: 'not any Prometheus',
   },
   {
-    what: 'a variable that ignores the one before',
+    what: 'a variable not filtered by its parent',
     dashboard: changed('store', { query: { query: 'label_values(redis_lock_up{job=~"$job"}, store)' } }),
     fault: 'not narrowed down by $instance',
   },

@@ -14,17 +14,21 @@ const lint: Lint = (dashboard) =>
     return faults.filter(([bad]) => bad).map(([, text]) => `${where}: ${text}`);
   });
 
-describeLint('a panel says what it is for', lint, [
-  { what: 'no title', dashboard: panelWith({ title: '' }), fault: 'no title' },
-  {
-    what: 'a description that repeats the title',
-    dashboard: panelWith({ description: 'Locks lost' }),
-    fault: 'what good looks like',
-  },
-  { what: 'no unit', dashboard: graphOf('up', ''), fault: 'no unit' },
-  {
-    what: 'no text for an empty panel',
-    dashboard: panelWith({ fieldConfig: { defaults: { unit: 's', noValue: '' }, overrides: [] } }),
-    fault: 'no text for an empty panel',
-  },
-]);
+describeLint(
+  'every panel has a title, a unit, a text for no data, and a description of what good looks like',
+  lint,
+  [
+    { what: 'no title', dashboard: panelWith({ title: '' }), fault: 'no title' },
+    {
+      what: 'a description that repeats the title',
+      dashboard: panelWith({ description: 'Locks lost' }),
+      fault: 'what good looks like',
+    },
+    { what: 'no unit', dashboard: graphOf('up', ''), fault: 'no unit' },
+    {
+      what: 'no text for an empty panel',
+      dashboard: panelWith({ fieldConfig: { defaults: { unit: 's', noValue: '' }, overrides: [] } }),
+      fault: 'no text for an empty panel',
+    },
+  ],
+);

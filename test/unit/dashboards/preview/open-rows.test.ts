@@ -13,7 +13,7 @@ const row = (title: string, y: number, panels: object[]) => ({
   panels,
 });
 
-it('the panels of a collapsed row come below it, and the rest moves down', () => {
+it('openRows() places the panels of a collapsed row below it, and moves later panels down', () => {
   const items = [
     panel('first', 0, 4),
     row('details', 4, [panel('a', 5, 8), panel('b', 13, 2)]),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseOptions } from '../../../../dashboards/preview/command/options.js';
 
 describe('the options of the dashboard preview', () => {
-  it('have defaults for a quick look', () => {
+  it('default to the dark theme and a width of 1280, with no dashboard or variable selected', () => {
     expect(parseOptions([])).toMatchObject({
       dashboards: [],
       themes: ['dark'],
@@ -11,7 +11,7 @@ describe('the options of the dashboard preview', () => {
     });
   });
 
-  it('take lists, and several values of a variable', () => {
+  it('accept comma-separated lists, and several values for one variable', () => {
     const args = [
       'overview',
       '--theme',
@@ -38,7 +38,7 @@ describe('the options of the dashboard preview', () => {
     [['--var', 'stock'], '--var: "stock"'],
     [['--demo-seconds', '0'], '--demo-seconds: "0"'],
     [['--picture'], "Unknown option '--picture'"],
-  ])('%j is refused by name', (args, message) => {
+  ])('reject %j with an error that names the option', (args, message) => {
     expect(() => parseOptions(args)).toThrow(message);
   });
 });

@@ -16,17 +16,17 @@ const several: VariableModel = {
   current: { text: ['All'], value: ['$__all'] },
 };
 
-describe('the variables of a drawn dashboard', () => {
+describe('template variables in the dashboard preview', () => {
   const refuse = () => Promise.reject(new Error('not to be asked'));
   const noValues = { labelValues: refuse, queryResult: refuse };
 
-  it('are All when the dashboard says so', async () => {
+  it('expand to .* in queries and to "All" in titles when All is selected', async () => {
     const { inQueries, inTitles } = await chooseValues([several], {}, noValues);
     expect(interpolate('up{store=~"$store"}', inQueries)).toBe('up{store=~".*"}');
     expect(interpolate(`Locks of \${store}`, inTitles)).toBe('Locks of All');
   });
 
-  it('have the first value that there is when the dashboard chooses none', async () => {
+  it('default to the first label value when the dashboard selects none', async () => {
     const asked: string[] = [];
     const labelValues = async (selector: string, label: string) => {
       asked.push(`${label} of ${selector}`);
@@ -37,7 +37,7 @@ describe('the variables of a drawn dashboard', () => {
     expect(inQueries.get('resource')).toBe('order');
   });
 
-  it('are the list of all values where All has no text of its own', async () => {
+  it('expand All to a list of every value when allValue is not set', async () => {
     const { allValue: _, ...listed } = { ...several, query: single.query ?? '' };
     const { inQueries } = await chooseValues(
       [listed],
@@ -47,14 +47,14 @@ describe('the variables of a drawn dashboard', () => {
     expect(inQueries.get('store')).toBe('(a\\\\.b|c)');
   });
 
-  it('are taken from the result of a query by their regular expression', async () => {
+  it('are extracted from a query_result() by their regular expression', async () => {
     const { allValue: _, ...listed } = { ...several, query: 'query_result(up)', regex: '/lock="([^"]+)"/' };
     const queryResult = async () => [{ job: 'x', lock: 'a' }, { job: 'y' }, { lock: 'b' }];
     const { inQueries } = await chooseValues([listed], {}, { ...noValues, queryResult });
     expect(inQueries.get('store')).toBe('(a|b)');
   });
 
-  it('are escaped for PromQL, and for a regular expression where there can be several', async () => {
+  it('are escaped for PromQL, and also as a regular expression if they are multi-value', async () => {
     const given = { store: ['a.b', 'c\\d'], resource: ['say "a.b"'] };
     const { inQueries, inTitles } = await chooseValues([several, single], given, noValues);
     expect(inQueries.get('store')).toBe('(a\\\\.b|c\\\\\\\\d)');
@@ -62,7 +62,7 @@ describe('the variables of a drawn dashboard', () => {
     expect(inTitles.get('store')).toBe('a.b + c\\d');
   });
 
-  it('stay as they are when they are unknown', () => {
+  it('are left unexpanded when they are unknown', () => {
     expect(interpolate(`$a \${b:regex}`, new Map())).toBe(`$a \${b:regex}`);
   });
 });
