@@ -134,7 +134,7 @@ function storiesOf(log: EventLog): string[][] {
   return [...stories.values()];
 }
 
-test('one event for each acquire, one release for each grant, one loss at most, in this order, and nothing after', async () => {
+test('under random faults, each call emits one acquire event, and each grant at most one loss and then a final release', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
       const { log, acquires, leases, client, clock } = await play(steps);
@@ -161,7 +161,7 @@ test('one event for each acquire, one release for each grant, one loss at most, 
   );
 });
 
-test('no lock of this client outlives its holders: what was granted is given back or has ended', async () => {
+test('under random faults, no lock remains in Redis after all leases were released or have expired', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 15 }), async (steps) => {
       const { server } = await play(steps);
@@ -172,7 +172,7 @@ test('no lock of this client outlives its holders: what was granted is given bac
   );
 });
 
-test('a lost hold is told as lost on its release, and only a lost one', async () => {
+test('under random faults, a release event has lost: true exactly when a lost event was emitted for its hold', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20 }), async (steps) => {
       const { log } = await play(steps);

@@ -10,7 +10,7 @@ function reply(text: string): Error {
   return error;
 }
 
-test('a contended try answers at once, with what is left of the other lease', async () => {
+test('tryAcquire on a held lock returns contended at once, with the holder’s remaining lease', async () => {
   const { client, server } = makeBench();
   server.steal('lock:a', 700);
   expect(await client.tryAcquire('lock:a', { leaseMs: 1000, waitMs: 5000 })).toEqual({
@@ -20,7 +20,7 @@ test('a contended try answers at once, with what is left of the other lease', as
   expect(server.commands).toHaveLength(1);
 });
 
-test('acquire without waitMs throws when contended, and names no key', async () => {
+test('acquire without waitMs throws LockContendedError on a held lock, and the message omits the key', async () => {
   const { client, server } = makeBench();
   server.steal('lock:secret-customer-7');
   const error = await client.acquire('lock:secret-customer-7', { leaseMs: 1000 }).catch((reason) => reason);
@@ -43,7 +43,7 @@ test('a waiter gets the lock when it becomes free', async () => {
   expect(log.last('acquire')).toMatchObject({ outcome: 'acquired', mode: 'wait' });
 });
 
-test('pauses between attempts grow, stay under their cap, and follow no pattern', async () => {
+test('acquire’s retry delays grow, stay under capMs and are jittered', async () => {
   const { client, clock, server } = makeBench();
   server.steal('lock:a', 60_000);
   const times: number[] = [];
@@ -59,7 +59,7 @@ test('pauses between attempts grow, stay under their cap, and follow no pattern'
   expect(new Set(pauses).size).toBeGreaterThan(10);
 });
 
-test('a last attempt is made at the wait limit itself', async () => {
+test('acquire makes a final attempt when waitMs runs out, even if its retry delay is longer', async () => {
   const { client, clock, server } = makeBench({ random: () => 0.999999 });
   server.steal('lock:a', 95);
   const acquire = client.acquire('lock:a', {
@@ -72,7 +72,7 @@ test('a last attempt is made at the wait limit itself', async () => {
   expect(server.commands).toHaveLength(2);
 });
 
-test('a silent Redis does not hold a waiter beyond its limit and the grace', async () => {
+test('acquire gives up after waitMs plus a grace period when Redis does not reply', async () => {
   const { client, clock, server, log } = makeBench();
   server.fate = { kind: 'silence' };
   const acquire = client.acquire('lock:a', { leaseMs: 10_000, waitMs: 300 }).catch((error) => error);
@@ -81,7 +81,7 @@ test('a silent Redis does not hold a waiter beyond its limit and the grace', asy
   expect(log.last('acquire').waitMs).toBe(300 + REPLY_GRACE_MS);
 });
 
-test('a silent Redis ends a try at the command time-out', async () => {
+test('tryAcquire returns unknown at the command timeout when Redis does not reply, and sends a release', async () => {
   const { client, clock, server } = makeBench({ commandTimeoutMs: 200 });
   server.fate = { kind: 'silence' };
   const attempt = client.tryAcquire('lock:a', { leaseMs: 10_000 });
@@ -90,7 +90,7 @@ test('a silent Redis ends a try at the command time-out', async () => {
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a']);
 });
 
-test('an answer slower than the lease is no grant, and is taken back', async () => {
+test('tryAcquire fails with slow_reply and releases the key when the reply takes as long as the lease', async () => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'answer', replyMs: 150 });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 150 });
@@ -100,7 +100,7 @@ test('an answer slower than the lease is no grant, and is taken back', async () 
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a']);
 });
 
-test('the lease counts from the send, not from the answer', async () => {
+test('a lease counts from when the acquire was sent, not from its reply', async () => {
   const { client, clock, server } = makeBench();
   server.fates.push({ kind: 'answer', replyMs: 400 });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 1000 });
@@ -109,7 +109,7 @@ test('the lease counts from the send, not from the answer', async () => {
   expect(result.outcome === 'acquired' && result.lease.remainingMs()).toBe(600);
 });
 
-test('a lock that comes too late for the deadline is given back', async () => {
+test('a lock granted too late for the work to finish before the deadline is released, and the call times out', async () => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'answer', replyMs: 60 });
   const options = { leaseMs: 1000, deadline: clock.wallMs() + 100, workTimeoutMs: 50 };
@@ -121,14 +121,14 @@ test('a lock that comes too late for the deadline is given back', async () => {
   expect(log.story).toEqual(['acquire timeout (deadline)']);
 });
 
-test('a deadline that has passed sends nothing', async () => {
+test('tryAcquire with a deadline in the past times out without sending a command', async () => {
   const { client, clock, server } = makeBench();
   const options = { leaseMs: 1000, deadline: new Date(clock.wallMs() - 1) };
   expect(await client.tryAcquire('lock:a', options)).toEqual({ outcome: 'timeout', reason: 'deadline' });
   expect(server.commands).toEqual([]);
 });
 
-test('a deadline ends the waiting before waitMs does', async () => {
+test('acquire stops waiting at its deadline when that comes before waitMs', async () => {
   const { client, clock, server, log } = makeBench();
   server.steal('lock:a', 60_000);
   const options = { leaseMs: 1000, waitMs: 10_000, deadline: clock.wallMs() + 500 };
@@ -139,7 +139,7 @@ test('a deadline ends the waiting before waitMs does', async () => {
 });
 
 test.each([3_600_000, -3_600_000])(
-  'a wall clock that jumps by %i ms changes no wait, no hold and no lease',
+  'a wall clock jump of %i ms affects neither the lease nor the reported wait and hold times',
   async (jumpMs) => {
     const { client, clock, server, log } = makeBench();
     server.steal('lock:a', 1000);
@@ -168,7 +168,7 @@ test.each([
   'READONLY replica',
   'CLUSTERDOWN The cluster is down',
   'OOM command not allowed',
-])('waiting goes on through a transient error: %s', async (text) => {
+])('acquire retries after the transient error %s', async (text) => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'fail', error: reply(text) }, { kind: 'fail', error: reply(text) });
   const acquire = client.acquire('lock:a', { leaseMs: 1000, waitMs: 1000 });
@@ -183,7 +183,7 @@ test.each([
   ['NOPERM this user has no permissions', 'no_permission'],
   ['NOAUTH Authentication required.', 'no_auth'],
   ['WRONGTYPE Operation against a key', 'wrong_type'],
-])('waiting ends at once at a final error: %s', async (text, reason) => {
+])('acquire fails without a retry on the permanent error %s', async (text, reason) => {
   const { client, server, log } = makeBench();
   server.fate = { kind: 'fail', error: reply(text) };
   const error = await client.acquire('lock:a', { leaseMs: 1000, waitMs: 60_000 }).catch((fault) => fault);
@@ -193,7 +193,7 @@ test.each([
   expect(server.commands).toEqual(['acquire lock:a']);
 });
 
-test('an error that lasts until the limit is told as itself, not as contention', async () => {
+test('acquire reports a Redis error that lasts until waitMs as that error, not as contention', async () => {
   const { client, clock, server, log } = makeBench();
   server.fate = { kind: 'fail', error: reply('LOADING Redis is loading') };
   const acquire = client.acquire('lock:a', { leaseMs: 1000, waitMs: 200 }).catch((fault) => fault);
@@ -202,7 +202,7 @@ test('an error that lasts until the limit is told as itself, not as contention',
   expect(log.story).toEqual(['acquire error (loading)']);
 });
 
-test('a grant that came after the call was over is taken back a second time', async () => {
+test('a grant whose reply arrives after tryAcquire timed out triggers a second clean-up release', async () => {
   const { client, clock, server } = makeBench({ commandTimeoutMs: 100 });
   server.fates.push({ kind: 'answer', replyMs: 300 });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 10_000 });
@@ -212,7 +212,7 @@ test('a grant that came after the call was over is taken back a second time', as
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a', 'release lock:a']);
 });
 
-describe('an error for a command that was sent a second time, over a new connection', () => {
+describe('an acquire that is resent after a reconnect and gets an error reply', () => {
   const resent = () => {
     const bench = makeBench();
     bench.server.fates.push({ kind: 'lose', error: reply('MASTERDOWN Link with MASTER is down') });
@@ -223,14 +223,14 @@ describe('an error for a command that was sent a second time, over a new connect
     return bench;
   };
 
-  test('says nothing of the first: what that may have granted is taken back', async () => {
+  test('returns unknown and releases the key, because the first send may have been granted', async () => {
     const { client, server } = resent();
     expect(await client.tryAcquire('lock:a', { leaseMs: 1000 })).toMatchObject({ outcome: 'unknown' });
     expect(server.commands).toEqual(['acquire lock:a', 'release lock:a']);
     expect(server.leftMs('lock:a')).toBeUndefined();
   });
 
-  test('leaves the lease counted from the first, when a further attempt finds the lock taken by it', async () => {
+  test('counts its lease from the first send when a retry finds that the first send took the lock', async () => {
     const { client, clock, server } = resent();
     const acquiring = client.acquire('lock:a', { leaseMs: 1000, waitMs: 500 });
     await clock.advance(500);
@@ -240,7 +240,7 @@ describe('an error for a command that was sent a second time, over a new connect
   });
 });
 
-test('a grant that reached the server right before its connection closed is taken back, however late that was', async () => {
+test('a timed-out acquire that Redis executes late, just before the connection closes, is still released', async () => {
   const tokens: string[] = [];
   const { client, clock, server, redis } = makeBench({ wrapScripts: notingTokens(tokens) });
   server.fate = { kind: 'fail', error: new Error('Command timed out') };
@@ -254,7 +254,7 @@ test('a grant that reached the server right before its connection closed is take
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('a key in a buffer is the one that was given, whatever becomes of the buffer', async () => {
+test('tryAcquire uses the original bytes of a Buffer key that the caller modifies afterwards', async () => {
   const { client, server } = makeBench();
   const key = Buffer.from('lock:1');
   const results = Array.from({ length: 3 }, (_, at) => {
@@ -265,7 +265,7 @@ test('a key in a buffer is the one that was given, whatever becomes of the buffe
   expect(server.commands).toEqual(['acquire lock:0', 'acquire lock:1', 'acquire lock:2']);
 });
 
-test('a token shows holdAtLeastMs, in the shape that older exporters know', async () => {
+test('a lock token encodes whether holdAtLeastMs is set, in a format that older exporters accept', async () => {
   const tokens: string[] = [];
   const { grant } = makeBench({ wrapScripts: notingTokens(tokens) });
   await grant('lock:a', { leaseMs: 1000 });
@@ -274,7 +274,7 @@ test('a token shows holdAtLeastMs, in the shape that older exporters know', asyn
   expect(tokens[1]).toMatch(/^(rle~)?[A-Za-z0-9_-]{24}$/);
 });
 
-test('each call has its own token, kept across its resends', async () => {
+test('each acquire call has its own token, and reuses it for its retries', async () => {
   const tokens: string[] = [];
   const { client, clock, server } = makeBench({ wrapScripts: notingTokens(tokens) });
   server.steal('lock:a', 60_000);
@@ -287,7 +287,7 @@ test('each call has its own token, kept across its resends', async () => {
   for (const token of tokens) expect(token).toMatch(/^(rle~)?[A-Za-z0-9_-]{24}$/);
 });
 
-test('no timer is left when calls are over', async () => {
+test('no timer remains after an acquire has timed out', async () => {
   const { client, clock, server } = makeBench();
   server.steal('lock:a', 60_000);
   const acquire = client.acquire('lock:a', { leaseMs: 1000, waitMs: 100 }).catch(() => {});
@@ -297,7 +297,7 @@ test('no timer is left when calls are over', async () => {
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('a signal that outlives many calls keeps nothing of them', async () => {
+test('finished acquire calls leave no listener on a shared AbortSignal', async () => {
   const { client, clock, server } = makeBench();
   const { signal } = new AbortController();
   await client.tryAcquire('lock:a', { leaseMs: 1000, signal });

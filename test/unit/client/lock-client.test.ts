@@ -14,7 +14,7 @@ afterEach(() => {
   heard.length = 0;
 });
 
-test('events go to subscribers within the process too, without the key', async () => {
+test('lock events are also published on the diagnostics channel, without the lock key', async () => {
   const { grant, log } = makeBench({ store: 'orders' });
   subscribe(DIAGNOSTICS_CHANNEL, listener);
   await (await grant()).release();
@@ -28,7 +28,7 @@ test('events go to subscribers within the process too, without the key', async (
   expect(channel(DIAGNOSTICS_CHANNEL).hasSubscribers).toBe(false);
 });
 
-test('the trace id of the moment is on the event of the acquire', async () => {
+test('an acquire event carries the current trace id, and omits an invalid one', async () => {
   let id: string | undefined = '4bf92f3577b34da6a3ce929d0e0e4736';
   const { grant, log } = makeBench({ traceId: () => id });
   await grant('lock:a');
@@ -40,7 +40,7 @@ test('the trace id of the moment is on the event of the acquire', async () => {
   }
 });
 
-test('a throwing tracer fails no lock', async () => {
+test('a traceId callback that throws does not fail the acquire', async () => {
   const { grant } = makeBench({
     traceId: () => {
       throw new Error('no tracer');
@@ -49,7 +49,7 @@ test('a throwing tracer fails no lock', async () => {
   expect((await grant()).isValid()).toBe(true);
 });
 
-test('a lease that the work can outlive is warned of, once per resource', async () => {
+test('a lease shorter than workTimeoutMs causes one warning per resource', async () => {
   const { grant, warnings } = makeBench();
   for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:order:1'])
     await grant(key, { leaseMs: 1000, workTimeoutMs: 3000 });
@@ -60,7 +60,7 @@ test('a lease that the work can outlive is warned of, once per resource', async 
   expect(warnings[0]?.message).toMatch(/lease of 1000 ms.*3000 ms.*watchdog/);
 });
 
-test('with a watchdog, maxHoldMs is what must outlive the work', async () => {
+test('with a watchdog, workTimeoutMs causes a warning only if it exceeds maxHoldMs', async () => {
   const { grant, warnings } = makeBench();
   await grant('lock:a', { leaseMs: 1000, watchdog: true, workTimeoutMs: 3000 });
   expect(warnings).toEqual([]);
@@ -68,7 +68,7 @@ test('with a watchdog, maxHoldMs is what must outlive the work', async () => {
   expect(warnings.map(({ code }) => code)).toEqual(['max_hold_shorter_than_work']);
 });
 
-test('a listener of warnings that throws fails no lock', async () => {
+test('an onWarning callback that throws does not fail the acquire', async () => {
   const { grant } = makeBench({
     onWarning: () => {
       throw new Error('no');
@@ -77,17 +77,17 @@ test('a listener of warnings that throws fails no lock', async () => {
   expect((await grant('lock:a', { leaseMs: 10, workTimeoutMs: 20 })).isValid()).toBe(true);
 });
 
-test('the store is part of every lock id', async () => {
+test('a lock id is derived from the store name and the key', async () => {
   const { grant, log } = makeBench({ store: 'orders' });
   await grant('lock:a');
   expect(log.last('acquire').lock).toBe(lockId('orders', 'lock:a'));
 });
 
-test.each(['', 'a b', 'ü', 'x'.repeat(65)])('a store named %o is refused', (store) => {
+test.each(['', 'a b', 'ü', 'x'.repeat(65)])('the invalid store name %o is rejected', (store) => {
   expect(() => makeBench({ store })).toThrow(/store must be/);
 });
 
-test('a prefix of ioredis is part of the stored key, for strings and Buffers', async () => {
+test('events include the ioredis keyPrefix in the lock id and the key, for string and Buffer keys', async () => {
   const redis = fakeConnection();
   redis.options.keyPrefix = 'app:';
   const { grant, log } = makeBench({ redis, keyPrefixes: ['app:lock:'] });
@@ -104,7 +104,7 @@ test('a prefix of ioredis is part of the stored key, for strings and Buffers', a
   });
 });
 
-test('with a prefix of ioredis the resource is that of the key as the application knows it', async () => {
+test('the resource is derived from the key without the ioredis keyPrefix, unless a rule matches the prefixed key', async () => {
   const redis = fakeConnection();
   redis.options.keyPrefix = 'app:';
   const { grant, log } = makeBench({ redis, resourceRules: [{ pattern: 'app:lock:a:*', name: 'stored' }] });
@@ -114,7 +114,7 @@ test('with a prefix of ioredis the resource is that of the key as the applicatio
   expect(log.last('acquire').resource).toBe('stored');
 });
 
-test('a resource of the call wins over the rules, and rules over the segment', async () => {
+test('the resource option overrides resourceRules, which override the name taken from the key', async () => {
   const { grant, log } = makeBench({ resourceRules: [{ pattern: 'lock:stock:*', name: 'goods' }] });
   await grant('lock:stock:1');
   expect(log.last('acquire').resource).toBe('goods');
@@ -123,13 +123,13 @@ test('a resource of the call wins over the rules, and rules over the segment', a
   expect(log.last('acquire').resource).toBe('special_');
 });
 
-test('a key too long for the contract is left out of the events, and locks all the same', async () => {
+test('a key that is too long for an event can be locked, and is omitted from the event', async () => {
   const { grant, log } = makeBench();
   await grant(`lock:${'x'.repeat(2000)}`);
   expect(log.last('acquire')).not.toHaveProperty('keyBase64');
 });
 
-test('clean-ups are bounded, and what is beyond is counted', async () => {
+test('background releases after failed acquires are capped at MAX_CLEAN_UPS, and the excess is counted', async () => {
   const { client, clock, server } = makeBench();
   server.fate = { kind: 'fail', error: new Error('Connection is closed.') };
   const calls = Array.from({ length: MAX_CLEAN_UPS + 5 }, (_, index) =>
@@ -141,7 +141,7 @@ test('clean-ups are bounded, and what is beyond is counted', async () => {
   expect(client.stats.cleanUps).toBe(0);
 });
 
-test('a failed clean-up is tried again until Redis has answered', async () => {
+test('the background release after a failed acquire is retried until Redis replies', async () => {
   const { client, clock, server } = makeBench();
   const lost = { kind: 'fail', error: new Error('Connection is closed.') } as const;
   server.fates.push({ kind: 'lose', error: new Error('Connection is closed.') }, lost, lost);
@@ -152,7 +152,7 @@ test('a failed clean-up is tried again until Redis has answered', async () => {
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a', 'release lock:a', 'release lock:a']);
 });
 
-test('while the connection is not ready nothing is sent, and what waits can be taken back', async () => {
+test('an acquire that times out while waiting for a reconnect is never sent, even after the reconnect', async () => {
   const redis = fakeConnection('reconnecting');
   const { client, clock, server, log } = makeBench({ redis });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 1000 });
@@ -165,7 +165,7 @@ test('while the connection is not ready nothing is sent, and what waits can be t
   expect(log.story).toEqual(['acquire error (connection)']);
 });
 
-test('a lease counts from the send even when the send had to wait for the connection', async () => {
+test('time spent waiting for the connection is not deducted from the lease', async () => {
   const redis = fakeConnection('connecting');
   const { client, clock } = makeBench({ redis });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 1000 });
@@ -177,7 +177,7 @@ test('a lease counts from the send even when the send had to wait for the connec
   expect(result.outcome === 'acquired' && result.lease.remainingMs()).toBe(1000);
 });
 
-test('a connection closed for good fails waiting commands at once', async () => {
+test('an acquire waiting for a reconnect fails at once when the connection ends permanently', async () => {
   const redis = fakeConnection('reconnecting');
   const { client } = makeBench({ redis });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 1000 });
@@ -186,7 +186,7 @@ test('a connection closed for good fails waiting commands at once', async () => 
   expect(await attempt).toMatchObject({ outcome: 'error', reason: 'connection' });
 });
 
-test('the run id of the server is asked for, and no listener stays after close', async () => {
+test('the client fetches Redis’s run id, and removes its connection listeners on close()', async () => {
   const { client, log, redis, clock } = makeBench();
   await clock.settle();
   expect(log.source?.server().id).toBe('a'.repeat(40));
@@ -194,7 +194,7 @@ test('the run id of the server is asked for, and no listener stays after close',
   expect(['ready', 'close', 'end'].map((name) => redis.listenerCount(name))).toEqual([0, 0, 0]);
 });
 
-test('an event means the server that was current when it was emitted, however late it is built', async () => {
+test('an event encodes the same before and after the Redis connection closes', async () => {
   const redis = fakeConnection();
   const pending: { encode(): unknown }[] = [];
   const emitter = {
@@ -214,7 +214,7 @@ test('an event means the server that was current when it was emitted, however la
   expect(pending[0]?.encode()).toEqual(event);
 });
 
-test('closing ends waiting acquires, and gives up on a silent Redis in time', async () => {
+test('close() aborts waiting acquires, and returns at its timeout when Redis does not reply', async () => {
   const { client, grant, clock, server, log } = makeBench();
   await grant('lock:b', { leaseMs: 60_000 });
   server.steal('lock:a', 60_000);
@@ -235,7 +235,7 @@ test('closing ends waiting acquires, and gives up on a silent Redis in time', as
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('closing lets the work end that is on, and waits no longer than for that', async () => {
+test('close() lets running work finish under its lock, and returns as soon as it has', async () => {
   const { client, clock, log, server } = makeBench();
   const order: string[] = [];
   const work = client.withLock('lock:a', { leaseMs: 10_000 }, async (lease) => {
@@ -251,7 +251,7 @@ test('closing lets the work end that is on, and waits no longer than for that', 
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('work that goes on after closing keeps its lock, is renewed, and is told of to its end', async () => {
+test('work that outlasts close() keeps its lock, and its renewals and release are still reported', async () => {
   const { client, clock, server, warnings, log } = makeBench();
   const work = client.withLock('lock:a', { leaseMs: 3000, watchdog: true }, async (lease) => {
     await new Promise<void>((resolve) => void clock.setTimer(resolve, 9000));
@@ -273,7 +273,7 @@ test('work that goes on after closing keeps its lock, is renewed, and is told of
   expect([log.closedWithin, clock.pendingTimers]).toEqual([1000, 0]);
 });
 
-test('closing waits for the clean-up of a release that failed for a moment', async () => {
+test('close() waits for the background retry of a release that failed transiently', async () => {
   const { client, clock, grant, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   const lost = { kind: 'fail', error: new Error('Connection is closed.') } as const;
@@ -286,7 +286,7 @@ test('closing waits for the clean-up of a release that failed for a moment', asy
   expect(client.stats).toMatchObject({ cleanUps: 0, cleanUpsDropped: 0 });
 });
 
-test('the signals of all leases abort at once, though Redis is silent and releases are sent in turn', async () => {
+test('close() aborts the signals of all 700 leases, even when Redis replies to no release', async () => {
   const { client, clock, grant, server } = makeBench();
   const leases = [];
   for (let at = 0; at < 700; at += 1) leases.push(await grant(`lock:a:${at}`, { leaseMs: 60_000 }));
@@ -297,7 +297,7 @@ test('the signals of all leases abort at once, though Redis is silent and releas
   expect(leases.every(({ signal }) => signal.aborted)).toBe(true);
 });
 
-test('nobody gets a lock from a closing client, not even who is told by a signal', async () => {
+test('a closing client rejects an acquire made from a lease’s abort listener', async () => {
   const { client, grant, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   const again = new Promise((resolve) => {
@@ -308,7 +308,7 @@ test('nobody gets a lock from a closing client, not even who is told by a signal
   expect(server.leftMs('lock:b')).toBeUndefined();
 });
 
-test('a lease that nobody gave back is given back by closing, and its signal stops who works under it', async () => {
+test('after workMs, close() releases unreleased leases, aborts their signals and warns', async () => {
   const { client, clock, grant, server, warnings } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   const read = await grant('lock:b', { leaseMs: 60_000 });
@@ -324,11 +324,14 @@ test('a lease that nobody gave back is given back by closing, and its signal sto
   expect(warnings.map(({ code }) => code)).toEqual(['closed_with_leases']);
 });
 
-test.each([{ workMs: -1 }, { timeoutMs: Number.NaN }, 10_000 as never])('closing refuses %o', (options) => {
-  expect(() => makeBench().client.close(options)).toThrow(/must be (a number from 0|an object)/);
-});
+test.each([{ workMs: -1 }, { timeoutMs: Number.NaN }, 10_000 as never])(
+  'close() rejects the invalid options %o',
+  (options) => {
+    expect(() => makeBench().client.close(options)).toThrow(/must be (a number from 0|an object)/);
+  },
+);
 
-test('a client needs no options but a connection', async () => {
+test('a client can be created and closed with only the redis option', async () => {
   const client = new LockClient({ redis: fakeConnection() });
   await client.close();
 });

@@ -16,20 +16,20 @@ async function loseDuringWork({ client, clock }: ReturnType<typeof makeBench>): 
   throw new Error(`not lost but ${inspect(error)}`);
 }
 
-test('the error of a lost lease has what the work resolved with, and the answer to the release', async () => {
+test('the LeaseLostError of withLock carries the work’s result and the outcome of the release', async () => {
   const error = await loseDuringWork(makeBench());
   expect(error.result).toBe(PAYMENT);
   expect(await error.release).toEqual({ outcome: 'expired', latestFence: 41 });
 });
 
-test('a release that fails after a loss is told by the error', async () => {
+test('LeaseLostError.release reports a release that failed after the loss', async () => {
   const bench = makeBench();
   bench.server.fates.push({ kind: 'answer' }, { kind: 'fail', error: new Error('Connection is closed.') });
   const error = await loseDuringWork(bench);
   expect(await error.release).toMatchObject({ outcome: 'unknown', reason: 'connection' });
 });
 
-test('a loss that the release finds has the result as well', async () => {
+test('the LeaseLostError of withLock carries the work’s result also when the release detects the loss', async () => {
   const { client, server } = makeBench();
   const work = client.withLock('lock:a', { leaseMs: 1000 }, () => {
     server.steal('lock:a');
@@ -38,13 +38,13 @@ test('a loss that the release finds has the result as well', async () => {
   await expect(work).rejects.toMatchObject({ by: 'release', result: 'done' });
 });
 
-test('a result does not show when the error is logged', async () => {
+test('a logged LeaseLostError does not show the work’s result', async () => {
   const error = await loseDuringWork(makeBench());
   const shown = inspect(error, { showHidden: true, depth: 10 }) + JSON.stringify(error);
   expect(shown).not.toContain(PAYMENT.number);
 });
 
-test('a lease that was not taken by withLock has no result', async () => {
+test('the LeaseLostError of a lease from acquire() has no result and no release', async () => {
   const { grant, clock } = makeBench();
   const lease = await grant();
   await clock.advance(1000);

@@ -4,7 +4,7 @@ import { LockClient } from '../../../client/index.js';
 import { fakeConnection } from './fake-connection.js';
 import { EventLog, makeBench } from './lock-bench.js';
 
-test('any number of acquires under one signal has one listener, and all end with it', async () => {
+test('30 acquires that share an AbortSignal add one listener to it, and all abort with it', async () => {
   const { client, server } = makeBench();
   server.steal('lock:a');
   const controller = new AbortController();
@@ -18,7 +18,7 @@ test('any number of acquires under one signal has one listener, and all end with
   expect(getEventListeners(signal, 'abort')).toHaveLength(0);
 });
 
-test('a signal that outlives its acquires keeps no listener', async () => {
+test('finished withLock calls leave no listener on a shared AbortSignal', async () => {
   const { client } = makeBench();
   const { signal } = new AbortController();
   await Promise.all(
@@ -27,7 +27,7 @@ test('a signal that outlives its acquires keeps no listener', async () => {
   expect(getEventListeners(signal, 'abort')).toHaveLength(0);
 });
 
-test('any number of clients on one connection has one set of listeners, until the last one is closed', async () => {
+test('30 clients on one connection share one set of listeners, which the last close() removes', async () => {
   const redis = fakeConnection('reconnecting');
   const { server, clock } = makeBench();
   const clients = Array.from(
@@ -49,7 +49,7 @@ test('any number of clients on one connection has one set of listeners, until th
 });
 
 test.each([Number.NaN, -1, 7, Number.POSITIVE_INFINITY])(
-  'a random of %o does not hang a waiting acquire',
+  'a random function that returns %o does not hang a waiting acquire',
   async (share) => {
     const { client, server, clock } = makeBench({ random: () => share });
     server.steal('lock:a', 300);

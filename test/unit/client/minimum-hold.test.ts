@@ -3,7 +3,7 @@ import { makeBench } from './lock-bench.js';
 
 const CRON = { leaseMs: 10_000, holdAtLeastMs: 3000 } as const;
 
-test('a lock with a minimum time keeps others out after the work, and is free when the time is over', async () => {
+test('a lock with holdAtLeastMs stays taken after the work, and is free when that time has passed', async () => {
   const { client, clock, server, log } = makeBench();
   await client.withLock('lock:cron', CRON, () => clock.advance(20));
   expect(log.story).toEqual(['acquire acquired', 'release released']);
@@ -18,13 +18,13 @@ test('a lock with a minimum time keeps others out after the work, and is free wh
   expect((await client.tryAcquire('lock:cron', CRON)).outcome).toBe('acquired');
 });
 
-test('work beyond the minimum time frees the lock at once', async () => {
+test('work that lasts for all of holdAtLeastMs frees the lock immediately on release', async () => {
   const { client, clock, server } = makeBench();
   await client.withLock('lock:cron', CRON, () => clock.advance(3000));
   expect(server.leftMs('lock:cron')).toBeUndefined();
 });
 
-test('a renewal under way does not keep the lock beyond its minimum time', async () => {
+test('a renewal in flight during the release does not keep the lock beyond holdAtLeastMs', async () => {
   const { grant, clock, server } = makeBench();
   const lease = await grant('lock:cron', { ...CRON, holdAtLeastMs: 4000, watchdog: true });
   server.fates.push({ kind: 'answer', replyMs: 200 });
@@ -34,7 +34,7 @@ test('a renewal under way does not keep the lock beyond its minimum time', async
   expect(server.leftMs('lock:cron')).toBe(300);
 });
 
-test('a release that fails is repeated, and still keeps others out for the minimum time', async () => {
+test('a failed release is retried, and the lock still stays taken for holdAtLeastMs', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:cron', CRON);
   server.fates.push({ kind: 'fail', error: new Error('Connection is closed.') });
@@ -44,7 +44,7 @@ test('a release that fails is repeated, and still keeps others out for the minim
   expect(log.story).toEqual(['acquire acquired', 'release unknown (connection)']);
 });
 
-test('a release that waited for the connection keeps others out for no longer than was asked', async () => {
+test('a release delayed by a reconnect does not keep the lock beyond holdAtLeastMs', async () => {
   const { grant, clock, server, redis } = makeBench({ commandTimeoutMs: 5000 });
   const lease = await grant('lock:cron', CRON);
   redis.status = 'reconnecting';
@@ -56,7 +56,7 @@ test('a release that waited for the connection keeps others out for no longer th
   expect(server.leftMs('lock:cron')).toBe(500);
 });
 
-test('a lock that was lost meanwhile is not taken back from its new holder', async () => {
+test('releasing a stolen lock with holdAtLeastMs does not change the new holder’s TTL', async () => {
   const { grant, server } = makeBench();
   const lease = await grant('lock:cron', CRON);
   server.steal('lock:cron', 9000);
@@ -64,7 +64,7 @@ test('a lock that was lost meanwhile is not taken back from its new holder', asy
   expect(server.leftMs('lock:cron')).toBe(9000);
 });
 
-test('the minimum time fits into the lease, since a crash would end it early', async () => {
+test('tryAcquire rejects a holdAtLeastMs that is longer than leaseMs', async () => {
   const { client } = makeBench();
   await expect(client.tryAcquire('lock:cron', { leaseMs: 1000, holdAtLeastMs: 1001 })).rejects.toThrow(
     /holdAtLeastMs, at most leaseMs, must be a number from 0 to 1000 ms, not 1001/,

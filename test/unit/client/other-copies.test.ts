@@ -36,7 +36,7 @@ const classesOf = (value: unknown) =>
   Object.entries(classes).flatMap(([name, errorClass]) => (value instanceof errorClass ? [name] : []));
 
 describe('errors of another copy of the package', () => {
-  it('are of the classes that the same errors of this copy are of', () => {
+  it('pass the same instanceof checks as this copy’s errors', () => {
     expect(other.LeaseLostError).not.toBe(own.LeaseLostError);
     expect(errorsOf(own).map(classesOf)).toEqual([
       ['RedisLockError', 'AcquireError', 'LockContendedError'],
@@ -49,13 +49,13 @@ describe('errors of another copy of the package', () => {
     expect(errorsOf(other).map(classesOf)).toEqual(errorsOf(own).map(classesOf));
   });
 
-  it('are not of a class that a user derived', () => {
+  it('are not instances of a user’s subclass', () => {
     class Derived extends own.LeaseLostError {}
     expect(new Derived(label, loss)).toBeInstanceOf(Derived);
     expect(new other.LeaseLostError(label, loss)).not.toBeInstanceOf(Derived);
   });
 
-  it('are nothing else that has an id', () => {
+  it('are not confused with unrelated values, such as a plain object with the same id', () => {
     const strangers = [undefined, null, 'lease_lost', { id: 'lease_lost' }, new Error('lease_lost')];
     expect(strangers.flatMap(classesOf)).toEqual([]);
   });

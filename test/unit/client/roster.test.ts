@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NOT_LISTED, Roster } from '../../../client/roster.js';
 
-test('a roster has the members that a Set would have, whoever comes and goes', () => {
+test('Roster has the same members as a Set after any sequence of adds and deletes', () => {
   const members = Array.from({ length: 6 }, (_, name) => ({ name, rosterIndex: NOT_LISTED }));
   const property = fc.property(fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60 }), (turns) => {
     const roster = new Roster<(typeof members)[number]>();

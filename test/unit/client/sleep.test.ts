@@ -33,7 +33,7 @@ test('the signal aborts within 250 ms after the machine wakes, although nobody c
   expect(signal.aborted).toBe(true);
 });
 
-test('a wall clock that is set forward loses no lock: Redis confirms it', async () => {
+test('a forward wall clock jump past the lease invalidates it only until Redis confirms the lock', async () => {
   const { grant, clock, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 10_000 });
   await clock.advance(100);
@@ -46,7 +46,7 @@ test('a wall clock that is set forward loses no lock: Redis confirms it', async 
   expect(log.story).toEqual(['acquire acquired', 'check held']);
 });
 
-test('a clock that is set back, or forward by less than the lease has left, is no reason to ask', async () => {
+test('a wall clock jump backward, or forward by less than the remaining lease, triggers no check in Redis', async () => {
   const { grant, clock, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 10_000 });
   clock.jumpWall(5000);
@@ -57,7 +57,7 @@ test('a clock that is set back, or forward by less than the lease has left, is n
   expect(server.commands).toEqual(['acquire lock:a']);
 });
 
-test('after a short sleep the lease ends when it does in Redis, and a watchdog renews at once', async () => {
+test('after a machine sleep shorter than the lease, the client checks the lock and the watchdog renews it at once', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 9000, watchdog: true });
   await clock.advance(2000);
@@ -70,7 +70,7 @@ test('after a short sleep the lease ends when it does in Redis, and a watchdog r
   expect(lease.remainingMs()).toBeGreaterThan(8900);
 });
 
-test('as long as Redis does not answer, a lease in doubt stays invalid, and Redis is asked again', async () => {
+test('after a machine sleep, a lease stays invalid while its check fails, and the check is retried', async () => {
   const bench = makeBench();
   const { grant, clock, server, log } = bench;
   const lease = await grant('lock:a', { leaseMs: 10_000 });

@@ -4,7 +4,7 @@ import { makeBench } from './lock-bench.js';
 
 // The golden list of events of each story: what is told, in which order, and nothing else.
 
-test('granted and released', async () => {
+test('a successful withLock emits one acquire event and one release event, with the hold’s details', async () => {
   const { client, clock, log } = makeBench();
   const work = client.withLock('lock:stock:1', { leaseMs: 1000 }, () => clock.advance(250));
   await work;
@@ -27,7 +27,7 @@ test('granted and released', async () => {
   });
 });
 
-test('waited and timed out: one event for all attempts', async () => {
+test('an acquire that times out emits one event for all of its attempts', async () => {
   const { client, clock, server, log } = makeBench();
   server.steal('lock:stock:1', 60_000);
   const acquire = client.acquire('lock:stock:1', { leaseMs: 1000, waitMs: 2000 }).catch((error) => error);
@@ -38,7 +38,7 @@ test('waited and timed out: one event for all attempts', async () => {
   expect(server.commands.length).toBeGreaterThan(3);
 });
 
-test('lost by its deadline, then released', async () => {
+test('a lease that expires emits a lost event at its deadline, and an expired event on release', async () => {
   const { grant, clock, log } = makeBench();
   const lease = await grant();
   await clock.advance(1500);
@@ -50,7 +50,7 @@ test('lost by its deadline, then released', async () => {
   expect(log.urgent).toEqual(['lost', 'release']);
 });
 
-test('stolen while the work went on, found by the release', async () => {
+test('a release that finds the lock stolen emits a lost event before the release event', async () => {
   const { grant, server, log } = makeBench();
   const lease = await grant();
   server.steal('lock:stock:1');
@@ -62,25 +62,28 @@ test('stolen while the work went on, found by the release', async () => {
 });
 
 test.each([
-  ['found lost by the server that granted it, whose clock tells the order', false, ['lost by release']],
-  ['not by another, which may tell of a grant by the clock of the first', true, []],
-])('stolen, and released in time by an answer that comes too late: %s', async (_, reconnects, losses) => {
-  const { grant, clock, server, redis, log } = makeBench();
-  const lease = await grant();
-  await clock.advance(100);
-  server.steal('lock:stock:1');
-  if (reconnects) redis.emit('close');
-  await clock.advance(800);
-  server.fate = { kind: 'answer', replyMs: 300 };
-  const released = lease.release();
-  await clock.advance(300);
-  expect(await released).toEqual({ outcome: 'stolen', latestFence: 42 });
-  expect(log.story).toEqual(['acquire acquired', ...losses, 'release stolen']);
-  // The other has no name: the exporter would compare its clock with that of the first.
-  expect('settledUs' in log.last('release')).toBe(!reconnects);
-});
+  ['reports a loss if the reply is from the granting server', false, ['lost by release']],
+  ['reports no loss after a reconnect, because the server clocks may differ', true, []],
+])(
+  'a timely release of a stolen lock, whose reply arrives after the lease, %s',
+  async (_, reconnects, losses) => {
+    const { grant, clock, server, redis, log } = makeBench();
+    const lease = await grant();
+    await clock.advance(100);
+    server.steal('lock:stock:1');
+    if (reconnects) redis.emit('close');
+    await clock.advance(800);
+    server.fate = { kind: 'answer', replyMs: 300 };
+    const released = lease.release();
+    await clock.advance(300);
+    expect(await released).toEqual({ outcome: 'stolen', latestFence: 42 });
+    expect(log.story).toEqual(['acquire acquired', ...losses, 'release stolen']);
+    // The other has no name: the exporter would compare its clock with that of the first.
+    expect('settledUs' in log.last('release')).toBe(!reconnects);
+  },
+);
 
-test('stolen, found by a check', async () => {
+test('a check that finds the lock stolen emits one lost event, and later checks return ended', async () => {
   const { grant, server, log } = makeBench();
   const lease = await grant();
   server.steal('lock:stock:1');
@@ -90,7 +93,7 @@ test('stolen, found by a check', async () => {
   expect(log.story).toEqual(['acquire acquired', 'check stolen', 'lost by check', 'release stolen']);
 });
 
-test('stolen, found by the watchdog, which then stops for good', async () => {
+test('a watchdog renewal that finds the lock stolen emits a lost event, and no renewal follows', async () => {
   const { grant, server, clock, log } = makeBench();
   const lease = await grant('lock:stock:1', { leaseMs: 900, watchdog: true });
   await clock.advance(350);
@@ -107,7 +110,7 @@ test('stolen, found by the watchdog, which then stops for good', async () => {
   expect(server.commands.filter((command) => command.startsWith('renew'))).toHaveLength(2);
 });
 
-test('aborted before the first attempt: nothing is sent', async () => {
+test('an acquire with an already aborted signal emits an aborted event, and sends no command', async () => {
   const { client, server, log } = makeBench();
   const signal = AbortSignal.abort(new Error('no'));
   expect(await client.tryAcquire('lock:a', { leaseMs: 1000, signal })).toMatchObject({
@@ -119,7 +122,7 @@ test('aborted before the first attempt: nothing is sent', async () => {
   expect(server.commands).toEqual([]);
 });
 
-test('aborted while an attempt is under way: what it was granted is taken back', async () => {
+test('an acquire aborted with an attempt in flight releases the lock that the attempt got', async () => {
   const { client, clock, server, log } = makeBench();
   server.fate = { kind: 'answer', replyMs: 50 };
   const control = new AbortController();
@@ -132,7 +135,7 @@ test('aborted while an attempt is under way: what it was granted is taken back',
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('aborted in a pause between attempts: at once, and nothing to clean up', async () => {
+test('an acquire aborted between attempts rejects at once, and sends no further command', async () => {
   const { client, clock, server, log } = makeBench();
   server.steal('lock:a', 60_000);
   const control = new AbortController();
@@ -152,7 +155,7 @@ test('aborted in a pause between attempts: at once, and nothing to clean up', as
   expect(server.commands).toHaveLength(sent);
 });
 
-test('the watchdog up to maxHoldMs: given up, and no renewal afterwards', async () => {
+test('at maxHoldMs the watchdog emits a lost event, aborts the signal and stops renewing', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:stock:1', { leaseMs: 300, watchdog: true, maxHoldMs: 1000 });
   const { signal } = lease;
@@ -169,7 +172,7 @@ test('the watchdog up to maxHoldMs: given up, and no renewal afterwards', async 
   expect(log.last('release')).toMatchObject({ renewals: 9, lost: true });
 });
 
-test('unknown, then found held by its own token when asked again', async () => {
+test('an acquire whose reply was lost succeeds when its retry finds its own token in the key', async () => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'lose', error: new Error('Connection is closed.') });
   const acquire = client.acquire('lock:a', { leaseMs: 1000, waitMs: 500 });
@@ -181,7 +184,7 @@ test('unknown, then found held by its own token when asked again', async () => {
   expect(lease.remainingMs()).toBe(900);
 });
 
-test('unknown, and the lock taken back in the background', async () => {
+test('a tryAcquire whose reply was lost returns unknown, and releases the lock in the background', async () => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'lose', error: new Error('Connection is closed.') });
   expect(await client.tryAcquire('lock:a', { leaseMs: 30_000 })).toMatchObject({
@@ -196,7 +199,7 @@ test('unknown, and the lock taken back in the background', async () => {
   expect(client.stats.cleanUps).toBe(0);
 });
 
-test('the client closes with a lock held: released and told, then flushed', async () => {
+test('close() releases a held lock, emits its release event and closes the emitter', async () => {
   const { client, grant, log, server, clock } = makeBench();
   await grant();
   await client.close({ workMs: 0, timeoutMs: 300 });
@@ -211,7 +214,7 @@ test('the client closes with a lock held: released and told, then flushed', asyn
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('marks and reports of the caller', async () => {
+test('committed(), reportFence() and reportDuplicate() each emit their event', async () => {
   const { grant, log, clock } = makeBench();
   const lease = await grant();
   await clock.advance(20);
@@ -230,7 +233,7 @@ test('marks and reports of the caller', async () => {
   expect(log.last('fence')).toMatchObject({ fence: 41, seen: 99 });
 });
 
-test('a renewal by hand, of another length', async () => {
+test('renew() with a different length changes the lease, and the events report the new length', async () => {
   const { grant, log, clock } = makeBench();
   const lease = await grant();
   await clock.advance(400);
@@ -244,7 +247,7 @@ test('a renewal by hand, of another length', async () => {
   expect(log.last('release')).toMatchObject({ leaseMs: 5000, renewals: 1, peakUse: 0.6, holdMs: 3400 });
 });
 
-test('a loss is never told when the work settled first', async () => {
+test('no loss is reported when the work ends within the lease but the release reply arrives after it', async () => {
   const { grant, log, clock, server } = makeBench();
   const lease = await grant();
   server.fate = { kind: 'answer', replyMs: 800 };
@@ -256,14 +259,14 @@ test('a loss is never told when the work settled first', async () => {
   expect(lease.loss).toBeUndefined();
 });
 
-test('a failed body: its error is told, and the lock given back', async () => {
+test('withLock rethrows the work’s error and releases the lock', async () => {
   const { client, log } = makeBench();
   const work = client.withLock('lock:a', { leaseMs: 1000 }, () => Promise.reject(new Error('mine')));
   await expect(work).rejects.toThrow('mine');
   expect(log.story).toEqual(['acquire acquired', 'release released']);
 });
 
-test('a body that resolved on a lost lease is refused', async () => {
+test('withLock rejects with LeaseLostError when the work resolves after its lease expired', async () => {
   const { client, clock, log } = makeBench();
   const work = client
     .withLock('lock:a', { leaseMs: 1000 }, () => clock.advance(1001))
@@ -275,7 +278,7 @@ test('a body that resolved on a lost lease is refused', async () => {
   expect(log.story).toEqual(['acquire acquired', 'lost by deadline', 'release expired']);
 });
 
-test('a loss never hides the error of the body', async () => {
+test('withLock rethrows the work’s own error even when the lease was also lost', async () => {
   const { client, clock } = makeBench();
   const work = client.withLock('lock:a', { leaseMs: 1000 }, async () => {
     await clock.advance(1001);

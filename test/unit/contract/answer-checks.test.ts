@@ -31,10 +31,10 @@ function variantsOf(value: unknown): unknown[] {
   return [...REPLACEMENTS, ...changed, { ...value, newer: 1 }];
 }
 
-describe('the checks of the client', () => {
+describe('the client’s validators for exporter responses', () => {
   it.each([
-    ['answers', ANSWER, isAnswer, answerSchema],
-    ['refusals', REFUSAL, isRefusal, refusalSchema],
+    ['success bodies', ANSWER, isAnswer, answerSchema],
+    ['error bodies', REFUSAL, isRefusal, refusalSchema],
   ])('accept the same %s as the schema', (_name, valid, check, schema) => {
     expect(check(valid)).toBe(true);
     expect(variantsOf(valid).filter((one) => check(one) !== schema.safeParse(one).success)).toEqual([]);

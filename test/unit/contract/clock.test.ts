@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../contract/index.js';
 
-describe('the clock of this machine', () => {
+describe('systemClock', () => {
   afterEach(() => {
     vi.useRealTimers();
   });
 
-  it('fires once, not before its time', async () => {
+  it('does not fire a timer before its delay has passed', async () => {
     const clock = systemClock();
     const startMs = clock.monoMs();
     const keepAlive = setInterval(() => {}, 1000);
@@ -16,7 +16,7 @@ describe('the clock of this machine', () => {
   });
 
   // sindresorhus/delay#57, observablehq/runtime#37: above 2^31-1 ms setTimeout fires after 1 ms.
-  it('a timer of 60 days waits 60 days', () => {
+  it('fires a 60-day timer after 60 days, although that overflows setTimeout', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance', 'Date'] });
     const fired = vi.fn();
     const sixtyDaysMs = 60 * 86_400_000;
@@ -27,7 +27,7 @@ describe('the clock of this machine', () => {
     expect(fired).toHaveBeenCalledTimes(1);
   });
 
-  it.each([Number.NaN, -5, 0])('a delay of %s is now', (delayMs) => {
+  it.each([Number.NaN, -5, 0])('fires a timer with a delay of %s immediately', (delayMs) => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     const fired = vi.fn();
     systemClock().setTimer(fired, delayMs);
@@ -35,7 +35,7 @@ describe('the clock of this machine', () => {
     expect(fired).toHaveBeenCalledTimes(1);
   });
 
-  it('a cancelled timer never fires, and an infinite one can be cancelled', () => {
+  it('never fires a cancelled timer, including one with an infinite delay', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     const fired = vi.fn();
     const timers = [5, Number.POSITIVE_INFINITY].map((delayMs) => systemClock().setTimer(fired, delayMs));

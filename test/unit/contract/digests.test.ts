@@ -7,21 +7,21 @@ function sum(program: string, bytes: Buffer): string {
   return execFileSync(program, { input: bytes }).toString().slice(0, 16);
 }
 
-describe('names of locks and owners', () => {
-  it('a lock id is SHA-256 over store, zero byte and key', () => {
+describe('lock ids and owner digests', () => {
+  it('a lock id is the truncated SHA-256 of the store, a zero byte and the key', () => {
     expect(lockId('shop', 'lock:stock:1')).toBe(sum('sha256sum', Buffer.from('shop\0lock:stock:1')));
   });
 
-  it('an owner is SHA-1 over the token', () => {
+  it('an owner digest is the truncated SHA-1 of the token', () => {
     expect(ownerDigest('secret')).toBe(sum('sha1sum', Buffer.from('secret')));
   });
 
-  it('a text key and its UTF-8 bytes are one lock; other stores and shifted borders are not', () => {
+  it('a string key and its UTF-8 bytes have the same id, but a different store or store/key split does not', () => {
     expect(lockId('a', 'größe')).toBe(lockId('a', Buffer.from('größe')));
     expect(new Set([lockId('a', 'bc'), lockId('ab', 'c'), lockId('b', 'bc')]).size).toBe(3);
   });
 
-  it('a binary key is not the key of its replacement characters', () => {
+  it('an invalid UTF-8 key and the Unicode replacement character have different ids', () => {
     expect(lockId('a', Buffer.from([0xff]))).not.toBe(lockId('a', '\ufffd'));
   });
 });

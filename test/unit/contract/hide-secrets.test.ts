@@ -12,11 +12,11 @@ it.each([
   ['connect to redis://app:s3cret@db:6379/0 failed', 'connect to redis://app:***@db:6379/0 failed'],
   ['connect to rediss+sentinel://:s3c@ret@a:1,b:2/m', 'connect to rediss+sentinel://:***@a:1,b:2/m'],
   ['connect ECONNREFUSED 127.0.0.1:6379', 'connect ECONNREFUSED 127.0.0.1:6379'],
-])('%s becomes %s', (text, expected) => {
+])('withoutSecrets turns "%s" into "%s"', (text, expected) => {
   expect(withoutSecrets(text)).toBe(expected);
 });
 
-it('errors inside an error lose their secrets too, and what is no secret stays', () => {
+it('hideSecrets removes passwords from nested errors, and keeps their other fields', () => {
   const refused = Object.assign(new Error('WRONGPASS invalid username-password pair'), {
     command: { name: 'auth', args: ['app', SECRET] },
   });
@@ -33,7 +33,7 @@ it('errors inside an error lose their secrets too, and what is no secret stays',
 });
 
 it.each([undefined, null, 'text', Object.freeze(new Error(`redis://:${SECRET}@h`))])(
-  '%s is no fault',
+  'hideSecrets does not throw on %s',
   (error) => {
     expect(() => hideSecrets(error)).not.toThrow();
   },

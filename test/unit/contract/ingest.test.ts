@@ -14,21 +14,21 @@ function judge(event: unknown) {
   return rejected[0] && { ...rejected[0], reason: Object.keys(bench.totals.reasons)[0] };
 }
 
-describe('ingest keeps the contract', () => {
-  it.each(EVENT_KINDS)('takes every example of %s as it is', (kind) => {
+describe('the exporter’s event ingestion', () => {
+  it.each(EVENT_KINDS)('accepts every example %s event unchanged', (kind) => {
     const { ingest, events } = makeIngest();
     ingest.receive(batch({ events: EXAMPLE_EVENTS[kind] }));
     expect(events.map(({ event }) => event)).toEqual(EXAMPLE_EVENTS[kind]);
   });
 
-  it('takes a pair as the two events that it stands for', () => {
+  it('expands a compact pair into its acquire and release events', () => {
     const { ingest, events } = makeIngest();
     const answer = answerOf(ingest.receive(batch({ events: [examplePair()] })));
     expect(answer).toMatchObject({ accepted: 2, rejected: [], pairs: true });
     expect(events.map(({ event }) => event)).toEqual(eventsOfPair(examplePair()));
   });
 
-  it('answers and refuses in the contract’s shape', () => {
+  it('returns success and error responses that match their schemas', () => {
     const { ingest } = makeIngest();
     const taken = ingest.receive(batch({ events: [RELEASE, {}] as LockEvent[] }));
     expect(taken.status === 200 && answerSchema.parse(taken.answer)).toEqual(
@@ -38,17 +38,23 @@ describe('ingest keeps the contract', () => {
     expect(refused.status === 400 && refusalSchema.parse(refused.refusal).error.id).toBe('bad_envelope');
   });
 
-  it('its label values are words', () => {
+  it('uses only lower-case letters and underscores in its result and rejection labels', () => {
     for (const word of [...BATCH_RESULTS, ...REJECT_REASONS]) expect(word).toMatch(/^[a-z_]+$/);
   });
 });
 
-describe('a bad event is rejected in plain words', () => {
+describe('the exporter’s validation of a posted event', () => {
   it.each([
-    ['text for an event', 'hello', '', 'not_an_object', 'must be an object'],
-    ['a list that is no pair', [RELEASE], '', 'bad_format', 'must hold 17 values, as a pair does'],
-    ['null for an event', null, '', 'not_an_object', 'must be an object'],
-    ['no kind', {}, 'kind', 'missing_field', 'is missing'],
+    ['a string in place of an event', 'hello', '', 'not_an_object', 'must be an object'],
+    [
+      'an array that is not a compact pair',
+      [RELEASE],
+      '',
+      'bad_format',
+      'must hold 17 values, as a pair does',
+    ],
+    ['null in place of an event', null, '', 'not_an_object', 'must be an object'],
+    ['an event without a kind', {}, 'kind', 'missing_field', 'is missing'],
     [
       'an unknown kind',
       { kind: 'unlock' },
@@ -56,7 +62,7 @@ describe('a bad event is rejected in plain words', () => {
       'unknown_kind',
       `must be one of ${EVENT_KINDS.join(', ')}`,
     ],
-    ['a kind that is no text', { kind: 5 }, 'kind', 'unknown_kind', 'must be one of'],
+    ['a kind that is not a string', { kind: 5 }, 'kind', 'unknown_kind', 'must be one of'],
     ['a negative count', { ...RELEASE, renewals: -3 }, 'renewals', 'out_of_range', 'must be at least 0'],
     ['a missing duration', { ...RELEASE, holdMs: undefined }, 'holdMs', 'missing_field', 'is missing'],
     [
@@ -102,41 +108,41 @@ describe('a bad event is rejected in plain words', () => {
       'must be one of acquired, contended',
     ],
     [
-      'no outcome of an acquire',
+      'an acquire without an outcome',
       { ...ACQUIRE, outcome: undefined },
       'outcome',
       'missing_field',
       'is missing',
     ],
     [
-      'a key for a lock id',
+      'a raw key in place of a lock id',
       { ...RELEASE, lock: 'lock:stock:1' },
       'lock',
       'bad_format',
       'must be 16 lower-case hex digits',
     ],
     [
-      'a line end in a name',
+      'a newline in a resource name',
       { ...RELEASE, resource: 'a\nb' },
       'resource',
       'bad_format',
       'must hold no control characters',
     ],
     [
-      'an empty name',
+      'an empty resource name',
       { ...RELEASE, resource: '' },
       'resource',
       'out_of_range',
       'must hold at least 1 character',
     ],
     [
-      'text for a switch',
+      'a string in place of a boolean',
       { ...RELEASE, lost: 'no' },
       'lost',
       'wrong_type',
       'must be true or false, not text',
     ],
-  ])('%s', (_, event, path, reason, words) => {
+  ])('rejects %s, with the field and a readable reason', (_, event, path, reason, words) => {
     expect(judge(event)).toEqual({ index: 0, path, reason, message: expect.stringContaining(words) });
   });
 
@@ -145,19 +151,19 @@ describe('a bad event is rejected in plain words', () => {
     ['ISO text', '2026-01-01T00:00:00Z', 'must be a number, not text'],
     ['no time', undefined, 'is missing'],
     ['microseconds', 1_796_000_000_000_000, 'must be at most'],
-  ])('a wall time as %s', (_, atMs, words) => {
+  ])('rejects an atMs that is not epoch milliseconds: %s', (_, atMs, words) => {
     expect(judge({ ...RELEASE, atMs })).toMatchObject({
       path: 'atMs',
       message: expect.stringContaining(words),
     });
   });
 
-  it('a wall time that is a day off is taken: nothing is counted by it', () => {
+  it('accepts an atMs that is off by a day', () => {
     expect(judge({ ...RELEASE, atMs: 1_796_000_000_000 + 86_400_000 })).toBeUndefined();
     expect(judge({ ...RELEASE, atMs: 1_796_000_000_000 - 86_400_000 })).toBeUndefined();
   });
 
-  it('a rejection never repeats what was sent: it may be a secret', () => {
+  it('never echoes a rejected value, which may be a secret', () => {
     const secret = 'tok-3f9c';
     const fields = Object.keys(RELEASE ?? {});
     for (const field of fields)
@@ -165,9 +171,9 @@ describe('a bad event is rejected in plain words', () => {
   });
 });
 
-describe('names that every object has by its prototype', () => {
+describe('Object.prototype property names in posted events', () => {
   it.each(['__proto__', 'constructor', 'hasOwnProperty', 'toString'])(
-    '%s is an ordinary resource',
+    '%s is accepted as a resource and app name',
     (resource) => {
       const { ingest, events } = makeIngest();
       ingest.receive(
@@ -178,11 +184,14 @@ describe('names that every object has by its prototype', () => {
     },
   );
 
-  it.each(['__proto__', 'constructor', 'hasOwnProperty', 'toString'])('%s is no kind', (kind) => {
-    expect(judge({ ...RELEASE, kind })?.reason).toBe('unknown_kind');
-  });
+  it.each(['__proto__', 'constructor', 'hasOwnProperty', 'toString'])(
+    '%s is rejected as an event kind',
+    (kind) => {
+      expect(judge({ ...RELEASE, kind })?.reason).toBe('unknown_kind');
+    },
+  );
 
-  it('as fields they are ignored, and change no prototype', () => {
+  it('__proto__ and constructor fields are ignored, and pollute no prototype', () => {
     const event = JSON.parse(
       `{"__proto__":{"polluted":1},"constructor":1,${JSON.stringify(RELEASE).slice(1)}`,
     );
@@ -190,7 +199,7 @@ describe('names that every object has by its prototype', () => {
     expect(Reflect.get({}, 'polluted')).toBeUndefined();
   });
 
-  it('a kind that comes by the prototype alone is none', () => {
+  it('an event whose kind is only under __proto__ is rejected', () => {
     expect(judge(JSON.parse(`{"__proto__":${JSON.stringify(RELEASE)}}`))?.path).toBe('kind');
   });
 });

@@ -40,7 +40,7 @@ describe('an error reply of Redis', () => {
     ['ERR user_script:1: Script attempted to access nonexistent global variable', 'script'],
     ['ERR something that no version says', 'other'],
     ['', 'other'],
-  ])('%j is %s', (message, reason) => {
+  ])('%j is classified as %s', (message, reason) => {
     expect(reasonOfReply(message)).toBe(reason);
   });
 });

@@ -11,7 +11,7 @@ import {
 } from '../../../contract/index.js';
 import { field } from '../../../contract/wire/event.js';
 
-describe('resource of a key', () => {
+describe('deriving the resource name from a lock key', () => {
   it.each([
     ['lock:stock:1', 'stock'],
     ['lock:stock:1:eu', 'stock'],
@@ -22,11 +22,11 @@ describe('resource of a key', () => {
     ['other:stock:1', 'default'],
     ['lock:__proto__:1', '__proto__'],
     ['lock:a\nb:1', 'a_b'],
-  ])('%j is %s without a rule', (key, resource) => {
+  ])('maps %j to %s when there is no rule', (key, resource) => {
     expect(createResourceClassifier()(key)).toBe(resource);
   });
 
-  it('takes the first rule that matches, captures included', () => {
+  it('uses the first matching rule, and substitutes its captures', () => {
     const rules = ['bull:<queue>:*:lock=bull-$queue', 'lock:stock:*=inventory', 'lock:*=rest'].map(
       parseResourceRule,
     );
@@ -38,7 +38,7 @@ describe('resource of a key', () => {
   });
 
   it.each(['1402baabf1f3a73e93d80aeac38e3cb5', '285475da-9152-4c83-822a-67ee2f116a79'])(
-    'the segment %s names one lock, not a resource',
+    'does not use the id-like segment %s as a resource name',
     (segment) => {
       expect(createResourceClassifier()(`lock:${segment}:LOCKED`)).toBe('default');
     },
@@ -60,7 +60,7 @@ describe('resource of a key', () => {
     );
   });
 
-  it('the first rule wins also over one that names more of the key', () => {
+  it('the first matching rule wins even over a more specific later one', () => {
     const first = (...rules: string[]) =>
       createResourceClassifier(rules.map(parseResourceRule))('lock:stock:1');
     expect(first('lock:*=rest', 'lock:stock:*=inventory')).toBe('rest');
@@ -68,7 +68,7 @@ describe('resource of a key', () => {
     expect(first('lock:user:*=user', '*:1=one', 'lock:stock:1=exact')).toBe('one');
   });
 
-  it('holds a key only against the rules that begin like it', () => {
+  it('tests a key only against the rules that share its prefix', () => {
     const rules = Array.from({ length: 1000 }, (_, at) => parseResourceRule(`lock:team-${at}:*=t${at}`));
     const classify = createResourceClassifier(rules);
     const exec = vi.spyOn(RegExp.prototype, 'exec');
@@ -86,13 +86,13 @@ describe('resource of a key', () => {
     expect(classify('{shop:a:b}:1')).toBe('default');
   });
 
-  it('takes characters that mean something to a regular expression literally', () => {
+  it('treats regular expression metacharacters in a rule literally', () => {
     const classify = createResourceClassifier([parseResourceRule('lo.k[1]+(a|b)$^*=odd')]);
     expect(classify('lo.k[1]+(a|b)$^x')).toBe('odd');
     expect(classify('lock1a')).toBe('default');
   });
 
-  it('a text key and its bytes give the same resource; broken UTF-8 gives one too', () => {
+  it('gives a string key and its bytes the same resource, and handles invalid UTF-8', () => {
     const classify = createResourceClassifier();
     expect(classify(Buffer.from('lock:größe:1'))).toBe(classify('lock:größe:1'));
     expect(classify(Buffer.from([...Buffer.from('lock:'), 0xff, 0xfe, ...Buffer.from(':1')]))).toBe(
@@ -113,14 +113,14 @@ describe('resource of a key', () => {
     expect(() => parseResourceRule(rule)).toThrowError(RedisLockError);
   });
 
-  it('stays fast for a key made to be slow', () => {
+  it('handles a 100,000-character key designed to cause regex backtracking', () => {
     const classify = createResourceClassifier([parseResourceRule('*a*b=x')]);
     expect(classify('a'.repeat(100_000))).toBe('default');
   });
 });
 
 describe('resource names', () => {
-  it('any text becomes a name that the contract takes', () => {
+  it('any string is sanitised into a name that the event schema accepts', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
         expect(field.resource.safeParse(cleanResourceName(text)).success).toBe(true);
@@ -128,13 +128,13 @@ describe('resource names', () => {
     );
   });
 
-  it('two long names that begin alike stay distinct', () => {
+  it('two long names with the same prefix stay distinct after truncation', () => {
     const names = ['a', 'b'].map((end) => cleanResourceName('x'.repeat(100) + end));
     expect(new Set(names).size).toBe(2);
     expect(names.every((name) => name.length <= MAX_RESOURCE_LENGTH)).toBe(true);
   });
 
-  it('beyond the cap they are counted together, and the true number is known', () => {
+  it('beyond the cap are mapped to one overflow name, and the distinct names are still counted', () => {
     const cap = new ResourceCap(2);
     expect(['a', 'b', 'c', 'd', 'a'].map((name) => cap.admit(name))).toEqual([
       'a',

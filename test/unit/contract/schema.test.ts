@@ -37,7 +37,7 @@ const OPTIONAL = [
   'settledUs',
 ];
 
-describe('events', () => {
+describe('the event schema', () => {
   it.each(ALL.map((event) => [event.kind, 'outcome' in event ? event.outcome : '', event] as const))(
     'the example %s %s is valid and keeps every field',
     (_kind, _outcome, event) => {
@@ -68,7 +68,7 @@ describe('events', () => {
   });
 
   it.each(ALL.map((event) => [event.kind, event] as const))(
-    '%s: each required field is missed',
+    'rejects a %s event that lacks any required field',
     (_kind, event) => {
       for (const name of Object.keys(event).filter((key) => !OPTIONAL.includes(key))) {
         const { [name as keyof typeof event]: _, ...rest } = event;
@@ -106,7 +106,7 @@ describe('events', () => {
     expect(eventSchema.safeParse({ ...release, [name]: value }).success).toBe(false);
   });
 
-  it('an acquire takes only the reasons of its outcome, and an acquired one names its owner', () => {
+  it('an acquire event needs a reason that fits its outcome, and an owner if it succeeded', () => {
     const [acquired, contended, timeout] = EXAMPLE_EVENTS.acquire;
     expect(eventSchema.safeParse({ ...timeout, reason: 'readonly' }).success).toBe(false);
     expect(eventSchema.safeParse({ ...contended, outcome: 'error' }).success).toBe(false);
@@ -121,39 +121,39 @@ describe('events', () => {
   });
 });
 
-describe('pairs', () => {
+describe('the compact pair, which encodes a grant and its release as one array', () => {
   it('the example is valid, and has a value for each column', () => {
     expect(pairSchema.parse(examplePair())).toEqual(examplePair());
     expect(examplePair()).toHaveLength(PAIR_COLUMNS.length);
   });
 
-  it('the two events that it stands for are valid', () => {
+  it('expands into two valid events', () => {
     for (const pair of [examplePair(), examplePair({ fenceOffset: null })]) {
       expect(eventsOfPair(pair)).toHaveLength(EVENTS_PER_PAIR);
       for (const event of eventsOfPair(pair)) expect(eventSchema.parse(event)).toEqual(event);
     }
   });
 
-  it('only what a grant may lack may be null', () => {
+  it('allows null only for fenceOffset', () => {
     const nullable = PAIR_COLUMNS.filter(
       (name) => pairSchema.safeParse(examplePair({ [name]: null })).success,
     );
     expect(nullable).toEqual(['fenceOffset']);
   });
 
-  it('none is shorter or longer, or an object', () => {
+  it('is rejected when it is too short, too long or an object', () => {
     for (const odd of [[], examplePair().slice(1), [...examplePair(), 1], { ...examplePair() }])
       expect(pairSchema.safeParse(odd).success).toBe(false);
   });
 
-  it('has no room for more than its columns: the bytes are what it is for', () => {
+  it('is less than half the JSON size of its two events', () => {
     const [pair, events] = [examplePair(), eventsOfPair(examplePair())].map((one) => JSON.stringify(one));
     expect(pair?.length).toBeLessThan(Number(events?.length) / 2);
   });
 });
 
-describe('batches', () => {
-  it('the example is valid, read whole or with its events unread', () => {
+describe('the batch schema', () => {
+  it('the example batch passes both the full schema and the envelope-only schema', () => {
     expect(batchSchema.parse(exampleBatch())).toEqual(exampleBatch());
     expect(envelopeSchema.parse(exampleBatch())).toEqual(exampleBatch());
   });
@@ -176,14 +176,14 @@ describe('batches', () => {
 });
 
 describe('published JSON Schema', () => {
-  it('is derived for every kind, with every field of the examples', () => {
+  it('covers every event kind and every field of the examples', () => {
     const text = JSON.stringify(contractJsonSchemas().batch);
     const fields = new Set(ALL.flatMap((event) => Object.keys(event)));
     for (const name of fields) expect(text).toContain(`"${name}"`);
     for (const kind of EVENT_KINDS) expect(text).toContain(`"const":"${kind}"`);
   });
 
-  it('says of an example, and of the example spoilt, what the exporter says', () => {
+  it('agrees with the exporter’s validation on valid and corrupted events', () => {
     const validate = new Ajv2020({ strict: false, allErrors: true }).compile(contractJsonSchemas().batch);
     expect(validate(exampleBatch()), JSON.stringify(validate.errors)).toBe(true);
     for (const event of ALL) {
@@ -194,7 +194,7 @@ describe('published JSON Schema', () => {
     }
   });
 
-  it('says of a pair, and of the pair spoilt, what the exporter says', () => {
+  it('agrees with the exporter’s validation on valid and corrupted compact pairs', () => {
     const validate = new Ajv2020({ strict: false }).compile(contractJsonSchemas().batch);
     const odd = [-1, null, 'x', 1.5, '', true, [], {}, 1e16];
     const spoilt = PAIR_COLUMNS.flatMap((name) => odd.map((value) => examplePair({ [name]: value })));
@@ -206,7 +206,7 @@ describe('published JSON Schema', () => {
     expect(validate({ ...exampleBatch(), events: [examplePair()] })).toBe(true);
   });
 
-  it('lets unknown fields pass, as the exporter does', () => {
+  it('allows unknown fields, as the exporter does', () => {
     expect(JSON.stringify(contractJsonSchemas().batch)).not.toContain('"additionalProperties":false');
   });
 });

@@ -11,18 +11,18 @@ describe('shardOf', () => {
     ['00000000dead10cc', 1, 0],
     ['00000000dead10cc', 666, 361],
     ['0000000000000100', 1024, 520],
-  ])('puts %s among %i shards on %i', (lock, shardCount, shard) => {
+  ])('assigns lock id %s, with %i shards, to shard %i', (lock, shardCount, shard) => {
     expect(shardOf(lock, shardCount)).toBe(shard);
   });
 
-  it.each([2, 3, 5])('gives each of %i shards its share of the locks', (shardCount) => {
+  it.each([2, 3, 5])('distributes locks evenly over %i shards', (shardCount) => {
     for (let shard = 0; shard < shardCount; shard += 1) {
       const own = LOCKS.filter((lock) => shardOf(lock, shardCount) === shard);
       expect((own.length * shardCount) / LOCKS.length).toBeCloseTo(1, 0.7);
     }
   });
 
-  it.each([1, 2, 7])('moves locks only to the new shard when one is added to %i', (before) => {
+  it.each([1, 2, 7])('moves locks only to the new shard when %i shards grow by one', (before) => {
     const moved = LOCKS.filter((lock) => shardOf(lock, before) !== shardOf(lock, before + 1));
     expect(new Set(moved.map((lock) => shardOf(lock, before + 1)))).toEqual(new Set([before]));
   });

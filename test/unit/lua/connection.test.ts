@@ -4,14 +4,14 @@ import { JOINT_SCRIPT } from '../../../lua/joint-script.js';
 import { TEXTS } from '../../../lua/texts.js';
 import { BATCH_SHAS, QUERY_SHAS, STEP_SHAS } from '../../compatibility/script-shas.js';
 
-it('sends a script without its comment lines, so that they do not change its SHA-1', () => {
+it('comment lines are stripped from a Lua script, so that they do not change its SHA-1', () => {
   const code = "if KEYS[1] then\n  return '--'\nend\n";
   const commented = "-- Purpose.\n--\n\nif KEYS[1] then\n  -- Reason.\n  return '--'\nend\n";
   expect(nameScript(commented)).toEqual({ source: code, sha: nameScript(code).sha });
 });
 
 it.each(Object.entries(TEXTS))(
-  '%s has no block comment or multi-line string, which could lose lines',
+  'the Lua script %s has no block comment or multi-line string, which comment stripping could corrupt',
   (_, text) => {
     expect(text).not.toMatch(/\[=*\[|\\$/m);
   },

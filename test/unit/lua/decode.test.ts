@@ -14,7 +14,7 @@ function thrown(run: () => unknown): RedisLockError {
   throw new Error('nothing was thrown');
 }
 
-describe('replies as values', () => {
+describe('decoding of lock script replies', () => {
   it.each([
     [
       decodeAcquire,
@@ -46,12 +46,12 @@ describe('replies as values', () => {
       `expired ${US} - -`,
       { word: 'expired', serverUs: 1700000000123456, latestFence: null, latestGrantUs: null },
     ],
-  ])('%o reads %s', (decode, reply, value) => {
+  ])('%o parses the reply "%s" into its fields', (decode, reply, value) => {
     expect(decode(reply)).toEqual(value);
   });
 });
 
-describe('what no script answers is refused', () => {
+describe('decoding of invalid lock script replies', () => {
   it.each([
     'secret-token',
     'renewed 1',
@@ -75,14 +75,14 @@ describe('what no script answers is refused', () => {
     7,
     ['granted', US, '-'],
     Buffer.from(`granted ${US} -`),
-  ])('%j', (reply) => {
+  ])('throws bad_reply for %j, and leaks no secret in the message', (reply) => {
     const error = thrown(() => decodeAcquire(reply));
     expect(error.id).toBe('bad_reply');
     expect(error.message).not.toContain('ecret');
   });
 
   it.each([decodeAcquire, decodeRenew, decodeRelease, decodeCheck])(
-    '%o names a refused argument',
+    '%o throws invalid_option with the name of the argument that the script rejected',
     (decode) => {
       const error = thrown(() => decode('bad_argument leaseMs'));
       expect(error.id).toBe('invalid_option');

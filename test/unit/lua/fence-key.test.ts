@@ -19,8 +19,8 @@ const anyKey = fc.oneof(
 );
 const goodPrefix = fc.constantFrom('', 'app:', 'a}', '}', '{t}:', 'x{t}y{', '{t}{}');
 
-describe('the slot of a key', () => {
-  it('is that of the specification’s example and of cluster-key-slot, where no empty tag misleads that', () => {
+describe('the Cluster slot of a key', () => {
+  it('matches the specification’s example, and the cluster-key-slot package for keys without an empty hash tag', () => {
     expect(slot('123456789')).toBe(0x31c3);
     const misled = (key: Buffer) => /^[^{]*\{\}/.test(key.toString('latin1'));
     fc.assert(
@@ -32,20 +32,20 @@ describe('the slot of a key', () => {
     );
   });
 
-  it('of a key with an empty tag is that of the whole key', () => {
+  it('ignores an empty hash tag, unlike the cluster-key-slot package', () => {
     expect(hashTag(Buffer.from('a{}b}'))).toBeUndefined();
     expect(slot('a{}b}')).not.toBe(packageSlot(Buffer.from('a{}b}')));
   });
 
-  it('has a short tag for each of the 16,384', () => {
+  it('can be chosen with a hash tag of at most four characters, for all 16,384 slots', () => {
     const tags = makeSlotTags();
     expect(tags.length).toBe(16_384);
     expect(tags.every((tag, at) => /^[a-z0-9]{1,4}$/.test(tag) && slot(tag) === at)).toBe(true);
   });
 });
 
-describe('the fence key', () => {
-  it('is readable for usual names', () => {
+describe('the name of the key that stores a lock’s fencing token', () => {
+  it('contains the lock key in readable form for ordinary keys', () => {
     expect(fenceKey('lock:stock:1')).toBe('redis-lock-fence:{lock:stock:1}');
     expect(fenceKey('bull:{mail}:1:lock')).toBe('redis-lock-fence:{mail}:bull:{mail}:1:lock');
     expect(fenceKey(Buffer.from('lock:a'))).toEqual(Buffer.from('redis-lock-fence:{lock:a}'));
@@ -53,7 +53,7 @@ describe('the fence key', () => {
     expect(fenceKey('{t}:lock:a', '{t}:')).toBe('redis-lock-fence:{t}:lock:a');
   });
 
-  it('stored under its prefix, has the lock’s slot for every name', () => {
+  it('maps to the lock’s Cluster slot for any lock key and valid keyPrefix', () => {
     fc.assert(
       fc.property(goodPrefix, anyKey, (prefix, key) => {
         const full = Buffer.concat([Buffer.from(prefix), Buffer.from(key)]);
@@ -79,17 +79,17 @@ describe('the fence key', () => {
     );
   });
 
-  it('of an empty key is a name with a tag', () => {
+  it('maps to slot 0 for an empty lock key', () => {
     expect(slot(fenceKey(''))).toBe(0);
   });
 
-  it('cannot be placed under a prefix with a brace that opens no tag', () => {
+  it('cannot be built, and throws, for a keyPrefix whose brace opens no valid hash tag', () => {
     for (const prefix of ['{', 'a{b', '{}', 'a{}b}']) {
       expect(() => fenceKey(`${prefix}x`, prefix)).toThrow(RedisLockError);
     }
   });
 
-  it('is told apart by an odd name’s text, not by its slot alone', () => {
+  it('contains the full lock key after a generated hash tag when the key has an empty tag', () => {
     expect(fenceKey('a{}b')).toMatch(/^redis-lock-fence:\{[a-z0-9]{1,4}\}:a\{\}b$/);
   });
 });

@@ -101,25 +101,31 @@ const bind = (name: string): Binding => {
   return binding;
 };
 
-describe('a script’s header, body and binding agree', () => {
+describe('the header comment, body and TypeScript binding of each Lua script', () => {
   const files = [...TEXTS.keys()].filter(
     (file) => !Object.values(BEGINNINGS).flat().includes(file.replace('.lua', '')),
   );
 
-  it('for as many scripts as there are bindings', () => {
+  it('every script has a binding, and every binding has a script', () => {
     expect(files.map((file) => file.replace('.lua', '')).sort()).toEqual(Object.keys(bindings).sort());
   });
 
-  it.each(files)('%s', (file) => {
+  it.each(files)('agree with each other in %s', (file) => {
     const name = file.replace('.lua', '');
     expect(findFaults(read(name), bind(name))).toEqual([]);
   });
 });
 
-describe('the gate fails for', () => {
+describe('the consistency check of Lua scripts fails for', () => {
   const cases: { fault: string; script: string; from: string | RegExp; to: string; says: string }[] = [
     { fault: 'a shebang', script: 'acquire', from: /^/, to: '#!lua\n', says: 'shebang' },
-    { fault: 'no purpose', script: 'acquire', from: /^-- .*\n/, to: '', says: 'no purpose line' },
+    {
+      fault: 'a header without a purpose line',
+      script: 'acquire',
+      from: /^-- .*\n/,
+      to: '',
+      says: 'no purpose line',
+    },
     {
       fault: 'a key that the header lacks',
       script: 'renew',
@@ -149,7 +155,7 @@ describe('the gate fails for', () => {
       says: 'ARGV[3] is documented but not used',
     },
     {
-      fault: 'a time without a range',
+      fault: 'a duration argument without a documented range',
       script: 'renew',
       from: ', integer, 1 to 86400000',
       to: '',
@@ -177,7 +183,7 @@ describe('the gate fails for', () => {
       says: 'freed is not decoded',
     },
     {
-      fault: 'a decoded word that is no reply',
+      fault: 'a decoded reply that the header does not list',
       script: 'release',
       from: /released/g,
       to: 'freed',
@@ -198,7 +204,7 @@ describe('the gate fails for', () => {
       says: 'cannot read "renewed -"',
     },
     {
-      fault: 'a write in a script that says it writes not',
+      fault: 'a write in a script whose header says WRITES no',
       script: 'check',
       from: "local left = redis.call('PTTL', lock)",
       to: "local left = redis.call('DEL', lock)",
@@ -212,7 +218,7 @@ describe('the gate fails for', () => {
       says: 'WRITES undefined',
     },
     {
-      fault: 'a command that nobody has judged',
+      fault: 'a Redis command that is not classified as a read or a write',
       script: 'check',
       from: "'PTTL'",
       to: "'TTL'",

@@ -57,8 +57,8 @@ function setUp({ held = 0, queueLimit }: { held?: number; queueLimit?: number })
   return { clock, source, channel, warnings, batches, exporter, emit, sendAll };
 }
 
-describe('a client whose exporter answers at once', () => {
-  it('loses no event while a big set of holds is sent, though each batch brings as many as it takes', async () => {
+describe('the HTTP emitter’s queue, with a healthy exporter', () => {
+  it('drops no event under full load while a long list of held locks is being sent', async () => {
     const parts = 6;
     const queueLimit = 3 * MAX_BATCH_EVENTS;
     const { channel, exporter, batches, warnings, emit, sendAll } = setUp({
@@ -77,7 +77,7 @@ describe('a client whose exporter answers at once', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('keeps a burst of two events for each hold, and 10,000 of a client that holds less', async () => {
+  it('buffers two events per held lock, and at least 10,000, before it drops any', async () => {
     for (const [held, room] of [
       [30_000, 60_000],
       [10, 10_000],
@@ -92,7 +92,7 @@ describe('a client whose exporter answers at once', () => {
     }
   });
 
-  it('keeps the releases of all holds, which are no holds any more', async () => {
+  it('keeps all release events of 30,000 locks, although the number of held locks falls meanwhile', async () => {
     const held = 30_000;
     const { channel, source, emit, sendAll } = setUp({ held });
     for (let left = held; left > 0; left -= 1000) {
@@ -103,7 +103,7 @@ describe('a client whose exporter answers at once', () => {
     expect(channel.stats()).toMatchObject({ accepted: held, dropped: {} });
   });
 
-  it('is not blamed for a burst that the queue cannot take, however long this process blocks its loop', async () => {
+  it('attributes an overflow to the client (client_busy), not the exporter, when the event loop was blocked', async () => {
     const { clock, channel, warnings, exporter, emit } = setUp({ queueLimit: 100 });
     exporter.reply = () => new Promise(() => {});
     emit(100);
@@ -116,8 +116,8 @@ describe('a client whose exporter answers at once', () => {
   });
 });
 
-describe('an exporter that was away', () => {
-  it('is named until it has taken what gathered meanwhile, also when this process keeps the queue full', async () => {
+describe('the HTTP emitter’s queue, after an exporter outage', () => {
+  it('counts drops as queue_full until the backlog is delivered, and as client_busy afterwards', async () => {
     const { clock, channel, exporter, emit } = setUp({ queueLimit: 5000 });
     const answer = exporter.reply;
     exporter.reply = () => retry('unreachable', 'transient');
@@ -142,27 +142,30 @@ describe('an exporter that was away', () => {
   });
 });
 
-describe('an exporter that is behind', () => {
+describe('the HTTP emitter’s queue, with an unavailable exporter', () => {
   const away = retry('unreachable', 'transient');
 
   it.each([
-    ['is away', () => away],
-    ['does not answer', () => new Promise<Verdict>(() => {})],
-  ])('is named when it %s, until the queue that grew meanwhile is sent', async (_, reply) => {
-    const { clock, channel, warnings, exporter, emit, sendAll } = setUp({ queueLimit: 100 });
-    const answer = exporter.reply;
-    exporter.reply = reply;
-    emit(100);
-    await clock.advance(100);
-    emit(200);
-    const { queue_full: dropped = 0, ...others } = channel.stats().dropped;
-    expect(dropped).toBeGreaterThan(0);
-    expect(others).toEqual({});
-    expect(warnings.at(-1)).toContain(`${ADDRESS} takes events too slowly or not at all`);
-    if (reply() !== away) return;
-    exporter.reply = answer;
-    await sendAll();
-    emit(200);
-    expect(channel.stats().dropped).toEqual({ queue_full: dropped, client_busy: 100 });
-  });
+    ['is unreachable', () => away],
+    ['does not respond', () => new Promise<Verdict>(() => {})],
+  ])(
+    'counts drops as queue_full and names the exporter in a warning when the exporter %s',
+    async (_, reply) => {
+      const { clock, channel, warnings, exporter, emit, sendAll } = setUp({ queueLimit: 100 });
+      const answer = exporter.reply;
+      exporter.reply = reply;
+      emit(100);
+      await clock.advance(100);
+      emit(200);
+      const { queue_full: dropped = 0, ...others } = channel.stats().dropped;
+      expect(dropped).toBeGreaterThan(0);
+      expect(others).toEqual({});
+      expect(warnings.at(-1)).toContain(`${ADDRESS} takes events too slowly or not at all`);
+      if (reply() !== away) return;
+      exporter.reply = answer;
+      await sendAll();
+      emit(200);
+      expect(channel.stats().dropped).toEqual({ queue_full: dropped, client_busy: 100 });
+    },
+  );
 });

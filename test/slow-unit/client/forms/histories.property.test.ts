@@ -14,7 +14,7 @@ it.each<[FormName, string[]]>([
   ['read/write', ['shared', ...OF_QUEUES]],
   ['redlock', []],
 ])(
-  '%s keeps its promises through crashes, pauses and lost answers',
+  '%s locks keep their invariants in random scenarios with crashes, pauses and lost replies',
   { timeout: 3_600_000 },
   async (form, situations) => {
     const seen = new Set<string>();

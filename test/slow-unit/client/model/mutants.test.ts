@@ -19,7 +19,7 @@ async function caughtAfter(make: () => Mutation, rule: Rule): Promise<number | u
   return undefined;
 }
 
-describe('the histories catch a client of which it is true that', () => {
+describe('the random scenarios detect a deliberately injected bug', () => {
   for (const { name, rule, make } of MUTANTS) {
     it(name, async () => {
       expect(await caughtAfter(make, rule)).toBeDefined();

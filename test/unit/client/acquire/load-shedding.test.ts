@@ -11,19 +11,19 @@ function overloaded(): LoadShedding {
   return shedding;
 }
 
-test('refuses when recent holds come close to their lease, and only that resource', () => {
+test('load shedding rejects only the resource whose recent holds used nearly all of their lease', () => {
   const shedding = overloaded();
   expect(admits(shedding, 'stock', 10)).toBe(false);
   expect(admits(shedding, 'order', 10)).toBe(true);
 });
 
-test('one slow hold is not enough', () => {
+test('load shedding does not start after a single slow hold', () => {
   const shedding = new LoadShedding({ minHolds: 3 });
   shedding.observe('stock', 5, 0);
   expect(admits(shedding, 'stock', 10)).toBe(true);
 });
 
-test('lets one acquire in a while look whether it is over', () => {
+test('load shedding admits one probe acquire per probeEveryMs', () => {
   const shedding = overloaded();
   expect([999, 1000, 1001, 1999, 2000].map((nowMs) => admits(shedding, 'stock', nowMs))).toEqual([
     false,
@@ -34,7 +34,7 @@ test('lets one acquire in a while look whether it is over', () => {
   ]);
 });
 
-test('does not flutter: ends only well below where it began', () => {
+test('load shedding stops only when lease usage falls below stopAt, not just below startAt', () => {
   const shedding = overloaded();
   shedding.observe('stock', 0.6, 10);
   expect(admits(shedding, 'stock', 20)).toBe(false);
@@ -42,7 +42,7 @@ test('does not flutter: ends only well below where it began', () => {
   expect(admits(shedding, 'stock', 20)).toBe(true);
 });
 
-test('watches a bounded number of resources', () => {
+test('load shedding tracks a bounded number of resources, and admits calls for the rest', () => {
   const shedding = new LoadShedding({ minHolds: 1 });
   for (let index = 0; index < 2000; index += 1) shedding.observe(`r${index}`, 2, 0);
   expect(admits(shedding, 'r0', 1)).toBe(false);
@@ -55,11 +55,11 @@ test.each([
   { startAt: 0.5, stopAt: 0.6 },
   { minHolds: 0 },
   { probeEveryMs: 0 },
-])('%o is refused', (options) => {
+])('the invalid load shedding options %o are rejected', (options) => {
   expect(() => makeBench({ shedding: options })).toThrow(/shedding/);
 });
 
-test('a refused acquire is told at once, sends nothing, and has its reason', async () => {
+test('an acquire rejected by load shedding fails at once with reason shed, and sends no command', async () => {
   const { client, grant, clock, server, log } = makeBench({
     shedding: { minHolds: 2, resources: ['stock'] },
   });
@@ -82,7 +82,7 @@ test('a refused acquire is told at once, sends nothing, and has its reason', asy
   expect((await grant('lock:stock:2')).isValid()).toBe(true);
 });
 
-test('a refused call for two resources uses up the probe of neither', () => {
+test('a call for two resources that load shedding rejects uses up neither resource’s probe', () => {
   const shedding = overloaded();
   for (let hold = 0; hold < 3; hold += 1) shedding.observe('order', 0.9, 500);
   const both = [{ resource: 'stock' }, { resource: 'order' }];
@@ -93,7 +93,7 @@ test('a refused call for two resources uses up the probe of neither', () => {
   ]);
 });
 
-test('a call for several keys is refused before it takes any, and is admitted as one probe', async () => {
+test('load shedding rejects a multi lock before it takes any key, and later admits it as one probe', async () => {
   const { client, grant, clock, server, log } = makeBench({ shedding: { minHolds: 1 } });
   const lease = await grant('lock:stock:1', { leaseMs: 1000 });
   await clock.advance(950);

@@ -53,7 +53,7 @@ test.each([
   { callers: 3, holdMs: 200, waitMs: 2000 },
   { callers: 3, holdMs: 1000, waitMs: 10_000 },
 ])(
-  '$callers busy callers with holds of $holdMs ms do not starve a quiet pod',
+  '$callers busy callers with holds of $holdMs ms do not starve another client that rarely wants the lock',
   async ({ callers, holdMs, waitMs }) => {
     const { clock, addPod } = makePods(holdMs, waitMs);
     const busy = addPod(callers);
@@ -65,22 +65,25 @@ test.each([
   },
 );
 
-test.each([0, 20])('ten pods that pause for %i ms take turns, and keep the lock in use', async (pauseMs) => {
-  const { clock, addPod } = makePods(20, 2000);
-  const pods = Array.from({ length: 10 }, () => addPod(1, pauseMs));
-  await clock.advance(20_000);
-  const grants = pods.reduce((sum, pod) => sum + pod.grants, 0);
-  expect(grants).toBeGreaterThan(850);
-  expect(Math.min(...pods.map((pod) => pod.grants))).toBeGreaterThan(grants / 20);
-  expect(pods.reduce((sum, pod) => sum + pod.timeouts, 0)).toBeLessThan(grants * 0.005);
-});
+test.each([0, 20])(
+  'ten clients that pause %i ms between holds share a lock fairly, and keep it in use',
+  async (pauseMs) => {
+    const { clock, addPod } = makePods(20, 2000);
+    const pods = Array.from({ length: 10 }, () => addPod(1, pauseMs));
+    await clock.advance(20_000);
+    const grants = pods.reduce((sum, pod) => sum + pod.grants, 0);
+    expect(grants).toBeGreaterThan(850);
+    expect(Math.min(...pods.map((pod) => pod.grants))).toBeGreaterThan(grants / 20);
+    expect(pods.reduce((sum, pod) => sum + pod.timeouts, 0)).toBeLessThan(grants * 0.005);
+  },
+);
 
 test.each([
   { callers: 1, holdMs: 20 },
   { callers: 10, holdMs: 20 },
   { callers: 1, holdMs: 1000 },
 ])(
-  '$callers callers alone lose less than a tenth of their holds of $holdMs ms',
+  'fairness cooldowns cost a lone client with $callers callers and holds of $holdMs ms under a tenth of its throughput',
   async ({ callers, holdMs }) => {
     const { clock, addPod } = makePods(holdMs, 30_000);
     const pod = addPod(callers);
@@ -89,14 +92,14 @@ test.each([
   },
 );
 
-test('a caller that leaves gaps between its holds is never delayed', async () => {
+test('a caller that pauses between its holds is never delayed by the fairness cooldown', async () => {
   const { clock, addPod } = makePods(20, 2000);
   const pod = addPod(1, 5);
   await clock.advance(5000);
   expect(pod.longestWaitMs).toBe(REPLY_MS);
 });
 
-test('waiters return to full backoff when a busy lock gets stuck', async () => {
+test('waiters return to the maximum retry delay when a frequently released lock gets stuck', async () => {
   const { clock, server, addPod } = makePods(20, 60_000);
   for (let pod = 0; pod < 20; pod += 1) addPod(1);
   await clock.advance(1000);
@@ -108,7 +111,7 @@ test('waiters return to full backoff when a busy lock gets stuck', async () => {
   expect((server.commands.length - sent) / 20 / 10).toBeLessThan(4.4);
 });
 
-test('the first waiter asks more often as it waits, within the retry options', () => {
+test('the first waiter’s retry delay shrinks as its wait goes on, within the retry options', () => {
   expect([0, 1 / 3, 1].map((share) => firstWaiterCapMs(20, share, 20, 500))).toEqual([50, 25, 20]);
   expect(firstWaiterCapMs(60_000, 1, 20, 500)).toBe(500);
   expect(firstWaiterCapMs(20, 0, 20, 5000)).toBe(500);
@@ -116,7 +119,7 @@ test('the first waiter asks more often as it waits, within the retry options', (
 });
 
 test.each(['no wait', 'a short wait', 'a near deadline'] as const)(
-  'a cooldown fails no call with %s',
+  'the fairness cooldown after a release does not fail an acquire with %s',
   async (kind) => {
     const { client, clock } = makeBench();
     const lease = await client.acquire(KEY, WAITING);
@@ -133,7 +136,7 @@ test.each(['no wait', 'a short wait', 'a near deadline'] as const)(
   },
 );
 
-test('only the last release of a reentrant owner ends its turn', () => {
+test('the fairness cooldown starts only at the last release of a reentrant lock', () => {
   const turns = new Turns();
   turns.granted(KEY, 0, 10_000);
   turns.reentered(KEY);
@@ -143,7 +146,7 @@ test('only the last release of a reentrant owner ends its turn', () => {
   expect(turns.cooldownEndMs(KEY)).toBe(MAX_HANDOVER_MS + COOLDOWN_MS);
 });
 
-test('the number of remembered turns is bounded', () => {
+test('the fairness tracker evicts its oldest lock when it exceeds MAX_TURNS', () => {
   const turns = new Turns();
   for (let lock = 0; lock <= MAX_TURNS; lock += 1) turns.granted(String(lock), 0, 1000);
   expect([turns.isOwnAt('0', 1), turns.isOwnAt(String(MAX_TURNS), 1)]).toEqual([false, true]);

@@ -23,7 +23,7 @@ async function queueUp(bench: ReturnType<typeof makeBench>, names: readonly stri
   return { order, held, calls };
 }
 
-test('a release wakes the next waiter of the client at once, in the order of asking', async () => {
+test('a release immediately wakes the same client’s next waiter, in request order', async () => {
   const bench = makeBench();
   const names = ['first', 'second', 'third', 'fourth'];
   const { order, held, calls } = await queueUp(bench, names);
@@ -33,7 +33,7 @@ test('a release wakes the next waiter of the client at once, in the order of ask
   await Promise.all(calls);
 });
 
-test('who takes the lock again and again does not overtake who waits', async () => {
+test('a caller that re-acquires right after its release does not overtake a waiting caller', async () => {
   const bench = makeBench();
   const { client, clock } = bench;
   const { order, held } = await queueUp(bench, ['other']);
@@ -45,7 +45,7 @@ test('who takes the lock again and again does not overtake who waits', async () 
   expect((await again).isValid()).toBe(true);
 });
 
-test('after a while the lock is left free for other processes, and then asked for again', async () => {
+test('after MAX_HANDOVER_MS of handovers within one client, the lock stays free for a cooldown so others can take it', async () => {
   const bench = makeBench();
   const { clock, server } = bench;
   const { order, held } = await queueUp(bench, ['a', 'b', 'c'], MAX_HANDOVER_MS / 2);
@@ -59,7 +59,7 @@ test('after a while the lock is left free for other processes, and then asked fo
   expect(order).toEqual(['a', 'b', 'c']);
 });
 
-test('a waiter whose attempt crossed the release asks again without a pause', async () => {
+test('a waiter whose attempt was in flight during the release retries without a delay', async () => {
   const { client, clock, grant, server } = makeBench();
   const held = await grant('lock:a', WAITING);
   const waiting = client.acquire('lock:a', WAITING);
@@ -74,7 +74,7 @@ test('a waiter whose attempt crossed the release asks again without a pause', as
   expect(await released).toEqual({ outcome: 'released' });
 });
 
-test('who gives up leaves the line, and a lock kept for a minimum time wakes nobody', async () => {
+test('the release of a lock with holdAtLeastMs triggers no attempt by a waiter that has aborted', async () => {
   const { client, clock, grant, server } = makeBench();
   const held = await grant('lock:a', { leaseMs: 10_000, holdAtLeastMs: 5000 });
   const controller = new AbortController();

@@ -11,7 +11,7 @@ function drain(queue: EventQueue): number[] {
 }
 
 describe('EventQueue', () => {
-  it('gives events back in the order they came, urgent or not', () => {
+  it('returns events in arrival order, urgent or not', () => {
     const queue = new EventQueue(10);
     for (const [number, urgent] of [
       [1, false],
@@ -24,7 +24,7 @@ describe('EventQueue', () => {
     expect(drain(queue)).toEqual([1, 2, 3, 4]);
   });
 
-  it('lets the oldest event that is not urgent make room when it is full', () => {
+  it('evicts the oldest non-urgent event when it is full', () => {
     const queue = new EventQueue(3);
     queue.push(pending(1, true));
     queue.push(pending(2));
@@ -34,7 +34,7 @@ describe('EventQueue', () => {
     expect(drain(queue)).toEqual([1, 4, 5]);
   });
 
-  it('does not let an ordinary event crowd out urgent ones, and lets the oldest urgent one go for an urgent one', () => {
+  it('when full of urgent events, drops a new non-urgent event, and evicts the oldest for a new urgent one', () => {
     const queue = new EventQueue(2);
     queue.push(pending(1, true));
     queue.push(pending(2, true));
@@ -43,13 +43,13 @@ describe('EventQueue', () => {
     expect(drain(queue)).toEqual([2, 4]);
   });
 
-  it('keeps the latest events, and the urgent one, however many come', () => {
+  it('keeps the newest events and an old urgent one after 100,000 pushes', () => {
     const queue = new EventQueue(10);
     for (let number = 0; number < 100_000; number += 1) queue.push(pending(number, number === 50));
     expect(drain(queue)).toEqual([50, ...range(9, 99_991)]);
   });
 
-  it('shows the oldest events of one server without taking them out', () => {
+  it('peeks at the leading events of one Redis server without removing them', () => {
     const queue = new EventQueue(5);
     const [first, second] = [{ id: 'run1' }, { id: 'run2' }];
     for (const number of range(4)) queue.push(pending(number, number === 1), first);
@@ -73,7 +73,7 @@ describe('EventQueue', () => {
     expect(encoded).toBe(0);
   });
 
-  it('behaves like a list that is searched, for every sequence of pushes and shifts', () => {
+  it('matches a simple array model for random sequences of pushes and shifts', () => {
     const steps = fc.array(fc.constantFrom('push', 'urgent', 'shift'), { maxLength: 200 });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), steps, (limit, sequence) => {

@@ -14,7 +14,7 @@ function setUp(sink: EventHandler, queueLimit = 100) {
 }
 
 describe('createInProcessEmitter', () => {
-  it('hands events on in order, in a later turn, those of one turn together', async () => {
+  it('delivers the events of one tick to the sink asynchronously, together and in order', async () => {
     const calls: number[][] = [];
     const { channel, clock } = setUp((events) => void calls.push(numbersOf(events)));
     for (const number of range(3)) channel.emit(pending(number, number === 2));
@@ -32,7 +32,7 @@ describe('createInProcessEmitter', () => {
       },
     ],
     ['rejects', () => Promise.reject(new Error('full disk'))],
-  ])('goes on when the sink %s, counts the events as refused and warns once', async (_, sink) => {
+  ])('keeps running when the sink %s, counts the events as refused and warns once', async (_, sink) => {
     const { channel, clock, warnings } = setUp(sink);
     for (const number of range(3)) {
       channel.emit(pending(number));
@@ -44,7 +44,7 @@ describe('createInProcessEmitter', () => {
     ]);
   });
 
-  it('keeps a burst of two events for each hold, when no limit is set', () => {
+  it('buffers two events per held lock when no queueLimit is set', () => {
     const source = new TestSource();
     source.held = range(6000).map((number) => hold(number));
     const channel = createInProcessEmitter(() => {}, { clock: new FakeClock() }).open(source);
@@ -52,7 +52,7 @@ describe('createInProcessEmitter', () => {
     expect(channel.stats()).toMatchObject({ queued: 12_000, dropped: { queue_full: 1 } });
   });
 
-  it('calls a slow sink once at a time and keeps a bounded number of events for it', async () => {
+  it('never calls a slow sink concurrently, and bounds the queue meanwhile', async () => {
     const releases: (() => void)[] = [];
     const calls: number[][] = [];
     const sink = (events: LockEvent[]) => {
@@ -75,7 +75,7 @@ describe('createInProcessEmitter', () => {
     expect(channel.stats().accepted).toBe(3);
   });
 
-  it('closes in time when the sink hangs, and counts what it holds as shut down', async () => {
+  it('closes at its timeout when the sink hangs, and counts undelivered events as shutdown drops', async () => {
     const { channel, clock } = setUp(() => new Promise(() => {}));
     channel.emit(pending(1));
     await clock.settle();
@@ -94,7 +94,7 @@ describe('createInProcessEmitter', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('ends every flush and the close as soon as the sink is done, not at their time-outs', async () => {
+  it('resolves pending flush and close calls as soon as the sink finishes, not at their timeouts', async () => {
     let finish = () => {};
     const { channel, clock } = setUp(() => new Promise((resolve) => (finish = resolve)));
     channel.emit(pending(1));
@@ -108,7 +108,7 @@ describe('createInProcessEmitter', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('lets an event that cannot be built cost only itself', async () => {
+  it('drops only the event that fails to encode, and delivers the rest', async () => {
     const calls: number[][] = [];
     const { channel } = setUp((events) => void calls.push(numbersOf(events)));
     channel.emit({

@@ -48,8 +48,8 @@ const results: readonly ReleaseResult[] = [
   { outcome: 'error', reason: 'other', redisCode: 'MISCONF' },
 ];
 
-describe('the two events of every lock', () => {
-  it('a grant keeps to the contract, whatever the key, the resource and the times', () => {
+describe('encoding of client events', () => {
+  it('an acquire event matches the schema for any key, resource and times', () => {
     fc.assert(
       fc.property(moment, identity, ms, ({ server, current }, hold, waitMs) => {
         const common = {
@@ -67,7 +67,7 @@ describe('the two events of every lock', () => {
     );
   });
 
-  it('a release keeps to the contract, whatever its outcome and the times', () => {
+  it('a release event matches the schema for any outcome and times', () => {
     const times = fc.record({ holdMs: ms, peakUse: ms, loopDelayMs: ms });
     fc.assert(
       fc.property(
@@ -91,7 +91,7 @@ describe('the two events of every lock', () => {
   });
 });
 
-describe('the server of an event', () => {
+describe('the Redis server id of an event', () => {
   const now = redisRun('run2');
   const serverOf = (server: RedisRun) => {
     const hold = new HoldIdentity(new LockName('lock:a:1', 'default', '', String), undefined, 'a token');
@@ -100,7 +100,7 @@ describe('the server of an event', () => {
     return Object.entries(event).filter(([field]) => /^(server|settled)/.test(field));
   };
 
-  it('is named where the batch names another, and its clock is left out where it cannot be named', () => {
+  it('is included only if it differs from the batch’s, and server times are omitted if the id is unknown', () => {
     const clock = [
       ['serverUs', 5],
       ['settledUs', 4],

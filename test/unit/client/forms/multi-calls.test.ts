@@ -10,17 +10,20 @@ function callsOf({ events }: EventLog): string[] {
 
 const ITEMS = ['lock:item:a', 'lock:item:b', 'lock:item:c'];
 
-test.each(ITEMS)('a multi that fails at %s is one failed call', async (held) => {
-  const { client, server, clock, log } = makeBench();
-  server.steal(held);
-  // The first answers use up the wait.
-  server.fate = { kind: 'answer', replyMs: 60 };
-  const call = client.multi.acquire(ITEMS, { leaseMs: 5000, waitMs: 100 }).catch(({ name }) => name);
-  await clock.advance(1000);
-  expect([await call, callsOf(log)]).toEqual(['AcquireTimeoutError', ['wait timeout']]);
-});
+test.each(ITEMS)(
+  'a multi lock that times out waiting for %s is reported as one failed call',
+  async (held) => {
+    const { client, server, clock, log } = makeBench();
+    server.steal(held);
+    // The first answers use up the wait.
+    server.fate = { kind: 'answer', replyMs: 60 };
+    const call = client.multi.acquire(ITEMS, { leaseMs: 5000, waitMs: 100 }).catch(({ name }) => name);
+    await clock.advance(1000);
+    expect([await call, callsOf(log)]).toEqual(['AcquireTimeoutError', ['wait timeout']]);
+  },
+);
 
-test('a multi that loses a key while it waits is one failed call', async () => {
+test('a multi lock that loses one key while waiting for another is reported as one failed call', async () => {
   const { client, server, clock, log } = makeBench();
   server.steal('lock:item:b', 500);
   const call = client.multi.acquire(ITEMS, { leaseMs: 300, waitMs: 5000 }).catch(({ reason }) => reason);
@@ -37,7 +40,7 @@ test.each([
   [['seat:abcd-41f0', 'seat:e123-4aaa'], 1],
   [['account:1', 'order:1'], 2],
   [['account1', 'account2', 'order1'], 2],
-])('a granted multi is one call for each resource: %j', async (keys, calls) => {
+])('a granted multi lock is reported as one call per resource: %j', async (keys, calls) => {
   const { client, log } = makeBench();
   await client.multi.acquire(keys, { leaseMs: 5000 });
   expect(callsOf(log)).toEqual(Array(calls).fill('try acquired'));

@@ -26,7 +26,7 @@ function setUp() {
 }
 
 test.each([0, 200])(
-  'withLock reports work that outlives its key, with answers after %i ms',
+  'withLock reports a second loss when work runs past maxHoldMs until its key expires (reply delay %i ms)',
   async (replyMs) => {
     const { client, clock, server, reported } = setUp();
     server.fate = { kind: 'answer', replyMs };
@@ -40,7 +40,7 @@ test.each([0, 200])(
   },
 );
 
-test('work that obeys its signal leaves no note', async () => {
+test('work that stops when maxHoldMs aborts its signal writes no loss note', async () => {
   const { client, clock, reported } = setUp();
   const work = client.withLock(KEY, OPTIONS, ({ signal }) => once(signal, 'abort')).catch(({ by }) => by);
   await clock.advance(3000);
@@ -53,18 +53,21 @@ test.each([
   ['committed', 1800, OUTLIVED],
   ['release', 1800, OUTLIVED],
   ['release', 20_000, OUTLIVED],
-] as const)('a lease from acquire() with %s after %i ms', async (call, afterMs, expected) => {
-  const { grant, clock, reported } = setUp();
-  const lease = await grant(KEY, OPTIONS);
-  await clock.advance(afterMs);
-  expect(reported()).toEqual(GIVEN_UP);
-  await lease[call]();
-  expect(reported()).toEqual(expected);
-  await lease.release();
-  expect(reported()).toEqual(expected);
-});
+] as const)(
+  'after maxHoldMs, calling %s() at %i ms writes a loss note only if the key has expired by then',
+  async (call, afterMs, expected) => {
+    const { grant, clock, reported } = setUp();
+    const lease = await grant(KEY, OPTIONS);
+    await clock.advance(afterMs);
+    expect(reported()).toEqual(GIVEN_UP);
+    await lease[call]();
+    expect(reported()).toEqual(expected);
+    await lease.release();
+    expect(reported()).toEqual(expected);
+  },
+);
 
-test('closing does not take a lease that its caller dropped for running work', async () => {
+test('close() writes no loss note for a lease that its caller abandoned after maxHoldMs', async () => {
   const { grant, client, clock, reported } = setUp();
   await grant(KEY, OPTIONS);
   await clock.advance(2000);
@@ -72,7 +75,7 @@ test('closing does not take a lease that its caller dropped for running work', a
   expect(reported()).toEqual(GIVEN_UP);
 });
 
-test('a release that finds the key gone before its expiry reports the loss', async () => {
+test('a release after maxHoldMs writes a loss note when the key vanished before its expiry', async () => {
   const { grant, server, clock, reported } = setUp();
   const lease = await grant(KEY, OPTIONS);
   await clock.advance(1200);

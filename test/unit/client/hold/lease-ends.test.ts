@@ -4,11 +4,11 @@ import { makeBench } from '../lock-bench.js';
 
 const KEY = 'lock:stock:1';
 
-describe('a maxHoldMs that nobody set', () => {
+describe('the built-in default of maxHoldMs', () => {
   test.each([
     [false, 'deadline'],
     [true, 'max_hold'],
-  ])('does not cut a confirmed renewal short: watchdog %s', async (watchdog, by) => {
+  ])('does not shorten a lease that renew() has extended (watchdog: %s)', async (watchdog, by) => {
     const { grant, clock } = makeBench();
     const lease = await grant(KEY, { leaseMs: 100, watchdog });
     expect(await lease.renew(3000)).toEqual({ outcome: 'renewed', remainingMs: 3000 });
@@ -18,7 +18,7 @@ describe('a maxHoldMs that nobody set', () => {
     expect(lease.loss?.by).toBe(by);
   });
 
-  test('lets a caller renew as often as it likes', async () => {
+  test('does not limit the number of manual renewals', async () => {
     const { grant, clock, warnings } = makeBench();
     const lease = await grant(KEY, { leaseMs: 100 });
     for (let round = 0; round < 30; round += 1) {
@@ -28,7 +28,7 @@ describe('a maxHoldMs that nobody set', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('ends the watchdog, with one warning', async () => {
+  test('ends watchdog leases, with one warning for all of them', async () => {
     const { grant, clock, warnings } = makeBench({ defaults: { leaseMs: 100, watchdog: true } });
     const leases = [await grant(KEY, {}), await grant('lock:stock:2', {})];
     await clock.advance(1000);
@@ -37,7 +37,7 @@ describe('a maxHoldMs that nobody set', () => {
   });
 });
 
-test('a maxHoldMs in the defaults limits renewals, without a warning', async () => {
+test('a maxHoldMs set in the client’s defaults limits manual renewals, without a warning', async () => {
   const { grant, clock, warnings } = makeBench({ defaults: { maxHoldMs: 1000 } });
   const lease = await grant(KEY, { leaseMs: 100 });
   expect(await lease.renew(3000)).toEqual({ outcome: 'renewed', remainingMs: 1000 });
@@ -45,8 +45,8 @@ test('a maxHoldMs in the defaults limits renewals, without a warning', async () 
   expect([lease.loss?.by, warnings]).toEqual(['max_hold', []]);
 });
 
-describe('leases that are left to expire', () => {
-  test('are forgotten with one warning, and still give their proof', async () => {
+describe('leases that expire without a release', () => {
+  test('are removed from the client with one warning, and a later release still reports the new holder', async () => {
     const { grant, client, clock, server, log, warnings } = makeBench();
     const [lease] = [await grant(), await grant('lock:mail:1')];
     await clock.advance(1000 + FORGET_AFTER_MS + 100);
@@ -60,7 +60,7 @@ describe('leases that are left to expire', () => {
     expect(client.stats.held).toBe(0);
   });
 
-  test.each([500, 1000])('delay close() only until they end, if it comes after %i ms', async (afterMs) => {
+  test.each([500, 1000])('delay a close() called after %i ms only until they expire', async (afterMs) => {
     const { grant, client, clock, log } = makeBench();
     await grant();
     await clock.advance(afterMs);
@@ -71,7 +71,7 @@ describe('leases that are left to expire', () => {
     expect(log.story).toEqual(['acquire acquired', 'lost by deadline']);
   });
 
-  test('do not include running work, or a lease that is released after a long pause', async () => {
+  test('cause no warning if their work is still running, or if they are released right after a long stall', async () => {
     const { grant, client, clock, warnings } = makeBench();
     void client.withLock('lock:job:1', { leaseMs: 1000 }, () => new Promise(() => {}));
     const lease = await grant();
@@ -83,7 +83,7 @@ describe('leases that are left to expire', () => {
   });
 });
 
-test('close() warns when it frees a lease that its caller still has', async () => {
+test('close() warns when it releases a lease that its caller has not released', async () => {
   const { grant, client, warnings } = makeBench();
   await grant();
   await client.close({ workMs: 0 });

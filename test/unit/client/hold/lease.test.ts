@@ -4,7 +4,7 @@ import { LeaseLostError } from '../../../../client/index.js';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { makeBench, notingTokens } from '../lock-bench.js';
 
-test('a synchronous stall beyond the lease is seen at once, before any timer', async () => {
+test('a lease is invalid right after an event loop stall past its deadline, before any timer fires', async () => {
   const { grant, clock, log } = makeBench();
   const lease = await grant();
   const { signal } = lease;
@@ -17,7 +17,7 @@ test('a synchronous stall beyond the lease is seen at once, before any timer', a
   expect(log.last('lost').loopDelayMs).toBeGreaterThan(2900);
 });
 
-test('the signal itself shows a stall: reading it is asking', async () => {
+test('reading lease.signal after an event loop stall past the deadline returns an aborted signal', async () => {
   const { grant, clock } = makeBench();
   const lease = await grant();
   clock.stall(1000);
@@ -25,7 +25,7 @@ test('the signal itself shows a stall: reading it is asking', async () => {
   expect(lease.signal.reason).toBeInstanceOf(LeaseLostError);
 });
 
-test('the signal fires at the deadline though Redis is silent, and is not aborted by a release', async () => {
+test('a lease’s signal aborts at the deadline even if Redis does not reply, but not on a normal release', async () => {
   const { grant, clock, server } = makeBench();
   const lost = await grant('lock:a');
   const kept = await grant('lock:b');
@@ -41,7 +41,7 @@ test('the signal fires at the deadline though Redis is silent, and is not aborte
   expect(signal.aborted).toBe(false);
 });
 
-test('release is sent once: repeated and concurrent calls share one answer', async () => {
+test('repeated and concurrent release() calls send one command and share its result', async () => {
   const { grant, server, log } = makeBench();
   const lease = await grant();
   const answers = await Promise.all([lease.release(), lease.release(), lease.release()]);
@@ -54,7 +54,7 @@ test('release is sent once: repeated and concurrent calls share one answer', asy
   expect(await lease.renew()).toEqual({ outcome: 'ended' });
 });
 
-test('a release without an answer is unknown in time, and goes on in the background', async () => {
+test('a release that fails on a closed connection returns unknown, and is retried in the background', async () => {
   const { grant, clock, server, log, client } = makeBench({ commandTimeoutMs: 200 });
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   server.fates.push({ kind: 'fail', error: new Error('Connection is closed.') });
@@ -65,7 +65,7 @@ test('a release without an answer is unknown in time, and goes on in the backgro
   expect(client.stats).toMatchObject({ held: 0, cleanUps: 0 });
 });
 
-test('await using releases at the end of the block', async () => {
+test('"await using" releases the lease at the end of the block', async () => {
   const { client, server } = makeBench();
   {
     await using lease = await client.acquire('lock:a', { leaseMs: 1000 });
@@ -74,7 +74,7 @@ test('await using releases at the end of the block', async () => {
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('await using throws a loss that the block had no way to know', async () => {
+test('"await using" throws LeaseLostError when the lease expired unnoticed inside the block', async () => {
   const { client, clock } = makeBench();
   const block = async () => {
     await using _lease = await client.acquire('lock:a', { leaseMs: 1000 });
@@ -83,7 +83,7 @@ test('await using throws a loss that the block had no way to know', async () => 
   await expect(block()).rejects.toBeInstanceOf(LeaseLostError);
 });
 
-test('await using does not throw a loss over the one that the block threw itself', async () => {
+test('"await using" does not throw a second error when the block has already thrown the LeaseLostError', async () => {
   const { client, clock } = makeBench();
   const block = async () => {
     await using lease = await client.acquire('lock:a', { leaseMs: 1000 });
@@ -93,7 +93,7 @@ test('await using does not throw a loss over the one that the block threw itself
   await expect(block()).rejects.toMatchObject({ name: 'LeaseLostError', by: 'deadline' });
 });
 
-test('with fence: false there is no fence, and nothing to report about one', async () => {
+test('with fence: false the lease has no fencing token, and reportFence() throws', async () => {
   const { grant, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 1000, fence: false });
   expect(lease.fence).toBeNull();
@@ -101,13 +101,13 @@ test('with fence: false there is no fence, and nothing to report about one', asy
   expect(log.last('acquire')).not.toHaveProperty('fence');
 });
 
-test.each([-1, 1.5, Number.NaN, '7'])('a seen fence of %o is refused', async (seen) => {
+test.each([-1, 1.5, Number.NaN, '7'])('reportFence() rejects the invalid fencing token %o', async (seen) => {
   const { grant } = makeBench();
   const lease = await grant();
   expect(() => lease.reportFence('accepted', seen as number)).toThrow(/whole number/);
 });
 
-test('neither a printed lease nor an error shows the token or the key', async () => {
+test('a printed lease or event does not show the token, and a LeaseLostError does not show the key', async () => {
   const tokens: string[] = [];
   const { grant, log, clock } = makeBench({ wrapScripts: notingTokens(tokens) });
   const lease = await grant('lock:customer:77', { leaseMs: 1000 });
@@ -121,7 +121,7 @@ test('neither a printed lease nor an error shows the token or the key', async ()
   expect(inspect(lease.loss)).not.toContain('customer:77');
 });
 
-test('the settling time on the clock of Redis is a lower bound, and within one round trip', async () => {
+test('a release event estimates the end of the work on Redis’s clock, never late and at most one round trip early', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant();
   await clock.advance(300);
@@ -135,7 +135,7 @@ test('the settling time on the clock of Redis is a lower bound, and within one r
   expect(settledUs - told).toBeLessThanOrEqual(40_000);
 });
 
-test('a heartbeat lists each hold, also a lost one until its release was answered', async () => {
+test('a heartbeat lists every hold, including a lost one until its release completes', async () => {
   const { grant, clock, log } = makeBench();
   const lease = await grant('lock:stock:1', { leaseMs: 1000, watchdog: false });
   await grant('lock:b', { leaseMs: 5000 });
@@ -150,7 +150,7 @@ test('a heartbeat lists each hold, also a lost one until its release was answere
   expect(log.source?.shortestLeaseMs()).toBe(5000);
 });
 
-test('a set of holds that is read over several turns leaves out what was released meanwhile, and nothing else', async () => {
+test('iterating over the held locks across ticks skips only those that were released meanwhile', async () => {
   const { grant, clock, log } = makeBench();
   const leases = [await grant('lock:a'), await grant('lock:b'), await grant('lock:c')];
   const grants = [...(log.source?.holds() ?? [])];
@@ -164,7 +164,7 @@ test('a set of holds that is read over several turns leaves out what was release
   expect(reader?.next().done).toBe(true);
 });
 
-test('a heartbeat gives no lease to a hold that Redis said is lost, though its deadline is to come', async () => {
+test('a heartbeat reports 0 ms left for a lock that a check found lost before its deadline', async () => {
   const { grant, server, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 5000 });
   server.delete('lock:a');
@@ -172,7 +172,7 @@ test('a heartbeat gives no lease to a hold that Redis said is lost, though its d
   expect([...(log.source?.holds() ?? [])]).toMatchObject([{ leaseMs: 5000, leftMs: 0 }]);
 });
 
-test('the emitter hears of a first hold and of a shorter lease, but not of each lock', async () => {
+test('the emitter is notified of the first hold and of a shorter lease, but not of every lock', async () => {
   const { grant, log } = makeBench();
   const first = await grant('lock:a', { leaseMs: 1000 });
   expect(log.holdChanges).toBe(1);
@@ -187,7 +187,7 @@ test('the emitter hears of a first hold and of a shorter lease, but not of each 
   expect(log.holdChanges).toBe(3);
 });
 
-test('once the shortest lease has ended, the emitter is told the next, and hears of one below it', async () => {
+test('after the shortest lease is released, the emitter sees the next shortest, and is notified of a new shorter one', async () => {
   const { grant, log } = makeBench();
   await grant('lock:a', { leaseMs: 5000 });
   const short = await grant('lock:b', { leaseMs: 1000 });
@@ -198,7 +198,7 @@ test('once the shortest lease has ended, the emitter is told the next, and hears
   expect(log.source?.shortestLeaseMs()).toBe(2000);
 });
 
-test('a lock whose release fails is taken back for as long as a renewal may have kept it', async () => {
+test('a failed release is retried for the length of the renewed lease, not only the original one', async () => {
   const { grant, clock, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 1000, maxHoldMs: 60_000 });
   await lease.renew(20_000);
@@ -211,7 +211,7 @@ test('a lock whose release fails is taken back for as long as a renewal may have
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('a shortening renewal without an answer counts as applied', async () => {
+test('a renewal that shortens the lease is assumed to have applied when its reply is lost', async () => {
   const { grant, server, clock, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   server.fates.push({ kind: 'lose', error: new Error('Command timed out') });
@@ -221,7 +221,7 @@ test('a shortening renewal without an answer counts as applied', async () => {
   expect(log.story.at(-1)).toBe('lost by deadline');
 });
 
-test('a key of another type: the release is an error, and the hold counts as lost', async () => {
+test('a release that finds a key of another type returns wrong_type, and reports the lock as lost', async () => {
   const { grant, log } = makeBench({
     wrapScripts: (scripts) => ({ ...scripts, release: async () => ({ word: 'wrong_type', of: 'lock' }) }),
   });
@@ -230,7 +230,7 @@ test('a key of another type: the release is an error, and the hold counts as los
   expect(log.story).toEqual(['acquire acquired', 'lost by release', 'release error (wrong_type)']);
 });
 
-test('a release from within the signal of the loss, which a release has just noticed, is the same release', async () => {
+test('release() called from an abort listener that an outer release() triggered shares the outer call’s promise', async () => {
   const { clock, grant, server, log } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 100 });
   let inner: Promise<unknown> | undefined;

@@ -26,21 +26,21 @@ function gone(
   return { word, serverUs: 600_000, latestFence, latestGrantUs } as const;
 }
 
-test('gone while the lease still ran: lost', () => {
+test('a release that finds the key gone before the lease’s end reports a loss', () => {
   expect(judgeReleaseReply(answer(gone(41, 1)), hold)).toMatchObject({
     result: { outcome: 'expired' },
     foundLost: true,
   });
 });
 
-test('gone, but the answer took until the lease was over: the work was within its lease', () => {
+test('a release that finds the key gone reports no loss if it was sent in time and its reply came after the lease’s end', () => {
   expect(judgeReleaseReply(answer(gone(41, 1), 1000), hold)).toMatchObject({
     result: { outcome: 'expired' },
     foundLost: false,
   });
 });
 
-test('another was granted before the work settled: lost, however late the answer', () => {
+test('a release with a late reply reports a loss only if another holder got the lock before the work ended', () => {
   expect(judgeReleaseReply(answer(gone(42, 499_999, 'stolen'), 2000), hold)).toMatchObject({
     foundLost: true,
   });
@@ -49,7 +49,7 @@ test('another was granted before the work settled: lost, however late the answer
   });
 });
 
-test('an answer to a release that may have been sent twice proves no loss: the first may have deleted the lock', () => {
+test('a possibly resent release that finds the key gone returns unknown, because its first send may have deleted it', () => {
   expect(judgeReleaseReply(answer(gone(41, 1), 600, true), hold)).toEqual({
     result: { outcome: 'unknown', reason: 'connection' },
     foundLost: false,
@@ -58,20 +58,20 @@ test('an answer to a release that may have been sent twice proves no loss: the f
   });
 });
 
-test('though sent twice, a grant to another before the work settled is a loss', () => {
+test('a possibly resent release still reports a loss if another holder got the lock before the work ended', () => {
   expect(judgeReleaseReply(answer(gone(42, 400_000, 'stolen'), 600, true), hold)).toMatchObject({
     result: { outcome: 'stolen', latestFence: 42 },
     foundLost: true,
   });
 });
 
-test('a loss that was told already is not found again', () => {
+test('a release does not report a loss that was already reported', () => {
   expect(judgeReleaseReply(answer(gone(42, 1)), { ...hold, wasLost: true })).toMatchObject({
     foundLost: false,
   });
 });
 
-test('without a fence nothing is known of others', () => {
+test('without a fencing token, a release whose late reply finds the key gone reports no loss', () => {
   expect(judgeReleaseReply(answer(gone(null, null), 2000), { ...hold, fence: undefined })).toMatchObject({
     foundLost: false,
   });
@@ -81,11 +81,14 @@ test.each([
   ['loading', true],
   ['readonly', true],
   ['no_permission', false],
-] as const)('a release that failed with %s is tried again: %s', (reason, needsCleanUp) => {
-  const failure = { reason, notDone: true, cause: undefined };
-  const failed = { ok: false, failure, sentMs: 500, offsetMs: 0, receivedMs: 600 } as const;
-  expect(judgeReleaseReply(failed, hold)).toMatchObject({
-    result: { outcome: 'error', reason },
-    needsCleanUp,
-  });
-});
+] as const)(
+  'whether a release that failed with %s is retried in the background: %s',
+  (reason, needsCleanUp) => {
+    const failure = { reason, notDone: true, cause: undefined };
+    const failed = { ok: false, failure, sentMs: 500, offsetMs: 0, receivedMs: 600 } as const;
+    expect(judgeReleaseReply(failed, hold)).toMatchObject({
+      result: { outcome: 'error', reason },
+      needsCleanUp,
+    });
+  },
+);

@@ -10,7 +10,7 @@ function reply(text: string): Error {
   return error;
 }
 
-test('renews at a third of the lease, and keeps the lock for as long as the work lasts', async () => {
+test('the watchdog renews every third of the lease, and keeps the lock until it is released', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   await clock.advance(2950);
@@ -22,7 +22,7 @@ test('renews at a third of the lease, and keeps the lock for as long as the work
   expect(log.last('release').peakUse).toBeCloseTo(1 / 3, 2);
 });
 
-test('tells by how much a renewal was late and how much lease was left', async () => {
+test('a watchdog renewal event reports how late the renewal was and how much lease was left', async () => {
   const { grant, clock, log } = makeBench();
   await grant('lock:a', WATCHED);
   await clock.advance(100);
@@ -32,7 +32,7 @@ test('tells by how much a renewal was late and how much lease was left', async (
   expect(log.last('renew')).toMatchObject({ outcome: 'renewed', lateMs: 300, leftMs: 300 });
 });
 
-test('tries again after a transient error, within the lease', async () => {
+test('the watchdog retries after transient errors, and keeps the lease valid', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   server.fates.push({ kind: 'fail', error: reply('LOADING') }, { kind: 'fail', error: LOST_ANSWER });
@@ -46,7 +46,7 @@ test('tries again after a transient error, within the lease', async () => {
   expect(lease.isValid()).toBe(true);
 });
 
-test('is never in flight twice, and a silent Redis does not hide the loss', async () => {
+test('the watchdog sends no second renewal while Redis does not reply, and the loss is reported at the deadline', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   const { signal } = lease;
@@ -57,7 +57,7 @@ test('is never in flight twice, and a silent Redis does not hide the loss', asyn
   expect(log.story).toEqual(['acquire acquired', 'renew unknown (command_timeout)', 'lost by deadline']);
 });
 
-test('a renewal that an outage kept from being sent until the lease ended is reported before the loss', async () => {
+test('a renewal that an outage blocked until the lease ended is reported as an error before the loss, and never sent', async () => {
   const { grant, clock, server, redis, log } = makeBench();
   await grant('lock:a', WATCHED);
   redis.status = 'reconnecting';
@@ -70,7 +70,7 @@ test('a renewal that an outage kept from being sent until the lease ended is rep
   expect(server.commands).toEqual(['acquire lock:a']);
 });
 
-test('a renewal that waited for the connection tells when it was sent, not when it was planned', async () => {
+test('a renewal that waited for a reconnect reports its times as of the send, not as of its schedule', async () => {
   const { grant, clock, redis, log } = makeBench();
   await grant('lock:a', WATCHED);
   redis.status = 'reconnecting';
@@ -81,7 +81,7 @@ test('a renewal that waited for the connection tells when it was sent, not when 
   expect(log.last('renew')).toMatchObject({ outcome: 'renewed', leftMs: 200, lateMs: 400 });
 });
 
-test('a renewal that was not sent before the work settled is reported, and never sent', async () => {
+test('a renewal still waiting for a reconnect at release is reported as an error, and never sent', async () => {
   const { grant, clock, server, redis, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   redis.status = 'reconnecting';
@@ -94,7 +94,7 @@ test('a renewal that was not sent before the work settled is reported, and never
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a']);
 });
 
-test('gives up a renewal whose connection went, and tries again on the new one', async () => {
+test('the watchdog abandons a renewal when its connection closes, and retries on the new connection', async () => {
   const { grant, clock, server, redis, log } = makeBench();
   await grant('lock:a', WATCHED);
   server.fates.push({ kind: 'silence' });
@@ -104,7 +104,7 @@ test('gives up a renewal whose connection went, and tries again on the new one',
   expect(log.story).toEqual(['acquire acquired', 'renew unknown (connection)', 'renew renewed']);
 });
 
-test('never takes a lock back: after another held it, the hold is lost', async () => {
+test('the watchdog reports a deleted lock as lost, and does not recreate it', async () => {
   const { grant, clock, server, log } = makeBench();
   await grant('lock:a', WATCHED);
   server.delete('lock:a');
@@ -113,7 +113,7 @@ test('never takes a lock back: after another held it, the hold is lost', async (
   expect(log.story).toEqual(['acquire acquired', 'renew expired', 'lost by renew']);
 });
 
-test('stops with the release: nothing is sent and no timer stays', async () => {
+test('the watchdog sends nothing and leaves no timer after the release', async () => {
   const { grant, clock, server } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   await clock.advance(400);
@@ -124,7 +124,7 @@ test('stops with the release: nothing is sent and no timer stays', async () => {
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('an answer that comes after the release tells nothing and renews nothing', async () => {
+test('a renewal reply that arrives after the release emits no event, and does not restore the lock', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   server.fates.push({ kind: 'answer', replyMs: 200 });
@@ -135,7 +135,7 @@ test('an answer that comes after the release tells nothing and renews nothing', 
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('stops at an error that no retry can mend; the lease then ends by its deadline', async () => {
+test('the watchdog stops after a permanent error such as NOPERM, and the lease is lost at its deadline', async () => {
   const { grant, clock, server, log } = makeBench();
   await grant('lock:a', WATCHED);
   server.fate = { kind: 'fail', error: reply('NOPERM this user has no permissions') };
@@ -143,7 +143,7 @@ test('stops at an error that no retry can mend; the lease then ends by its deadl
   expect(log.story).toEqual(['acquire acquired', 'renew error (no_permission)', 'lost by deadline']);
 });
 
-test('waits for a renewal by hand, and plans from it', async () => {
+test('the watchdog waits for an in-flight manual renewal, and schedules its next renewal from it', async () => {
   const { grant, clock, server, log } = makeBench();
   const lease = await grant('lock:a', WATCHED);
   await clock.advance(250);
@@ -157,7 +157,7 @@ test('waits for a renewal by hand, and plans from it', async () => {
   expect(log.story).toEqual(['acquire acquired', 'renew renewed', 'renew renewed']);
 });
 
-test('renewals by hand wait for each other', async () => {
+test('concurrent renew() calls are sent one after the other', async () => {
   const { grant, clock, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 1000 });
   server.fate = { kind: 'answer', replyMs: 100 };
@@ -169,7 +169,7 @@ test('renewals by hand wait for each other', async () => {
   expect(server.commands).toHaveLength(3);
 });
 
-test('a stall beyond the lease ends in one loss and no renewal', async () => {
+test('after an event loop stall past the lease, the watchdog reports one loss and sends no renewal', async () => {
   const { grant, clock, log, server } = makeBench();
   await grant('lock:a', WATCHED);
   clock.stall(1500);
@@ -179,7 +179,7 @@ test('a stall beyond the lease ends in one loss and no renewal', async () => {
   expect(server.commands).toEqual(['acquire lock:a']);
 });
 
-test('the longest lease needs few renewals and no timer that overflows', async () => {
+test('the watchdog renews a 24-hour lease once after 8 hours, without a timer overflow', async () => {
   const { grant, clock, server } = makeBench();
   await grant('lock:a', { leaseMs: 86_400_000, watchdog: true });
   expect(clock.nextTimerInMs).toBeLessThan(86_400_000);

@@ -14,11 +14,11 @@ test.each([
   createLockConnection({ lazyConnect: true, url: 'redis://user:pass@127.0.0.1:1/3' }),
   createLockConnection({ lazyConnect: true, sentinels: [{ host: '127.0.0.1', port: 1 }] }),
   createLockConnection({ lazyConnect: true, cluster: [{ host: '127.0.0.1', port: 1 }] }),
-])('a connection made for locks has no fault', (connection) => {
+])('a connection from createLockConnection causes no configuration warning', (connection) => {
   expect(codesOf(connection)).toEqual([]);
 });
 
-test('a plain ioredis connection is warned of, each setting with its reason and its remedy', () => {
+test('a default ioredis connection causes a warning for each unsafe setting, with a reason and a fix', () => {
   const redis = new Redis({ lazyConnect: true });
   const warnings = judgeConnection(redis);
   redis.disconnect();
@@ -38,11 +38,11 @@ test.each<[object, string]>([
   // Enough for Redis 7, but not for Redis 6.
   [{ reconnectOnError: ({ message }: Error) => message.startsWith('READONLY') }, 'no_reconnect_on_readonly'],
   [{ sentinels: [{ host: 'a', port: 1 }], name: 'm', role: 'slave' }, 'replica_role'],
-])('%o is warned of as %s', (options, code) => {
+])('the ioredis options %o cause the warning %s', (options, code) => {
   expect(codesOf(new Redis({ lazyConnect: true, ...options }))).toContain(code);
 });
 
-test('of a Cluster, the settings of its nodes count', () => {
+test('configuration warnings for a Cluster take the redisOptions of its nodes into account', () => {
   const nodes = [{ host: '127.0.0.1', port: 1 }];
   expect(codesOf(new Cluster(nodes, { lazyConnect: true }))).toEqual([
     'no_command_timeout',
@@ -64,8 +64,11 @@ test.each([
     true,
   ],
   ['WRONGTYPE Operation against a key holding the wrong kind of value', false],
-])('a connection made for locks leaves a demoted server, of Redis 6 too: %s', (message, leaves) => {
-  const connection = createLockConnection({ lazyConnect: true });
-  expect(connection.options.reconnectOnError?.(new Error(message))).toBe(leaves);
-  connection.disconnect();
-});
+])(
+  'a lock connection reconnects only on READONLY errors, including the Redis 6 wording: %s',
+  (message, leaves) => {
+    const connection = createLockConnection({ lazyConnect: true });
+    expect(connection.options.reconnectOnError?.(new Error(message))).toBe(leaves);
+    connection.disconnect();
+  },
+);

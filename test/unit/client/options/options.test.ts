@@ -33,12 +33,12 @@ test.each(SPOILT_LEASES)('a default lease of %o is refused when the client is ma
   expect(() => makeBench({ defaults: { leaseMs: leaseMs as number } })).toThrow(/leaseMs must be an integer/);
 });
 
-test('a missing lease is named as missing', async () => {
+test('tryAcquire without a lease throws "leaseMs is missing"', async () => {
   const { client } = makeBench();
   await expect(client.tryAcquire('lock:a')).rejects.toThrow(/leaseMs is missing/);
 });
 
-test('a default lease stands in for a missing one', async () => {
+test('defaults.leaseMs is used when a call gives no leaseMs', async () => {
   const { client, log } = makeBench({ defaults: { leaseMs: 700 } });
   await client.tryAcquire('lock:a');
   expect(log.last('acquire').leaseMs).toBe(700);
@@ -58,7 +58,7 @@ test.each([
   ['resource', ''],
   ['retry', { baseMs: 0 }],
   ['retry', { baseMs: 50, capMs: 10 }],
-])('%s = %o is refused by name', async (name, value) => {
+])('acquire rejects %s = %o with an error that names the option', async (name, value) => {
   const { client, server } = makeBench();
   const options = { leaseMs: 1000, [name]: value };
   await expect(client.acquire('lock:a', options)).rejects.toThrow(
@@ -68,7 +68,7 @@ test.each([
 });
 
 test.each(['', undefined, null, 7, {}, Buffer.alloc(0), new Uint8Array(2)])(
-  'a key of %o is refused',
+  'tryAcquire rejects the invalid key %o before anything is sent',
   async (key) => {
     const { client, server } = makeBench();
     await expect(client.tryAcquire(key as string, { leaseMs: 1000 })).rejects.toMatchObject({
@@ -78,14 +78,14 @@ test.each(['', undefined, null, 7, {}, Buffer.alloc(0), new Uint8Array(2)])(
   },
 );
 
-test('the message shows no value that could be a secret', async () => {
+test('the error for an invalid option does not echo a string value, which could be a secret', async () => {
   const { client } = makeBench();
   const fault = await client.tryAcquire('lock:a', { leaseMs: 'hunter2' as unknown as number }).catch(String);
   expect(fault).not.toContain('hunter2');
 });
 
 test.each([0, -5, Number.NaN, '', null, 1e21])(
-  'renewing with %o is refused before anything is sent',
+  'renew() rejects a lease of %o before anything is sent',
   async (leaseMs) => {
     const { grant, server, log } = makeBench();
     const lease = await grant();

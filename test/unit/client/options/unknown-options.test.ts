@@ -9,21 +9,21 @@ test.each([
   [{ max_hold: 3 }, 'Did you mean maxHoldMs?'],
   [{ retry: { cap: 3 } }, '"cap" is not an option of retry, and is ignored. Did you mean capMs?'],
   [{ owner: 'secret' }, 'Its options are leaseMs, waitMs'],
-])('%j gets one warning, and the lock', async (unknown, text) => {
+])('the unknown lock option %j causes one warning, and the lock is still granted', async (unknown, text) => {
   const { grant, warnings } = makeBench();
   for (const key of ['lock:a:1', 'lock:b:1']) await grant(key, { leaseMs: 1000, ...(unknown as object) });
   expect(warnings).toEqual([{ code: 'unknown_option', message: expect.stringContaining(text) }]);
   expect(warnings[0]?.message).not.toContain('secret');
 });
 
-test('known and undefined options get no warning', async () => {
+test('known options, and unknown ones set to undefined, cause no warning', async () => {
   const { client, warnings } = makeBench({ defaults: { leaseMs: 1000 }, queue: { maxWaiters: 1 } });
   const options = { owner: 'task', retry: { baseMs: 5 }, other: undefined };
   await client.reentrant.acquire('lock:a:1', options);
   expect(warnings).toEqual([]);
 });
 
-test('the client, its defaults and close() warn too', async () => {
+test('unknown options of the client, of its defaults and of close() each cause a warning', async () => {
   const { client, warnings } = makeBench({ driftFactor: 0.01, defaults: { resource: 'a' } } as object);
   await client.close({ timeout: 5 } as object);
   expect(warnings.map(({ message }) => message.split(',')[0])).toEqual([
@@ -33,7 +33,7 @@ test('the client, its defaults and close() warn too', async () => {
   ]);
 });
 
-test('a connection and an emitter warn through Node', () => {
+test('createLockConnection and createHttpEmitter report unknown options through process.emitWarning', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   createLockConnection({ lazyConnect: true, ...({ commandTimeout: 5 } as object) });

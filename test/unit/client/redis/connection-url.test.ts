@@ -6,7 +6,7 @@ it.each([
   ' redis://:secret@cache:6380/2\n',
   '"redis://:secret@cache:6380/2"',
   "'redis://:secret@cache:6380/2'\r\n",
-])('%j is read as an environment file writes it', (url) => {
+])('createLockConnection ignores quotes and whitespace around the URL %j', (url) => {
   const redis = createLockConnection({ url, lazyConnect: true });
   expect(redis.options).toMatchObject({ host: 'cache', port: 6380, db: 2, password: 'secret' });
   redis.disconnect();
@@ -21,13 +21,13 @@ it.each([
   ['cache:6380', { host: 'cache', port: 6380 }],
   ['unix:///run/redis.sock?db=2', { path: '/run/redis.sock', db: 2 }],
   ['/run/redis.sock', { path: '/run/redis.sock' }],
-])('%s is understood', (url, options) => {
+])('createLockConnection parses the address %s', (url, options) => {
   const redis = createLockConnection({ url, lazyConnect: true });
   expect(redis.options).toMatchObject(options);
   redis.disconnect();
 });
 
-it('a URL alone is understood', () => {
+it('createLockConnection accepts a URL string instead of an options object', () => {
   const redis = createLockConnection('redis://cache:6380?lazyConnect=true');
   expect(redis.options).toMatchObject({ host: 'cache', port: 6380 });
   redis.disconnect();
@@ -47,7 +47,7 @@ it.each([
   [['redis://:SECRET@cache'], /cluster/],
   [6379, /needs a URL/],
   [null, /needs a URL/],
-])('%j is refused without its password', (given, cause) => {
+])('createLockConnection rejects %j, and the error shows no password', (given, cause) => {
   expect(() => createLockConnection(given as never)).toThrow(
     expect.objectContaining({
       id: 'invalid_option',

@@ -59,15 +59,21 @@ test.each<[Error, string, boolean]>([
   [new RedisLockError('bad_reply', 'What'), 'bad_reply', false],
   [new RedisLockError('invalid_option', 'The script refused leaseMs'), 'script', true],
   [named('TypeError', 'x is not a function'), 'other', false],
-])('%s', (error, reason, notDone) => {
-  expect(explainFailure(error)).toMatchObject({ reason, notDone });
-});
+])(
+  'explainFailure gives the reason, and whether the command surely did not run, for %s',
+  (error, reason, notDone) => {
+    expect(explainFailure(error)).toMatchObject({ reason, notDone });
+  },
+);
 
-test.each(['text', undefined, null, 7, {}])('%o, which is no error at all, is unknown', (thrown) => {
-  expect(explainFailure(thrown)).toMatchObject({ reason: 'other', notDone: false });
-});
+test.each(['text', undefined, null, 7, {}])(
+  'explainFailure classifies the non-Error value %o as "other" with an unknown outcome',
+  (thrown) => {
+    expect(explainFailure(thrown)).toMatchObject({ reason: 'other', notDone: false });
+  },
+);
 
-test('the token and the key in an error of ioredis go no further', () => {
+test('explainFailure removes the lock token and key from an ioredis error', () => {
   const error = named(
     'ReplyError',
     "ERR unknown command 'evalsha', with args beginning with: 'sha' '1' 'lock:a' 'tok-en'",
@@ -82,7 +88,7 @@ test('the token and the key in an error of ioredis go no further', () => {
   ).not.toMatch(/tok-en|lock:a/);
 });
 
-test('what waiting cannot mend is final', () => {
+test('only errors that a retry cannot fix, such as no_auth and wrong_type, are classified as permanent', () => {
   expect(REDIS_REASONS.filter((reason) => !isTransient(reason)).sort()).toEqual([
     'bad_reply',
     'cross_slot',

@@ -40,7 +40,7 @@ function replyError(message: string): Error {
   return Object.assign(new Error(message), { name: 'ReplyError' });
 }
 
-describe('the sender of scripts', () => {
+describe('ScriptSender, which batches lock script calls', () => {
   let sent: string[];
   /** Answers to joint commands, in turn; the default grants and releases everything. */
   let answers: (() => Promise<JointReply[]>)[];
@@ -72,7 +72,7 @@ describe('the sender of scripts', () => {
     redisRuns = { current: wholeRun(), stop: () => {} };
   });
 
-  it('sends the call of a lone caller at once, turn after turn', async () => {
+  it('sends each call immediately when no other call is in flight', async () => {
     const sender = make();
     for (const key of ['a', 'b', 'c']) {
       const answer = acquire(sender, key);
@@ -85,7 +85,7 @@ describe('the sender of scripts', () => {
     ['granted', () => Promise.resolve([released, released])],
     ['failed', () => Promise.reject(new Error('Connection is closed.'))],
     ['refused for a key, and then sent alone', () => Promise.reject(replyError('NOPERM No permissions'))],
-  ])('sends a lone caller’s at once again when those of a joint command were %s', async (_, answer) => {
+  ])('sends a single call immediately again after the calls of a batch were %s', async (_, answer) => {
     answers = [answer];
     const sender = make();
     await Promise.allSettled(['a', 'b', 'c'].map((key) => acquire(sender, key)));
@@ -93,7 +93,7 @@ describe('the sender of scripts', () => {
     expect(sent.at(-1)).toBe('acquire d');
   });
 
-  it('sends those that come while another is under way at the end of the turn, in their order', async () => {
+  it('batches calls made while another is in flight, and sends them in order at the end of the tick', async () => {
     const sender = make();
     const answers = [acquire(sender, 'a'), release(sender, 'b'), acquire(sender, 'b'), acquire(sender, 'c')];
     expect(sent).toEqual(['acquire a']);
@@ -101,19 +101,19 @@ describe('the sender of scripts', () => {
     expect(sent).toEqual(['acquire a', 'release b + acquire b + acquire c']);
   });
 
-  it('sends one that stays alone to the end of the turn as what it is', async () => {
+  it('sends a single queued call as a plain command, not as a batch', async () => {
     const sender = make();
     await Promise.all([acquire(sender, 'a'), release(sender, 'b')]);
     expect(sent).toEqual(['acquire a', 'release b']);
   });
 
-  it('does not hold back a long turn as a whole', () => {
+  it('sends a full batch without waiting for the end of the tick', () => {
     const sender = make();
     for (let index = 0; index <= 2 * MAX_JOINT_CALLS; index += 1) void acquire(sender, `${index}`);
     expect(sent.length).toBe(3);
   });
 
-  it('lets no check and no renewal overtake what was gathered before', async () => {
+  it('sends queued calls before a later check or renewal', async () => {
     const sender = make();
     const calls = ['a', 'b', 'c'].map((key) => release(sender, key));
     void send<CheckReply>((caller) => sender.check(argsOf('d'), caller));
@@ -124,9 +124,9 @@ describe('the sender of scripts', () => {
 
   it.each<[string, { hasAllKeys?: boolean; hasTogether?: boolean; joins?: boolean }]>([
     ['to a server that may have some of the keys only', { hasAllKeys: false }],
-    ['with scripts that have no joint form', { hasTogether: false }],
-    ['when it was told to', { joins: false }],
-  ])('sends each alone %s', async (_, { hasAllKeys = true, hasTogether = true, joins = true }) => {
+    ['when the scripts have no batch variant', { hasTogether: false }],
+    ['when jointCommands is false', { joins: false }],
+  ])('does not batch calls %s', async (_, { hasAllKeys = true, hasTogether = true, joins = true }) => {
     const { together, ...without } = scripts();
     redisRuns.current.hasAllKeys = hasAllKeys;
     const sender = make(hasTogether && together ? { ...without, together } : without, joins);
@@ -135,27 +135,30 @@ describe('the sender of scripts', () => {
   });
 
   it.each([
-    ['answered', () => Promise.resolve([released, released]), 'fulfilled'],
+    ['succeeded', () => Promise.resolve([released, released]), 'fulfilled'],
     ['failed', () => Promise.reject(new Error('Connection is closed.')), 'rejected'],
-  ])('gives each its answer, also when another of them throws at its own: %s', async (_, answer, status) => {
-    answers = [answer];
-    const sender = make();
-    const broken = () => {
-      throw new Error('a clock that throws');
-    };
-    void acquire(sender, 'a');
-    sender.release(argsOf('b'), 0, { isUnanswered: true, onReply: broken, onError: broken });
-    expect(await Promise.allSettled([release(sender, 'c')])).toMatchObject([{ status }]);
-  });
+  ])(
+    'settles the other calls of a batch when one caller’s callback throws (batch %s)',
+    async (_, answer, status) => {
+      answers = [answer];
+      const sender = make();
+      const broken = () => {
+        throw new Error('a clock that throws');
+      };
+      void acquire(sender, 'a');
+      sender.release(argsOf('b'), 0, { isUnanswered: true, onReply: broken, onError: broken });
+      expect(await Promise.allSettled([release(sender, 'c')])).toMatchObject([{ status }]);
+    },
+  );
 
-  it('gives an error of one call to that one alone', async () => {
+  it('rejects only the call that failed within a batch', async () => {
     answers = [() => Promise.resolve([released, replyError('OOM command not allowed')])];
     const sender = make();
     const settled = await Promise.allSettled(['a', 'b', 'c'].map((key) => release(sender, key)));
     expect(settled.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected']);
   });
 
-  it('sends each alone when the command was refused as a whole, but none that nobody waits for any more', async () => {
+  it('resends the calls of a rejected batch one by one, except those whose caller has given up', async () => {
     // The refusal comes in a later turn, as it would from a server.
     const refuse = () => Promise.reject(replyError('NOPERM No permissions to access a key'));
     answers = [() => turnEnd().then(turnEnd).then(refuse)];
@@ -174,7 +177,7 @@ describe('the sender of scripts', () => {
     expect(settled.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected', 'fulfilled']);
   });
 
-  it('after a refusal goes on with each alone, in order, until the connection is made anew', async () => {
+  it('stops batching after a batch is rejected, until the next reconnect', async () => {
     answers = [
       () => turnEnd().then(() => Promise.reject(replyError('CROSSSLOT Keys don’t hash to the same slot'))),
     ];
@@ -194,7 +197,7 @@ describe('the sender of scripts', () => {
     expect(sent).toEqual(['acquire b', 'acquire c + acquire d']);
   });
 
-  it('does not let a call that is sent at once overtake gathered ones when joining ends in mid-turn', async () => {
+  it('sends queued calls before a new one when batching is disabled in the middle of a tick', async () => {
     const sender = make();
     void acquire(sender, 'a');
     void acquire(sender, 'b');
@@ -209,7 +212,7 @@ describe('the sender of scripts', () => {
     'READONLY You can’t write against a read only replica.',
     'LOADING Redis is loading the dataset in memory',
     'ERR upstream failure',
-  ])('gives every caller the answer %s, and sends nothing again', async (message) => {
+  ])('rejects every call of a batch with the error %s, and resends none', async (message) => {
     answers = [() => Promise.reject(replyError(message))];
     const sender = make();
     const settled = await Promise.allSettled(['a', 'b', 'c'].map((key) => release(sender, key)));
@@ -221,7 +224,7 @@ describe('the sender of scripts', () => {
     expect(sent).toEqual(['release a', 'release b + release c']);
   });
 
-  it('turns what a connection throws into the answer, alone and joint, and still knows who is under way', async () => {
+  it('rejects single and batched calls when the connection throws synchronously, and still sends later calls', async () => {
     const broken = () => {
       throw new Error('broken');
     };
@@ -234,7 +237,7 @@ describe('the sender of scripts', () => {
     expect(sent).toEqual(['release d']);
   });
 
-  it('sends nothing again when the connection broke: it may have been carried out', async () => {
+  it('does not resend a batch after the connection broke, because it may have been executed', async () => {
     answers = [() => Promise.reject(new Error('Connection is closed.'))];
     const sender = make();
     const settled = await Promise.allSettled(['a', 'b', 'c'].map((key) => release(sender, key)));

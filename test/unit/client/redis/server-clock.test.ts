@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { RedisRun } from '../../../../client/redis/redis-run.js';
 import { ServerClock } from '../../../../client/redis/server-clock.js';
 
-test('is a lower bound of the true clock at every time, before and after each answer', () => {
+test('the estimate of Redis’s clock is never ahead of it, and lags by at most the shortest round trip', () => {
   const answer = fc.record({
     sentMs: fc.nat(10_000),
     tripMs: fc.nat(500),
@@ -25,7 +25,7 @@ test('is a lower bound of the true clock at every time, before and after each an
   );
 });
 
-test('answers of another server replace what was known, and are not mixed with it', () => {
+test('the estimate of Redis’s clock is reset by a reply from a different server', () => {
   const clock = new ServerClock();
   clock.add({ serverUs: 9_000_000, receivedMs: 10, redisRun: new RedisRun({ isCluster: false }) });
   const next = new RedisRun({ isCluster: false });
@@ -34,7 +34,7 @@ test('answers of another server replace what was known, and are not mixed with i
   expect(clock.redisRun).toBe(next);
 });
 
-test('a new connection to the same process goes on with what was known', () => {
+test('the estimate of Redis’s clock survives a reconnect to the same server process', () => {
   const clock = new ServerClock();
   const [first, second] = [new RedisRun({ isCluster: false }), new RedisRun({ isCluster: false })];
   first.id = 'abc';
@@ -44,7 +44,7 @@ test('a new connection to the same process goes on with what was known', () => {
   expect(clock.lowerBoundUs(20)).toBe(1_020_000);
 });
 
-test('of a Cluster only the latest answer counts', () => {
+test('the estimate of Redis’s clock uses only the latest reply on a Cluster', () => {
   const clock = new ServerClock();
   const redisRun = new RedisRun({ isCluster: true });
   clock.add({ serverUs: 9_000_000, receivedMs: 10, redisRun });
@@ -52,6 +52,6 @@ test('of a Cluster only the latest answer counts', () => {
   expect(clock.lowerBoundUs(20)).toBe(1_000_000);
 });
 
-test('knows nothing before the first answer', () => {
+test('the estimate of Redis’s clock is undefined before the first reply', () => {
   expect(new ServerClock().lowerBoundUs(1)).toBeUndefined();
 });

@@ -16,7 +16,7 @@ class Item implements DeadlineItem {
   ) {}
 }
 
-test('items come due in order on one timer, whatever the order of their making', async () => {
+test('DeadlineQueue fires items in deadline order with one timer, whatever their insertion order', async () => {
   const clock = new FakeClock();
   const queue = new DeadlineQueue(clock);
   const fired: string[] = [];
@@ -28,7 +28,7 @@ test('items come due in order on one timer, whatever the order of their making',
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('no item comes due early or is lost, through any mix of setting, moving and cancelling', async () => {
+test('DeadlineQueue never fires an item early or loses one, for any mix of setting, moving and cancelling', async () => {
   const step = fc.record({
     item: fc.nat(9),
     dueMs: fc.integer({ min: 0, max: 50 }),
@@ -68,7 +68,7 @@ test('no item comes due early or is lost, through any mix of setting, moving and
   );
 });
 
-test('an item that throws does not keep the others from coming due', async () => {
+test('DeadlineQueue still fires the other items when one callback throws', async () => {
   const clock = new FakeClock();
   const queue = new DeadlineQueue(clock);
   let fired = 0;

@@ -13,14 +13,14 @@ function watch(leaseMs: () => number | undefined = () => 400) {
   return { clock, delay, onWake };
 }
 
-test('a stall that ends right now counts, though no timer has fired yet', () => {
+test('the event loop delay includes a stall that has just ended, before any timer has fired', () => {
   const { clock, delay } = watch();
   const sinceMs = clock.monoMs();
   clock.stall(500);
   expect(delay.worstSince(sinceMs, clock.monoMs())).toBe(500 - LOOP_SAMPLE_MS);
 });
 
-test('the worst since any moment: earlier stalls belong to earlier holds', async () => {
+test('the worst event loop delay since a given time excludes earlier stalls', async () => {
   const { clock, delay } = watch();
   const startMs = clock.monoMs();
   for (const stallMs of [300, 100, 200]) {
@@ -36,14 +36,14 @@ test('the worst since any moment: earlier stalls belong to earlier holds', async
   expect(delay.worstSince(nowMs, nowMs)).toBe(0);
 });
 
-test('never more than the time it is asked about', async () => {
+test('the reported event loop delay never exceeds the length of the queried period', async () => {
   const { clock, delay } = watch();
   clock.stall(1000);
   await clock.settle();
   expect(delay.worstSince(clock.monoMs() - 30, clock.monoMs())).toBeLessThanOrEqual(30);
 });
 
-test('an idle loop shows no delay, and the watch ends with the need for it', async () => {
+test('an idle event loop shows no delay, and sampling stops when no lease is held', async () => {
   let needed = true;
   const { clock, delay } = watch(() => (needed ? 400 : undefined));
   await clock.advance(1000);
@@ -58,13 +58,13 @@ test.each([
   [100, 50],
   [2000, 10],
   [30_000, 4],
-])('a lease of %i ms wakes the process %i times a second', async (leaseMs, wakes) => {
+])('with a lease of %i ms, the event loop delay is sampled %i times a second', async (leaseMs, wakes) => {
   const { clock, onWake } = watch(() => leaseMs);
   await clock.advance(1000);
   expect(onWake).toHaveBeenCalledTimes(wakes);
 });
 
-test('a pause of a short lease is measured precisely, although a long lease was held first', () => {
+test('event loop delay sampling speeds up when a short lease is taken while a long one is held', () => {
   const { clock, delay } = watch(() => 30_000);
   const sinceMs = clock.monoMs();
   delay.start(sinceMs, 200);

@@ -13,8 +13,8 @@ function readStep(reply: unknown) {
   return { ...facts, keys: [...keys] };
 }
 
-describe('the reply of a step', () => {
-  it('keeps a cursor beyond 2^53 and the bytes of names, and tells owner and type apart', () => {
+describe('decoding the reply of the scan script (step)', () => {
+  it('preserves a cursor above 2^53 and binary key names, and returns each key’s TTL, type and owner', () => {
     const name = '\xff\0{ ';
     const reply = stepReply('18446744073709551615', [
       [name, 5, 'string', 'token'],
@@ -35,7 +35,7 @@ describe('the reply of a step', () => {
     });
   });
 
-  it('says why a key could not be read', () => {
+  it('maps negative TTL codes to gone, elsewhere and unreadable', () => {
     const { keys } = readStep(
       stepReply('0', [
         ['a', -2],
@@ -65,17 +65,17 @@ describe('the reply of a step', () => {
     [[word, cursor, us, refused, names, json([5, 7, false])]],
     [[word, cursor, us, refused, names, json([5, false, 7])]],
     [[word, cursor, us, refused, names, json([5, 'hash', [7]])]],
-  ])('of another shape is refused: %j', (reply) => {
+  ])('throws bad_reply for the malformed reply %j', (reply) => {
     expect(() => readStep(reply)).toThrow(expect.objectContaining({ id: 'bad_reply' }));
   });
 
-  it('names a refused argument', () => {
+  it('throws an error that names the argument that the script rejected', () => {
     expect(() => readStep(bytes('bad_argument count'))).toThrow(/count/);
   });
 });
 
-describe('the reply of a query', () => {
-  it('has the readings in the order asked', () => {
+describe('decoding the reply of the script that reads keys by name (query)', () => {
+  it('returns the readings in request order', () => {
     const readings = json([5, true, 'token', -2, false, false]);
     expect(decodeQuery([bytes('queried'), US, bytes(''), readings], 2)).toMatchObject({
       serverUs: US,
@@ -83,7 +83,7 @@ describe('the reply of a query', () => {
     });
   });
 
-  it('of another number of keys is refused', () => {
+  it('throws bad_reply when the number of readings differs from the number of keys', () => {
     const reply = [bytes('queried'), US, bytes(''), json([5, false, false])];
     expect(() => decodeQuery(reply, 2)).toThrow(expect.objectContaining({ id: 'bad_reply' }));
   });

@@ -30,7 +30,7 @@ function read(body: Buffer): Batch {
 }
 
 describe('BatchEncoder', () => {
-  it('builds a batch of the contract, with the producer, the server and all drops so far', () => {
+  it('builds a schema-valid batch with the producer, the server id and the drop counts', () => {
     const { encode, tally, clock, push } = setUp();
     tally.drop('queue_full', 3);
     push(pending(1));
@@ -51,7 +51,7 @@ describe('BatchEncoder', () => {
     });
   });
 
-  it('leaves the server out while it is not known, and holds out when there is nothing to say', () => {
+  it('omits serverId while it is unknown, and holds when there are none to report', () => {
     const { encode } = setUp();
     const batch = read(encode({ server: { id: undefined }, events: 'later' }).body);
     expect(batch).not.toHaveProperty('serverId');
@@ -59,7 +59,7 @@ describe('BatchEncoder', () => {
     expect(batch.events).toEqual([]);
   });
 
-  it('splits what is too much for one batch, keeps the order, and counts batches from 1', () => {
+  it('splits too many events into ordered batches with sequence numbers from 1', () => {
     const { encode, push } = setUp();
     for (const number of range(MAX_BATCH_EVENTS * 2 + 1)) push(pending(number));
     const batches = [1, 2, 3].map(() => read(encode().body));
@@ -68,7 +68,7 @@ describe('BatchEncoder', () => {
     expect(numbersOf(batches.flatMap(({ events }) => events))).toEqual(range(MAX_BATCH_EVENTS * 2 + 1));
   });
 
-  it('has events of one server only', () => {
+  it('never mixes events from different Redis servers in one batch', () => {
     const { encode, source, push } = setUp();
     const [first, second] = [source.current, { id: 'run2' }];
     for (const [number, server] of [first, first, second, first].entries()) {
@@ -79,7 +79,7 @@ describe('BatchEncoder', () => {
     expect(batches.map(({ events }) => numbersOf(events))).toEqual([[0, 1], [2], [], [3]]);
   });
 
-  it('keeps below the largest body when events are as long as can be, in characters of three bytes', () => {
+  it('stays within the body size limit with maximum-length events of three-byte characters', () => {
     const { encode, queue, push } = setUp();
     const resource = '錠'.repeat(MAX_EVENT_LENGTH - 300);
     for (const number of range(300)) {
@@ -94,7 +94,7 @@ describe('BatchEncoder', () => {
     expect(sent).toBe(300);
   });
 
-  it('drops and counts an event that is too large alone, and reports that drop at once', () => {
+  it('drops an oversized event, and reports the drop in the same batch', () => {
     const { encode, tally, push } = setUp();
     const resource = 'x'.repeat(MAX_EVENT_LENGTH);
     push(pending(1));
@@ -106,7 +106,7 @@ describe('BatchEncoder', () => {
     expect(tally.dropTotal).toBe(1);
   });
 
-  it('lets an event that cannot be built cost only itself', () => {
+  it('drops only the events that fail to encode, and sends the rest', () => {
     const { encode, push } = setUp();
     const broken = () => {
       throw new Error('broken');
@@ -120,7 +120,7 @@ describe('BatchEncoder', () => {
     expect(batch.dropped).toEqual({ encode_failed: 3 });
   });
 
-  it('counts a drop once, also when the events around it take several batches', () => {
+  it('counts a dropped event once when the remaining events span several batches', () => {
     const { encode, queue, tally, push } = setUp();
     const resource = 'x'.repeat(MAX_EVENT_LENGTH - 300);
     push({ urgent: false, encode: () => ({ ...numberedEvent(0), resource: resource.repeat(2) }) });
@@ -132,7 +132,7 @@ describe('BatchEncoder', () => {
     expect([sent, tally.dropTotal]).toEqual([MAX_BATCH_EVENTS - 1, 1]);
   });
 
-  it('has room for events beside the largest part of a set of holds', () => {
+  it('fits a full batch of events beside the largest chunk of held locks', () => {
     const { encode, source, clock, push } = setUp();
     const keyBase64 = 'A'.repeat(1024);
     source.held = range(1500).map((number) => ({ ...hold(number), keyBase64 }));

@@ -52,14 +52,14 @@ function setUp(...verdicts: Verdict[]) {
 }
 
 describe('BatchSender', () => {
-  it('ends when a batch is delivered, and has no timer', async () => {
+  it('resolves when the batch is delivered, and leaves no timer', async () => {
     const { log, clock } = setUp(DONE);
     await clock.settle();
     expect(log).toEqual(['done']);
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('posts the very same bytes until they are taken, in growing pauses', async () => {
+  it('resends the same bytes with exponential backoff until they are accepted', async () => {
     const { log, port, clock } = setUp(DOWN, status(500), status(429), DONE);
     await clock.settle();
     expect(clock.nextTimerInMs).toBe(100);
@@ -73,20 +73,20 @@ describe('BatchSender', () => {
     expect(new Set(port.posted)).toEqual(new Set([BODY]));
   });
 
-  it('gives a refused batch up at once', async () => {
+  it('does not retry a batch that is refused with 413', async () => {
     const { log, port, clock } = setUp(status(413));
     await clock.settle();
     expect(log).toEqual(['refused: answered 413']);
     expect(port.posted).toHaveLength(1);
   });
 
-  it('waits as long as a busy exporter asks', async () => {
+  it('honours the Retry-After header of a 503 response', async () => {
     const { clock } = setUp(status(503, '5'));
     await clock.settle();
     expect(clock.nextTimerInMs).toBe(5100);
   });
 
-  it('tries slowly while the set-up is wrong', async () => {
+  it('uses a longer backoff after configuration errors such as 401 and 404', async () => {
     const { clock } = setUp(status(401), status(404));
     await clock.settle();
     expect(clock.nextTimerInMs).toBe(5000);
@@ -94,14 +94,14 @@ describe('BatchSender', () => {
     expect(clock.nextTimerInMs).toBe(10_000);
   });
 
-  it('replaces a stale connection at once and without a word', async () => {
+  it('retries at once after a stale socket, without reporting a failure', async () => {
     const { log, port, clock } = setUp(STALE, DONE);
     await clock.settle();
     expect(log).toEqual(['done']);
     expect(port.posted).toHaveLength(2);
   });
 
-  it('ends a pause when it is hurried, and does not post twice at a time', async () => {
+  it('ends the backoff on hurry(), and posts only once if it is called twice', async () => {
     const { sender, port, clock } = setUp(DOWN);
     await clock.settle();
     sender.hurry();
@@ -111,7 +111,7 @@ describe('BatchSender', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('ignores the late answer of a batch that was given up', async () => {
+  it('ignores a response that arrives after close()', async () => {
     const { sender, log, port, clock } = setUp(DONE);
     sender.close();
     await clock.settle();
@@ -119,7 +119,7 @@ describe('BatchSender', () => {
     expect(port.isClosed).toBe(true);
   });
 
-  it('posts nothing more when it is closed in a pause', async () => {
+  it('does not retry when it is closed during the backoff', async () => {
     const { sender, log, port, clock } = setUp(DOWN, DONE);
     await clock.settle();
     sender.close();
@@ -131,12 +131,12 @@ describe('BatchSender', () => {
 });
 
 describe('backoffMs', () => {
-  it('doubles the upper end of the draw up to the cap', () => {
+  it('doubles the delay with each failure, up to the cap', () => {
     const pauses = [1, 2, 3, 6, 7, 1000].map((failures) => backoffMs(failures, TRANSIENT_BACKOFF, () => 0.5));
     expect(pauses).toEqual([100, 200, 400, 3200, 5000, 5000]);
   });
 
-  it('never spins and never sleeps beyond its cap, whatever the chance', () => {
+  it('stays between its floor and its cap for any random value', () => {
     const curve = fc.constantFrom(TRANSIENT_BACKOFF, CONFIGURATION_BACKOFF);
     const chance = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
     fc.assert(
@@ -148,7 +148,7 @@ describe('backoffMs', () => {
     );
   });
 
-  it('waits at least as long as the server asks, within bounds', () => {
+  it('waits at least as long as Retry-After asks, up to a maximum', () => {
     expect(backoffMs(1, TRANSIENT_BACKOFF, () => 0, 3000)).toBe(3020);
     expect(backoffMs(1, TRANSIENT_BACKOFF, () => 0, 1e9)).toBe(MAX_RETRY_AFTER_MS + 20);
   });

@@ -35,7 +35,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([4000, 8000, 9000, 10_000]);
   });
 
-  it('falls back to the slow beat when the short lease is over', async () => {
+  it('returns to the longer interval when the short lease is released', async () => {
     const { clock, source, beats, heartbeat } = setUp();
     source.held = [hold(1, 300), hold(2, 20_000)];
     heartbeat.holdsChanged();
@@ -46,7 +46,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([1000, 5000, 9000]);
   });
 
-  it('beats after a second when the exporter waits for it, once for each time it asks', async () => {
+  it('sends one early beat, a second after the last hurry() request, while a lock is held', async () => {
     const { clock, source, beats, heartbeat } = setUp();
     heartbeat.hurry();
     expect(clock.pendingTimers).toBe(0);
@@ -60,7 +60,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([4500, 9500]);
   });
 
-  it('counts every batch as a beat', async () => {
+  it('postpones the next beat whenever a batch is sent', async () => {
     const { clock, source, beats, heartbeat } = setUp();
     source.held = [hold(1)];
     heartbeat.holdsChanged();
@@ -73,7 +73,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([5200]);
   });
 
-  it('stops within one beat after the last hold, and starts again with the next', async () => {
+  it('stops within one interval after the last release, and restarts with the next hold', async () => {
     const { clock, source, beats, heartbeat } = setUp();
     source.held = [hold(1)];
     heartbeat.holdsChanged();
@@ -88,7 +88,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([2000]);
   });
 
-  it('sets no timer for a grant or an ending while one is running at the shortest time', () => {
+  it('neither reads the leases nor adds a timer when holds change while it runs at the shortest interval', () => {
     const { clock, source, heartbeat } = setUp();
     source.held = [hold(1)];
     heartbeat.holdsChanged();
@@ -97,7 +97,7 @@ describe('Heartbeat', () => {
     expect(clock.pendingTimers).toBe(1);
   });
 
-  it('takes at least a second whatever the lease', () => {
+  it('uses an interval between 1 s and 5 s for any lease', () => {
     expect(heartbeatMs(undefined)).toBe(1000);
     expect(heartbeatMs(1)).toBe(1000);
     expect(heartbeatMs(10_000)).toBe(2000);

@@ -12,8 +12,8 @@ function setUp(held = 0) {
   return { source, clock, report: new HoldsReport(source, clock) };
 }
 
-describe('HoldsReport', () => {
-  it('gives the full set once, also when it is empty, and nothing while the exporter stays the same', () => {
+describe('HoldsReport, which sends the list of held locks to the exporter', () => {
+  it('sends the list once, even if it is empty, and not again while the exporter keeps running', () => {
     const { report } = setUp();
     const part = report.take(0);
     expect(part).toMatchObject({ json: '[]', first: true, last: true });
@@ -22,7 +22,7 @@ describe('HoldsReport', () => {
     expect(report.answered(undefined, { epoch: 'epoch-1' })).toBe(false);
   });
 
-  it('gives the set again when an answer comes from a new run of the exporter', () => {
+  it('resends the list when a response shows that the exporter restarted', () => {
     const { report, source } = setUp(1);
     report.answered(report.take(0), { epoch: 'epoch-1' });
     expect(report.answered(undefined, { epoch: 'epoch-2' })).toBe(true);
@@ -30,7 +30,7 @@ describe('HoldsReport', () => {
     expect(JSON.parse(report.take(0)?.json ?? '')).toEqual([hold(7)]);
   });
 
-  it('does not repeat a set that was delivered to the new run itself', () => {
+  it('does not resend a list that the restarted exporter has already received', () => {
     const { report } = setUp(1);
     report.answered(report.take(0), { epoch: 'epoch-1' });
     report.invalidate();
@@ -38,7 +38,7 @@ describe('HoldsReport', () => {
     expect(report.take(0)).toBeUndefined();
   });
 
-  it('gives the set again when an answer asks for it, and does not hurry: an exporter may always ask', () => {
+  it('resends the list with the next batch, not immediately, when a response asks for it', () => {
     const { report } = setUp(1);
     report.answered(report.take(0), { epoch: 'epoch-1' });
     expect(report.answered(undefined, { epoch: 'epoch-1', wantsHolds: true })).toBe(false);
@@ -46,14 +46,14 @@ describe('HoldsReport', () => {
     expect(report.take(0)).toBeUndefined();
   });
 
-  it('gives the set again after each drop', () => {
+  it('resends the list once after events were dropped', () => {
     const { report } = setUp(1);
     report.take(0);
     expect(report.take(2)?.last).toBe(true);
     expect(report.take(2)).toBeUndefined();
   });
 
-  it('splits a big set by the contract’s limit', () => {
+  it('splits a long list into chunks of MAX_BATCH_HOLDS', () => {
     const { report } = setUp(MAX_BATCH_HOLDS * 2 + 1);
     const parts = [report.take(0)];
     while (report.unfinished) parts.push(report.take(0));
@@ -61,7 +61,7 @@ describe('HoldsReport', () => {
     expect(sizes).toEqual([MAX_BATCH_HOLDS, MAX_BATCH_HOLDS, 1]);
   });
 
-  it('reads each part of a big set when it is taken: what was released before is not in it', () => {
+  it('omits from a later chunk a lock that was released after the first chunk', () => {
     const { report, source } = setUp(MAX_BATCH_HOLDS * 2);
     report.take(0);
     source.held = source.held.filter(({ lock }) => lock !== hold(MAX_BATCH_HOLDS + 1).lock);
@@ -70,7 +70,7 @@ describe('HoldsReport', () => {
     expect(part?.last).toBe(true);
   });
 
-  it('begins the set anew when the lock client fails to list it', () => {
+  it('restarts the list from the beginning after reading it throws', () => {
     const { report, source } = setUp(MAX_BATCH_HOLDS + 1);
     const fail = () => {
       throw new Error('bug');
@@ -82,7 +82,7 @@ describe('HoldsReport', () => {
     expect(report.take(0)?.first).toBe(true);
   });
 
-  it('finishes a set that a restart of the exporter broke into, and then gives it whole', () => {
+  it('finishes a list that an exporter restart interrupted, and then resends it from the start', () => {
     const { report, clock } = setUp(MAX_BATCH_HOLDS + 1);
     report.answered(report.take(0), { epoch: 'epoch-1' });
     const rest = report.take(0);
@@ -92,7 +92,7 @@ describe('HoldsReport', () => {
     expect(report.take(0)?.first).toBe(true);
   });
 
-  it('does not let drops bring one big set after the other, which would hold up events and cause more drops', () => {
+  it('waits before resending a long list after dropped events, so that it does not cause more drops', () => {
     const { report, clock } = setUp(MAX_BATCH_HOLDS + 1);
     report.take(0);
     report.take(0);
@@ -101,7 +101,7 @@ describe('HoldsReport', () => {
     expect(report.take(1)?.first).toBe(true);
   });
 
-  it('asks for holds to travel alone from a refused batch with holds until one passes', () => {
+  it('sends the list without events after a batch with the list is refused, until one is accepted', () => {
     const { report } = setUp(1);
     report.refused(undefined);
     expect(report.alone).toBe(false);

@@ -5,7 +5,7 @@ import {
 } from '../../../../../client/emitter/http/ingest-address.js';
 
 describe('parseIngestAddress', () => {
-  it('is where the exporter listens by default', () => {
+  it('defaults to the exporter’s default address, http://127.0.0.1:9723', () => {
     expect(parseIngestAddress(undefined, undefined)).toEqual({
       text: 'http://127.0.0.1:9723',
       secure: false,
@@ -20,11 +20,11 @@ describe('parseIngestAddress', () => {
     ['http://[::1]:9723', '::1', 9723],
     ['[::1]:9723', '::1', 9723],
     ['http://exporter', 'exporter', undefined],
-  ])('reads %s', (url, hostname, port) => {
+  ])('extracts the host and port from %s', (url, hostname, port) => {
     expect(parseIngestAddress(url, undefined).target).toEqual({ hostname, port });
   });
 
-  it('puts a path of the URL before the contract’s', () => {
+  it('prefixes /v1/events with the path of the URL', () => {
     expect(parseIngestAddress('https://gate.example/locks/', undefined)).toMatchObject({
       secure: true,
       path: '/locks/v1/events',
@@ -32,7 +32,7 @@ describe('parseIngestAddress', () => {
     });
   });
 
-  it('reads a socket in both forms', () => {
+  it('treats a unix: URL and socketPath as the same address', () => {
     const address = parseIngestAddress('unix:/run/x.sock', undefined);
     expect(address).toMatchObject({ text: 'unix:/run/x.sock', target: { socketPath: '/run/x.sock' } });
     expect(parseIngestAddress(undefined, '/run/x.sock')).toEqual(address);
@@ -48,7 +48,7 @@ describe('parseIngestAddress', () => {
     ['http://user:hunter2@exporter', undefined],
     ['http://exporter?token=hunter2', undefined],
     ['http://exporter#hunter2', undefined],
-  ])('refuses url %j with socketPath %j without repeating it', (url, socketPath) => {
+  ])('rejects url %j with socketPath %j, and shows no secret in the error', (url, socketPath) => {
     expect(() => parseIngestAddress(url, socketPath)).toThrow(
       /^The address of the exporter cannot be used: /,
     );
@@ -72,7 +72,7 @@ describe('parseIngestAddresses', () => {
     ['unix:/run/a.sock,unix:/run/b.sock', ['unix:/run/a.sock', 'unix:/run/b.sock']],
     ['unix:/run/a,b.sock', ['unix:/run/a,b.sock']],
     ['https://gate/a,b', ['https://gate/a,b']],
-  ])('reads %j', (url, texts) => {
+  ])('parses %j into the list of exporter addresses', (url, texts) => {
     expect(parseIngestAddresses(url, undefined).map(({ text }) => text)).toEqual(texts);
   });
 

@@ -21,7 +21,7 @@ function changed(event: LockEvent, change: object): LockEvent {
 }
 
 describe('joinPairs', () => {
-  it('writes a grant and its release as the pair that stands for them', () => {
+  it('encodes a grant event and its release event as one equivalent compact pair', () => {
     const thousandths = fc.nat({ max: 1e13 });
     const columns = fc.record({
       fenceOffset: fc.option(fc.integer({ min: -1e12, max: 1e12 })),
@@ -43,11 +43,11 @@ describe('joinPairs', () => {
     );
   });
 
-  it('leaves the key out: the lock was given back', () => {
+  it('omits the lock key from a pair, because the lock has been released', () => {
     expect(joinPairs([changed(GRANT, { keyBase64: 'bG9jazpzdG9jazox' }), RELEASE])).toEqual([examplePair()]);
   });
 
-  it('puts a pair where the grant was, and keeps the order of all others', () => {
+  it('puts a pair at its grant’s position, and keeps the order of the other events', () => {
     const other = eventsOfPair(examplePair({ owner: OTHER_OWNER }));
     const contended = changed(EXAMPLE_EVENTS.acquire[1] as LockEvent, {});
     expect(joinPairs([contended, GRANT, other[0], RELEASE, contended, other[1]])).toEqual([
@@ -58,19 +58,19 @@ describe('joinPairs', () => {
     ]);
   });
 
-  it('leaves a grant without its release alone, and a release without its grant', () => {
+  it('leaves a grant or a release unchanged when it has no matching event', () => {
     const other = changed(RELEASE, { owner: OTHER_OWNER });
     for (const events of [[GRANT], [RELEASE], [GRANT, other], [RELEASE, GRANT]]) {
       expect(joinPairs(events)).toEqual(events);
     }
   });
 
-  it('keeps the events apart when another event of the hold came between them', () => {
+  it('does not join a grant and a release with another event of the same hold between them', () => {
     expect(joinPairs([GRANT, COMMIT, RELEASE])).toEqual([GRANT, COMMIT, RELEASE]);
   });
 
   it.each([
-    ['a trace', { traceId: '4bf92f3577b34da6' }, {}],
+    ['a trace id', { traceId: '4bf92f3577b34da6' }, {}],
     ['a grant by another server', { serverId: 'run2' }, {}],
     ['a release by another server', {}, { serverId: 'run2' }],
     ['a grant without Redis’s clock', { serverUs: undefined }, {}],
@@ -86,7 +86,7 @@ describe('joinPairs', () => {
     ['a fraction of a millisecond', { atMs: GRANT.atMs + 0.5 }, {}],
     ['a long hold by Redis’s clock', {}, { settledUs: Number(GRANT.serverUs) + 2e12 }],
     ['a late release', {}, { serverUs: Number(GRANT.serverUs) + 2e12 }],
-  ])('keeps the events apart when a pair cannot carry them: %s', (_, ofGrant, ofRelease) => {
+  ])('does not join a grant and a release that a pair cannot represent: %s', (_, ofGrant, ofRelease) => {
     const events = [changed(GRANT, ofGrant), changed(RELEASE, ofRelease)];
     expect(joinPairs(events)).toEqual(events);
   });

@@ -4,7 +4,7 @@ import { CALM } from './network.js';
 import { acquire, brokenRules, carried, process, step } from './told-history.js';
 
 // Found by random histories, when a clean-up began at the late answer to an attempt though the next one was under way.
-it('leaves the lock to a second attempt when the answer to the first comes late', async () => {
+it('a late reply to an acquire’s first attempt does not release the lock that its second attempt got', async () => {
   const slow = process({ fates: [carried(1, 60), carried(1, 5)], commandTimeoutMs: 30 });
   const broken = await brokenRules(slow, [
     step(acquire({ leaseMs: 1000, waitMs: 2000 }), 120),
@@ -14,7 +14,7 @@ it('leaves the lock to a second attempt when the answer to the first comes late'
 });
 
 // Found by random histories, when close() forgot the time limits of what was under way.
-it('ends a release that nobody answers though its client has closed', async () => {
+it('a release that gets no reply still settles after its client has closed', async () => {
   const lossy = process({ fates: [carried(1, 1), { ...carried(1, 1), kind: 'lose_request' }] });
   const broken = await brokenRules(lossy, [
     step(acquire({}), 5),
@@ -25,7 +25,7 @@ it('ends a release that nobody answers though its client has closed', async () =
 });
 
 // Too rare for random histories: the work settled in time, its release came late, and another was granted before it.
-it('claims no overlap for a grant between the end of the work and its late release, but would without the times', async () => {
+it('a grant between the end of the work and its late release counts as an overlap only if the timestamps are removed', async () => {
   const slow = process({ fates: [carried(1, 1), carried(60, 1)], commandTimeoutMs: 1000 });
   const steps = [
     step(acquire({ leaseMs: 20 }), 10),
@@ -37,7 +37,7 @@ it('claims no overlap for a grant between the end of the work and its late relea
 });
 
 // Found by random histories: the next three.
-it('tells no check after the release when both were under way as the connection broke', async () => {
+it('no check event follows the release event when the connection breaks with both in flight', async () => {
   const first = process({ fates: [CALM, carried(5, 0)], commandTimeoutMs: 1000 });
   const broken = await brokenRules(first, [
     step(acquire({ leaseMs: 400 }), 5),
@@ -48,7 +48,7 @@ it('tells no check after the release when both were under way as the connection 
   expect(broken).toEqual([]);
 });
 
-it('claims no overlap from a check that was answered after the work had settled', async () => {
+it('a check whose reply arrives after the work has ended reports no overlap', async () => {
   const first = process({ fates: [CALM, carried(60, 1)], commandTimeoutMs: 1000 });
   const broken = await brokenRules(first, [
     step(acquire({ leaseMs: 20 }), 5),
@@ -59,7 +59,7 @@ it('claims no overlap from a check that was answered after the work had settled'
   expect(broken).toEqual([]);
 });
 
-it('tells no loss when a release that was sent twice finds another type the second time', async () => {
+it('a resent release reports no loss when its second send finds a key of another type', async () => {
   const first = process({ fates: [CALM, carried(1, 60)], commandTimeoutMs: 1000, resends: true });
   const broken = await brokenRules(first, [
     step(acquire({ leaseMs: 1000 }), 5),
@@ -71,7 +71,7 @@ it('tells no loss when a release that was sent twice finds another type the seco
 });
 
 // Found by random histories: with a leap of the client's clock in between, the lease is over by it, and nobody can ask for more.
-it('takes back a lock whose release was lost with its connection, once there is another', async () => {
+it('a lock whose release was lost with the connection is released after the reconnect', async () => {
   const lossy = process({ fates: [CALM, { ...CALM, kind: 'lose_request' }, CALM], commandTimeoutMs: 30 });
   const taken = step(acquire({ leaseMs: 1000, workMs: 1 }), 31);
   const next = step(acquire({ leaseMs: 20, process: 1, lock: 1 }), 0);
