@@ -26,7 +26,7 @@ async function useLocks(redis: Redis | Cluster): Promise<void> {
 }
 
 it.each(['wait', 'connecting', 'connect', 'ready'])(
-  'names its own connection in the state %s, also after a reconnect',
+  'the client names a lock connection that was in state %s after its app and instance, also after a reconnect',
   async (state) => {
     const redis = connect({ lazyConnect: state === 'wait' });
     if (redis.status !== state) await once(redis, state);
@@ -38,7 +38,7 @@ it.each(['wait', 'connecting', 'connect', 'ready'])(
   },
 );
 
-it('names the connection to each node of a cluster', async () => {
+it('the client sets its connection name on every node of a cluster', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const redis = createLockConnection({
@@ -52,7 +52,7 @@ it('names the connection to each node of a cluster', async () => {
 });
 
 it.each<[string, string | null, () => Redis | Promise<Redis>]>([
-  ['made', null, () => server.client()],
+  ['created directly with ioredis', null, () => server.client()],
   ['named like the default', 'redis-lock', () => connect({ connectionName: 'redis-lock' })],
   ['named in its URL', 'mine', () => connect({ url: `${server.url}?connectionName=mine` })],
   [
@@ -65,7 +65,7 @@ it.each<[string, string | null, () => Redis | Promise<Redis>]>([
       return redis;
     },
   ],
-])('leaves alone a connection that the user has %s', async (_, name, open) => {
+])('the client does not rename a connection that the user has %s', async (_, name, open) => {
   const redis = await open();
   await useLocks(redis);
   expect(await redis.client('GETNAME')).toBe(name);

@@ -7,7 +7,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it('an outage is told by one warning and not by a line for each try', async () => {
+it('a lock connection emits one warning for a Redis outage, not one per reconnect attempt', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const print = vi.spyOn(console, 'error').mockImplementation(() => {});
   const redis = createLockConnection({ host: '127.0.0.1', port: await freePort() });

@@ -19,7 +19,7 @@ function connected<Connection extends { disconnect(): void }>(redis: Connection)
   return redis;
 }
 
-test('an ACL user with the rights of locks only, a database, and a url with an odd password', async () => {
+test('locking works with minimal ACL permissions, a database number and a percent-encoded password in the URL', async () => {
   const server = await startRedis({
     acl: [`app on >p@ss:w/o#r%d ${CLIENT_RIGHTS} -info`],
   });
@@ -37,7 +37,7 @@ test('an ACL user with the rights of locks only, a database, and a url with an o
   expect(log.source?.server().id).toBeUndefined();
 });
 
-test('a wrong password is told as no_auth, and never shown', async () => {
+test('a wrong Redis password is reported as no_auth, and appears in no error', async () => {
   const server = await startRedis({ password: 'right' });
   cleanUps.push(() => server.stop());
   const errors: Error[] = [];
@@ -56,7 +56,7 @@ test('a wrong password is told as no_auth, and never shown', async () => {
 });
 
 // mike-marcacci/node-redlock#64; redisson/redisson#1098; ionelmc/python-redis-lock#59; antirez/redlock-rb#6
-test('on a Cluster every name can be locked with a fence, odd braces included', async () => {
+test('on a Cluster, keys with unusual braces can be locked with a fencing token', async () => {
   const cluster = await startCluster();
   cleanUps.push(() => cluster.stop());
   const nodes = cluster.masters.map(({ host, port }) => ({ host, port }));
@@ -74,7 +74,7 @@ test('on a Cluster every name can be locked with a fence, odd braces included', 
   );
 });
 
-test('on a Cluster whose node is gone, a lock fails in time and says why', async () => {
+test('on a Cluster with a dead master, tryAcquire for its keys returns error or unknown instead of hanging', async () => {
   const cluster = await startCluster();
   cleanUps.push(() => cluster.stop());
   const nodes = cluster.masters.map(({ host, port }) => ({ host, port }));
@@ -90,7 +90,7 @@ test('on a Cluster whose node is gone, a lock fails in time and says why', async
 });
 
 // With Sentinel: redis/ioredis#144; n8n-io/n8n#25038; rajnandan1/kener#711
-test('through Sentinel, locking goes on with the new master after a failover', async () => {
+test('with Sentinel, locking continues on the new master after a failover', async () => {
   const sentinel = await startSentinel();
   cleanUps.push(() => sentinel.stop());
   const redis = connected(

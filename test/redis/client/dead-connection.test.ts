@@ -17,11 +17,11 @@ const host = '127.0.0.1';
 
 test.each<[string, (port: number) => Redis]>([
   [
-    'made for locks',
+    'from createLockConnection',
     (port) => createLockConnection({ host, port, commandTimeoutMs: 200, onError: () => {} }),
   ],
   [
-    'of the application, set as our warnings ask',
+    'of the application, configured as the warnings advise,',
     (port) =>
       new Redis({
         host,
@@ -32,7 +32,7 @@ test.each<[string, (port: number) => Redis]>([
         reconnectOnError: ({ message }) => message.includes('READONLY'),
       }).on('error', () => {}),
   ],
-])('a connection %s is left when the way to Redis dies without a word', async (_, connect) => {
+])('a connection %s reconnects after its TCP link dies silently', async (_, connect) => {
   const server = await startRedis();
   cleanUps.push(() => server.stop());
   const proxy = await startTcpProxy({ target: { port: server.port } });
@@ -48,7 +48,7 @@ test.each<[string, (port: number) => Redis]>([
   await waitFor(isBack, { what: 'a lock on a new connection' });
 });
 
-test('a server that was demoted is left at the first lock that it refuses', async () => {
+test('the client reconnects as soon as a master that was demoted to replica refuses a lock', async () => {
   const [first, second] = [await startRedis(), await startRedis()];
   cleanUps.push(
     () => first.stop(),

@@ -52,85 +52,88 @@ async function expectShort(): Promise<void> {
     expect(await redis.pttl(key)).toBeLessThanOrEqual(SHORT);
 }
 
-describe.each(['plain', 'fair', 'reentrant', 'multi'] as const)('the fence key of a %s lock', (form) => {
-  function take(more: { leaseMs?: number; holdAtLeastMs?: number } = {}, client = locks) {
-    const options = { leaseMs: 5 * MINUTE, ...more };
-    if (form === 'multi') return client.multi.acquire([KEY], { leaseMs: options.leaseMs });
-    return (form === 'plain' ? client : client[form]).acquire(KEY, options);
-  }
-  const use = async (...args: Parameters<typeof take>) => (await take(...args)).release();
-
-  it.each([20_000, 2 * HOUR])('is short after each release of a lease of %i ms', async (leaseMs) => {
-    for (const client of [locks, locks, resending, locks]) {
-      await use({ leaseMs }, client);
-      await expectShort();
+describe.each(['plain', 'fair', 'reentrant', 'multi'] as const)(
+  'the key that stores the fencing token of a %s lock',
+  (form) => {
+    function take(more: { leaseMs?: number; holdAtLeastMs?: number } = {}, client = locks) {
+      const options = { leaseMs: 5 * MINUTE, ...more };
+      if (form === 'multi') return client.multi.acquire([KEY], { leaseMs: options.leaseMs });
+      return (form === 'plain' ? client : client[form]).acquire(KEY, options);
     }
-  });
+    const use = async (...args: Parameters<typeof take>) => (await take(...args)).release();
 
-  it('is short after renewals, and with holdAtLeastMs', async () => {
-    const lease = await take({ holdAtLeastMs: 4 * MINUTE }, resending);
-    await pass(MINUTE);
-    await lease.renew();
-    await lease.release();
-    await expectShort();
-    expect(await redis.exists(KEY)).toBe(form === 'multi' ? 0 : 1);
-  });
+    it.each([20_000, 2 * HOUR])('has a short TTL after each release of a lease of %i ms', async (leaseMs) => {
+      for (const client of [locks, locks, resending, locks]) {
+        await use({ leaseMs }, client);
+        await expectShort();
+      }
+    });
 
-  it('stays for an hour after an expiry, whoever comes and goes, and no longer', async () => {
-    await take();
-    await pass(6 * MINUTE);
-    for (const client of [locks, resending, fixed, locks]) {
-      await use({ leaseMs: 20_000 }, client);
-      await use({ holdAtLeastMs: MINUTE }, client);
-      await pass(2 * MINUTE);
-      await expectLong();
-    }
-    for (let turn = 0; turn < 20; turn += 1) {
-      const lease = await take();
-      await pass(3 * MINUTE);
+    it('has a short TTL after the release of a renewed lease with holdAtLeastMs', async () => {
+      const lease = await take({ holdAtLeastMs: 4 * MINUTE }, resending);
+      await pass(MINUTE);
       await lease.renew();
       await lease.release();
-    }
-    await expectShort();
-  });
+      await expectShort();
+      expect(await redis.exists(KEY)).toBe(form === 'multi' ? 0 : 1);
+    });
 
-  it('gets a new hour from a second expiry', async () => {
-    await take();
-    await pass(HOUR);
-    await take();
-    await pass(6 * MINUTE);
-    await use();
-    await expectLong();
-  });
+    it('keeps its long TTL for an hour after a lease expired, despite later releases, and then gets the short one', async () => {
+      await take();
+      await pass(6 * MINUTE);
+      for (const client of [locks, resending, fixed, locks]) {
+        await use({ leaseMs: 20_000 }, client);
+        await use({ holdAtLeastMs: MINUTE }, client);
+        await pass(2 * MINUTE);
+        await expectLong();
+      }
+      for (let turn = 0; turn < 20; turn += 1) {
+        const lease = await take();
+        await pass(3 * MINUTE);
+        await lease.renew();
+        await lease.release();
+      }
+      await expectShort();
+    });
 
-  it('outlives a renewed lease of hours', async () => {
-    const lease = await take({ leaseMs: 3 * HOUR });
-    await pass(2 * HOUR);
-    await lease.renew();
-    await pass(3 * HOUR + MINUTE);
-    await use();
-    await expectLong();
-  });
+    it('gets the one-hour TTL again when a second lease expires', async () => {
+      await take();
+      await pass(HOUR);
+      await take();
+      await pass(6 * MINUTE);
+      await use();
+      await expectLong();
+    });
 
-  it('keeps an explicit fenceTtlMs, also beside a default client', async () => {
-    await use({}, fixed);
-    await use();
-    await expectLong();
-  });
+    it('keeps its long TTL after a renewed lease of several hours has expired', async () => {
+      const lease = await take({ leaseMs: 3 * HOUR });
+      await pass(2 * HOUR);
+      await lease.renew();
+      await pass(3 * HOUR + MINUTE);
+      await use();
+      await expectLong();
+    });
 
-  it('stays until the clock has passed the fence', async () => {
-    const aheadUs = (await serverUs(redis, KEY)) + 5 * HOUR * 1000;
-    await redis.set(FENCE, storedFence(aheadUs, aheadUs));
-    await use();
-    await use({ holdAtLeastMs: MINUTE }, resending);
-    expect(await redis.pttl(FENCE)).toBeGreaterThan(4.9 * HOUR);
-  });
-});
+    it('keeps an explicit fenceTtlMs when a client with default options later uses the lock', async () => {
+      await use({}, fixed);
+      await use();
+      await expectLong();
+    });
 
-describe('with several entries of a reentrant lock', () => {
+    it('lives until the server clock catches up with a stored token that is ahead of it', async () => {
+      const aheadUs = (await serverUs(redis, KEY)) + 5 * HOUR * 1000;
+      await redis.set(FENCE, storedFence(aheadUs, aheadUs));
+      await use();
+      await use({ holdAtLeastMs: MINUTE }, resending);
+      expect(await redis.pttl(FENCE)).toBeGreaterThan(4.9 * HOUR);
+    });
+  },
+);
+
+describe('a reentrant lock that was entered twice', () => {
   const enter = (leaseMs: number) => locks.reentrant.acquire(KEY, { leaseMs, owner: 'job' });
 
-  it('the last release shortens the life', async () => {
+  it('shortens the TTL of its fence key only on the last release', async () => {
     const [outer, inner] = [await enter(5 * MINUTE), await enter(HOUR)];
     await inner.release();
     await expectLong();
@@ -138,7 +141,7 @@ describe('with several entries of a reentrant lock', () => {
     await expectShort();
   });
 
-  it('one that expired keeps its proof, whoever removed it', async () => {
+  it('reports the later holder’s fencing token to an inner lease that expired and was removed by another client', async () => {
     const [outer, inner] = [await enter(HOUR), await enter(MINUTE)];
     await pass(2 * MINUTE);
     await fixed.reentrant.tryAcquire(KEY, { leaseMs: MINUTE });
@@ -149,7 +152,7 @@ describe('with several entries of a reentrant lock', () => {
   });
 });
 
-it('joint commands shorten only the default life', async () => {
+it('batched releases shorten the default TTL of fence keys, but not an explicit fenceTtlMs', async () => {
   const useMany = (client: LockClient) =>
     Promise.all([3, 2, 1, 0].map((id) => client.withLock(`lock:order:${id}`, { leaseMs: MINUTE }, () => {})));
   await useMany(locks);

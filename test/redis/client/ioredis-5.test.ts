@@ -4,7 +4,7 @@ import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';
 import { closeClients, realClient } from './real-client.js';
 
-describe('an application’s own ioredis 5', () => {
+describe('a lock client on the application’s own ioredis 5 connection', () => {
   let server: RedisServer;
   let redis: Redis5;
   beforeAll(async () => {
@@ -24,7 +24,7 @@ describe('an application’s own ioredis 5', () => {
     await server.stop();
   });
 
-  it('takes, renews, checks and gives back locks, alone and many at a time', async () => {
+  it('acquires, renews, checks and releases locks, singly and concurrently', async () => {
     const { client, log } = realClient({ redis });
     const lease = await client.acquire('lock:a', { leaseMs: 10_000 });
     expect(await server.client().exists('shop:lock:a')).toBe(1);
@@ -40,7 +40,7 @@ describe('an application’s own ioredis 5', () => {
     expect(client.stats).toMatchObject({ held: 0, acquiring: 0, cleanUps: 0 });
   });
 
-  it('goes on after its server was restarted', async () => {
+  it('keeps working after Redis restarts', async () => {
     const { client } = realClient({ redis });
     const lease = await client.acquire('lock:b', { leaseMs: 10_000 });
     await server.restart();

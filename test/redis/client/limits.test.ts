@@ -26,7 +26,7 @@ const scriptCalls = async () => {
 };
 
 // redisson/redisson#7272, #2714, #1626
-test('aborting or releasing in the very turn of the grant leaves no watchdog behind', async () => {
+test('aborting or releasing in the same tick as the grant leaves no lock and no running watchdog', async () => {
   const { client, log } = realClient(server, { commandTimeoutMs: 10_000 });
   const leaseMs = 1500;
   const rounds = Array.from({ length: 500 }, async (_, index) => {
@@ -56,7 +56,7 @@ test('aborting or releasing in the very turn of the grant leaves no watchdog beh
 
 // redis/redis-py#4279, #4282; redis/redis#15626, #8287
 test.each([0, -5, null, '', 2 ** 53, Number.MAX_SAFE_INTEGER, 1e21, '9223372036854775807'])(
-  'renewing or acquiring with %o sends nothing and changes nothing',
+  'renew and tryAcquire reject the invalid lease %o without sending a command',
   async (spoilt) => {
     const { client, log } = realClient(server);
     const lease = await client.acquire('lock:a', { leaseMs: 20_000 });
@@ -73,7 +73,7 @@ test.each([0, -5, null, '', 2 ** 53, Number.MAX_SAFE_INTEGER, 1e21, '92233720368
 );
 
 // mike-marcacci/node-redlock#64; redisson/redisson#1098; ionelmc/python-redis-lock#59; antirez/redlock-rb#6
-test('CROSSSLOT is told as itself, after one attempt', async () => {
+test('a CROSSSLOT error fails acquire with reason cross_slot, without a retry', async () => {
   const stub = await startRespStub({
     handler: (_, { command }) =>
       command.startsWith('EVAL')
@@ -95,7 +95,7 @@ test.each([
   ['NOPERM this user has no permissions to run this command', 'no_permission'],
   ["MISCONF Redis can't persist", 'other'],
   ['MASTERDOWN Link with MASTER is down', 'master_down'],
-])('%s is told as %s', async (text, reason) => {
+])('tryAcquire reports the Redis error "%s" with reason %s', async (text, reason) => {
   const stub = await startRespStub({
     handler: (_, { command }) => (command.startsWith('EVAL') ? errorReply(text) : undefined),
   });
@@ -107,7 +107,7 @@ test.each([
 
 // grafana/faro-web-sdk#2016; m-lab/measure-app#153; anomalyco/opentui#829
 test.each([-3_600_000, 3_600_000])(
-  'a wall clock off by %i ms in the middle of a hold changes nothing',
+  'a wall clock jump of %i ms during a wait affects neither the acquire nor the reported durations',
   async (jumpMs) => {
     let offsetMs = 0;
     const { systemClock } = await import('../../../contract/clock.js');
@@ -134,7 +134,7 @@ test.each([-3_600_000, 3_600_000])(
 );
 
 // sindresorhus/delay#57; observablehq/runtime#37; immers-space/activitypub-express#43
-test('the longest lease and a wait of 60 days make no hot loop', async () => {
+test('a 24-hour lease and a 60-day wait cause no timer overflow or busy loop', async () => {
   const { client } = realClient(server);
   const warned: unknown[] = [];
   const onWarning = (warning: Error) => warned.push(warning.name);
@@ -163,7 +163,7 @@ test('the longest lease and a wait of 60 days make no hot loop', async () => {
   });
 });
 
-test('64 callers on one lock: never two inside, and everybody gets it', async () => {
+test('64 concurrent callers all get one lock, one at a time, with rising fencing tokens', async () => {
   const { client } = realClient(server);
   let inside = 0;
   let most = 0;
@@ -187,7 +187,7 @@ test('64 callers on one lock: never two inside, and everybody gets it', async ()
   expect(fences).toEqual([...fences].sort((a, b) => a - b));
 });
 
-test('binary keys and a key prefix lock what they say', async () => {
+test('binary and hash-tagged keys are stored byte for byte under the connection’s keyPrefix', async () => {
   const redis = server.client({ keyPrefix: 'app:' });
   const { client, log } = realClient({ redis });
   const key = Buffer.from([0xff, 0x00, 0x7b]);
@@ -200,7 +200,7 @@ test('binary keys and a key prefix lock what they say', async () => {
   expect(await admin.exists(Buffer.concat([Buffer.from('app:'), key]))).toBe(0);
 });
 
-test('SCRIPT FLUSH under a held lock is not noticed', async () => {
+test('renew and release still succeed after SCRIPT FLUSH', async () => {
   const { client, log } = realClient(server);
   const lease = await client.acquire('lock:a', { leaseMs: 5000 });
   await admin.script('FLUSH');
@@ -211,7 +211,7 @@ test('SCRIPT FLUSH under a held lock is not noticed', async () => {
 });
 
 // redis-cli and some libraries leave such keys
-test('waiting for a key without expiry says that waiting is in vain', async () => {
+test('the timeout error of acquire says so when the contended key has no expiry', async () => {
   const { client } = realClient(server);
   await admin.set('lock:a', 'somebody');
   const options = { leaseMs: 1000, waitMs: 20 };

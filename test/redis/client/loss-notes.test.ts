@@ -50,7 +50,7 @@ function exitOnLoss(connection: string, key: string) {
   runNodeScript(script, { 'client/index.ts': 'LockClient, createHttpEmitter, createLockConnection' });
 }
 
-test('a loss leaves one expiring note without the token, and a healthy lock none', async () => {
+test('a lost lock writes one expiring loss note without the token to Redis, and a normal release writes none', async () => {
   const { server, admin } = await setUp();
   const { client } = realClient(server, CLIENT);
   await client.withLock('lock:stock:1', LONG, () => {});
@@ -66,16 +66,19 @@ test('a loss leaves one expiring note without the token, and a healthy lock none
   expect(await admin.pttl(NOTES_KEY)).toBeGreaterThan(0);
 });
 
-test.each([{ lossNotes: false }, { emitter: noEmitter() }])('no note is left with %j', async (options) => {
-  const { server, admin } = await setUp();
-  const { client } = realClient(server, { ...CLIENT, ...options });
-  await lose(client, admin, 'lock:stock:1');
-  await client.close();
-  expect(await admin.exists(NOTES_KEY)).toBe(0);
-});
+test.each([{ lossNotes: false }, { emitter: noEmitter() }])(
+  'a lost lock writes no loss note with the options %j',
+  async (options) => {
+    const { server, admin } = await setUp();
+    const { client } = realClient(server, { ...CLIENT, ...options });
+    await lose(client, admin, 'lock:stock:1');
+    await client.close();
+    expect(await admin.exists(NOTES_KEY)).toBe(0);
+  },
+);
 
 test.each(['ioredis', './test/peers/node_modules/ioredis5/built/index.js'])(
-  'a note outlives process.exit(), with keyPrefix and auto-pipelining of %s',
+  'a loss note is written despite an immediate process.exit(), with keyPrefix and auto-pipelining in %s',
   async (module) => {
     const { server, admin } = await setUp();
     const options = `{ port: ${server.port}, host: '127.0.0.1', keyPrefix: 'app:', enableAutoPipelining: true }`;
@@ -84,7 +87,7 @@ test.each(['ioredis', './test/peers/node_modules/ioredis5/built/index.js'])(
   },
 );
 
-test('a note outlives process.exit() in a Cluster, on a master that has none of the locks', async () => {
+test('a loss note is written despite an immediate process.exit(), on a Cluster master that has none of the locks', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const masterOf = (key: string) => Math.floor((3 * keySlot(Buffer.from(key))) / 16_384);
@@ -99,7 +102,7 @@ test('a note outlives process.exit() in a Cluster, on a master that has none of 
   await expect.poll(() => notesIn(admin)).toMatchObject([{ keyBase64: btoa(String(key)) }]);
 });
 
-test('a Redlock leaves its note on every master', async () => {
+test('a lost Redlock writes its loss note to every master', async () => {
   const sites = await Promise.all([setUp(), setUp(), setUp()]);
   const masters = sites.map(({ server }) => createLockConnection({ host: '127.0.0.1', port: server.port }));
   const redlock = new Redlock({ masters, ...CLIENT, onWarning: () => {} });
@@ -109,7 +112,7 @@ test('a Redlock leaves its note on every master', async () => {
   for (const master of masters) master.disconnect();
 });
 
-test('a user with the old rights gets one warning, and its locks', async () => {
+test('without ACL permission for streams, locking works, loss notes are dropped and one warning is emitted', async () => {
   const { server, admin } = await setUp();
   await admin.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@stream');
   const redis = new Redis({ host: '127.0.0.1', port: server.port, username: 'app', password: 'secret' });
@@ -122,7 +125,7 @@ test('a user with the old rights gets one warning, and its locks', async () => {
   redis.disconnect();
 });
 
-test('notes wait while Redis takes no writes, and then say for how long', async () => {
+test('loss notes are retried after Redis refuses writes, and record their delay', async () => {
   const { server, admin } = await setUp();
   const clock = new FakeClock();
   const { client, redis } = realClient(server, { ...CLIENT, clock });
@@ -136,7 +139,7 @@ test('notes wait while Redis takes no writes, and then say for how long', async 
   await expect.poll(() => notesIn(admin)).toMatchObject([{ delayMs: 100 }, { delayMs: 100 }]);
 });
 
-test('a storm of one resource in many processes does not push out another', async () => {
+test('a flood of loss notes for one resource from many clients does not evict another resource’s note', async () => {
   const { server, admin } = await setUp();
   await lose(realClient(server, CLIENT).client, admin, 'lock:rare:1');
   for (let pod = 0; pod < 15; pod += 1) {
@@ -150,7 +153,7 @@ test('a storm of one resource in many processes does not push out another', asyn
   expect(resources.length).toBeGreaterThan(MAX_RECENT_OF_RESOURCE);
 });
 
-test('a storm with the longest names keeps the stream below 1 MB', async () => {
+test('a flood of loss notes with the longest names keeps their stream below 1 MB', async () => {
   const { server, admin } = await setUp();
   const sender = { app: '锁'.repeat(64), instance: '锁'.repeat(64) };
   const { client } = realClient(server, {

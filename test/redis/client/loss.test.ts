@@ -47,7 +47,7 @@ const lost = (log: { story: string[] }, count = 1) =>
   });
 
 // mike-marcacci/node-redlock#283
-test('a renewal that finds its lease expired tells one loss and throws nothing out of its timer', async () => {
+test('a watchdog that stalls past its lease reports one loss, aborts the signal once and renews no more', async () => {
   const { client, log, clock } = steppedClient();
   const lease = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   let aborts = 0;
@@ -66,7 +66,7 @@ test('a renewal that finds its lease expired tells one loss and throws nothing o
 });
 
 // swarthy/redis-semaphore#175; leandromoreira/redlock-rb#36
-test('a late renewal never takes again a lock that another held meanwhile', async () => {
+test('a renewal does not recreate a lock that another holder took and released in the meantime', async () => {
   const { client, log, clock } = steppedClient();
   const lease = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.del('lock:a');
@@ -81,7 +81,7 @@ test('a late renewal never takes again a lock that another held meanwhile', asyn
 });
 
 // errorception/redis-lock#38; laravel/framework#26213; twentyhq/twenty#25661
-test('releasing twice never deletes the lock of the next holder, and is told once', async () => {
+test('repeated releases of an expired lease keep the next holder’s lock, and emit one release event', async () => {
   const { client, log } = realClient(server);
   const first = await client.acquire('lock:a', { leaseMs: LEASE_MS });
   await admin.pexpire('lock:a', 0);
@@ -94,7 +94,7 @@ test('releasing twice never deletes the lock of the next holder, and is told onc
 });
 
 // mike-marcacci/node-redlock#309, #169
-test('the scoped helper rejects at once after a loss, however slow Redis is, and releases in the background', async () => {
+test('withLock rejects after a loss without waiting for Redis, and releases in the background', async () => {
   // Redis's answers are held back and commands do not time out, so a helper that waited for one would never reject.
   const { client, log, clock } = steppedClient(proxy);
   const work = client.withLock('lock:a', { leaseMs: LEASE_MS }, async (lease) => {
@@ -113,7 +113,7 @@ test('the scoped helper rejects at once after a loss, however slow Redis is, and
 });
 
 // mike-marcacci/node-redlock#107, #38, #195; sesamecare/redlock#6
-test('a key that the application uses for something else is told as a wrong type, not as contention', async () => {
+test('acquiring a key that holds a hash fails at once with wrong_type, not as contention', async () => {
   const { client, log } = realClient(server);
   await admin.hset('lock:a', 'field', 'value');
   expect(await client.tryAcquire('lock:a', { leaseMs: 1000 })).toMatchObject({
@@ -127,7 +127,7 @@ test('a key that the application uses for something else is told as a wrong type
 });
 
 // The second half of the case above
-test('a held lock that becomes another type is lost; renewing and releasing tell why', async () => {
+test('a held lock that is replaced by a hash is lost, and renew and release report wrong_type', async () => {
   const { client, log } = realClient(server);
   const renewed = await client.acquire('lock:a', { leaseMs: 5000 });
   const released = await client.acquire('lock:b', { leaseMs: 5000 });
@@ -145,7 +145,7 @@ test('a held lock that becomes another type is lost; renewing and releasing tell
 });
 
 // swarthy/redis-semaphore#9; taskforcesh/bullmq#3183, #3056, #489; OptimalBits/bull#308
-test('after a stall of the event loop the holder sees that it lost the lock before it awaits anything', async () => {
+test('after the event loop stalls past the lease, isValid() and the signal show the loss synchronously', async () => {
   const { client, log } = realClient(server);
   const lease = await client.acquire('lock:a', { leaseMs: 2000, watchdog: true });
   stall(2400);
@@ -158,7 +158,7 @@ test('after a stall of the event loop the holder sees that it lost the lock befo
 });
 
 // kalbasit/ncps#913; blnkfinance/blnk#355
-test('a cancelled caller still gives its lock back', async () => {
+test('withLock releases the lock when the caller aborts during the work', async () => {
   const { client, log } = realClient(server);
   const control = new AbortController();
   const work = client.withLock('lock:a', { leaseMs: 30_000, signal: control.signal }, async () => {
@@ -172,7 +172,7 @@ test('a cancelled caller still gives its lock back', async () => {
 });
 
 // opsmill/infrahub#9450; redisson/redisson#775; bsm/redislock#94; sewenew/redis-plus-plus#44
-test('a flush that lets two hold is found within one renewal, and the fence still rises', async () => {
+test('after FLUSHALL lets a second holder in with a higher fencing token, the first detects the overlap on renewal', async () => {
   const { client, log, clock } = steppedClient();
   const first = await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.flushall();
@@ -186,7 +186,7 @@ test('a flush that lets two hold is found within one renewal, and the fence stil
 });
 
 // valkey-io/valkey#2651; redis/redis#416, #217
-test('a forward jump of the clock of Redis: every lock is told lost within one renewal', async () => {
+test('every watchdog lease is reported lost when its key expires early, as after a forward jump of Redis’s clock', async () => {
   const { client, log, clock } = steppedClient();
   const leases = await Promise.all(
     Array.from({ length: 50 }, (_, index) =>
@@ -201,7 +201,7 @@ test('a forward jump of the clock of Redis: every lock is told lost within one r
 });
 
 // The second half of the case above
-test('a backward jump of the clock of Redis: the next renewal brings back the wanted life', async () => {
+test('the next renewal resets a TTL that is too long, as after a backward jump of Redis’s clock', async () => {
   const { client, log, clock } = steppedClient();
   await client.acquire('lock:a', { leaseMs: LEASE_MS, watchdog: true });
   await admin.pexpire('lock:a', 86_400_000);
@@ -210,13 +210,13 @@ test('a backward jump of the clock of Redis: the next renewal brings back the wa
   expect(await admin.pttl('lock:a')).toBeLessThanOrEqual(LEASE_MS);
 });
 
-test('withLock refuses the result of work that outlived its lease', async () => {
+test('withLock rejects with LeaseLostError when the work outlives its lease', async () => {
   const { client, clock } = steppedClient();
   const work = client.withLock('lock:a', { leaseMs: LEASE_MS }, () => clock.stall(LEASE_MS));
   await expect(work).rejects.toBeInstanceOf(LeaseLostError);
 });
 
-test('the settling time is on the clock of Redis: never after it', async () => {
+test('a release event estimates the end of the work on Redis’s clock, never later than the release itself', async () => {
   const { client, log } = realClient(proxy);
   proxy.delayReplies(30);
   const lease = await client.acquire('lock:a', { leaseMs: 5000 });

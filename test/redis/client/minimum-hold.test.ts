@@ -13,7 +13,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-test('a job of a few ms runs on one of two servers, though the second begins later', async () => {
+test('holdAtLeastMs keeps a second client out after the first has released the lock and closed', async () => {
   const [first, second] = [realClient(server), realClient(server)];
   const job = { leaseMs: 60_000, holdAtLeastMs: 30_000 };
   const lease = await first.client.acquire('lock:nightly', job);
@@ -25,7 +25,7 @@ test('a job of a few ms runs on one of two servers, though the second begins lat
   expect(first.log.story).toEqual(['acquire acquired', 'release released']);
 });
 
-test('a waiting acquire gets the lock when the minimum time is over, with a higher fence', async () => {
+test('a waiting acquire gets the lock, with a higher fencing token, once holdAtLeastMs has passed', async () => {
   const { client } = realClient(server);
   const first = await client.acquire('lock:a', { leaseMs: 5000, holdAtLeastMs: 300 });
   await first.release();

@@ -49,7 +49,7 @@ async function expectNotBehind(lease: Lease): Promise<void> {
 
 // redis/ioredis#2130, #2131; simstudioai/sim#7680
 test.each([true, false])(
-  'an acquire that timed out takes no lock when Redis comes back (offline queue: %s)',
+  'an acquire that failed during an outage takes no lock when Redis comes back (offline queue: %s)',
   async (enableOfflineQueue) => {
     const redis = server.client({ commandTimeout: 200, enableOfflineQueue, retryStrategy: () => 50 });
     const { client, log } = realClient({ redis }, { commandTimeoutMs: 200 });
@@ -67,7 +67,7 @@ test.each([true, false])(
 );
 
 // The same with a server that was only frozen, and so got the command
-test('an acquire that a frozen Redis carries out late is taken back', async () => {
+test('a timed-out acquire that a frozen Redis executes late is released in the background', async () => {
   const { client, log } = realClient(server, { commandTimeoutMs: 200 });
   await warmUp(client);
   await server.pause();
@@ -82,7 +82,7 @@ test('an acquire that a frozen Redis carries out late is taken back', async () =
 });
 
 // mike-marcacci/node-redlock#369; redis/ioredis#933, #1720
-test('a lost answer whose command is resent is a grant, with the lease from the first send', async () => {
+test('an acquire that is resent after a lost reply succeeds, and its lease counts from the first send', async () => {
   const { client, log } = realClient(proxy);
   await warmUp(client);
   const cut = proxy.cutAfterRequest({ matches: SCRIPT });
@@ -101,7 +101,7 @@ test('a lost answer whose command is resent is a grant, with the lease from the 
 });
 
 // Without ioredis's resend
-test('a lost answer that nobody resends leaves no orphan', async () => {
+test('an acquire whose reply is lost and which is not resent leaves no orphaned lock', async () => {
   const redis = new Redis({
     port: proxy.port,
     autoResendUnfulfilledCommands: false,
@@ -121,7 +121,7 @@ test('a lost answer that nobody resends leaves no orphan', async () => {
 });
 
 // redis/ioredis#144; n8n-io/n8n#25038; rajnandan1/kener#711
-test('a demoted server: readonly is told as itself, the connection is renewed, and locking recovers', async () => {
+test('on a master demoted to replica, calls report readonly, the client reconnects, and locking recovers after promotion', async () => {
   const { client, redis, log } = realClient(server);
   const lease = await client.acquire('lock:held', { leaseMs: 20_000 });
   let closed = 0;
@@ -142,7 +142,7 @@ test('a demoted server: readonly is told as itself, the connection is renewed, a
 });
 
 // go-redsync/redsync#37; SPSCommerce/redlock-py#3; samcook/RedLock.net#34
-test('the local deadline is never later than that of Redis, for grants and renewals', async () => {
+test('the client’s lease deadline is never later than the key’s expiry in Redis, after a grant or a renewal', async () => {
   const { client } = realClient(proxy, { commandTimeoutMs: 5000 });
   await warmUp(client);
   proxy.delayReplies(100);
@@ -157,7 +157,7 @@ test('the local deadline is never later than that of Redis, for grants and renew
 });
 
 // A reply slower than the lease
-test('an answer slower than the lease is no lock, and the key is taken back', async () => {
+test('an acquire whose reply takes longer than the lease fails with slow_reply, and leaves no key', async () => {
   const { client, log } = realClient(proxy, { commandTimeoutMs: 2000 });
   await warmUp(client);
   proxy.delayReplies(300);
@@ -171,7 +171,7 @@ test('an answer slower than the lease is no lock, and the key is taken back', as
 });
 
 // nextlyhq/nextly#777; nodejs/node#21822; boxlite-ai/boxlite#1168
-test('slow renewals never overlap, and one without an answer does not hide the loss', async () => {
+test('the watchdog sends one renewal at a time, and reports the loss at the deadline if no reply comes', async () => {
   const { client, log } = realClient(proxy, { commandTimeoutMs: 600_000 });
   await warmUp(client);
   const leaseMs = 3000;
@@ -193,7 +193,7 @@ test('slow renewals never overlap, and one without an answer does not hide the l
   expect(proxy.received - renewed).toBeLessThanOrEqual(1);
 });
 
-test('a release whose answer is lost is no lost lock: its resend finds what the first send did', async () => {
+test('a release that is resent after a lost reply returns unknown, and is not reported as a lost lock', async () => {
   const { client, log } = realClient(proxy);
   await warmUp(client);
   const told = log.story.length;
@@ -206,7 +206,7 @@ test('a release whose answer is lost is no lost lock: its resend finds what the 
   expect(lease.loss).toBeUndefined();
 });
 
-test('a client that began before Redis waits for it', async () => {
+test('a client created while Redis is down acquires the lock once Redis starts', async () => {
   const { port } = server;
   await server.kill();
   const { client } = realClient({ port }, { commandTimeoutMs: 300 });
@@ -219,7 +219,7 @@ test('a client that began before Redis waits for it', async () => {
   expect((await acquire).isValid()).toBe(true);
 });
 
-test('after a restart the times of the new server are not mixed with those of the old one', async () => {
+test('after a Redis restart, a hold keeps its old server id, and its release uses only the new server’s clock', async () => {
   const { client, log, redis } = realClient(server);
   const lease = await client.acquire('lock:a', { leaseMs: 20_000 });
   await waitFor(() => log.source?.server().id, { what: 'the run id' });

@@ -28,7 +28,7 @@ async function failSnapshot(): Promise<void> {
   });
 }
 
-test('a Redis that cannot write to its disk refuses by name, and is waited for; a refused release is made up for', async () => {
+test('while Redis cannot save to disk, calls report MISCONF, and waiters get their locks after it recovers', async () => {
   const { client, log } = realClient(server);
   const waiting = realClient(server);
   const lease = await client.acquire('lock:a', { leaseMs: 60_000 });
@@ -47,7 +47,7 @@ test('a Redis that cannot write to its disk refuses by name, and is waited for; 
   expect((await free).isValid()).toBe(true);
 });
 
-test('an acquire that was refused until its wait was over is an error with the code, and nothing unknown', async () => {
+test('an acquire that gets MISCONF until its wait ends throws AcquireFailedError with that code', async () => {
   const { client } = realClient(server);
   await admin.set('any', 'write');
   await failSnapshot();
@@ -58,7 +58,7 @@ test('an acquire that was refused until its wait was over is an error with the c
   });
 });
 
-test('a Redis without memory left refuses a new lock by name', async () => {
+test('tryAcquire reports out_of_memory when Redis has reached maxmemory', async () => {
   const { client } = realClient(server);
   await admin.config('SET', 'maxmemory', '1');
   expect(await client.tryAcquire('lock:a', { leaseMs: 1000 })).toMatchObject({

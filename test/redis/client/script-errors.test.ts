@@ -25,7 +25,7 @@ async function clientWith(lua: string) {
 }
 
 describe.each(['plain', 'fair', 'reentrant', 'read', 'write', 'multi'] as const)(
-  '%s locks, alone and joined',
+  '%s locks, in single and batched commands',
   (form) => {
     const takeSome = (locks: LockClient) =>
       ['lock:order:7654321', 'lock:order:7654322', 'lock:order:7654323'].map((key) =>
@@ -36,7 +36,7 @@ describe.each(['plain', 'fair', 'reentrant', 'read', 'write', 'multi'] as const)
     const errorsOf = (locks: LockClient) =>
       Promise.all(takeSome(locks).map((call) => call.catch((error) => error)));
 
-    it('accept TIME as integers', async () => {
+    it('work on a server whose TIME returns integers instead of strings', async () => {
       const { locks } = await clientWith(
         "if name == 'TIME' then return { tonumber(real.call('TIME')[1]), 7000 } end",
       );
@@ -46,7 +46,7 @@ describe.each(['plain', 'fair', 'reentrant', 'read', 'write', 'multi'] as const)
       }
     });
 
-    it('name a refused TIME', async () => {
+    it('fail with an error that names TIME, but not the key, when the server refuses TIME in scripts', async () => {
       const { locks } = await clientWith("if name == 'TIME' then name = 'MULTI' end");
       for (const error of await errorsOf(locks)) {
         expect(error).toMatchObject({
@@ -57,7 +57,7 @@ describe.each(['plain', 'fair', 'reentrant', 'read', 'write', 'multi'] as const)
       }
     });
 
-    it('clean up after a script that failed after its write', async () => {
+    it('leave no key behind when the acquire script fails after writing it', async () => {
       const { locks, redis } = await clientWith(
         "if (name == 'SET' or name == 'ZADD') and string.find((...), '^lock') then real.call(name, ...) real.call('MULTI') end",
       );

@@ -59,7 +59,7 @@ it.each<[string, readonly string[], (port: number, onError: (error: Error) => vo
   expect(errors.map(shown).join('\n')).not.toContain(SECRET);
 });
 
-it('no error of the exporter’s connection shows the password', async () => {
+it('no error of the exporter’s Redis connection shows the password', async () => {
   const errors: Error[] = [];
   const redis = new SampleRedis({
     address: { kind: 'tcp', host: '127.0.0.1', port: await start(WITHOUT_AUTH) },
@@ -81,7 +81,7 @@ it.each([
   'redis://wr0ng:12#s3cret@h:1',
   'rediss://:s3cret:wr0ng@h:x',
   ':s3/cret@h',
-])('the URL %s, whose password is not encoded, is refused without being shown', (url) => {
+])('the URL %s with an unencoded password is rejected, and the error does not show the password', (url) => {
   const connect = () => createLockConnection({ url, lazyConnect: true });
   expect(connect).toThrow(/percent-encoded/);
   try {

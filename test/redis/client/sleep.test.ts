@@ -17,7 +17,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-test('when the wall clock leaps, Redis decides: a lock that is there goes on, one that has gone is lost', async () => {
+test('after a wall clock jump, the client checks Redis: an existing lock stays valid, and a missing one is lost', async () => {
   let aheadMs = 0;
   const clock = { ...systemClock(), wallMs: () => Date.now() + aheadMs };
   const { client } = realClient(server, { clock });

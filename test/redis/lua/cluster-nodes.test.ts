@@ -15,7 +15,7 @@ const args: StepArgs = {
   maxValueBytes: 1024,
 };
 
-describe('a cluster of three masters', () => {
+describe('the Lua scripts on a cluster of three masters', () => {
   let cluster: RedisCluster;
   beforeAll(async () => {
     cluster = await startCluster();
@@ -28,7 +28,7 @@ describe('a cluster of three masters', () => {
     return found;
   };
 
-  it('computes the slots that keySlot() does, for every name', async () => {
+  it('keySlot() agrees with CLUSTER KEYSLOT for unusual lock keys and their fence keys', async () => {
     const redis = master(0).client();
     const names = ['a', '{t}:a', 'a{}b', 'a{}b}', '{}{x}', '{', '}{', '}', 'a{b}{c}', '{{a}}', 'ключ', ''];
     for (const name of [...names.map((text) => Buffer.from(text)), Buffer.from([0x7b, 0xff, 0x7d, 0])]) {
@@ -39,7 +39,7 @@ describe('a cluster of three masters', () => {
     }
   });
 
-  it('knows no script after SCRIPT FLUSH: each node gets the text once', async () => {
+  it('release succeeds on every node after SCRIPT FLUSH', async () => {
     const redis = cluster.client();
     const run = bindScripts(redis);
     const locks = Array.from({ length: 30 }, () => makeLock());
@@ -48,13 +48,13 @@ describe('a cluster of three masters', () => {
     for (const lock of locks) expect(await run.release(lock.mine)).toMatchObject({ word: 'released' });
   });
 
-  it('surfaces a fence key in another slot as CROSSSLOT at once', async () => {
+  it('acquire fails with CROSSSLOT when the fence key is in another slot', async () => {
     const run = bindScripts(cluster.client());
     const misplaced = { ...makeLock('lock:a').mine, fenceKey: `${FENCE_MARKER}{lock:b}` };
     await expect(run.acquire(misplaced)).rejects.toThrow(/^CROSSSLOT/);
   });
 
-  it('with a keyPrefix that is a hash tag holds lock and fence in one slot', async () => {
+  it('acquire succeeds with a fence key when the keyPrefix is a hash tag', async () => {
     const run = bindScripts(cluster.client({ keyPrefix: '{app}:' }));
     const fence = fenceKey('{app}:lock:{x}', '{app}:');
     expect(await run.acquire({ ...makeLock('lock:{x}').mine, fenceKey: fence })).toMatchObject({
@@ -62,7 +62,7 @@ describe('a cluster of three masters', () => {
     });
   });
 
-  it('is sampled node by node, and no lock is missed', async () => {
+  it('scanning each node finds every lock', async () => {
     const run = bindScripts(cluster.client());
     const locks = Array.from({ length: 60 }, (_, at) => makeLock(`lock:sampled:${at}`));
     for (const lock of locks) await run.acquire(lock.mine);
@@ -76,7 +76,7 @@ describe('a cluster of three masters', () => {
     expect(samples.every(({ found }) => found > 0)).toBe(true);
   });
 
-  it('counts a key that a node lists while its slot is still another’s', async () => {
+  it('the scan reports a key as "elsewhere" on a node that is still importing its slot', async () => {
     const importer = master(0).client();
     const owner = master(1).client();
     const name = Array.from({ length: 50 }, (_, at) => `lock:moving:${at}`).find((key) => {

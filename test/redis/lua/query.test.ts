@@ -7,7 +7,7 @@ import { live } from '../../support/sampled-keys.js';
 
 const MAX_VALUE_BYTES = 1024;
 
-describe('query', () => {
+describe('the query script, which reads lock keys by name', () => {
   let server: RedisServer;
   let redis: Redis;
   beforeAll(async () => {
@@ -25,7 +25,7 @@ describe('query', () => {
     return loadSamplingScripts().query(redis, { without: [], keys, maxValueBytes });
   };
 
-  it('says of each key by name how long it lives and whose it is, in the order asked', async () => {
+  it('returns the TTL, type and owner digest of each key in request order', async () => {
     const binary = Buffer.from([0x6c, 0xff, 0x00, 0x20, 0x0a]);
     await redis.set(binary, 'token');
     await redis.set('lock:b', 'x'.repeat(MAX_VALUE_BYTES + 1));
@@ -37,7 +37,7 @@ describe('query', () => {
     expect(Math.abs(serverUs / 1_000_000 - Number(seconds))).toBeLessThan(60);
   });
 
-  it('counts what a key still lives from its own moment', async () => {
+  it('returns the remaining TTL of a key that has an expiry', async () => {
     await redis.set('lock:a', 'token', 'PX', 60_000);
     const { readings } = await query(['lock:a']);
     expect(readings).toMatchObject([live(expect.any(Number), ownerDigest('token'))]);
@@ -46,7 +46,7 @@ describe('query', () => {
     expect(leftMs > 50_000 && leftMs <= 60_000).toBe(true);
   });
 
-  it('asks for one type among many strings, and causes no errors by hashes', async () => {
+  it('calls TYPE once for 100 string keys, and causes no Redis errors on hashes', async () => {
     const names = Array.from({ length: 100 }, (_, at) => `lock:${at}`);
     await redis.mset(names.flatMap((name) => [name, 'v']));
     await redis.config('RESETSTAT');
@@ -60,11 +60,11 @@ describe('query', () => {
     expect(await redis.info('errorstats')).not.toContain('errorstat_');
   });
 
-  it('answers when asked for no keys', async () => {
+  it('returns an empty list for no keys', async () => {
     expect((await query([])).readings).toEqual([]);
   });
 
-  it.each([-1, 1.5, 1_048_577])('refuses to read %d bytes', async (maxValueBytes) => {
+  it.each([-1, 1.5, 1_048_577])('rejects a maxValueBytes of %d', async (maxValueBytes) => {
     await expect(query(['lock:a'], maxValueBytes)).rejects.toMatchObject({ id: 'invalid_option' });
   });
 });

@@ -24,8 +24,8 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     expect(left).toBeGreaterThan(fullMs - 20_000);
   };
 
-  describe(`acquire (${kind})`, () => {
-    it('grants a free lock with a fence from the server’s clock', async () => {
+  describe(`the acquire script (${kind})`, () => {
+    it('grants a free lock, with the server time as its fencing token', async () => {
       const lock = makeLock();
       const before = await serverUs(redis, lock.key);
       const reply = await run.acquire(lock.mine);
@@ -40,7 +40,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.fenceKey, HOUR_MS);
     });
 
-    it('grants without a fence when none is asked for, and leaves no fence key', async () => {
+    it('grants a lock without a fencing token or fence key when none is requested', async () => {
       const lock = makeLock();
       const plain = { ...lock.mine, fenceKey: null, fenceTtlMs: 0 };
       expect(await run.acquire(plain)).toMatchObject({ word: 'granted', fence: null });
@@ -48,7 +48,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.key, 30_000);
     });
 
-    it('leaves another’s lock untouched and says how long it lives', async () => {
+    it('leaves another holder’s lock unchanged and returns its TTL', async () => {
       const lock = makeLock();
       await run.acquire(lock.theirs);
       const fence = await redis.get(lock.fenceKey);
@@ -59,14 +59,14 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.key, 30_000);
     });
 
-    it('says when the lock held by another has no expiry', async () => {
+    it('returns a null TTL when another holder’s lock has no expiry', async () => {
       const lock = makeLock();
       await redis.set(lock.key, 'other');
       expect(await run.acquire(lock.mine)).toMatchObject({ word: 'held', leftMs: null });
       expect(await life(lock.key)).toBe(-1);
     });
 
-    it('recognises its own token when the command is resent: same fence, lease not extended', async () => {
+    it('recognises a resent command by its token, returns the same fencing token and does not extend the lease', async () => {
       const lock = makeLock();
       const granted = await run.acquire(lock.mine);
       if (granted.word !== 'granted') throw new Error(granted.word);
@@ -79,7 +79,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect(await redis.get(lock.fenceKey)).toBe(storedFence(granted.serverUs, granted.serverUs));
     });
 
-    it('recognises its own token without a fence, with a lost one, and without an expiry', async () => {
+    it('recognises a resent command also when the fence key is missing or invalid and the lock has no expiry', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       await redis.del(lock.fenceKey);
@@ -92,7 +92,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect(await redis.type(lock.fenceKey)).toBe('hash');
     });
 
-    it('refuses a key of another type and changes nothing', async () => {
+    it('returns wrong_type for a lock key that is a hash, and changes nothing', async () => {
       const lock = makeLock();
       await redis.hset(lock.key, 'f', 'v');
       expect(await run.acquire(lock.mine)).toEqual({ word: 'wrong_type', of: 'lock' });
@@ -100,7 +100,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect(await redis.exists(lock.fenceKey)).toBe(0);
     });
 
-    it('refuses a fence key of another type and grants nothing', async () => {
+    it('returns wrong_type for a fence key that is a list, and grants no lock', async () => {
       const lock = makeLock();
       await redis.rpush(lock.fenceKey, 'x');
       expect(await run.acquire(lock.mine)).toEqual({ word: 'wrong_type', of: 'fence' });
@@ -131,7 +131,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect(await redis.exists(lock.fenceKey)).toBe(0);
     });
 
-    it('refuses an empty token and a fence life out of range', async () => {
+    it('rejects an empty token, and a fenceTtlMs out of range', async () => {
       const lock = makeLock();
       await expect(run.acquire({ ...lock.mine, token: '' })).rejects.toThrow(/token/);
       await expect(run.acquire({ ...lock.mine, fenceTtlMs: 0 })).rejects.toThrow(/fenceTtlMs/);
@@ -139,7 +139,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect(await redis.exists(lock.key)).toBe(0);
     });
 
-    it('takes the shortest and the longest lease', async () => {
+    it('accepts leases of 1 ms and of 24 hours', async () => {
       const lock = makeLock();
       expect(await run.acquire({ ...lock.mine, leaseMs: 86_400_000 })).toMatchObject({ word: 'granted' });
       await expectLife(lock.key, 86_400_000);
@@ -147,7 +147,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
   });
 
-  describe(`fences (${kind})`, () => {
+  describe(`fencing tokens (${kind})`, () => {
     const grant = async (lock: ReturnType<typeof makeLock>) => {
       const reply = await run.acquire(lock.mine);
       if (reply.word !== 'granted' || reply.fence === null) throw new Error(reply.word);
@@ -155,7 +155,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       return { fence: reply.fence, serverUs: reply.serverUs };
     };
 
-    it('rise strictly over 1,000 grants, also when the fence key is lost on the way', async () => {
+    it('rise strictly over 1,000 grants, even when the fence key is deleted in between', async () => {
       const lock = makeLock();
       let last = 0;
       for (let count = 0; count < 1000; count += 1) {
@@ -166,7 +166,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       }
     });
 
-    it('rise by one from a stored fence ahead of the clock, which then outlives the difference', async () => {
+    it('rise by one from a stored token that is ahead of the clock, and their key’s TTL grows by that lead', async () => {
       const lock = makeLock();
       const ahead = (await serverUs(redis, lock.key)) + FAR_AHEAD_US * 1000;
       await redis.set(lock.fenceKey, storedFence(ahead, 1));
@@ -179,7 +179,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       expect((await grant(lock)).fence).toBe(ahead + 2);
     });
 
-    it('can reach 2^53-1 and never pass it', async () => {
+    it('can reach 2^53-1, and then restart from the server time', async () => {
       const lock = makeLock();
       await redis.set(lock.fenceKey, storedFence(Number.MAX_SAFE_INTEGER - 1, 1));
       expect((await grant(lock)).fence).toBe(Number.MAX_SAFE_INTEGER);
@@ -196,7 +196,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       `${'0'.repeat(16)} ${'0'.repeat(16)}`,
       `${'0'.repeat(15)}1 ${'9'.repeat(16)}`,
       `${'1'.repeat(15)} ${'1'.repeat(17)}`,
-    ])('a corrupted fence (%j) counts as absent: the clock carries the next', async (value) => {
+    ])('ignore the corrupted stored value %j, and keep rising with the server time', async (value) => {
       const lock = makeLock();
       await grant(lock);
       const { fence } = await grant(lock);
@@ -206,8 +206,8 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
   });
 
-  describe(`renew (${kind})`, () => {
-    it('sets the remaining life of the own lock, also a shorter one', async () => {
+  describe(`the renew script (${kind})`, () => {
+    it('sets the TTL of the caller’s lock to the new lease, even a shorter one', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       expect(await run.renew({ ...lock.mine, leaseMs: 70_000 })).toEqual({
@@ -220,7 +220,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.fenceKey, HOUR_MS);
     });
 
-    it('gives an expiry to an own lock that lost it', async () => {
+    it('restores the expiry of the caller’s lock after PERSIST removed it', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       await redis.persist(lock.key);
@@ -229,7 +229,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
 
     it.each([0, -5, 1.5, 86_400_001, 1e21, '', '05'])(
-      'refuses %j and leaves key and expiry alone',
+      'rejects a lease of %j, and leaves the key and its TTL unchanged',
       async (leaseMs) => {
         const lock = makeLock();
         await run.acquire(lock.mine);
@@ -250,8 +250,8 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
   });
 
-  describe(`release (${kind})`, () => {
-    it('frees the own lock and keeps the fence', async () => {
+  describe(`the release script (${kind})`, () => {
+    it('deletes the caller’s lock and keeps the fence key', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       expect(await run.release(lock.mine)).toEqual({ word: 'released', serverUs: expect.any(Number) });
@@ -259,7 +259,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.fenceKey, HOUR_MS);
     });
 
-    it('sent again, and again at once, leaves the next holder’s lock alone', async () => {
+    it('returns stolen and keeps the next holder’s lock, however often it is sent', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       await redis.del(lock.key);
@@ -274,7 +274,7 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       await expectLife(lock.key, 30_000);
     });
 
-    it('sent again to a free lock says that it is gone', async () => {
+    it('returns expired when it is repeated after a successful release', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       await run.release(lock.mine);
@@ -282,8 +282,8 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
   });
 
-  describe(`check (${kind})`, () => {
-    it('says how long the own lock lives', async () => {
+  describe(`the check script (${kind})`, () => {
+    it('returns the TTL of the caller’s lock, or null if it has no expiry', async () => {
       const lock = makeLock();
       await run.acquire(lock.mine);
       const reply = await run.check(lock.mine);
@@ -293,63 +293,66 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
     });
   });
 
-  describe.each(['renew', 'release', 'check'] as const)(`%s of a lock not owned (${kind})`, (name) => {
-    it('tells by the fence that nobody was granted meanwhile', async () => {
-      const lock = makeLock();
-      const granted = await run.acquire(lock.mine);
-      if (granted.word !== 'granted') throw new Error(granted.word);
-      await redis.del(lock.key);
-      const reply = await run[name](lock.mine);
-      expect(reply).toMatchObject({
-        word: 'expired',
-        latestFence: granted.fence,
-        latestGrantUs: granted.serverUs,
+  describe.each(['renew', 'release', 'check'] as const)(
+    `the %s script, for a lock that the caller does not own (${kind})`,
+    (name) => {
+      it('returns expired with the caller’s own fencing token if nobody took the lock since', async () => {
+        const lock = makeLock();
+        const granted = await run.acquire(lock.mine);
+        if (granted.word !== 'granted') throw new Error(granted.word);
+        await redis.del(lock.key);
+        const reply = await run[name](lock.mine);
+        expect(reply).toMatchObject({
+          word: 'expired',
+          latestFence: granted.fence,
+          latestGrantUs: granted.serverUs,
+        });
       });
-    });
 
-    it('tells the next holder’s fence and grant, while held and after', async () => {
-      const lock = makeLock();
-      await run.acquire(lock.mine);
-      await redis.del(lock.key);
-      const next = await run.acquire(lock.theirs);
-      if (next.word !== 'granted') throw new Error(next.word);
-      const latest = { latestFence: next.fence, latestGrantUs: next.serverUs };
-      expect(await run[name](lock.mine)).toMatchObject({ word: 'stolen', ...latest });
-      expect(await redis.get(lock.key)).toBe(lock.theirs.token);
-      await run.release(lock.theirs);
-      const after = await run[name](lock.mine);
-      expect(after).toMatchObject({ word: 'expired', ...latest });
-      expect(after.word === 'expired' && after.serverUs >= next.serverUs).toBe(true);
-    });
+      it('returns the next holder’s fencing token and grant time, during and after that hold', async () => {
+        const lock = makeLock();
+        await run.acquire(lock.mine);
+        await redis.del(lock.key);
+        const next = await run.acquire(lock.theirs);
+        if (next.word !== 'granted') throw new Error(next.word);
+        const latest = { latestFence: next.fence, latestGrantUs: next.serverUs };
+        expect(await run[name](lock.mine)).toMatchObject({ word: 'stolen', ...latest });
+        expect(await redis.get(lock.key)).toBe(lock.theirs.token);
+        await run.release(lock.theirs);
+        const after = await run[name](lock.mine);
+        expect(after).toMatchObject({ word: 'expired', ...latest });
+        expect(after.word === 'expired' && after.serverUs >= next.serverUs).toBe(true);
+      });
 
-    it('tells nothing of grants without a fence key, or with a lost or spoilt one', async () => {
-      const lock = makeLock();
-      const nothing = { word: 'stolen', latestFence: null, latestGrantUs: null };
-      await redis.set(lock.key, 'other');
-      expect(await run[name](lock.mine)).toMatchObject(nothing);
-      expect(await run[name]({ ...lock.mine, fenceKey: null })).toMatchObject(nothing);
-      await redis.hset(lock.fenceKey, 'f', 'v');
-      expect(await run[name](lock.mine)).toMatchObject(nothing);
-    });
+      it('returns no fencing token or grant time when the fence key is unused, missing or invalid', async () => {
+        const lock = makeLock();
+        const nothing = { word: 'stolen', latestFence: null, latestGrantUs: null };
+        await redis.set(lock.key, 'other');
+        expect(await run[name](lock.mine)).toMatchObject(nothing);
+        expect(await run[name]({ ...lock.mine, fenceKey: null })).toMatchObject(nothing);
+        await redis.hset(lock.fenceKey, 'f', 'v');
+        expect(await run[name](lock.mine)).toMatchObject(nothing);
+      });
 
-    it('replaced by a hash says wrong_type and changes nothing', async () => {
-      const lock = makeLock();
-      await run.acquire(lock.mine);
-      await redis.del(lock.key);
-      await redis.hset(lock.key, 'f', 'v');
-      expect(await run[name](lock.mine)).toEqual({ word: 'wrong_type', of: 'lock' });
-      expect(await redis.hgetall(lock.key)).toEqual({ f: 'v' });
-    });
+      it('returns wrong_type and changes nothing when the key is now a hash', async () => {
+        const lock = makeLock();
+        await run.acquire(lock.mine);
+        await redis.del(lock.key);
+        await redis.hset(lock.key, 'f', 'v');
+        expect(await run[name](lock.mine)).toEqual({ word: 'wrong_type', of: 'lock' });
+        expect(await redis.hgetall(lock.key)).toEqual({ f: 'v' });
+      });
 
-    it('refuses an empty token, which would own a foreign lock with an empty value', async () => {
-      const lock = makeLock();
-      await redis.set(lock.key, '');
-      await expect(run[name]({ ...lock.mine, token: '' })).rejects.toMatchObject({ id: 'invalid_option' });
-      expect(await redis.exists(lock.key)).toBe(1);
-    });
-  });
+      it('rejects an empty token, which would match another lock with an empty value', async () => {
+        const lock = makeLock();
+        await redis.set(lock.key, '');
+        await expect(run[name]({ ...lock.mine, token: '' })).rejects.toMatchObject({ id: 'invalid_option' });
+        expect(await redis.exists(lock.key)).toBe(1);
+      });
+    },
+  );
 
-  describe(`names (${kind})`, () => {
+  describe(`unusual lock keys (${kind})`, () => {
     const odd = [
       'a',
       '{t}:a',
@@ -370,15 +373,21 @@ export function describeScripts(kind: string, start: () => Promise<Store>, bind 
       Buffer.from([0x7b, 0x7d, 0xff, 0x7d]),
     ];
 
-    it.each([...odd, ...binary])('%j goes through a whole life with its fence', async (key) => {
-      const lock = makeLock(key);
-      expect(await run.acquire(lock.mine)).toMatchObject({ word: 'granted', fence: expect.any(Number) });
-      expect(await run.acquire(lock.theirs)).toMatchObject({ word: 'held' });
-      expect(await run.renew(lock.mine)).toMatchObject({ word: 'renewed' });
-      expect(await run.check(lock.mine)).toMatchObject({ word: 'held' });
-      expect(await redis.exists(lock.fenceKey)).toBe(1);
-      expect(await run.release(lock.mine)).toMatchObject({ word: 'released' });
-      expect(await run.check(lock.mine)).toMatchObject({ word: 'expired', latestFence: expect.any(Number) });
-    });
+    it.each([...odd, ...binary])(
+      '%j can be acquired with a fencing token, renewed, checked and released',
+      async (key) => {
+        const lock = makeLock(key);
+        expect(await run.acquire(lock.mine)).toMatchObject({ word: 'granted', fence: expect.any(Number) });
+        expect(await run.acquire(lock.theirs)).toMatchObject({ word: 'held' });
+        expect(await run.renew(lock.mine)).toMatchObject({ word: 'renewed' });
+        expect(await run.check(lock.mine)).toMatchObject({ word: 'held' });
+        expect(await redis.exists(lock.fenceKey)).toBe(1);
+        expect(await run.release(lock.mine)).toMatchObject({ word: 'released' });
+        expect(await run.check(lock.mine)).toMatchObject({
+          word: 'expired',
+          latestFence: expect.any(Number),
+        });
+      },
+    );
   });
 }

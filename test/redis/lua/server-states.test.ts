@@ -4,7 +4,7 @@ import { type RedisServer, type RedisServerOptions, startRedis } from '../../sup
 import { waitFor } from '../../support/wait-for.js';
 import { bindScripts, isRefusal, makeLock } from './lock-store.js';
 
-describe('the scripts meet a server', () => {
+describe('the lock scripts', () => {
   let server: RedisServer | undefined;
   const start = async (options: RedisServerOptions = {}) => {
     server = await startRedis(options);
@@ -12,7 +12,7 @@ describe('the scripts meet a server', () => {
   };
   afterEach(() => server?.stop());
 
-  it('that has forgotten them (SCRIPT FLUSH): each is sent once by its text, then by its name again', async () => {
+  it('are sent once with EVAL after SCRIPT FLUSH, and then by SHA again', async () => {
     const redis = (await start()).client();
     const run = bindScripts(redis);
     const lock = makeLock();
@@ -27,7 +27,7 @@ describe('the scripts meet a server', () => {
     }
   });
 
-  it('that was restarted and is empty', async () => {
+  it('report a lock as expired after Redis restarts empty, and still issue a higher fencing token', async () => {
     const running = await start();
     const redis = running.client();
     const run = bindScripts(redis);
@@ -40,7 +40,7 @@ describe('the scripts meet a server', () => {
     expect(second.fence).toBeGreaterThan(first.fence ?? Number.NaN);
   });
 
-  it('without memory left: no grant and no half a grant, but renew and release still work', async () => {
+  it('write nothing for a new lock when Redis is out of memory, but still check, renew and release', async () => {
     const redis = (await start()).client();
     const run = bindScripts(redis);
     const held = makeLock();
@@ -58,7 +58,7 @@ describe('the scripts meet a server', () => {
     expect(await run.release(held.mine)).toMatchObject({ word: 'expired' });
   });
 
-  it('that became a read-only replica: the error passes through, and a held lock still answers', async () => {
+  it('pass on the READONLY error of a replica for acquire and renew, while check still works', async () => {
     const redis = (await start()).client();
     const run = bindScripts(redis);
     const lock = makeLock();
@@ -71,7 +71,7 @@ describe('the scripts meet a server', () => {
     expect(await run.release(lock.mine)).toMatchObject({ word: 'released' });
   });
 
-  it('that refuses the fence key: the error passes through and the lock is not taken', async () => {
+  it('pass on the permission error, and take no lock, when the ACL forbids the fence key', async () => {
     const running = await start({ acl: ['app on >word ~lock:* +@all'] });
     const app = running.client({ username: 'app', password: 'word' });
     const lock = makeLock();
@@ -82,14 +82,14 @@ describe('the scripts meet a server', () => {
     });
   });
 
-  it('that refuses a command: no reply is made of the refusal', async () => {
+  it('throw the permission error instead of returning a result when the ACL forbids GET', async () => {
     const running = await start({ acl: ['app on >word ~* +@all -get'] });
     const app = running.client({ username: 'app', password: 'word' });
     await expect(bindScripts(app).acquire(makeLock().mine)).rejects.toSatisfy(isRefusal('no_permission'));
     await expect(bindScripts(app).check(makeLock().mine)).rejects.toSatisfy(isRefusal('no_permission'));
   });
 
-  it('through a connection with a keyPrefix', async () => {
+  it('store the lock and its fence key under the connection’s keyPrefix', async () => {
     const running = await start();
     const run = bindScripts(running.client({ keyPrefix: 'app:' }));
     const lock = makeLock('lock:a');
@@ -99,7 +99,7 @@ describe('the scripts meet a server', () => {
     expect(stored.sort()).toEqual(['app:lock:a', 'app:redis-lock-fence:{app:lock:a}']);
   });
 
-  it('when a lease of 1 ms ends by itself', async () => {
+  it('report expired, with the holder’s fencing token, on release of a 1 ms lease that has run out', async () => {
     const redis = (await start()).client();
     const run = bindScripts(redis);
     const lock = makeLock();

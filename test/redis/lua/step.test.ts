@@ -22,7 +22,7 @@ const defaults: StepArgs = {
   names: [],
 };
 
-describe('step', () => {
+describe('the step script, which scans for lock keys', () => {
   let server: RedisServer;
   let redis: Redis;
   beforeAll(async () => {
@@ -51,7 +51,7 @@ describe('step', () => {
     return { keys, steps };
   };
 
-  it('tells of each lock how long it lives, its type and its owner’s digest', async () => {
+  it('returns the TTL, type and owner digest of each matching key', async () => {
     const lock = makeLock('lock:a');
     await bindScripts(redis).acquire(lock.mine);
     await redis.set('lock:for-ever', 'x');
@@ -66,13 +66,13 @@ describe('step', () => {
     expect(keys.get('lock:hash')).toMatchObject({ leftMs: null, type: 'hash', owner: null });
   });
 
-  it('gives the server’s time', async () => {
+  it('returns the server time', async () => {
     const [seconds] = await redis.time();
     const { serverUs } = await step();
     expect(Math.abs(serverUs / 1_000_000 - Number(seconds))).toBeLessThan(60);
   });
 
-  it('keeps binary names byte for byte', async () => {
+  it('returns binary key names byte for byte', async () => {
     const names = ['l\xff\x00 \n', 'l\x80'];
     for (const name of names) await redis.set(Buffer.from(name, 'latin1'), 'x');
     const { keys } = await sweep({ pattern: Buffer.from('l*') });
@@ -99,7 +99,7 @@ describe('step', () => {
     }
   });
 
-  it('tells of several thousand keys in one step', async () => {
+  it('returns several thousand keys in one call', async () => {
     const names = Array.from({ length: 3500 }, (_, at) => `lock:${'x'.repeat(at % 40)}${at}`);
     await redis.mset(names.flatMap((name) => [name, name]));
     const reply = await step({ count: 1_000_000 });
@@ -108,7 +108,7 @@ describe('step', () => {
     for (const name of names) expect(seen.get(name)).toMatchObject(live(null, ownerDigest(name)));
   });
 
-  it('reads no value beyond the limit, and no more than the limit of a huge one', async () => {
+  it('returns an owner digest only for values up to maxValueBytes', async () => {
     await redis.set('lock:largest', 'x'.repeat(MAX_VALUE_BYTES));
     await redis.set('lock:larger', 'x'.repeat(MAX_VALUE_BYTES + 1));
     await redis.set('lock:huge', 'x'.repeat(8_000_000));
@@ -120,7 +120,7 @@ describe('step', () => {
     expect(keys.get('lock:empty')).toMatchObject({ owner: ownerDigest('') });
   });
 
-  it('finds each of 5,000 keys of mixed types, with at most one WRONGTYPE counted by the server in a step', async () => {
+  it('finds all 5,000 keys of mixed types, and causes at most one WRONGTYPE error per call', async () => {
     const pipeline = redis.pipeline();
     for (let at = 0; at < 5000; at += 1) {
       if (at % 3) pipeline.set(`lock:${at}`, seededHex(8), 'PX', 60_000);
@@ -140,7 +140,7 @@ describe('step', () => {
     expect(Number(errors ?? 0)).toBeLessThanOrEqual(steps);
   });
 
-  it('of locks that are all hashes (as Redisson’s) counts no errors in the server', async () => {
+  it('causes no Redis errors when all locks are hashes, like Redisson’s', async () => {
     for (let at = 0; at < 50; at += 1) await redis.hset(`lock:${at}`, 'f', 'v');
     await redis.config('RESETSTAT');
     expect((await sweep()).keys.size).toBe(50);
@@ -163,20 +163,20 @@ describe('step', () => {
     ]).toEqual(['2', '2']);
   });
 
-  it('of no keys, and from a cursor beyond 2^53, answers', async () => {
+  it('succeeds on an empty database, and with a cursor above 2^53', async () => {
     const reply = await step();
     expect(reply).toMatchObject({ cursor: '0', found: 0 });
     expect((await step({ cursor: '18446744073709551615' })).cursor).toMatch(/^\d+$/);
   });
 
-  it('leaves the keys as they are', async () => {
+  it('leaves the value and the expiry of a key in place', async () => {
     await redis.set('lock:a', 'x', 'PX', 30_000);
     await sweep();
     expect(await redis.get('lock:a')).toBe('x');
     expect(await redis.pttl('lock:a')).toBeGreaterThan(0);
   });
 
-  it('runs on a full server, on a replica, and after SCRIPT FLUSH', async () => {
+  it('runs on a replica that is out of memory, after SCRIPT FLUSH', async () => {
     await redis.set('lock:a', 'x');
     await redis.script('FLUSH');
     await redis.config('SET', 'maxmemory', '1');
@@ -194,11 +194,11 @@ describe('step', () => {
     { cursor: '' },
     { maxValueBytes: -1 },
     { maxValueBytes: 1_048_577 },
-  ])('refuses %j', async (args) => {
+  ])('rejects the invalid argument %j', async (args) => {
     await expect(step(args)).rejects.toMatchObject({ id: 'invalid_option' });
   });
 
-  it('passes Redis’s refusal through', async () => {
+  it('passes on an ACL permission error', async () => {
     await redis.acl('SETUSER', 'scanner', 'on', '>word', '~*', '+@all', '-pttl');
     const scanner = server.client({ username: 'scanner', password: 'word' });
     await redis.set('lock:a', 'x');

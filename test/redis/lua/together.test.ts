@@ -10,7 +10,7 @@ const together = async (connection: Connection, calls: readonly JointCall[]) =>
   (await scripts.together?.(connection, calls)) ?? [];
 const acquire = (lock = makeLock()): JointCall => ({ script: 'acquire', args: lock.mine });
 
-describe('several calls in one command', () => {
+describe('lock script calls batched into one command', () => {
   let server: RedisServer | undefined;
   const start = async (options: RedisServerOptions = {}) => {
     server = await startRedis(options);
@@ -18,7 +18,7 @@ describe('several calls in one command', () => {
   };
   afterEach(() => server?.stop());
 
-  it('cost the server one command, and are carried out in their order', async () => {
+  it('use one EVALSHA and run in order', async () => {
     const redis = (await start()).client();
     const lock = makeLock();
     const calls: JointCall[] = [
@@ -41,7 +41,7 @@ describe('several calls in one command', () => {
     expect(await redis.info('commandstats')).toMatch(/cmdstat_evalsha:calls=1,/);
   });
 
-  it('on a server that has forgotten the script: sent once by its text', async () => {
+  it('still succeed after SCRIPT FLUSH', async () => {
     const redis = (await start()).client();
     await redis.script('FLUSH');
     expect(await together(redis, [acquire(), acquire()])).toMatchObject([
@@ -50,7 +50,7 @@ describe('several calls in one command', () => {
     ]);
   });
 
-  it('without memory left: each grant is refused alone, and releases still work', async () => {
+  it('fail individually for acquires when Redis is out of memory, while releases succeed', async () => {
     const redis = (await start()).client();
     const held = makeLock();
     const free = makeLock();
@@ -67,7 +67,7 @@ describe('several calls in one command', () => {
     expect(await redis.exists(free.key, free.fenceKey)).toBe(0);
   });
 
-  it('on a read-only replica: refused as a whole, so that the connection hears of it', async () => {
+  it('fail as a whole with READONLY on a replica, so that the connection sees the error', async () => {
     const redis = (await start()).client();
     const lock = makeLock();
     await together(redis, [acquire(lock)]);
@@ -83,14 +83,14 @@ describe('several calls in one command', () => {
     ]);
   });
 
-  it('by a user who may not run a command: no reply is made of the refusal', async () => {
+  it('each return a permission error instead of a result when the ACL forbids GET', async () => {
     const running = await start({ acl: ['app on >word ~* +@all -get'] });
     const app = running.client({ username: 'app', password: 'word' });
     const replies = await together(app, [acquire(), acquire()]);
     for (const reply of replies) expect(reply).toSatisfy(isRefusal('no_permission'));
   });
 
-  it('with one key that is forbidden to the user: refused as a whole, and nothing is done', async () => {
+  it('fail as a whole, and take no lock, when the ACL forbids one of the keys', async () => {
     const running = await start({ acl: ['app on >word ~lock:* ~redis-lock-fence:* +@all'] });
     const app = running.client({ username: 'app', password: 'word' });
     const allowed = makeLock();
@@ -98,7 +98,7 @@ describe('several calls in one command', () => {
     expect(await running.client().exists(allowed.key)).toBe(0);
   });
 
-  it('an argument out of range is refused alone', async () => {
+  it('succeed except for the one call whose argument is out of range', async () => {
     const redis = (await start()).client();
     const wrong: JointCall = { script: 'acquire', args: { ...makeLock().mine, leaseMs: 0 } };
     expect(await together(redis, [acquire(), wrong, acquire()])).toMatchObject([
@@ -109,7 +109,7 @@ describe('several calls in one command', () => {
   });
 });
 
-it('with keys of two slots, sent to a node of a cluster: refused as a whole, and nothing is done', async () => {
+it('a batched command with keys of several slots fails as a whole on a cluster node, and writes nothing', async () => {
   const cluster = await startCluster();
   try {
     const node = cluster.masters[0]?.client();

@@ -40,8 +40,8 @@ const locks = (options?: Partial<LockClientOptions>) => open(options).client;
 const untilWaiting = (count: number) =>
   waitFor(async () => (await redis.zcard(QUEUE)) === count, { what: `${count} waiters` });
 
-describe.each(FORMS)('%s', (form) => {
-  it('is renewed, checked and released, and names its form in each event', async () => {
+describe.each(FORMS)('a %s lock', (form) => {
+  it('can be renewed, checked and released, and each event carries its lock type', async () => {
     const { client, log } = open();
     await client[form].withLock(KEY, { leaseMs: 3000, watchdog: true }, async (lease) => {
       await waitFor(() => log.events.some(({ kind }) => kind === 'renew'), { what: 'a renewal' });
@@ -53,7 +53,7 @@ describe.each(FORMS)('%s', (form) => {
     expect(await redis.exists(KEY)).toBe(0);
   });
 
-  it('reports a loss to another holder as an overlap, and leaves that holder alone', async () => {
+  it('reports an overlap when it was lost to another holder, and does not delete that holder’s lock', async () => {
     const work = locks()[form].withLock(KEY, {}, async () => {
       await redis.del(KEY);
       await locks()[form === 'read' ? 'write' : 'read'].acquire(KEY);
@@ -62,7 +62,7 @@ describe.each(FORMS)('%s', (form) => {
     expect(await redis.exists(KEY)).toBe(1);
   });
 
-  it('excludes a plain lock of the same key, and continues its fences', async () => {
+  it('is mutually exclusive with a plain lock on the same key, and continues its rising fencing tokens', async () => {
     const client = locks();
     const plain = await client.acquire(KEY);
     expect(await client[form].tryAcquire(KEY)).toMatchObject({ outcome: 'contended' });
@@ -71,7 +71,7 @@ describe.each(FORMS)('%s', (form) => {
     expect((await client.tryAcquire(KEY)).outcome).toBe('contended');
   });
 
-  it('is reported as an overlap to a plain holder who has lost the same key', async () => {
+  it('causes an overlap error in a plain holder that had lost the same key', async () => {
     const work = locks().withLock(KEY, {}, async () => {
       await redis.del(KEY);
       await locks()[form].acquire(KEY);
@@ -80,13 +80,13 @@ describe.each(FORMS)('%s', (form) => {
     expect(await redis.exists(KEY)).toBe(1);
   });
 
-  it('does not touch a sorted set of the application', async () => {
+  it('fails with wrong_type on an application’s sorted set, and leaves the set unchanged', async () => {
     await redis.zadd(KEY, 1, 'first prize');
     expect(await locks()[form].tryAcquire(KEY)).toMatchObject({ outcome: 'error', reason: 'wrong_type' });
     expect(await redis.zcard(KEY)).toBe(1);
   });
 
-  it('needs no other key without a fence, and keeps the lock for holdAtLeastMs', async () => {
+  it('creates no extra key with fence: false, and stays locked for holdAtLeastMs', async () => {
     const fence = await locks()[form].withLock(
       KEY,
       { fence: false, holdAtLeastMs: 30_000 },
@@ -99,9 +99,9 @@ describe.each(FORMS)('%s', (form) => {
 
 it.each([
   ['belongs to the application', 'app', 'first prize'],
-  ['it has no permission to read', 'plain', 'token.read'],
+  ['is unreadable under the ACL', 'plain', 'token.read'],
 ])(
-  'a plain holder reports its loss to a sorted set that %s, and leaves the set alone',
+  'a plain lock replaced by a sorted set is reported lost, and the set is kept, when the set %s',
   async (_, username, member) => {
     const connection = server.client({ username, password: 'pw', enableReadyCheck: false });
     const { client, log } = realClient({ redis: connection }, { defaults, commandTimeoutMs: 10_000 });
@@ -113,7 +113,7 @@ it.each([
 );
 
 describe('a reentrant lock', () => {
-  it('is entered again inside its work, with the same fence and no shorter lease', async () => {
+  it('can be re-entered inside its work, with the same fencing token and without shortening the lease', async () => {
     const { reentrant } = locks();
     await reentrant.withLock(KEY, {}, async (outer) => {
       await reentrant.withLock(KEY, { leaseMs: 10 }, (inner) => {
@@ -124,7 +124,7 @@ describe('a reentrant lock', () => {
     });
   });
 
-  it('is entered by its owner from another client, and is free after the last release', async () => {
+  it('can be re-entered by the same owner from another client, and is free after the last release', async () => {
     const first = await locks().reentrant.acquire(KEY, { owner: 'task' });
     const second = await locks().reentrant.acquire(KEY, { owner: 'task', leaseMs: 20_000 });
     expect(await redis.pttl(KEY)).toBeGreaterThan(30_000);
@@ -134,14 +134,14 @@ describe('a reentrant lock', () => {
     expect(await redis.exists(KEY)).toBe(0);
   });
 
-  it('never gives an entry the fence of an earlier owner', async () => {
+  it('gives a re-entering owner a higher fencing token than the previous owner had', async () => {
     const { reentrant } = locks();
     const earlier = await reentrant.withLock(KEY, {}, ({ fence }) => Number(fence));
     await reentrant.acquire(KEY, { owner: 'task', fence: false });
     expect((await reentrant.acquire(KEY, { owner: 'task' })).fence).toBeGreaterThan(earlier);
   });
 
-  it('is not shared by tasks that outlive the work, nor by branches under another key', async () => {
+  it('is not re-entered by calls made after its release, or by calls inside work that holds a different key', async () => {
     const { reentrant } = locks();
     const tryTwice = async (key: string) => [
       (await reentrant.tryAcquire(key)).outcome,
@@ -156,7 +156,7 @@ describe('a reentrant lock', () => {
 });
 
 describe('a fair lock', () => {
-  it('is granted in the order of asking', async () => {
+  it('is granted in request order', async () => {
     const holder = await locks().fair.acquire(KEY);
     const order: number[] = [];
     const calls = [];
@@ -169,7 +169,7 @@ describe('a fair lock', () => {
     expect(await redis.keys('*')).toEqual([fenceKey(KEY)]);
   });
 
-  it.each(['times out', 'was evicted'])('passes over a dead waiter whose entry %s', async (how) => {
+  it.each(['times out', 'was evicted'])('skips a disconnected waiter whose queue entry %s', async (how) => {
     const holder = await locks().fair.acquire(KEY);
     const dead = open({ queue: { waiterTimeoutMs: how === 'times out' ? 1000 : 600_000 } });
     dead.client.fair.acquire(KEY).catch(() => {});
@@ -180,7 +180,7 @@ describe('a fair lock', () => {
     expect(await locks().fair.withLock(KEY, {}, () => 'granted')).toBe('granted');
   });
 
-  it('refuses a caller when the queue is full, and removes one who gives up', async () => {
+  it('rejects a caller when the queue is full, and removes a waiter that aborts', async () => {
     const { fair } = locks({ queue: { maxWaiters: 1, waiterTimeoutMs: 600_000 } });
     await fair.acquire(KEY);
     const stop = new AbortController();
@@ -206,15 +206,15 @@ describe('a read/write lock', () => {
     expect((await reading).map(({ holders }) => holders).sort()).toEqual([1, 2]);
   });
 
-  it('calls it no overlap when only readers followed a lost reader', async () => {
+  it('reports no overlap when a reader lost the lock and only other readers took it', async () => {
     const { read } = locks();
     const work = read.withLock(KEY, {}, () => redis.del(KEY).then(() => read.acquire(KEY)));
     await expect(work).rejects.toMatchObject({ name: 'LeaseLostError', overlapped: false });
   });
 });
 
-describe('several locks', () => {
-  it('are taken once each, in one order, and are lost together', async () => {
+describe('a multi lock', () => {
+  it('takes each distinct key once in sorted order, and is lost when one key is lost', async () => {
     const work = locks().multi.withLock(['lock:b', KEY, Buffer.from('lock:b')], {}, async (set) => {
       expect(set.leases.map(({ key }) => String(key))).toEqual([KEY, 'lock:b']);
       const { signal } = set;
@@ -225,14 +225,14 @@ describe('several locks', () => {
     await expect(work).rejects.toThrow(LeaseLostError);
   });
 
-  it('are given back when one is refused, and the error names that one', async () => {
+  it('releases the keys it took when another is contended, and the error names the contended resource', async () => {
     await locks().acquire('lock:stock:1');
     const taking = locks().multi.acquire(['lock:stock:1', KEY], { waitMs: 0 });
     await expect(taking).rejects.toMatchObject({ outcome: 'contended', resource: 'stock' });
     expect(await redis.exists(KEY)).toBe(0);
   });
 
-  it('are given back when the client closes during the wait', async () => {
+  it('releases the keys it took when the client closes while it waits for the rest', async () => {
     await locks().acquire('lock:b');
     const client = locks();
     const taking = client.multi.withLock([KEY, 'lock:b'], {}, () => {}).catch((error: unknown) => error);
@@ -243,7 +243,7 @@ describe('several locks', () => {
   });
 });
 
-it('refuses wrong options by name, before anything is sent', async () => {
+it('invalid multi, reentrant and queue options throw an error that names the option, and write nothing', async () => {
   const { multi, reentrant } = locks();
   for (const keys of [[], KEY as never, Array(101).fill(KEY)])
     await expect(multi.acquire(keys)).rejects.toThrow('keys must be an array of 1 to 100 keys');
@@ -254,7 +254,7 @@ it('refuses wrong options by name, before anything is sent', async () => {
   expect(await redis.dbsize()).toBe(0);
 });
 
-it('keeps lock and helpers in one slot of a cluster, for every kind of name', async () => {
+it('every lock type works on a Cluster with braces, Unicode or binary in the key, and with a keyPrefix', async () => {
   const cluster = await startCluster();
   const keys = [KEY, 'lock:{a}:1', 'lock:{}', 'lock:}{', 'lock:锁', Buffer.from([255, 0, 125])];
   try {

@@ -46,7 +46,7 @@ function untilKeys(server: RedisServer, count: number) {
   return waitFor(async () => (await redis.exists(KEY)) === count, { what: `${count} lock keys` });
 }
 
-it('lets one of many callers work at a time, with rising fences', async () => {
+it('Redlock admits one of many concurrent callers at a time, with rising fencing tokens', async () => {
   const fences: number[] = [];
   const counter = a.client();
   const work = async ({ fence }: { fence: number | null }) => {
@@ -60,22 +60,25 @@ it('lets one of many callers work at a time, with rising fences', async () => {
   expect(fences).toEqual([...new Set(fences)].sort((x, y) => x - y));
 });
 
-it.each(['kill', 'pause'] as const)('goes on after a %s of one master', async (fault) => {
-  const redlock = await openWhenReady();
-  const lease = await redlock.acquire(KEY);
-  await Promise.all([untilKeys(b, 1), untilKeys(c, 1)]);
-  await a[fault]();
-  const results = [
-    await redlock.tryAcquire(KEY),
-    await lease.renew(),
-    await lease.check(),
-    await lease.release(),
-  ];
-  expect(results.map(({ outcome }) => outcome)).toEqual(['contended', 'renewed', 'held', 'released']);
-  expect((await redlock.acquire(KEY)).fence).toBeGreaterThan(Number(lease.fence));
-});
+it.each(['kill', 'pause'] as const)(
+  'Redlock keeps working after a %s of one of three masters',
+  async (fault) => {
+    const redlock = await openWhenReady();
+    const lease = await redlock.acquire(KEY);
+    await Promise.all([untilKeys(b, 1), untilKeys(c, 1)]);
+    await a[fault]();
+    const results = [
+      await redlock.tryAcquire(KEY),
+      await lease.renew(),
+      await lease.check(),
+      await lease.release(),
+    ];
+    expect(results.map(({ outcome }) => outcome)).toEqual(['contended', 'renewed', 'held', 'released']);
+    expect((await redlock.acquire(KEY)).fence).toBeGreaterThan(Number(lease.fence));
+  },
+);
 
-it('grants nothing without a majority, and goes on when one is back', async () => {
+it('Redlock grants no lock while two of three masters are down, and grants it when one returns', async () => {
   await Promise.all([a.kill(), b.kill()]);
   const redlock = open();
   expect(await redlock.tryAcquire(KEY)).toMatchObject({
@@ -88,7 +91,7 @@ it('grants nothing without a majority, and goes on when one is back', async () =
   expect((await waiting).isValid()).toBe(true);
 });
 
-it('gives back the grant of a minority, and stores no fence for it', async () => {
+it('Redlock releases a lock that only a minority granted, and stores no fencing token for it', async () => {
   for (const server of [a, b]) await server.client().set(KEY, 'another', 'PX', 60_000);
   expect(await (await openWhenReady()).tryAcquire(KEY)).toMatchObject({ outcome: 'contended' });
   const redis = c.client();
@@ -98,7 +101,7 @@ it('gives back the grant of a minority, and stores no fence for it', async () =>
   expect(await redis.dbsize()).toBe(0);
 });
 
-it('raises the fence after the master with the fastest clock has died', async () => {
+it('Redlock fencing tokens keep rising after the master with the fastest clock has died', async () => {
   await a.client().set(fenceKey(KEY), '8000000000000000 8000000000000000');
   await c.kill();
   const redlock = open();
@@ -107,7 +110,7 @@ it('raises the fence after the master with the fastest clock has died', async ()
   expect(await redlock.withLock(KEY, {}, ({ fence }) => fence)).toBe(8_000_000_000_000_002);
 });
 
-it('reports an overlap when a majority lost the key and granted it again', async () => {
+it('Redlock reports an overlap when a majority of masters lost the key and granted it to another holder', async () => {
   const work = (await openWhenReady()).withLock(KEY, {}, async (lease) => {
     await Promise.all([a, b, c].map((server) => untilKeys(server, 1)));
     for (const server of [a, b]) await server.client().del(KEY);
@@ -117,12 +120,12 @@ it('reports an overlap when a majority lost the key and granted it again', async
   await expect(work).rejects.toMatchObject({ name: 'LeaseLostError', overlapped: true });
 });
 
-it('refuses too few masters, and the same one twice', () => {
+it('Redlock rejects fewer than three masters, and the same master listed twice', () => {
   expect(() => open([a, b].map(connect))).toThrow('at least 3 connections');
   expect(() => open([a, b, a].map(connect))).toThrow('two connections have the same address');
 });
 
-it('leaves no listener on the connections when it closes', async () => {
+it('Redlock removes its listeners from the connections when it closes', async () => {
   const masters = [a, b, c].map(connect);
   const count = () => masters.map((master) => master.listenerCount('end'));
   const before = count();

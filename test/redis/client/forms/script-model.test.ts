@@ -83,36 +83,46 @@ it.each([
   [['redlock']],
   [['read', 'fair', 'reentrant.1']],
   [['plain', 'read', 'fair']],
-])('the script answers as the model does: %j', async (suffixes) => {
-  const steps = fc.array(anyStep(suffixes), { minLength: 30, maxLength: 60 });
-  const timed = [KEY, helperKey(fenceKey(KEY), 'timeouts'), helperKey(fenceKey(KEY), 'queue')];
-  await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
-      let nowMs = Date.now();
-      const model = new ModelRedis('model', () => nowMs * 1000);
-      const firstGrant = `${FIRST_FENCE} 0000000000000001`;
-      model.set(fenceKey(KEY), firstGrant);
-      await redis.multi().flushall().set(fenceKey(KEY), firstGrant).exec();
-      for (const [at, { operation, token, leaseMs, waits }] of all.entries()) {
-        if (operation === 'confirm' && formOf(token) !== 'redlock') continue;
-        if (operation === 'wait') {
-          nowMs += UNIT_MS;
-          await redis.eval(PASS_TIME, timed.length, ...timed, UNIT_MS);
-          continue;
+])(
+  'the Lua script and the in-memory model reply identically to random calls for lock types %j',
+  async (suffixes) => {
+    const steps = fc.array(anyStep(suffixes), { minLength: 30, maxLength: 60 });
+    const timed = [KEY, helperKey(fenceKey(KEY), 'timeouts'), helperKey(fenceKey(KEY), 'queue')];
+    await fc.assert(
+      fc.asyncProperty(steps, async (all) => {
+        let nowMs = Date.now();
+        const model = new ModelRedis('model', () => nowMs * 1000);
+        const firstGrant = `${FIRST_FENCE} 0000000000000001`;
+        model.set(fenceKey(KEY), firstGrant);
+        await redis.multi().flushall().set(fenceKey(KEY), firstGrant).exec();
+        for (const [at, { operation, token, leaseMs, waits }] of all.entries()) {
+          if (operation === 'confirm' && formOf(token) !== 'redlock') continue;
+          if (operation === 'wait') {
+            nowMs += UNIT_MS;
+            await redis.eval(PASS_TIME, timed.length, ...timed, UNIT_MS);
+            continue;
+          }
+          const waiterTimeoutMs = waits && isQueued(formOf(token)) ? 1.5 * UNIT_MS : 0;
+          const form = {
+            helperKeys: helperKeys(fenceKey(KEY)),
+            fenceTtlMs: UNIT_MS,
+            waiterTimeoutMs,
+            maxWaiters: 3,
+          };
+          const args = {
+            ...form,
+            key: KEY,
+            fenceKey: fenceKey(KEY),
+            token,
+            leaseMs,
+            fence: FIRST_FENCE + at,
+          };
+          const request = { name: operation, args };
+          const expected = await send(connectTo(model), request, form);
+          expect(comparable(await send(redis, request, form))).toEqual(comparable(expected));
         }
-        const waiterTimeoutMs = waits && isQueued(formOf(token)) ? 1.5 * UNIT_MS : 0;
-        const form = {
-          helperKeys: helperKeys(fenceKey(KEY)),
-          fenceTtlMs: UNIT_MS,
-          waiterTimeoutMs,
-          maxWaiters: 3,
-        };
-        const args = { ...form, key: KEY, fenceKey: fenceKey(KEY), token, leaseMs, fence: FIRST_FENCE + at };
-        const request = { name: operation, args };
-        const expected = await send(connectTo(model), request, form);
-        expect(comparable(await send(redis, request, form))).toEqual(comparable(expected));
-      }
-    }),
-    { numRuns: runs(200) },
-  );
-});
+      }),
+      { numRuns: runs(200) },
+    );
+  },
+);

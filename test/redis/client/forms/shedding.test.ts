@@ -6,7 +6,7 @@ import { startRedis } from '../../../support/redis-server.js';
 const OPTIONS = { leaseMs: 60_000, waitMs: 30_000 };
 
 it.each(['reentrant', 'read'] as const)(
-  'admitted %s work enters its lock again, while new calls are shed',
+  'work that holds a %s lock can re-enter it while load shedding rejects new calls',
   async (type) => {
     const server = await startRedis();
     const redis = createLockConnection(server.url);

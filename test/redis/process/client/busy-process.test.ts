@@ -40,7 +40,7 @@ async function readyClient() {
 }
 
 test.each(['known', 'flushed'])(
-  'a stall fails no command, and keeps the connection: scripts %s',
+  'an event loop stall beyond the command timeout fails no command and keeps the connection (scripts %s)',
   async (scripts) => {
     const { client, errors } = await readyClient();
     const [first, second, third] = await Promise.all(
@@ -56,19 +56,19 @@ test.each(['known', 'flushed'])(
   },
 );
 
-test('a stall beyond a short waitMs gets the free lock, whose lease counts from the send', async () => {
+test('acquire gets a free lock despite an event loop stall beyond waitMs, and the lease counts from the send', async () => {
   const { client } = await readyClient();
   const lease = await stallDuring(() => client.acquire('lock:b', { ...LONG, waitMs: 10 }), 400);
   expect(lease.remainingMs()).toBeLessThanOrEqual(LONG.leaseMs - 400);
 });
 
-test('a stall beyond the lease gives no lease', async () => {
+test('tryAcquire fails with slow_reply when the event loop stalls for longer than the lease', async () => {
   const { client } = await readyClient();
   const result = await stallDuring(() => client.tryAcquire('lock:c', { leaseMs: 200 }), 600);
   expect(result).toEqual({ outcome: 'timeout', reason: 'slow_reply' });
 });
 
-test('a renewal that waits in the socket saves the lease that ended during the stall', async () => {
+test('a renewal sent just before an event loop stall keeps the lease, although its old deadline passed in the stall', async () => {
   const { client, log } = await readyClient();
   const lease = await client.acquire('lock:d', { leaseMs: 1500 });
   expect(await stallDuring(() => lease.renew(60_000))).toMatchObject({ outcome: 'renewed' });
@@ -76,12 +76,12 @@ test('a renewal that waits in the socket saves the lease that ended during the s
   expect(log.last('release')).toMatchObject({ lost: false, peakUse: 1 });
 });
 
-test('a process that is busy before it has connected gets its first lock', async () => {
+test('the first acquire succeeds when the event loop stalls before the connection is established', async () => {
   const result = await stallDuring(() => realClient(server).client.tryAcquire('lock:e', LONG));
   expect(result.outcome).toBe('acquired');
 });
 
-test('a Redlock gets the time for its second round', async () => {
+test('a Redlock acquire completes its second round trip after an event loop stall', async () => {
   const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   onTestFinished(async () => void (await Promise.all(servers.map((one) => one.stop()))));
   const masters = servers.map(({ port }) => connect(port).redis);
@@ -91,26 +91,26 @@ test('a Redlock gets the time for its second round', async () => {
   await redlock.close({ workMs: 0 });
 });
 
-test('the connection still ends a command of the application that gets no answer', async () => {
+test('a lock connection still times out an application command that gets no reply', async () => {
   const { redis } = connect();
   await waitFor(() => redis.status === 'ready', { what: 'the connection' });
   await expect(redis.blpop('nothing', 0)).rejects.toThrow('Command timed out');
 });
 
-test('a call with time left asks again after a stall beyond its lease', async () => {
+test('acquire retries after an event loop stall longer than the lease, if waitMs has time left', async () => {
   const { client } = await readyClient();
   const lease = await stallDuring(() => client.acquire('lock:g', { leaseMs: 1200, waitMs: 60_000 }));
   expect(lease.isValid()).toBe(true);
 });
 
-test('a refusal from before a stall does not end the wait for a lock that is free by now', async () => {
+test('acquire gets a lock that became free during an event loop stall, although waitMs passed in the stall', async () => {
   const { client } = await readyClient();
   await server.client().set('lock:h', 'another', 'PX', 300);
   const lease = await stallDuring(() => client.acquire('lock:h', { ...LONG, waitMs: 400 }), 700);
   expect(lease.isValid()).toBe(true);
 });
 
-test('a stall does not fail the first command to a node of a Cluster', async () => {
+test('an event loop stall does not fail the first command to a Cluster node', async () => {
   const cluster = await startCluster();
   const redis = createLockConnection({
     cluster: cluster.masters.map(({ port }) => ({ host: '127.0.0.1', port })),

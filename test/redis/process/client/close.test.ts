@@ -12,7 +12,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-it('a command under way keeps its time limit when the client is closed before it ends', async () => {
+it('an in-flight release to a frozen Redis still times out after the client is closed', async () => {
   const locks = new LockClient({ redis: server.client(), commandTimeoutMs: 2000, onWarning: () => {} });
   const lease = await locks.acquire('lock:a', { leaseMs: 60_000 });
   const other = await locks.acquire('lock:b', { leaseMs: 60_000 });
@@ -31,7 +31,7 @@ it('a command under way keeps its time limit when the client is closed before it
   await server.resume();
 });
 
-it('thousands of held locks are all given back, each with its event', async () => {
+it('close() releases 5,000 held locks, and emits a release event for each', async () => {
   const events: LockEvent[] = [];
   const emitter = createInProcessEmitter((batch) => void events.push(...batch), { queueLimit: 50_000 });
   const locks = new LockClient({ redis: server.client(), emitter, onWarning: () => {} });
@@ -49,7 +49,7 @@ it('thousands of held locks are all given back, each with its event', async () =
   expect(left).toEqual([]);
 });
 
-it('no lock is left of acquires that were under way, however many', async () => {
+it('close() aborts 3,000 in-flight acquires, and leaves no lock in Redis', async () => {
   const redis = server.client();
   const locks = new LockClient({ redis, onWarning: () => {} });
   await redis.ping();

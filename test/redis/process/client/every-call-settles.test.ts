@@ -22,7 +22,7 @@ async function run(script: string, connect = 'createLockConnection'): Promise<st
   return runNodeScript(`${start}\n${script}`, imports).trim().split('\n');
 }
 
-test('waiting calls of every lock type reject when the connection ends, however long their pauses are', async () => {
+test('waiting acquires of every lock type reject when the connection ends, however long their retry delay', async () => {
   const lines = await run(`const slow = { ...LONG, retryBaseMs: 60_000, retryCapMs: 60_000 };
     const redlock = new Redlock({ masters, ...patient });
     const calls = [
@@ -41,7 +41,7 @@ test('waiting calls of every lock type reject when the connection ends, however 
   expect(lines).toEqual(Array(7).fill(expect.stringMatching(/Error connection$/)));
 });
 
-test('work of every lock type that only waits for its signal ends without a loss when the process is about to exit', async () => {
+test('when the process is about to exit, work that only awaits its signal is aborted without a loss, for every lock type', async () => {
   const script = `const redlock = new Redlock({ masters, ...patient });
     const types = [locks, locks.fair, locks.read, locks.write, locks.reentrant, locks.multi, redlock];
     let left = types.length;
@@ -56,7 +56,7 @@ test('work of every lock type that only waits for its signal ends without a loss
   expect(await run(script)).toEqual(Array(7).fill('client_closed undefined'));
 });
 
-test('work that goes on after the connection has ended loses its lock at the end of the lease', async () => {
+test('work that keeps running after the connection has ended loses its lock when the lease runs out', async () => {
   const script = `await locks.withLock('a', { ...LONG, leaseMs: 2000, watchdog: true }, ({ signal }) => {
       const work = setInterval(() => {}, 1000);
       for (const one of masters) one.disconnect();
@@ -74,7 +74,7 @@ test('idle work that ignores its aborted signal does not keep the process alive'
   expect(await run(script)).toEqual(['aborted']);
 });
 
-test("the guide's retry loop ends in the leader and in a standby when the connection quits", async () => {
+test('the leader election loop in the client guide ends in both leader and standby when the connection quits', async () => {
   const guide = readFileSync(new URL('../../../../docs/client.md', import.meta.url), 'utf8');
   const [loop] = /^while \(!isStopping.*?^}/ms.exec(guide) ?? [];
   const script = `const { setTimeout: sleep } = await import('node:timers/promises');
@@ -89,7 +89,7 @@ test("the guide's retry loop ends in the leader and in a standby when the connec
   expect(await run(script)).toEqual(['resigned', 'ended']);
 });
 
-test('calls settle if ioredis 5 is disconnected while it reconnects, and never says that it has ended', async () => {
+test('calls settle when ioredis 5 is disconnected while reconnecting, although it emits no end event', async () => {
   const script = `const lease = await locks.acquire('a', LONG);
     redis.stream.destroy();
     await once(redis, 'reconnecting');
@@ -99,14 +99,14 @@ test('calls settle if ioredis 5 is disconnected while it reconnects, and never s
   expect(await run(script, 'new Redis5')).toEqual(Array(4).fill('connection'));
 });
 
-test('a waiting call keeps the process alive, and a lease that nobody awaits does not', async () => {
+test('a waiting acquire keeps the process alive, but a held lease does not', async () => {
   const script = `await redis.set('a', 'another', 'PX', 500);
     for (const one of masters) one.stream.unref();
     console.log((await locks.acquire('a', { ...LONG, watchdog: true })).key);`;
   expect(await run(script)).toEqual(['a']);
 });
 
-test('quit() ends a connection of any kind that is lazy, new or failing', async () => {
+test('quit() resolves on standalone, Cluster and Sentinel connections that are lazy, connecting or failing', async () => {
   const script = `const nowhere = { host: '127.0.0.1', port: ${await freePort()} };
     const there = { ...nowhere, port: redis.options.port };
     for (const one of masters) one.disconnect();

@@ -47,8 +47,8 @@ async function openThroughProxy() {
   return { exporter, proxy, ...open(`http://127.0.0.1:${proxy.port}`) };
 }
 
-describe('a lost answer', () => {
-  it('leads to the same bytes under the same number, which the exporter counts once', async () => {
+describe('the HTTP emitter, when a response is lost', () => {
+  it('resends the same bytes with the same sequence number, which the exporter counts once', async () => {
     const { exporter, proxy, channel, clock } = await openThroughProxy();
     const lost = proxy.dropNextReply();
     channel.emit(pending(1, true));
@@ -66,7 +66,7 @@ describe('a lost answer', () => {
     expect(exporter.faults).toEqual([]);
   });
 
-  it('costs nothing and counts nothing twice, however often and in whatever way it is lost', async () => {
+  it('delivers every event exactly once across repeated drops and connection cuts', async () => {
     const { exporter, proxy, channel, clock } = await openThroughProxy();
     const random = seededRandom(7);
     const events = 60;
@@ -91,7 +91,7 @@ describe('a lost answer', () => {
     expect(channel.stats()).toMatchObject({ emitted: events, accepted: events, rejected: 0, dropped: {} });
   });
 
-  it('counts once what was answered "duplicate", with the first answer’s counts', async () => {
+  it('counts accepted and rejected events once from the "duplicate" response to its resend', async () => {
     const { exporter, proxy, channel, clock } = await openThroughProxy();
     const lost = proxy.dropNextReply();
     channel.emit({ urgent: false, encode: () => ({ ...pending(1).encode(), lock: 'nonsense' }) });
@@ -104,8 +104,8 @@ describe('a lost answer', () => {
   });
 });
 
-describe('the keep-alive race', () => {
-  it('is settled at once with the same number when the server closes as the next batch is on its way', async () => {
+describe('the HTTP emitter, when the exporter closes a keep-alive connection', () => {
+  it('resends the in-flight batch at once with the same sequence number, without a warning', async () => {
     const { exporter, proxy, channel, clock, warnings } = await openThroughProxy();
     channel.emit(pending(1, true));
     await exporter.until(() => exporter.accepted.length === 1);
@@ -120,7 +120,7 @@ describe('the keep-alive race', () => {
     expect(channel.stats().accepted).toBe(2);
   });
 
-  it('loses nothing when idle connections are closed in the very turn of the next event', async () => {
+  it('loses no event that is emitted in the same tick as the close', async () => {
     const exporter = await startExporter();
     const { channel } = open(exporter.url, { clock: systemClock() });
     for (const number of range(200)) {
@@ -136,7 +136,7 @@ describe('the keep-alive race', () => {
     expect(exporter.faults).toEqual([]);
   });
 
-  it('loses nothing when the exporter is restarted between events', async () => {
+  it('loses no event across exporter restarts', async () => {
     const exporter = await startExporter();
     const { channel, clock } = open(exporter.url);
     for (const number of range(10)) {
@@ -155,8 +155,8 @@ describe('the keep-alive race', () => {
   });
 });
 
-describe('an answer that is none', () => {
-  it('does not spin on an endless answer over a kept-alive connection', async () => {
+describe('the HTTP emitter, when a response is malformed', () => {
+  it('warns and backs off after an oversized response on a keep-alive connection', async () => {
     const exporter = await startExporter();
     const { channel, clock, warnings } = open(exporter.url);
     channel.emit(pending(1, true));
@@ -176,7 +176,7 @@ describe('an answer that is none', () => {
     await exporter.until(() => exporter.accepted.length === 2);
   });
 
-  it('tries again later when the answer breaks off in the middle', async () => {
+  it('warns and retries after a truncated response', async () => {
     const exporter = await startExporter();
     exporter.misbehave = () => ({ kind: 'torso' });
     const { channel, clock, warnings } = open(exporter.url);
@@ -191,16 +191,19 @@ describe('an answer that is none', () => {
   });
 });
 
-describe('where the exporter is', () => {
-  it.each(['localhost', '127.0.0.1'])('finds an exporter on 127.0.0.1 as %s', async (host) => {
-    const exporter = await startExporter();
-    const { channel } = open(`http://${host}:${exporter.port}`);
-    channel.emit(pending(1, true));
-    await exporter.until(() => exporter.accepted.length === 1);
-    expect(exporter.batches[0]?.headers.host).toBe(`${host}:${exporter.port}`);
-  });
+describe('the HTTP emitter’s handling of exporter addresses', () => {
+  it.each(['localhost', '127.0.0.1'])(
+    'reaches an exporter on 127.0.0.1 by the host name %s',
+    async (host) => {
+      const exporter = await startExporter();
+      const { channel } = open(`http://${host}:${exporter.port}`);
+      channel.emit(pending(1, true));
+      await exporter.until(() => exporter.accepted.length === 1);
+      expect(exporter.batches[0]?.headers.host).toBe(`${host}:${exporter.port}`);
+    },
+  );
 
-  itNeeds('IPv6')('finds an exporter on ::1 as [::1]', async () => {
+  itNeeds('IPv6')('reaches an exporter on ::1 by the host name [::1]', async () => {
     const exporter = await startExporter('::1');
     const { channel } = open(`http://[::1]:${exporter.port}`);
     channel.emit(pending(1, true));
@@ -212,7 +215,7 @@ describe('where the exporter is', () => {
     ['localhost', '127.0.0.1'],
     ['127.0.0.1', '127.0.0.1'],
     ['[::1]', '::1'],
-  ])('names the address that it tried for %s', async (host, address) => {
+  ])('warns with the IP address that it tried when %s is unreachable', async (host, address) => {
     const port = await freePort();
     const { channel, warnings } = open(`http://${host}:${port}`);
     channel.emit(pending(1, true));
@@ -221,7 +224,7 @@ describe('where the exporter is', () => {
     expect(warnings[0]).toContain(`${address}:${port}`);
   });
 
-  it('names a socket that is not there', async () => {
+  it('warns with the path of a Unix socket that does not exist', async () => {
     const { channel, warnings } = open('unix:/nonexistent/exporter.sock');
     channel.emit(pending(1, true));
     await waitFor(() => warnings.length === 1, { what: 'the warning', everyMs: 2 });
@@ -238,12 +241,12 @@ async function emitMany(channel: ReturnType<typeof open>['channel'], clock: Fake
   }
 }
 
-describe('a sink that is down for 200,000 events', () => {
+describe('the HTTP emitter, during an exporter outage of 200,000 events', () => {
   const EVENTS = 200_000;
   const LIMIT = 10_000;
 
   it.each(['refuses connections', 'accepts and is silent', 'answers 500'])(
-    'when it %s: memory stays bounded, every drop is counted and told on recovery',
+    'bounds its queue, counts every drop and reports the drops on recovery (exporter %s)',
     async (mode) => {
       const exporter = await startExporter();
       const url = exporter.url;

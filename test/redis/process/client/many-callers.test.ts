@@ -22,7 +22,7 @@ describe('many callers on one connection', () => {
     server = undefined;
   });
 
-  it('cost Redis fewer commands than they take locks, and each has its lock and its fence', async () => {
+  it('are batched into fewer Redis commands than locks, and each gets its lock and a fencing token', async () => {
     const running = await start();
     const { port } = running;
     const { client, log } = realClient({ port }, { defaults });
@@ -40,7 +40,7 @@ describe('many callers on one connection', () => {
     expect(await running.client().keys('lock:*')).toEqual([]);
   });
 
-  it('for one lock: one has it at a time, whatever travels together', async () => {
+  it('hold a shared key one at a time, although their calls are batched', async () => {
     const { port } = await start();
     const { client } = realClient({ port }, { defaults });
     let inside = 0;
@@ -56,7 +56,7 @@ describe('many callers on one connection', () => {
     expect(most).toBe(1);
   });
 
-  it('give a lock back and take it again in one turn, in this order', async () => {
+  it('can release and re-acquire a lock in the same tick, because batching keeps the order', async () => {
     const { port } = await start();
     const { client } = realClient({ port }, { defaults });
     // Brings the scripts: until a server knows them, a command may be sent twice, and is overtaken.
@@ -70,7 +70,7 @@ describe('many callers on one connection', () => {
   });
 
   // redis/ioredis#1193 and others: an error inside of a joint answer is no error to ioredis
-  it('whose server is demoted to a replica: they leave it, however busy they are', async () => {
+  it('get readonly errors and trigger a reconnect when the server is demoted to a replica', async () => {
     const running = await start();
     const { client, redis } = realClient({ port: running.port }, { defaults });
     await (await client.acquire('lock:first:1')).release();
@@ -96,7 +96,7 @@ describe('many callers on one connection', () => {
     expect(told).toContain('readonly');
   });
 
-  it('through a user who may not ask who the server is: each has a command of its own', async () => {
+  it('are not batched when the ACL forbids INFO', async () => {
     const running = await start({ acl: ['app on >word ~* +@all -info'] });
     const login = { username: 'app', password: 'word', onError: () => {} };
     const redis = createLockConnection({ port: running.port, ...login });
@@ -109,7 +109,7 @@ describe('many callers on one connection', () => {
     redis.disconnect();
   });
 
-  it('one of whom asks for a key that is forbidden to the user: it alone is refused', async () => {
+  it('all get their locks, except the one whose key the ACL forbids', async () => {
     const { port } = await start({ acl: ['app on >word ~lock:* ~redis-lock-fence:* +@all'] });
     const redis = createLockConnection({ port, username: 'app', password: 'word', onError: () => {} });
     const { client } = realClient({ redis }, { defaults });
@@ -121,7 +121,7 @@ describe('many callers on one connection', () => {
     redis.disconnect();
   });
 
-  it('whose server is killed under way: no caller is told of a lock that it has not, and nothing is left', async () => {
+  it('all get the outcome unknown, and leave no lock, when Redis is killed with their calls in flight', async () => {
     const running = await start();
     const { client } = realClient({ port: running.port }, { defaults, commandTimeoutMs: 500 });
     await (await client.acquire('lock:first:1')).release();
@@ -135,7 +135,7 @@ describe('many callers on one connection', () => {
   });
 });
 
-it('many callers on a plain connection to a node of a cluster: each has the answer that it would have alone', async () => {
+it('concurrent callers on a non-cluster connection to a cluster node each get their own result, acquired or moved', async () => {
   const cluster = await startCluster();
   try {
     const port = cluster.masters[0]?.port;

@@ -32,7 +32,7 @@ describe('redis-semaphore and this client on the same key', () => {
   const expired = () =>
     waitFor(async () => (await redis.client().exists(KEY)) === 0, { what: 'the lease to end', everyMs: 5 });
 
-  it('the client waits for a lock of redis-semaphore, and gets it when that gives it back', async () => {
+  it('the client waits for a lock held by redis-semaphore, and gets it after the release', async () => {
     const { client } = realClient(redis);
     const mutex = makeMutex();
     await mutex.acquire();
@@ -45,7 +45,7 @@ describe('redis-semaphore and this client on the same key', () => {
     expect((await waiting).isValid()).toBe(true);
   });
 
-  it('redis-semaphore is refused a lock of the client, and gets it when the client gives it back', async () => {
+  it('redis-semaphore cannot take a lock held by the client until the client releases it', async () => {
     const { client } = realClient(redis);
     const lease = await client.acquire(KEY, { leaseMs: LEASE_MS });
 
@@ -67,7 +67,7 @@ describe('redis-semaphore and this client on the same key', () => {
     expect(await lease.check()).toMatchObject({ outcome: 'held' });
   });
 
-  it('a late release of the client does not delete the lock that redis-semaphore took after it, and tells of it', async () => {
+  it('a late release by the client returns stolen, and keeps the lock that redis-semaphore has taken since', async () => {
     const { client } = realClient(redis);
     const lease = await client.acquire(KEY, { leaseMs: 600_000 });
     await redis.client().pexpire(KEY, 0);
@@ -78,7 +78,7 @@ describe('redis-semaphore and this client on the same key', () => {
     expect(await redis.client().get(KEY)).toBe(mutex.identifier);
   });
 
-  it('workers of both pass through one critical section one at a time', async () => {
+  it('workers of both libraries enter a critical section one at a time', async () => {
     const { client } = realClient(redis);
     const before: Worker = async (work) => {
       const mutex = makeMutex();

@@ -53,7 +53,7 @@ describe.each([
   const expired = () =>
     waitFor(async () => (await redis.client().exists(KEY)) === 0, { what: 'the lease to end', everyMs: 5 });
 
-  it('the client waits for a lock of redlock, and gets it when redlock gives it back', async () => {
+  it('the client waits for a lock held by redlock, and gets it after the release', async () => {
     const { client } = realClient(redis);
     const old = await redlock.acquire([KEY], LEASE_MS);
 
@@ -65,7 +65,7 @@ describe.each([
     expect((await waiting).isValid()).toBe(true);
   });
 
-  it('redlock is refused a lock of the client, and gets it when the client gives it back', async () => {
+  it('redlock cannot take a lock held by the client until the client releases it', async () => {
     const { client } = realClient(redis);
     const lease = await client.acquire(KEY, { leaseMs: LEASE_MS });
 
@@ -87,7 +87,7 @@ describe.each([
     expect(await lease.check()).toMatchObject({ outcome: 'held' });
   });
 
-  it('a late release of the client does not delete the lock that redlock took after it, and tells of it', async () => {
+  it('a late release by the client returns stolen, and keeps the lock that redlock has taken since', async () => {
     const { client } = realClient(redis);
     const lease = await client.acquire(KEY, { leaseMs: 600_000 });
     await redis.client().pexpire(KEY, 0);
@@ -97,7 +97,7 @@ describe.each([
     expect(await redis.client().get(KEY)).toBe(old.value);
   });
 
-  it('workers of both pass through one critical section one at a time', async () => {
+  it('workers of both libraries enter a critical section one at a time', async () => {
     const { client } = realClient(redis);
     const patient = await makeOld(redis, { retryCount: -1, retryDelay: 2, retryJitter: 2 });
     const before: Worker = async (work) => {
@@ -116,7 +116,7 @@ describe.each([
   });
 });
 
-it('redlock and Redlock exclude each other on three servers', async () => {
+it('the redlock package and this client’s Redlock class exclude each other on three servers', async () => {
   const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   const masters = servers.map((server) => server.client());
   const ours = new Redlock({ masters, commandTimeoutMs: 60_000, onWarning: () => {} });
@@ -135,7 +135,7 @@ it('redlock and Redlock exclude each other on three servers', async () => {
 });
 
 /** The rows of the table for version 4, each beside what this client does. */
-describe('what redlock 4 does, and this client in its place', () => {
+describe('redlock 4 methods and their equivalents in this client', () => {
   let redis: RedisServer;
   beforeAll(async () => {
     redis = await startRedis();
@@ -144,7 +144,7 @@ describe('what redlock 4 does, and this client in its place', () => {
   afterEach(closeClients);
   afterAll(() => redis?.stop());
 
-  it('lock() waits by ten retries, acquire() as long as waitMs says', async () => {
+  it('lock() gives up after ten retries, and acquire() after waitMs', async () => {
     const { client } = realClient(redis);
     const old = await makeRedlock4([redis.client()]);
     await old.lock(KEY, LEASE_MS);
@@ -164,7 +164,7 @@ describe('what redlock 4 does, and this client in its place', () => {
     expect(performance.now() - startMs).toBeGreaterThan(950);
   });
 
-  it('extend() changes the lock and its end, renew() the lease', async () => {
+  it('extend() and renew() both lengthen the TTL of the key', async () => {
     const { client } = realClient(redis);
     const old = await makeRedlock4([redis.client()]);
     const lock = await old.lock(KEY, 1000);
@@ -178,7 +178,7 @@ describe('what redlock 4 does, and this client in its place', () => {
     expect(await redis.client().pttl(KEY)).toBeGreaterThan(1000);
   });
 
-  it('unlock() and extend() reject when the lock is gone, release() and renew() say so', async () => {
+  it('unlock() and extend() reject when the lock is gone, while release() and renew() return expired', async () => {
     const { client } = realClient(redis);
     const old = await makeRedlock4([redis.client()], { retryCount: 0 });
     const lock = await old.lock(KEY, LEASE_MS);

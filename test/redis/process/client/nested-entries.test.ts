@@ -22,27 +22,24 @@ const newClient = () => realClient(server, { commandTimeoutMs: 10_000 }).client;
 const mustNotRun = () => expect.unreachable('the inner work ran');
 
 describe('work that has lost its lock', () => {
-  test.each(['reentrant', 'read', 'write', 'fair'] as const)(
-    'cannot enter its %s lock again',
-    async (form) => {
-      const locks = newClient()[form];
-      const work = locks.withLock(KEY, { ...LONG, leaseMs: 1000 }, async ({ signal }) => {
-        if (!signal.aborted) await once(signal, 'abort');
-        expect(await locks.tryAcquire(KEY, LONG)).toMatchObject({ outcome: 'aborted', cause: signal.reason });
-        await locks.withLock('lock:stock:2', LONG, () => {});
-        await locks.withLock(KEY, LONG, mustNotRun);
-      });
-      await expect(work).rejects.toThrow(LeaseLostError);
-      expect(await locks.withLock(KEY, LONG, () => 'again')).toBe('again');
-    },
-  );
+  test.each(['reentrant', 'read', 'write', 'fair'] as const)('cannot re-enter its %s lock', async (form) => {
+    const locks = newClient()[form];
+    const work = locks.withLock(KEY, { ...LONG, leaseMs: 1000 }, async ({ signal }) => {
+      if (!signal.aborted) await once(signal, 'abort');
+      expect(await locks.tryAcquire(KEY, LONG)).toMatchObject({ outcome: 'aborted', cause: signal.reason });
+      await locks.withLock('lock:stock:2', LONG, () => {});
+      await locks.withLock(KEY, LONG, mustNotRun);
+    });
+    await expect(work).rejects.toThrow(LeaseLostError);
+    expect(await locks.withLock(KEY, LONG, () => 'again')).toBe('again');
+  });
 
   test.each([
     ['reentrant', 'nobody'],
     ['reentrant', 'came and went'],
     ['reentrant', 'holds'],
     ['read', 'came and went'],
-  ] as const)('learns of the loss by entering its %s lock; another holder: %s', async (form, other) => {
+  ] as const)('detects the loss when it re-enters its %s lock (other holder: %s)', async (form, other) => {
     const locks = newClient()[form];
     const work = locks.withLock(KEY, LONG, async () => {
       await server.client().del(KEY);
@@ -53,7 +50,7 @@ describe('work that has lost its lock', () => {
     await expect(work).rejects.toMatchObject({ by: 'check', overlapped: other !== 'nobody' });
   });
 
-  test('cannot enter by its owner either, until it has released its lease', async () => {
+  test('cannot re-enter with an explicit owner until it has released the lost lease', async () => {
     const { reentrant } = newClient();
     const options = { ...LONG, owner: 'task-1' };
     const first = await reentrant.acquire(KEY, options);
@@ -64,7 +61,7 @@ describe('work that has lost its lock', () => {
   });
 });
 
-test('the same key on another Redis is no loss', async () => {
+test('a nested reentrant lock on the same key in a different Redis is not mistaken for a lost lock', async () => {
   const other = await startRedis();
   const { client } = realClient(other, { commandTimeoutMs: 10_000 });
   const enter = () => client.reentrant.withLock(KEY, { leaseMs: 60_000 }, () => 'ran');
@@ -72,30 +69,33 @@ test('the same key on another Redis is no loss', async () => {
   await other.stop();
 });
 
-test.each([0, 60_000])('close() with workMs %i lets running work enter only its own lock', async (workMs) => {
-  const client = newClient();
-  const { reentrant } = client;
-  await reentrant.withLock(KEY, LONG, async () => {
-    const kept = await reentrant.acquire(KEY, LONG);
-    const inFlight = reentrant.withLock(KEY, LONG, () => 'debit');
-    const closing = client.close({ workMs });
-    if (workMs === 0) await closing;
-    expect([await inFlight, await reentrant.withLock(KEY, LONG, () => 'credit')]).toEqual([
-      'debit',
-      'credit',
-    ]);
-    expect(await reentrant.tryAcquire('lock:stock:2', LONG)).toEqual({
-      outcome: 'aborted',
-      reason: 'closed',
+test.each([0, 60_000])(
+  'after close() with workMs %i, running work can re-enter its own lock but cannot take another',
+  async (workMs) => {
+    const client = newClient();
+    const { reentrant } = client;
+    await reentrant.withLock(KEY, LONG, async () => {
+      const kept = await reentrant.acquire(KEY, LONG);
+      const inFlight = reentrant.withLock(KEY, LONG, () => 'debit');
+      const closing = client.close({ workMs });
+      if (workMs === 0) await closing;
+      expect([await inFlight, await reentrant.withLock(KEY, LONG, () => 'credit')]).toEqual([
+        'debit',
+        'credit',
+      ]);
+      expect(await reentrant.tryAcquire('lock:stock:2', LONG)).toEqual({
+        outcome: 'aborted',
+        reason: 'closed',
+      });
+      expect(kept.isValid()).toBe(true);
+      await kept.release();
     });
-    expect(kept.isValid()).toBe(true);
-    await kept.release();
-  });
-  expect(await reentrant.tryAcquire(KEY, LONG)).toEqual({ outcome: 'aborted', reason: 'closed' });
-  expect(await server.client().exists(KEY)).toBe(0);
-});
+    expect(await reentrant.tryAcquire(KEY, LONG)).toEqual({ outcome: 'aborted', reason: 'closed' });
+    expect(await server.client().exists(KEY)).toBe(0);
+  },
+);
 
-test('a new attempt of a task gets the lock that its hung attempt has lost', async () => {
+test('a retry with the same owner gets the reentrant lock that a hung attempt lost, and the hung attempt fails', async () => {
   const { reentrant } = newClient();
   const options = { ...LONG, owner: 'task-1' };
   let resume = () => {};
@@ -115,7 +115,7 @@ test('a new attempt of a task gets the lock that its hung attempt has lost', asy
   await expect(hung).rejects.toThrow(LeaseLostError);
 });
 
-test('the renewal of an inner entry also lifts the default maxHoldMs of the outer one', async () => {
+test('a long renewal of an inner reentrant lease also extends the default maxHoldMs of the outer lease', async () => {
   const clock = new FakeClock();
   const { client, redis } = realClient(server, { clock, commandTimeoutMs: 600_000 });
   const options = { leaseMs: 9000, watchdog: true };

@@ -77,7 +77,7 @@ async function startDeafServer(): Promise<string> {
 }
 
 describe('a process that holds a lock and ends without closing its client', () => {
-  it('delivers what is left, and is not kept alive by the idle connection or the heartbeat', async () => {
+  it('delivers its queued events, and is not kept alive by the idle connection or the heartbeat', async () => {
     const exporter = await startExporter();
     // Longer than by default: on a busy machine the first post may take a while.
     const stats = await runChild(exporter.url, 1700, 10_000);
@@ -85,7 +85,7 @@ describe('a process that holds a lock and ends without closing its client', () =
     expect(numbersOf(exporter.accepted)).toEqual(range(1700));
   });
 
-  it('delivers the events of many emitters, without a warning of Node', async () => {
+  it('delivers the events of 12 emitters without a Node.js warning', async () => {
     const exporter = await startExporter();
     const stats = await runChild(exporter.url, 1, 10_000, 11);
     expect(stats).toMatchObject({ accepted: 1, queued: 0 });
@@ -94,7 +94,7 @@ describe('a process that holds a lock and ends without closing its client', () =
   });
 
   it.each(['refuses connections', 'is silent', 'reads nothing', 'answers 500'])(
-    'ends soon, within bounded memory, after 200,000 events to an exporter that %s',
+    'exits promptly, with bounded memory, after 200,000 events to an exporter that %s',
     async (mode) => {
       let url = `http://127.0.0.1:${await freePort()}`;
       if (mode === 'reads nothing') url = await startDeafServer();

@@ -21,7 +21,7 @@ async function connect(port: number) {
   return { redis, pauses };
 }
 
-test('the shortest lease that is held sets the longest pause between tries to connect', async () => {
+test('the reconnect backoff is capped by the shortest held lease, and grows again after that lease ends', async () => {
   const server = await startRedis();
   cleanUps.push(() => server.stop());
   const proxy = await startTcpProxy({ target: { port: server.port } });
@@ -36,7 +36,7 @@ test('the shortest lease that is held sets the longest pause between tries to co
   expect([...new Set(pauses)]).toEqual([20, 40, 80, 160, 320, 500, 1000]);
 });
 
-test('a Redis with too many clients is tried in growing pauses', async () => {
+test('the reconnect delay doubles while Redis refuses connections because of maxclients', async () => {
   const server = await startRedis();
   cleanUps.push(() => server.stop());
   await server.client().config('SET', 'maxclients', '1');

@@ -45,7 +45,7 @@ function tracedClient(options: Partial<LockClientOptions> = {}) {
   return { locks, inSpan, spans };
 }
 
-it('gives each of 64 concurrent callers one wait and one hold, with its work below the hold', async () => {
+it('each of 64 concurrent callers gets one wait span and one hold span, with the work’s spans under the hold span', async () => {
   const { locks, inSpan, spans } = tracedClient();
   const other = server.client();
   const work = () => inSpan('query', () => other.ping());
@@ -74,7 +74,7 @@ it('gives each of 64 concurrent callers one wait and one hold, with its work bel
   expect(JSON.stringify(spans('').map(({ attributes }) => attributes))).not.toContain('secret');
 });
 
-it('a refused call has only a wait, and a hold by acquire ends with its release', async () => {
+it('a contended call creates only a wait span, and the hold span of acquire() ends on release', async () => {
   const { locks, spans } = tracedClient();
   const lease = await locks.acquire('lock:mail:1', LONG);
   await locks.tryAcquire('lock:mail:1', LONG);
@@ -92,7 +92,7 @@ it('a refused call has only a wait, and a hold by acquire ends with its release'
 it.each([
   [new RangeError('no stock'), 'RangeError'],
   ['no stock', '_OTHER'],
-])('the error %s of the work is an error of the hold', async (error, type) => {
+])('work that throws %s marks the hold span as an error', async (error, type) => {
   const { locks, spans } = tracedClient();
   await expect(locks.withLock('lock:order:1', LONG, () => Promise.reject(error))).rejects.toBe(error);
   expect(spans('.hold')).toMatchObject([
@@ -103,7 +103,7 @@ it.each([
   ]);
 });
 
-it('a loss is an error of the hold, and its finding links to the trace', async () => {
+it('a lost lock marks the hold span as an error, and the exporter’s finding links to the trace', async () => {
   const exporter = await startExporterProcess([
     '--sample-mode=off',
     '--trace-link=https://t.example.com/{traceId}?a&b',
@@ -134,7 +134,7 @@ it('a loss is an error of the hold, and its finding links to the trace', async (
 });
 
 it.each(['start', 'span', 'after the work began'])(
-  'a tracer that throws in %s does not hurt the lock',
+  'locking still works with an OpenTelemetry tracer that throws (at: %s)',
   async (where) => {
     const fail = () => {
       throw new Error('the tracer is broken');
@@ -163,14 +163,19 @@ it.each([
   ['read', 'write'],
   ['write', 'write'],
   ['fair', 'fair'],
-] as const)('a call under %s that asks for %s fails, and names the cause', async (outer, inner) => {
-  const { locks } = tracedClient();
-  const key = `lock:own:${outer}-${inner}`;
-  const nested = locks[outer].withLock(key, LONG, () => locks[inner].acquire(key, { ...LONG, waitMs: 1e9 }));
-  await expect(nested).rejects.toThrow(/already holds this lock, so it would wait for itself/);
-});
+] as const)(
+  'work that holds a %s lock and waits for a %s lock on the same key fails with a self-deadlock error',
+  async (outer, inner) => {
+    const { locks } = tracedClient();
+    const key = `lock:own:${outer}-${inner}`;
+    const nested = locks[outer].withLock(key, LONG, () =>
+      locks[inner].acquire(key, { ...LONG, waitMs: 1e9 }),
+    );
+    await expect(nested).rejects.toThrow(/already holds this lock, so it would wait for itself/);
+  },
+);
 
-it('so is a call under several locks, and a plain one after its wait; a second reader enters', async () => {
+it('re-acquiring a key inside a multi or plain lock fails with a self-deadlock error, but a nested read lock succeeds', async () => {
   const { locks } = tracedClient();
   const keys = ['lock:own:a', 'lock:own:b'];
   await expect(locks.multi.withLock(keys, LONG, () => locks.acquire('lock:own:b', LONG))).rejects.toThrow(
@@ -185,7 +190,7 @@ it('so is a call under several locks, and a plain one after its wait; a second r
   ).toBe(2);
 });
 
-it('a call that the work does not await gets the lock afterwards', async () => {
+it('a nested fair lock call that the work does not await gets the lock after the outer release', async () => {
   const { locks } = tracedClient();
   const [later] = await locks.fair.withLock('lock:own:e', LONG, () => [
     locks.fair.withLock('lock:own:e', LONG, () => 'entered'),

@@ -28,19 +28,19 @@ async function expectLocks(redis: LockConnection & { disconnect(): void }): Prom
   expect(await lease.release()).toEqual({ outcome: 'released' });
 }
 
-test('a server without INFO gives locks', async () => {
+test('locking works on a Redis whose INFO command is disabled', async () => {
   const { port } = await start({ args: ['--rename-command', 'INFO', ''] });
   await expectLocks(createLockConnection({ host: '127.0.0.1', port, onError: () => {} }));
 });
 
-test('the least rights are enough, and ioredis prints no warning', async () => {
+test('locking works with the minimal ACL permissions, and ioredis prints no warning', async () => {
   const print = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const { port } = await start({ acl: [`app on >pw ${CLIENT_RIGHTS}`] });
   await expectLocks(createLockConnection({ host: '127.0.0.1', port, ...login }));
   expect(print).not.toHaveBeenCalled();
 });
 
-test('on a Cluster the least rights and CLUSTER SLOTS are enough', async () => {
+test('locking works on a Cluster with the minimal ACL permissions plus CLUSTER SLOTS', async () => {
   const print = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const bus = String(await freePort());
   const server = await start({
