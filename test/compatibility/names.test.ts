@@ -5,7 +5,7 @@ import { publicNames } from './names.js';
 
 const FILE = new URL('released-names.txt', import.meta.url);
 
-it('every released name still exists', () => {
+it('every public name of an earlier release still exists', () => {
   const released = readFileSync(FILE, 'utf8').trim().split(/\r?\n/);
   const present = publicNames(fileURLToPath(new URL('../..', import.meta.url)));
   expect(released.filter((name) => !present.includes(name))).toEqual([]);

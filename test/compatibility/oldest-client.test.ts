@@ -39,8 +39,8 @@ afterAll(async () => {
 describe.each([
   ['old', 'new'],
   ['new', 'old'],
-] as const)('the %s client, followed by the %s one', (first, second) => {
-  it('keeps it out, and hands on a rising fence', async () => {
+] as const)('the %s client version takes a lock, then the %s version asks for it', (first, second) => {
+  it('the second is refused until the release, and then gets a higher fencing token', async () => {
     const key = `lock:turn-${first}:1`;
     const lease = await clients[first].acquire(key, LONG);
     expect(await clients[second].tryAcquire(key, LONG)).toMatchObject({ outcome: 'contended' });
@@ -55,7 +55,7 @@ describe.each([
     await counted('acquire_failures_total', `turn-${first}`).toBe(1);
   });
 
-  it('learns of an overlap, which the exporter counts', async () => {
+  it('the first detects the overlap if its key was deleted in between, and the exporter counts it', async () => {
     const key = `lock:late-${first}:1`;
     const late = await clients[first].acquire(key, LONG);
     await server.client().del(key);
@@ -67,7 +67,7 @@ describe.each([
   });
 });
 
-it('the exporter accepts every event of the old client, also of joint commands', async () => {
+it('the exporter accepts every event of the oldest released client, also from batched commands', async () => {
   await Promise.all(
     Array.from({ length: 200 }, (_, n) => clients.old.withLock(`lock:many:${n}`, LONG, () => {})),
   );

@@ -101,47 +101,50 @@ const FOLDERS: readonly Folder[] = [
   },
 ];
 
-it('every saved folder is tried', () => {
+it('every state directory saved by an earlier release has a compatibility test', () => {
   expect(FOLDERS.map(({ name }) => name)).toEqual(readdirSync(STATE));
 });
 
-describe.each(FOLDERS)('the folder $name', ({ name, settings, check }) => {
-  it.each<Keys>(['revealed', 'hidden'])(
-    'opens whole with %s keys, also after it was saved again',
-    async (keys) => {
-      const [server, dir] = [await startRedis(), makeTempDir('saved-state')];
-      onTestFinished(() => server.stop().then(() => dir.remove()));
-      await server.client().config('SET', 'maxmemory', '24mb');
-      const [state, config] = [join(dir.path, 'state'), join(dir.path, 'settings.yml')];
-      const written = await restore(name, keys, server, state);
-      writeFileSync(
-        config,
-        JSON.stringify({ ...settings, 'state-dir': state, 'reveal-keys': keys === 'revealed' }),
-      );
-      expect(written[keys]).not.toEqual([]);
-
-      for (const round of ['as released', 'saved again']) {
-        const exporter = await startExporterProcess([
-          server.url,
-          '--config',
+describe.each(FOLDERS)(
+  'the state directory $name, written by an earlier release',
+  ({ name, settings, check }) => {
+    it.each<Keys>(['revealed', 'hidden'])(
+      'is fully restored with %s lock keys, also after the current exporter has saved it again',
+      async (keys) => {
+        const [server, dir] = [await startRedis(), makeTempDir('saved-state')];
+        onTestFinished(() => server.stop().then(() => dir.remove()));
+        await server.client().config('SET', 'maxmemory', '24mb');
+        const [state, config] = [join(dir.path, 'state'), join(dir.path, 'settings.yml')];
+        const written = await restore(name, keys, server, state);
+        writeFileSync(
           config,
-          '--first-increment-hold=0s',
-          '--shutdown-grace=0s',
-        ]);
-        onTestFinished(async () => void (await exporter.process.stop()));
-        // After a start, the trace waits again for a holder that has not come back.
-        for (const { trace, ...finding } of written[keys])
-          await expect
-            .poll(() => ask(exporter, `findings/${finding.id}`), { message: round })
-            .toMatchObject(trace?.holder === 'came_back' ? { ...finding, trace } : finding);
-        await check?.(exporter);
-        if (written.openHold && keys === 'revealed')
-          await expect
-            .poll(async () => (await ask(exporter, 'locks?resource=export')).locks[0]?.firstSeenUs / 1000)
-            .toBeLessThan(written.atMs);
-        expect((await exporter.value('redis_lock_lost_total')) ?? 0, 'nothing pages again').toBe(0);
-        await exporter.process.stop();
-      }
-    },
-  );
-});
+          JSON.stringify({ ...settings, 'state-dir': state, 'reveal-keys': keys === 'revealed' }),
+        );
+        expect(written[keys]).not.toEqual([]);
+
+        for (const round of ['as released', 'saved again']) {
+          const exporter = await startExporterProcess([
+            server.url,
+            '--config',
+            config,
+            '--first-increment-hold=0s',
+            '--shutdown-grace=0s',
+          ]);
+          onTestFinished(async () => void (await exporter.process.stop()));
+          // After a start, the trace waits again for a holder that has not come back.
+          for (const { trace, ...finding } of written[keys])
+            await expect
+              .poll(() => ask(exporter, `findings/${finding.id}`), { message: round })
+              .toMatchObject(trace?.holder === 'came_back' ? { ...finding, trace } : finding);
+          await check?.(exporter);
+          if (written.openHold && keys === 'revealed')
+            await expect
+              .poll(async () => (await ask(exporter, 'locks?resource=export')).locks[0]?.firstSeenUs / 1000)
+              .toBeLessThan(written.atMs);
+          expect((await exporter.value('redis_lock_lost_total')) ?? 0, 'nothing pages again').toBe(0);
+          await exporter.process.stop();
+        }
+      },
+    );
+  },
+);

@@ -41,8 +41,8 @@ afterAll(async () => {
   dir.remove();
 });
 
-describe(`with PROPERTY_SEED=${SEED}`, () => {
-  it('no two valid leases conflict in a disturbed crowd, and no fence falls', async () => {
+describe(`lock types under process pauses, cut connections and expiries (PROPERTY_SEED=${SEED})`, () => {
+  it('competing clients never hold conflicting valid leases, and fencing tokens never decrease', async () => {
     const crowd = new Crowd();
     for (const types of SAME_KEY) {
       // The clock alone lets fences rise. Only a fence that is ahead of it shows whether the stored one is respected.
@@ -62,41 +62,44 @@ describe(`with PROPERTY_SEED=${SEED}`, () => {
     expect([...crowd.missing], 'never occurred').toEqual([]);
   });
 
-  it.each(TYPES)('a late %s holder gets the proof of its overlap', async (type) => {
-    const rivals = await Promise.all(RIVALS[type].map((rival) => start(rival)));
-    const variants = [false, true].flatMap((watchdog) =>
-      (canHoldAtLeast(type) ? [false, true] : [false]).flatMap((holdsAtLeast) =>
-        rivals.map((next) => ({ watchdog, holdsAtLeast, next })),
-      ),
-    );
-    const plays = variants.map(async ({ next, ...variant }, lane) => {
-      const random = seededRandom(SEED + 100 * TYPES.indexOf(type) + lane);
-      const some = () => Array.from({ length: pick(random, [0, 1, 2]) }, () => pick(random, rivals));
-      const late = await start(type);
-      for (const [index, loss] of LOSSES.entries()) {
-        const story = {
-          ...variant,
-          ...loss,
-          key: `lock:${type}:${lane}-${index}`,
-          late,
-          before: some(),
-          after: [next, ...some()],
-        };
-        await playLateHolder(site, story, random).catch((cause) => {
-          throw new Error(
-            JSON.stringify(story, (_, value) => (value instanceof Actor ? value.type : value)),
-            { cause },
-          );
-        });
-      }
-    });
-    // All end before a failure is thrown, because their actors are stopped then.
-    await Promise.allSettled(plays);
-    await Promise.all(plays);
-  });
+  it.each(TYPES)(
+    'a %s holder whose lock expired and was taken by another gets proof of the overlap',
+    async (type) => {
+      const rivals = await Promise.all(RIVALS[type].map((rival) => start(rival)));
+      const variants = [false, true].flatMap((watchdog) =>
+        (canHoldAtLeast(type) ? [false, true] : [false]).flatMap((holdsAtLeast) =>
+          rivals.map((next) => ({ watchdog, holdsAtLeast, next })),
+        ),
+      );
+      const plays = variants.map(async ({ next, ...variant }, lane) => {
+        const random = seededRandom(SEED + 100 * TYPES.indexOf(type) + lane);
+        const some = () => Array.from({ length: pick(random, [0, 1, 2]) }, () => pick(random, rivals));
+        const late = await start(type);
+        for (const [index, loss] of LOSSES.entries()) {
+          const story = {
+            ...variant,
+            ...loss,
+            key: `lock:${type}:${lane}-${index}`,
+            late,
+            before: some(),
+            after: [next, ...some()],
+          };
+          await playLateHolder(site, story, random).catch((cause) => {
+            throw new Error(
+              JSON.stringify(story, (_, value) => (value instanceof Actor ? value.type : value)),
+              { cause },
+            );
+          });
+        }
+      });
+      // All end before a failure is thrown, because their actors are stopped then.
+      await Promise.allSettled(plays);
+      await Promise.all(plays);
+    },
+  );
 
   it.each(['plain', 'reentrant', 'multi', 'fair'] as const)(
-    'the skipped short life does remove the fence of a released %s lock, and the next fence is higher',
+    'the fence key of a released %s lock is gone after its short TTL, and the next fencing token is still higher',
     async (type) => {
       const key = `lock:${type}:released`;
       const referee = new Referee();

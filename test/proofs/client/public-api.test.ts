@@ -12,7 +12,7 @@ const ENTRIES = ['client', 'contract'];
  * change is taken over with `npx vitest run test/proofs/client/public-api.test.ts -u`.
  */
 describe('the public API', () => {
-  it('of each entry is what docs/reference shows', async () => {
+  it('of each entry point matches its snapshot in docs/reference', async () => {
     const paths = ENTRIES.map((entry) => join(ROOT, entry, 'index.ts'));
     const surfaces = apiSurfaces(paths, join(ROOT, 'tsconfig.json'));
     for (const [at, surface] of surfaces.entries()) {

@@ -174,7 +174,7 @@ beforeAll(async () => {
 });
 afterAll(() => server?.stop());
 
-it('answers as the real scripts do, word by word and field by field', async () => {
+it('the in-memory Redis model gives the same replies as the real lock scripts for random command sequences', async () => {
   const scripts = loadLockScripts();
   const words = new Set<string>();
   let sequence = 0;
@@ -202,7 +202,7 @@ it('answers as the real scripts do, word by word and field by field', async () =
   ]);
 });
 
-it('lets a key live through the very millisecond of its end, and no longer, as Redis does', async () => {
+it('the in-memory Redis model, like Redis, keeps a key through its expiry millisecond and no longer', async () => {
   const key = 'lock:edge';
   const endMs = Math.floor((await realUs(redis)) / 1000) + 30;
   await redis.set(key, 'token', 'PXAT', endMs);

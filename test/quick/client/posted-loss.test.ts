@@ -33,16 +33,19 @@ test.each<[string, number, (lease: Lease) => unknown]>([
   ['resolves', 1, () => {}],
   ['resolves, with shards', 2, () => {}],
   ['throws its own error', 1, () => Promise.reject(new Error('mine'))],
-  ['obeys the signal', 1, (lease) => lease.check().then(() => lease.signal.throwIfAborted())],
-])('withLock rejects only after its loss is posted, if the work %s', async (_, shards, work) => {
-  const { exporters, lose } = await setUp(shards);
-  const posted = await lose(work).catch(() =>
-    exporters.flatMap(({ accepted }) => accepted.map(({ kind }) => kind)),
-  );
-  expect(posted).toContain('lost');
-});
+  ['throws on the aborted signal', 1, (lease) => lease.check().then(() => lease.signal.throwIfAborted())],
+])(
+  'withLock rejects only after the lost-lock event has reached the exporter, if the work %s',
+  async (_, shards, work) => {
+    const { exporters, lose } = await setUp(shards);
+    const posted = await lose(work).catch(() =>
+      exporters.flatMap(({ accepted }) => accepted.map(({ kind }) => kind)),
+    );
+    expect(posted).toContain('lost');
+  },
+);
 
-test('a silent exporter delays one rejection by exitFlushMs, and neither the release nor later calls', async () => {
+test('a hung exporter delays withLock’s LeaseLostError by exitFlushMs, but not the release or later calls', async () => {
   const { exporters, clock, client, server, lose } = await setUp();
   for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
   const errors: string[] = [];
@@ -56,13 +59,13 @@ test('a silent exporter delays one rejection by exitFlushMs, and neither the rel
   ).rejects.toThrow('mine');
 });
 
-test('an exporter that is down is not waited for', async () => {
+test('withLock rejects after a lost lock without waiting for an exporter that is down', async () => {
   const { exporters, lose } = await setUp();
   await exporters[0]?.stop();
   await expect(lose()).rejects.toMatchObject({ name: 'LeaseLostError' });
 });
 
-test('work under a valid lease does not wait for the loss of another lock', async () => {
+test('a withLock failure inside validly locked work does not wait for another lock’s loss event to be delivered', async () => {
   const { exporters, client, server } = await setUp();
   for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
   const lost = await client.acquire(KEY, { leaseMs: 1000 });

@@ -13,7 +13,7 @@ const FAULTY = 1000;
 /** Generous: this is about answers, not about speed, and hunting takes long. */
 const TIMEOUT_MS = 600_000;
 
-describe('a lock client in random histories', { timeout: TIMEOUT_MS }, () => {
+describe('a lock client in randomly generated scenarios', { timeout: TIMEOUT_MS }, () => {
   const counts = new Map<string, number>();
   const unhandled: unknown[] = [];
   const note = (reason: unknown) => unhandled.push(reason);
@@ -32,15 +32,15 @@ describe('a lock client in random histories', { timeout: TIMEOUT_MS }, () => {
     for (const name of situationsOf(history)) counts.set(name, (counts.get(name) ?? 0) + 1);
   };
 
-  it('excludes, ends, tells and cleans up as promised, on one healthy server', async () => {
+  it('keeps mutual exclusion, settles every call, emits its events and cleans up on a healthy server', async () => {
     await fc.assert(fc.asyncProperty(healthyHistory, keepsPromises), { numRuns: runs(HEALTHY) });
   });
 
-  it('tells the truth when locks are stolen, servers replaced and clocks set', async () => {
+  it('reports correct outcomes when locks are stolen, servers are replaced and clocks jump', async () => {
     await fc.assert(fc.asyncProperty(anyHistory, keepsPromises), { numRuns: runs(FAULTY) });
   });
 
-  it('met every situation that it is about', () => {
+  it('encountered every situation that the scenarios are meant to cover', () => {
     if (process.env.MODEL_COUNTS)
       console.log(
         [...counts]

@@ -44,8 +44,8 @@ async function startChannel({ readsPairs = true } = {}) {
   return { exporter, source, channel, deliver, entries };
 }
 
-describe('the grant and the release of one hold', () => {
-  it('travel as one entry to an exporter that reads pairs, and count as two events', async () => {
+describe('the grant and release events of one hold, sent by the HTTP emitter', () => {
+  it('are sent as one compact pair to an exporter that supports pairs, and count as two events', async () => {
     const { exporter, channel, deliver, entries } = await startChannel();
     await deliver(...holdEvents(1));
     expect(exporter.accepted).toEqual(holdEvents(1));
@@ -53,14 +53,14 @@ describe('the grant and the release of one hold', () => {
     expect(channel.stats()).toMatchObject({ emitted: 3, accepted: 3 });
   });
 
-  it('travel apart in the first batch, and to an exporter that does not read pairs', async () => {
+  it('are sent as two entries to an exporter that does not support compact pairs', async () => {
     const { exporter, deliver, entries } = await startChannel({ readsPairs: false });
     await deliver(...holdEvents(1));
     expect(exporter.accepted).toEqual(holdEvents(1));
     expect(entries()).toEqual([2]);
   });
 
-  it('travel apart in two batches', async () => {
+  it('are not joined into a pair when they fall into different batches', async () => {
     const { exporter, deliver, entries } = await startChannel();
     const [grant, release] = holdEvents(1);
     await deliver(grant);
@@ -69,7 +69,7 @@ describe('the grant and the release of one hold', () => {
     expect(entries()).toEqual([1, 1]);
   });
 
-  it('travel apart when the connection to Redis changed in between: each batch names one server', async () => {
+  it('are sent in separate batches when the Redis server changed between them', async () => {
     const { exporter, source, channel, deliver, entries } = await startChannel();
     const [grant, release] = holdEvents(1);
     channel.emit(asPending(grant));
@@ -79,7 +79,7 @@ describe('the grant and the release of one hold', () => {
     expect(entries()).toEqual([1, 1]);
   });
 
-  it('are two rejected events when an older exporter replaced the one that read pairs, and then travel apart', async () => {
+  it('count as two rejections when a downgraded exporter rejects their pair, and later ones are sent unpaired', async () => {
     const { exporter, channel, deliver } = await startChannel();
     exporter.readsPairs = false;
     await deliver(...holdEvents(1), pending(5).encode());
@@ -89,7 +89,7 @@ describe('the grant and the release of one hold', () => {
     expect(channel.stats()).toMatchObject({ emitted: 6, accepted: 4, rejected: 2 });
   });
 
-  it('are sent again as the same pair when the answer was lost', async () => {
+  it('are resent as the same pair, and accepted once, when the response was lost', async () => {
     const { exporter, deliver } = await startChannel();
     let cuts = 1;
     exporter.misbehave = () => (cuts-- > 0 ? { kind: 'cut' } : undefined);
@@ -99,7 +99,7 @@ describe('the grant and the release of one hold', () => {
     expect(exporter.faults).toEqual([]);
   });
 
-  it('are two dropped events when their batch is refused', async () => {
+  it('count as two dropped events when the exporter refuses their batch', async () => {
     const { exporter, channel, deliver } = await startChannel();
     exporter.misbehave = ({ events }) =>
       events.length > 0 ? { kind: 'answer', status: 400, body: '{}' } : undefined;
@@ -108,7 +108,7 @@ describe('the grant and the release of one hold', () => {
     expectBalanced(channel.stats());
   });
 
-  it('all arrive when they are too many for one batch', async () => {
+  it('all arrive in order when there are more holds than fit into one batch', async () => {
     const { exporter, channel, deliver } = await startChannel();
     const holds = range(MAX_BATCH_EVENTS + 1).map(holdEvents);
     await deliver(...holds.flat());

@@ -52,7 +52,7 @@ function settled(channel: HttpEventChannel): Promise<boolean> {
 }
 
 describe('createHttpEmitter', () => {
-  it('connects to nobody and sets no timer before the first event', async () => {
+  it('sends nothing and sets no timer before the first event', async () => {
     const exporter = await startExporter();
     const { clock } = open({ url: exporter.url });
     await clock.advance(60_000);
@@ -60,7 +60,7 @@ describe('createHttpEmitter', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('gathers ordinary events for a quarter of a second, and then rests without a timer', async () => {
+  it('batches non-urgent events for 250 ms, and leaves no timer after sending them', async () => {
     const exporter = await startExporter();
     const { clock, channel } = open({ url: exporter.url });
     channel.emit(pending(1));
@@ -75,7 +75,7 @@ describe('createHttpEmitter', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('sends an urgent event without waiting, together with all that came before it or in its turn', async () => {
+  it('sends an urgent event at once, in one batch with earlier events and those of the same tick', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url });
     channel.emit(pending(1));
@@ -86,14 +86,14 @@ describe('createHttpEmitter', () => {
     expect(numbersOf(exporter.accepted)).toEqual([1, 2, 3]);
   });
 
-  it('does not wait when a batch is full', async () => {
+  it('sends a full batch without waiting for the batching delay', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url });
     for (const number of range(MAX_BATCH_EVENTS)) channel.emit(pending(number));
     await exporter.until(() => exporter.accepted.length === MAX_BATCH_EVENTS);
   });
 
-  it('lets what does not fit into a full batch wait for company, as any other', async () => {
+  it('applies the normal batching delay to events left over from a full batch', async () => {
     const exporter = await startExporter();
     const { clock, channel } = open({ url: exporter.url });
     for (const number of range(MAX_BATCH_EVENTS + 1)) channel.emit(pending(number));
@@ -104,7 +104,7 @@ describe('createHttpEmitter', () => {
     await exporter.until(() => exporter.accepted.length === MAX_BATCH_EVENTS + 1);
   });
 
-  it('sends what was emitted on an earlier connection in a batch that names that server', async () => {
+  it('sends events from before a Redis server change in a separate batch with the old server id', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     channel.emit(pending(1));
@@ -123,7 +123,7 @@ describe('createHttpEmitter', () => {
     ]);
   });
 
-  it('then tells the rest at once: a new run of the exporter gets the set of holds without another event', async () => {
+  it('sends the held locks under the new server id after a Redis server change, without waiting for an event', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     channel.emit(pending(1, true));
@@ -133,7 +133,7 @@ describe('createHttpEmitter', () => {
     expect(exporter.batches[1]?.envelope.holds).toEqual([]);
   });
 
-  it('lets each flush wait for its own time, also when another begins', async () => {
+  it('gives each of two overlapping flush calls its own timeout', async () => {
     const exporter = await startExporter();
     exporter.misbehave = () => ({ kind: 'silence' });
     const { channel, clock } = open({ url: exporter.url });
@@ -150,7 +150,7 @@ describe('createHttpEmitter', () => {
     expect(over).toEqual(['second', 'first']);
   });
 
-  it('says goodbye with the last batch only, however many there are', async () => {
+  it('marks only the last batch as closing when close() sends several', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     for (const number of range(MAX_BATCH_EVENTS + 1)) channel.emit(pending(number));
@@ -163,7 +163,7 @@ describe('createHttpEmitter', () => {
     expect(channel.stats().accepted).toBe(MAX_BATCH_EVENTS + 2);
   });
 
-  it('balances its books at every moment, also within what it calls', async () => {
+  it('keeps emitted equal to accepted + rejected + dropped + queued, also when read from its callbacks', async () => {
     const seen: ChannelStats[] = [];
     const look = () => seen.push(channel.stats());
     const { channel, source } = open({ url: 'http://127.0.0.1:1', queueLimit: 3, onWarning: look });
@@ -186,7 +186,7 @@ describe('createHttpEmitter', () => {
     expect(channel.stats().queued).toBe(0);
   });
 
-  it('keeps the order over many batches', async () => {
+  it('keeps events in order across many batches', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url });
     for (const number of range(MAX_BATCH_EVENTS * 5 + 7)) channel.emit(pending(number, number % 400 === 0));
@@ -196,7 +196,7 @@ describe('createHttpEmitter', () => {
     expect(exporter.faults).toEqual([]);
   });
 
-  it('makes each channel a producer of its own', async () => {
+  it('gives each channel its own producer id', async () => {
     const exporter = await startExporter();
     const { channel, emitter } = open({ url: exporter.url, instance: 'pod-7' });
     const other = emitter.open(new TestSource());
@@ -208,7 +208,7 @@ describe('createHttpEmitter', () => {
     expect(exporter.batches[0]?.envelope).toMatchObject({ app: 'shop', instance: 'pod-7', store: 'main' });
   });
 
-  it('talks through a unix socket', async () => {
+  it('delivers events over a Unix socket', async () => {
     const folder = makeTempDir('emitter');
     cleanUps.push(() => folder.remove());
     const path = `${folder.path}/x.sock`;
@@ -231,13 +231,13 @@ describe('createHttpEmitter', () => {
     [{ requestTimeoutMs: 0.5 }, /requestTimeoutMs must be/],
     [{ exitFlushMs: -1 }, /exitFlushMs must be/],
     [{ url: 'ftp://x' }, /url must be/],
-  ])('refuses %j when it is made', (options, message) => {
+  ])('throws on creation for the invalid option %j', (options, message) => {
     expect(() => createHttpEmitter({ app: 'shop', ...options })).toThrow(message);
   });
 });
 
-describe('what the exporter is told of holds', () => {
-  it('begins with the full set, and is not told it again while nothing happens', async () => {
+describe('the HTTP emitter’s reporting of held locks', () => {
+  it('sends the full list of held locks in the first batch, and does not repeat it in the next', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     source.held = [hold(1)];
@@ -248,7 +248,7 @@ describe('what the exporter is told of holds', () => {
     expect(exporter.batches.map(({ envelope }) => envelope.holds)).toEqual([[hold(1)], undefined]);
   });
 
-  it('hears a heartbeat while something is held, and none when nothing is', async () => {
+  it('sends heartbeats while a lock is held, and stops when none is', async () => {
     const exporter = await startExporter();
     const { channel, source, clock } = open({ url: exporter.url });
     source.held = [hold(1)];
@@ -266,7 +266,7 @@ describe('what the exporter is told of holds', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('takes any batch for a heartbeat', async () => {
+  it('postpones the next heartbeat whenever it sends a batch', async () => {
     const exporter = await startExporter();
     const { channel, source, clock } = open({ url: exporter.url });
     source.held = [hold(1)];
@@ -281,7 +281,7 @@ describe('what the exporter is told of holds', () => {
     await exporter.until(() => exporter.batches.length === 2);
   });
 
-  it('is told the full set at once when its answer shows a new epoch, also when nothing is held', async () => {
+  it('resends the full list at once when a response shows that the exporter restarted, even if it is empty', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     channel.emit(pending(1, true));
@@ -303,7 +303,7 @@ describe('what the exporter is told of holds', () => {
     ]);
   });
 
-  it('gets a big set in parts, beside the events', async () => {
+  it('splits a long list over several batches, which also carry events', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     source.held = range(MAX_BATCH_HOLDS * 2 + 1).map((number) => hold(number));
@@ -323,7 +323,7 @@ describe('what the exporter is told of holds', () => {
     ]);
   });
 
-  it('loses no events to a set of holds that it refuses', async () => {
+  it('loses only the events of the first batch when the exporter keeps refusing the list', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     exporter.misbehave = ({ holds, seq }) => {
@@ -340,7 +340,7 @@ describe('what the exporter is told of holds', () => {
     expectBalanced(channel.stats());
   });
 
-  it('does not stop sending events when the lock client cannot list its holds', async () => {
+  it('still sends events, and warns, when listing the held locks throws', async () => {
     const exporter = await startExporter();
     const { channel, source, warnings } = open({ url: exporter.url });
     source.holds = () => {
@@ -352,8 +352,8 @@ describe('what the exporter is told of holds', () => {
   });
 });
 
-describe('events that the exporter does not take', () => {
-  it('counts rejected events one by one, and warns of each fault once', async () => {
+describe('the HTTP emitter’s handling of rejections, tokens and shutdown', () => {
+  it('counts each rejected event, and warns once per cause', async () => {
     const exporter = await startExporter();
     const { channel, warnings } = open({ url: exporter.url });
     for (let round = 0; round < 3; round += 1) {
@@ -365,7 +365,7 @@ describe('events that the exporter does not take', () => {
     expect(warnings[0]).toMatch(/rejected an event \(lock: must be 16 lower-case hex digits\)/);
   });
 
-  it('keeps balanced books when an answer counts what was never sent', async () => {
+  it('keeps its counters consistent when a response counts events that were never sent', async () => {
     const exporter = await startExporter();
     const issue = { index: 0, path: 'lock', message: 'wrong' };
     const rejected = [issue, issue, { ...issue, index: 7 }];
@@ -378,7 +378,7 @@ describe('events that the exporter does not take', () => {
     expect(channel.stats()).toEqual({ emitted: 2, accepted: 1, rejected: 1, dropped: {}, queued: 0 });
   });
 
-  it('drops a refused batch, tells the drop at once with the full set of holds, and never uses its number again', async () => {
+  it('drops a refused batch, then reports the drop and all held locks at once under a new sequence number', async () => {
     const exporter = await startExporter();
     exporter.misbehave = ({ seq }) => (seq === 2 ? { kind: 'answer', status: 413 } : undefined);
     const { channel, warnings } = open({ url: exporter.url });
@@ -396,7 +396,7 @@ describe('events that the exporter does not take', () => {
     expect(warnings).toEqual([expect.stringMatching(/refused a batch of 2 events.*answered 413/)]);
   });
 
-  it('says goodbye with its last batch, so that an orderly end does not look like a death', async () => {
+  it('sends a closing batch on close(), unless it has never sent anything', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url });
     channel.emit(pending(1, true));
@@ -408,7 +408,7 @@ describe('events that the exporter does not take', () => {
     expect(exporter.batches).toHaveLength(2);
   });
 
-  it('does not ask an exporter that refuses everything over and over, and still closes at once', async () => {
+  it('does not keep retrying an exporter that refuses every batch, and still closes at once', async () => {
     const exporter = await startExporter();
     let asked = 0;
     exporter.misbehave = () => {
@@ -426,7 +426,7 @@ describe('events that the exporter does not take', () => {
     expect(channel.stats()).toMatchObject({ emitted: 1, dropped: { refused: 1 }, queued: 0 });
   });
 
-  it('sends the first token of a whole token file', async () => {
+  it('sends the first token as bearer token when given the whole content of a token file', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url, token: '\ufeff# Ansible managed\rnew # shop\rold\r' });
     channel.emit(pending(1, true));
@@ -434,7 +434,7 @@ describe('events that the exporter does not take', () => {
     expect(exporter.batches[0]?.headers.authorization).toBe('Bearer new');
   });
 
-  it('takes up a rotated token without losing an event, and shows no token', async () => {
+  it('picks up a rotated token without losing an event, and puts no token in a warning', async () => {
     const exporter = await startExporter();
     let token = 'old-secret\n';
     const seen: unknown[] = [];
@@ -462,20 +462,23 @@ describe('events that the exporter does not take', () => {
         throw new Error('cannot read /run/hunter2');
       },
     ],
-    ['holds a control character', () => 'hunter2\0x'],
-  ])('survives a token that %s, and does not show it', async (_, token) => {
-    const exporter = await startExporter();
-    const { channel, warnings } = open({ url: exporter.url, token });
-    channel.emit(pending(1, true));
-    await waitFor(() => warnings.length === 1, { what: 'the warning', everyMs: 2 });
-    expect(warnings[0]).toMatch(/token|authorization/);
-    expect(warnings[0]).not.toMatch(/hunter2/);
-    expect(channel.stats().queued).toBe(1);
-  });
+    ['returns a control character', () => 'hunter2\0x'],
+  ])(
+    'keeps the event queued and warns without revealing the token when the token callback %s',
+    async (_, token) => {
+      const exporter = await startExporter();
+      const { channel, warnings } = open({ url: exporter.url, token });
+      channel.emit(pending(1, true));
+      await waitFor(() => warnings.length === 1, { what: 'the warning', everyMs: 2 });
+      expect(warnings[0]).toMatch(/token|authorization/);
+      expect(warnings[0]).not.toMatch(/hunter2/);
+      expect(channel.stats().queued).toBe(1);
+    },
+  );
 });
 
-describe('closing', () => {
-  it('delivers what is left', async () => {
+describe('an HTTP emitter channel', () => {
+  it('delivers all queued events on close()', async () => {
     const exporter = await startExporter();
     const { channel } = open({ url: exporter.url });
     for (const number of range(1234)) channel.emit(pending(number));
@@ -484,7 +487,7 @@ describe('closing', () => {
     expect(exporter.accepted).toHaveLength(1234);
   });
 
-  it('ends in time when the exporter is silent, counts what is left and says so, and takes nothing more', async () => {
+  it('closes at its timeout if the exporter hangs, warns, and counts unsent and later events as dropped', async () => {
     const exporter = await startExporter();
     exporter.misbehave = () => ({ kind: 'silence' });
     const { channel, clock, warnings } = open({ url: exporter.url });
@@ -508,7 +511,7 @@ describe('closing', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('does not wait for the end of a pause between attempts', async () => {
+  it('retries at once on close() instead of waiting out the backoff', async () => {
     const exporter = await startExporter();
     exporter.misbehave = ({ seq }) => (seq === 1 ? { kind: 'answer', status: 503 } : undefined);
     const { channel, clock, warnings } = open({ url: exporter.url });
@@ -520,7 +523,7 @@ describe('closing', () => {
     expect(clock.monoMs()).toBe(new FakeClock().monoMs());
   });
 
-  it('has one listener on the process for any number of emitters, until the last channel is closed', async () => {
+  it('removes the beforeExit listener that all emitters share only when the last channel closes', async () => {
     const before = process.listenerCount('beforeExit');
     const emitters = Array.from({ length: 12 }, () => open());
     const [last, ...others] = emitters.flatMap(({ channel, emitter }) => [
@@ -534,7 +537,7 @@ describe('closing', () => {
     expect(process.listenerCount('beforeExit')).toBe(before);
   });
 
-  it('survives a listener to warnings that throws', async () => {
+  it('still retries and delivers an event when the onWarning callback throws', async () => {
     const exporter = await startExporter();
     exporter.misbehave = () => ({ kind: 'answer', status: 500 });
     let told = 0;

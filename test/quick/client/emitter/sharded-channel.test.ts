@@ -42,7 +42,7 @@ const numbersAt = (shard: number, count: number) =>
 
 const holdsAt = ({ batches }: TestExporter) => batches.flatMap(({ envelope }) => envelope.holds ?? []);
 
-describe('an emitter with shards', () => {
+describe('an HTTP emitter that sends to several exporter shards', () => {
   it('sends each shard its own events in order, and a last batch when it closes', async () => {
     const { shards, channel, emit } = await open();
     emit(range(40));
@@ -56,7 +56,7 @@ describe('an emitter with shards', () => {
     expect(channel.stats()).toEqual({ emitted: 40, accepted: 40, rejected: 0, dropped: {}, queued: 0 });
   });
 
-  it('sends each shard its own holds, in several parts if need be', async () => {
+  it('sends each shard only its own held locks, in several batches if needed', async () => {
     const { shards, source, channel, emit } = await open();
     const count = 3 * MAX_BATCH_HOLDS;
     source.held = range(count).map((number) => hold(number));
@@ -67,7 +67,7 @@ describe('an emitter with shards', () => {
     }
   });
 
-  it('sends heartbeats to a shard that has none of the holds', async () => {
+  it('sends heartbeats also to a shard that owns none of the held locks', async () => {
     const { shards, source, channel, clock } = await open();
     source.held = numbersAt(0, 10).map((number) => hold(number));
     channel.holdsChanged();
@@ -76,7 +76,7 @@ describe('an emitter with shards', () => {
     expect(shards.map(holdsAt)).toEqual([source.held, []]);
   });
 
-  it('sends the holds again only to the shard that was restarted', async () => {
+  it('resends the list of held locks only to the shard that restarted', async () => {
     const { shards, source, emit, accepted } = await open();
     source.held = range(10).map((number) => hold(number));
     emit(range(10));
@@ -88,30 +88,33 @@ describe('an emitter with shards', () => {
     expect(holdsAt(shards[0])).toHaveLength(numbersAt(0, 10).length);
   });
 
-  it.each(['hangs', 'is down'])('serves one shard while the other %s and overflows', async (fault) => {
-    const { shards, channel, clock, warnings, emit, accepted } = await open({ queueLimit: 20 });
-    const [sick, well] = shards;
-    const { url } = sick;
-    if (fault === 'hangs') sick.misbehave = () => ({ kind: 'silence' });
-    else await sick.stop();
-    for (const round of range(20)) {
-      emit(range(10, 10 * round - 9));
-      await accepted(numbersAt(1, 10 * round).length);
-    }
-    const closing = channel.close(1000);
-    await well.until(() => well.batches.at(-1)?.envelope.closing === true);
-    await clock.advance(1000);
-    await closing;
+  it.each(['hangs', 'is down'])(
+    'delivers all events of one shard while the other %s and its queue overflows',
+    async (fault) => {
+      const { shards, channel, clock, warnings, emit, accepted } = await open({ queueLimit: 20 });
+      const [sick, well] = shards;
+      const { url } = sick;
+      if (fault === 'hangs') sick.misbehave = () => ({ kind: 'silence' });
+      else await sick.stop();
+      for (const round of range(20)) {
+        emit(range(10, 10 * round - 9));
+        await accepted(numbersAt(1, 10 * round).length);
+      }
+      const closing = channel.close(1000);
+      await well.until(() => well.batches.at(-1)?.envelope.closing === true);
+      await clock.advance(1000);
+      await closing;
 
-    expect(numbersOf(well.accepted)).toEqual(numbersAt(1, 200));
-    expect(well.batches.at(-1)?.envelope.dropped).toEqual({});
-    expect(channel.stats()).toMatchObject({ emitted: 200, accepted: well.accepted.length, queued: 0 });
-    expectBalanced(channel.stats());
-    expect(warnings).toContainEqual(expect.stringContaining(`${url} never got the last`));
-    expect(warnings.filter((warning) => !warning.includes(`${url} `))).toEqual([]);
-  });
+      expect(numbersOf(well.accepted)).toEqual(numbersAt(1, 200));
+      expect(well.batches.at(-1)?.envelope.dropped).toEqual({});
+      expect(channel.stats()).toMatchObject({ emitted: 200, accepted: well.accepted.length, queued: 0 });
+      expectBalanced(channel.stats());
+      expect(warnings).toContainEqual(expect.stringContaining(`${url} never got the last`));
+      expect(warnings.filter((warning) => !warning.includes(`${url} `))).toEqual([]);
+    },
+  );
 
-  it('warns about each shard that has the same fault', async () => {
+  it('warns separately about each shard when both fail in the same way', async () => {
     const { shards, warnings, emit } = await open();
     for (const shard of shards) shard.misbehave = () => ({ kind: 'answer', status: 503 });
     emit(range(10));
@@ -119,7 +122,7 @@ describe('an emitter with shards', () => {
     for (const { url } of shards) expect(warnings).toContainEqual(expect.stringContaining(`${url} takes no`));
   });
 
-  it('does not build an event that names its lock before the batch is due', async () => {
+  it('does not encode an event to pick its shard when the event already carries its lock id', async () => {
     const { channel } = await open();
     let builds = 0;
     const encode = () => {
@@ -130,7 +133,7 @@ describe('an emitter with shards', () => {
     expect(builds).toBe(0);
   });
 
-  it('counts events that have no valid lock id', async () => {
+  it('counts events without a valid lock id as rejected or dropped', async () => {
     const { channel } = await open();
     channel.emit(invalidEvent());
     channel.emit({ urgent: false, encode: () => JSON.parse('{') });
