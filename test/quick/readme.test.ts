@@ -19,7 +19,7 @@ await redis.del('lock:stock:42');
 await lease.release();
 await locks.close({ timeoutMs: 60_000 });`;
 
-it('the README’s client and sidecar give the four numbers', async () => {
+it('the README’s client example and sidecar command produce acquire, lease use, failed release and renewal metrics', async () => {
   const readme = readMarkdown(ROOT, 'README.md');
   const server = await startRedis();
   onTestFinished(() => server.stop());

@@ -45,14 +45,17 @@ it.each([
   [302, { location: `/login?state=${TOKEN}` }, '', '/login, probably a login page'],
   [307, { location: '/api/v1/query' }, '', 'redirects more than 5 times'],
   [200, {}, 'null', 'is not Prometheus'],
-])('explains status %s', async (code, headers, body, words) => {
-  const url = await serve((_, response) => response.writeHead(code, headers).end(body));
-  const { status, error } = await report(url, ['--json', ...LOGIN]);
-  expect([status, error]).toEqual([1, expect.stringContaining(words)]);
-  expect(error).not.toContain(TOKEN);
-});
+])(
+  'report --prometheus explains an unusable response with HTTP status %s, without printing the token',
+  async (code, headers, body, words) => {
+    const url = await serve((_, response) => response.writeHead(code, headers).end(body));
+    const { status, error } = await report(url, ['--json', ...LOGIN]);
+    expect([status, error]).toEqual([1, expect.stringContaining(words)]);
+    expect(error).not.toContain(TOKEN);
+  },
+);
 
-it('shows the remarks once in every format, and keeps namespaces apart', async () => {
+it('report --prometheus shows Prometheus’s warnings once in text, CSV and JSON, and lists namespaces separately', async () => {
   const url = await serve(calls);
   const remarks = 'Prometheus warns: a store is down\nPrometheus notes: a note\n';
   const { out } = await report(url);
@@ -74,18 +77,21 @@ it.each([
   [`# for reports\nBearer ${TOKEN}\n\n`, 'X-Scope-OrgID: shop', 'x-scope-orgid'],
   [`Authorization: Bearer ${TOKEN}`, 'THANOS-TENANT: shop', 'thanos-tenant'],
   [`export TOKEN="${TOKEN}"`, '"shop"', 'x-scope-orgid'],
-])('reads the files %j and %j', async (token, tenant, header) => {
-  const seen = new Set<string>();
-  const url = await serve(({ headers }, response) => {
-    seen.add(`${headers.authorization} ${headers[header]}`);
-    response.end();
-  });
-  await report(url, LOGIN, token, tenant);
-  expect([...seen]).toEqual([`Bearer ${TOKEN} shop`]);
-});
+])(
+  'report --prometheus sends the right headers for the token file %j and the tenant file %j',
+  async (token, tenant, header) => {
+    const seen = new Set<string>();
+    const url = await serve(({ headers }, response) => {
+      seen.add(`${headers.authorization} ${headers[header]}`);
+      response.end();
+    });
+    await report(url, LOGIN, token, tenant);
+    expect([...seen]).toEqual([`Bearer ${TOKEN} shop`]);
+  },
+);
 
 it.each(['', 's3cret\ns3cret', 's3cret ü'])(
-  'refuses the token file %j without printing it',
+  'report --prometheus rejects the token file %j without printing it',
   async (token) => {
     const { status, error } = await report(await serve(calls), LOGIN, token);
     expect([status, error]).toEqual([2, expect.stringContaining('--prometheus-token-file')]);
@@ -93,7 +99,7 @@ it.each(['', 's3cret\ns3cret', 's3cret ü'])(
   },
 );
 
-it('follows a redirect to another server only without a login', async () => {
+it('report --prometheus follows a redirect to another server only when it has no credentials to send', async () => {
   let requests = 0;
   const other = await serve((request, response) => {
     requests += 1;

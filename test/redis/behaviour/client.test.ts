@@ -111,7 +111,7 @@ async function postStories({ exporter, now, advance }: Still, recording: Recordi
   await advance(1000);
 }
 
-it('batches of events give the recorded outputs, and their findings survive a restart', async () => {
+it('client event batches produce the recorded metrics, API, web UI and CLI output, and findings survive a restart', async () => {
   const recording = new Recording('client', MASK);
   const state = makeTempDir('state');
   onTestFinished(state.remove);
@@ -151,7 +151,7 @@ it('batches of events give the recorded outputs, and their findings survive a re
   recording.compare();
 });
 
-it('without --reveal-keys the same batches show no key', async () => {
+it('without --reveal-keys, the API responses for a finding and for hot locks match a recording that has no keys', async () => {
   const recording = new Recording('client-hidden-keys', MASK);
   const still = await startStill(START_MS, []);
   await postStories(still, recording);

@@ -6,7 +6,7 @@ import { Recording } from './recording.js';
 const CAPTURES = new URL('../../captures/', import.meta.url);
 const COMMANDS = ['locks', 'who', 'release', 'findings', 'timeline', 'hot', 'report', 'discover', 'trace'];
 
-it.concurrent('the audit of saved captures is the recorded one', async () => {
+it.concurrent('the output of trace --file for the saved MONITOR captures matches the recording', async () => {
   const recording = new Recording('trace-file');
   // The libraries use different keys, so one stream in the order of time holds them all.
   const input = readdirSync(CAPTURES)
@@ -18,7 +18,7 @@ it.concurrent('the audit of saved captures is the recorded one', async () => {
   recording.compare();
 });
 
-it.concurrent('each help text names the recorded flags and commands', async () => {
+it.concurrent('the flags, variables and commands in each --help text match the recording', async () => {
   const recording = new Recording('help');
   for (const args of [['--help'], ...COMMANDS.map((command) => [command, '--help'])]) {
     const { code, stdout } = await runCommand(args);
@@ -30,7 +30,7 @@ it.concurrent('each help text names the recorded flags and commands', async () =
   recording.compare();
 });
 
-it.concurrent('wrong command lines get the recorded errors', async () => {
+it.concurrent('the errors for invalid command lines match the recording', async () => {
   const recording = new Recording('errors');
   await recordCommands(recording, [
     '--check-config --key-prefx a --trace sometimes --trace-window 5 --reveal-keys=maybe --store',

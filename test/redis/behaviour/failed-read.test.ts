@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { waitFor } from '../../support/wait-for.js';
 import { LONG_MS, startSite } from './live.js';
 
-it('a watch that could not read a change starts again', async (context) => {
+it('the watch of lock changes restarts after Redis denied it the read of a changed key', async (context) => {
   const { redis, exporter, until } = await startSite(context, ['--sample-schedule', '0 0 29 2 *']);
   const since = () => exporter.value('redis_lock_watching_since_timestamp_seconds');
   await until('watching', 1);

@@ -6,7 +6,7 @@ import { startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet, httpPost } from '../../support/http.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 
-it('with web users, both listeners ask for a login, except for the health routes', async () => {
+it('with basic auth users configured, both listeners require a login, except on the health route', async () => {
   const folder = makeTempDir('web');
   onTestFinished(folder.remove);
   const file = join(folder.path, 'web.yml');

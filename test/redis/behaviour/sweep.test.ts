@@ -40,7 +40,7 @@ async function untilSwept({ exporter }: Site): Promise<void> {
   await waitFor(hasTwoMore, { what: 'two more sweeps', everyMs: 100 });
 }
 
-it.concurrent('sweeps alone give the recorded outputs', async (context) => {
+it.concurrent('with --sample-mode sweep and no lock client, metrics, API responses, web UI and log match the recording', async (context) => {
   const recording = new Recording('sweep', REAL_TIME);
   const site = await startSite(context, [...SWEEPS, ...SELECTED]);
   const { redis, exporter } = site;
@@ -68,7 +68,7 @@ it.concurrent('sweeps alone give the recorded outputs', async (context) => {
   recording.compare();
 });
 
-it.concurrent('the commands that read Redis give the recorded outputs', async (context) => {
+it.concurrent('the output of discover, locks, who and release against a real Redis matches the recording', async (context) => {
   const recording = new Recording('redis-commands', REAL_TIME);
   const site = await startSite(context, [...SWEEPS, ...SELECTED]);
   await writeLocks(site);
@@ -89,7 +89,7 @@ it.concurrent('the commands that read Redis give the recorded outputs', async (c
   recording.compare();
 });
 
-it.concurrent('a sweep that contradicts a client finds a ghost holder and a zombie renewal', async (context) => {
+it.concurrent('a scan finds a ghost holder (reported as held, key absent) and a zombie renewal (given up, still renewed)', async (context) => {
   const recording = new Recording('sweep-and-client', REAL_TIME);
   const site = await startSite(context, SWEEPS);
   const { redis, exporter } = site;

@@ -10,20 +10,20 @@ const get = async (path: string) => {
   return { status, body: JSON.parse(body) };
 };
 
-describe('the paths about single locks', () => {
-  it('show what was found, and the hottest locks up to a limit', async () => {
+describe('the JSON API routes for findings, hot locks, timelines and releases', () => {
+  it('return the findings, and pass on the limit for hot locks (20 by default)', async () => {
     expect(await get('/api/v1/findings')).toEqual({ status: 200, body: { findings: [] } });
     expect(await get('/api/v1/hot')).toEqual({ status: 200, body: { limit: 20 } });
     expect(await get('/api/v1/hot?limit=1024')).toEqual({ status: 200, body: { limit: 1024 } });
   });
 
-  it('show a timeline by lock id', async () => {
+  it('return the timeline of a lock by its id', async () => {
     const path = '/api/v1/timeline?lock=0123456789abcdef';
     expect(await get(path)).toEqual({ status: 200, body: { lock: '0123456789abcdef' } });
   });
 
   it.each([{ key: 'lock:ström:1' }, { keyBase64: Buffer.from('lock:ström:1').toString('base64') }])(
-    'and by key, which is posted: %o',
+    'return the timeline of a lock whose key is posted as %o',
     async (body) => {
       const { url } = await serveLocal();
       const answer = await httpPost(`${url}/api/v1/timeline`, body);
@@ -42,17 +42,20 @@ describe('the paths about single locks', () => {
     '/api/v1/hot?limit=0',
     '/api/v1/hot?limit=1025',
     '/api/v1/hot?top=3',
-  ])('refuse %s and say what is wanted', async (path) => {
+  ])('reject GET %s with 400 bad_query', async (path) => {
     expect(await get(path)).toMatchObject({ status: 400, body: { error: { id: 'bad_query' } } });
   });
 
-  it.each([[[]], [{}], [{ key: '' }], [{ key: 7 }]])('refuse the body %o', async (body) => {
-    const { url } = await serveLocal();
-    const answer = await httpPost(`${url}/api/v1/timeline`, body);
-    expect([answer.status, JSON.parse(answer.body).error.id]).toEqual([400, 'bad_query']);
-  });
+  it.each([[[]], [{}], [{ key: '' }], [{ key: 7 }]])(
+    'reject a timeline request with the body %o as 400 bad_query',
+    async (body) => {
+      const { url } = await serveLocal();
+      const answer = await httpPost(`${url}/api/v1/timeline`, body);
+      expect([answer.status, JSON.parse(answer.body).error.id]).toEqual([400, 'bad_query']);
+    },
+  );
 
-  it('take that a person freed a lock', async () => {
+  it('accept a notice of a manual release, reply whether a client reported that owner, and reject a malformed owner', async () => {
     const { url } = await serveLocal();
     const post = async (body: object) => {
       const answer = await httpPost(`${url}/api/v1/releases`, body);
@@ -63,7 +66,7 @@ describe('the paths about single locks', () => {
     expect(await post({ owner: 'a token' })).toMatchObject([400, { error: { id: 'bad_query' } }]);
   });
 
-  it('refuse another method', async () => {
+  it('reject DELETE with 405', async () => {
     const { url } = await serveLocal();
     for (const path of ['findings', 'hot', 'timeline', 'releases'])
       expect((await httpSend('DELETE', `${url}/api/v1/${path}`, undefined)).status).toBe(405);

@@ -54,7 +54,7 @@ const path = fc.oneof(
   fc.webPath(),
 );
 
-it('no request, however odd, gives an answer of 5xx, one that is not JSON, or a fault', async () => {
+it('fuzzed HTTP requests to the local listener always get a JSON response below 500, and cause no internal error', async () => {
   const served = await serveIngest();
   const property = fc.asyncProperty(method, path, bodies, headers, async (verb, where, body, sent) => {
     const answer = await httpSend(verb, served.url + where, body, { headers: sent });
@@ -67,7 +67,7 @@ it('no request, however odd, gives an answer of 5xx, one that is not JSON, or a 
   await expectAlive(served);
 });
 
-it('no bytes, however broken, bring the server down', async () => {
+it('malformed raw bytes sent to the local listener cause no 5xx response and no crash', async () => {
   const served = await serveIngest();
   const head = `POST ${EVENTS_PATH} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n`;
   const junk = fc.oneof(

@@ -25,16 +25,19 @@ it.each([
   [413, { limits: { maxBodyBytes: 8 } }, {}],
   [415, {}, { 'content-type': 'text/plain' }],
   [503, { isClosing: () => true }, {}],
-])('a loss is refused with %d as a batch of events is (%#)', async (status, rules, headers) => {
-  const { url, bodies, refusals, lines } = await serveLogged(rules);
-  for (const path of ['/v1/losses', '/v1/events'])
-    expect((await httpPost(url + path, LOSS, { headers })).status).toBe(status);
-  expect(bodies).toEqual([]);
-  expect(refusals).toHaveLength(1);
-  expect(lines).toMatchObject([{ level: 'warn', reason: refusals[0], reports: 1, from: '127.0.0.1' }]);
-});
+])(
+  'POST /v1/losses is rejected with %d under the same conditions as POST /v1/events, and logged (case %#)',
+  async (status, rules, headers) => {
+    const { url, bodies, refusals, lines } = await serveLogged(rules);
+    for (const path of ['/v1/losses', '/v1/events'])
+      expect((await httpPost(url + path, LOSS, { headers })).status).toBe(status);
+    expect(bodies).toEqual([]);
+    expect(refusals).toHaveLength(1);
+    expect(lines).toMatchObject([{ level: 'warn', reason: refusals[0], reports: 1, from: '127.0.0.1' }]);
+  },
+);
 
-it('a loss is accepted with a token, and only by POST', async () => {
+it('/v1/losses accepts a POST with a valid bearer token, and rejects GET with 405', async () => {
   const { url, bodies } = await serveLocal({ tokens: () => ['secret'] });
   const headers = { authorization: 'Bearer secret' };
   expect((await httpPost(`${url}/v1/losses`, LOSS, { headers })).status).toBe(202);
@@ -52,14 +55,14 @@ it.each([
   ['Latin-1', '; charset=ISO-8859-1', Buffer.from(TEXT, 'latin1')],
   ['undeclared Latin-1', '', Buffer.from(TEXT, 'latin1')],
   ['UTF-8 that is declared as Latin-1', '; charset=ISO-8859-1', Buffer.from(TEXT)],
-])('a loss with %s is read', async (_, charset, body) => {
+])('POST /v1/losses decodes a body with %s correctly', async (_, charset, body) => {
   const { url, bodies, lines } = await serveLogged();
   const headers = { 'content-type': `application/json${charset}` };
   expect((await httpPost(`${url}/v1/losses`, body, { headers })).status).toBe(202);
   expect([bodies, lines]).toEqual([[NAMED], []]);
 });
 
-it('a mistyped address of a report is logged, and other refusals are not', async () => {
+it('a loss report with a wrong path or method is logged without its query, and unrelated 404s are not logged', async () => {
   const { url, lines } = await serveLogged();
   for (const path of ['/favicon.ico', '/other?from=/v1/losses']) await httpGet(url + path);
   expect(lines).toEqual([]);
@@ -69,7 +72,7 @@ it('a mistyped address of a report is logged, and other refusals are not', async
   expect(JSON.stringify(lines)).not.toContain('secret');
 });
 
-it('a sender that hangs up after its report counts, and one that hangs up within it is logged', async () => {
+it('a loss report counts if the sender disconnects after the body, and is logged as bad_request if it does so mid-body', async () => {
   const { port, bodies, lines } = await serveLogged();
   const body = JSON.stringify(LOSS);
   const head = `POST /v1/losses HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}`;
@@ -80,7 +83,7 @@ it('a sender that hangs up after its report counts, and one that hangs up within
   await expect.poll(() => [bodies, lines]).toMatchObject([[LOSS], [{ reason: 'bad_request' }]]);
 });
 
-it('repeats of a refusal are one line a minute with their count, and hide no other cause', async () => {
+it('repeated rejections of loss reports are logged once a minute with a count, separately for each reason', async () => {
   const { url, clock, lines, refused } = await serveLogged();
   const refuse = async (times: number) => {
     for (let sent = 0; sent < times; sent += 1) await httpPost(`${url}/v1/losses`, '{"key": secret');

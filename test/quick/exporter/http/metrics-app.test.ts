@@ -14,7 +14,7 @@ const TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 const boom = new Error('boom at /srv/secret.ts');
 
 describe('/metrics', () => {
-  it('is the page, piece after piece', async () => {
+  it('responds with all rendered chunks in order, and no X-Powered-By header', async () => {
     const served = await serveMetrics();
     const answer = await httpGet(`${served.url}/metrics`);
     expect(answer.body).toBe('# TYPE a gauge\na 1\n');
@@ -27,7 +27,7 @@ describe('/metrics', () => {
     '*/*',
     'text/html',
     'application/json',
-  ])('has its own type for a client that accepts %s, by GET and HEAD', async (accept) => {
+  ])('responds to GET and HEAD with the Prometheus text content type for Accept: %s', async (accept) => {
     const served = await serveMetrics();
     const headers = { accept };
     for (const method of ['GET', 'HEAD']) {
@@ -41,7 +41,7 @@ describe('/metrics', () => {
     { 'if-none-match': '*' },
     { 'if-none-match': '"x"' },
     { 'if-modified-since': 'Fri, 01 Jan 2100 00:00:00 GMT' },
-  ])('is never "not modified": %o', async (headers) => {
+  ])('responds with 200, never 304, to a conditional request with %o', async (headers) => {
     const served = await serveMetrics();
     const answer = await httpGet(`${served.url}/metrics`, { headers });
     expect(answer.status).toBe(200);
@@ -49,12 +49,12 @@ describe('/metrics', () => {
     expect(answer.headers['last-modified']).toBeUndefined();
   });
 
-  it('takes parameters and ignores them', async () => {
+  it('ignores query parameters, even malformed ones', async () => {
     const served = await serveMetrics();
     expect((await httpGet(`${served.url}/metrics?a=1&a[b]=2&%ff`)).status).toBe(200);
   });
 
-  it('arrives whole when it is larger than what the socket takes at once', async () => {
+  it('delivers the complete response when it is larger than the socket buffer', async () => {
     const big = Array.from({ length: 50 }, (_, n) => `${n}${'x'.repeat(200_000)}\n`);
     const served = await serveMetrics({ renderMetrics: () => pieces(...big) });
     expect((await httpGet(`${served.url}/metrics`)).body).toBe(big.join(''));
@@ -62,8 +62,8 @@ describe('/metrics', () => {
 
   it.each([
     ['at the call', () => thrower()],
-    ['before the first piece', () => failing()],
-  ])('that fails %s is a 500 without an inside view', async (_, renderMetrics) => {
+    ['before the first chunk', () => failing()],
+  ])('responds with 500 and no error details when rendering fails %s', async (_, renderMetrics) => {
     const served = await serveMetrics({ renderMetrics });
     const answer = await httpGet(`${served.url}/metrics`);
     expect(answer.status).toBe(500);
@@ -72,14 +72,14 @@ describe('/metrics', () => {
     expect(served.faults).toEqual([boom]);
   });
 
-  it('that fails half-way is cut off, so that nobody takes a half for the whole', async () => {
+  it('aborts the connection when rendering fails midway, so that a partial response cannot pass as complete', async () => {
     const served = await serveMetrics({ renderMetrics: () => failing('a 1\n') });
     await expect(httpGet(`${served.url}/metrics`)).rejects.toThrow(/aborted|hang up|ECONNRESET/);
     expect(served.faults).toEqual([boom]);
     expect((await httpGet(`${served.url}/-/healthy`)).status).toBe(200);
   });
 
-  it('is abandoned when the client goes away, and its place is free again', async () => {
+  it('responds with 503 while 16 scrapes are in flight, and frees their slots when their clients disconnect', async () => {
     let begun = 0;
     let hang = true;
     async function* render(): AsyncGenerator<string> {
@@ -117,17 +117,20 @@ describe('compression of /metrics', () => {
     ['identity;q=0', undefined],
     ['br', undefined],
     ['', undefined],
-  ])('for Accept-Encoding "%s" is %s, by GET and HEAD', async (accepted, encoding) => {
-    const url = `${(await serveMetrics()).url}/metrics`;
-    const options = { headers: { 'accept-encoding': accepted } };
-    const get = await httpGet(url, options);
-    const head = await httpSend('HEAD', url, undefined, options);
-    for (const { headers } of [get, head])
-      expect([headers['content-encoding'], headers.vary]).toEqual([encoding, 'Accept-Encoding']);
-    expect(String(encoding ? gunzipSync(get.bytes) : get.bytes)).toBe('# TYPE a gauge\na 1\n');
-  });
+  ])(
+    'for Accept-Encoding "%s", GET and HEAD respond with Content-Encoding %s',
+    async (accepted, encoding) => {
+      const url = `${(await serveMetrics()).url}/metrics`;
+      const options = { headers: { 'accept-encoding': accepted } };
+      const get = await httpGet(url, options);
+      const head = await httpSend('HEAD', url, undefined, options);
+      for (const { headers } of [get, head])
+        expect([headers['content-encoding'], headers.vary]).toEqual([encoding, 'Accept-Encoding']);
+      expect(String(encoding ? gunzipSync(get.bytes) : get.bytes)).toBe('# TYPE a gauge\na 1\n');
+    },
+  );
 
-  it('delivers a large page whole, and reports it as scraped', async () => {
+  it('delivers a large gzipped response intact, and records a completed scrape', async () => {
     const big = Array.from({ length: 20 }, () => randomBytes(100_000).toString('hex'));
     let scraped = 0;
     const served = await serveMetrics({ renderMetrics: () => pieces(...big), scraped: () => (scraped += 1) });
@@ -136,19 +139,19 @@ describe('compression of /metrics', () => {
     await waitFor(() => scraped === 1, { what: 'the report of the scrape' });
   });
 
-  it('does not apply to an error', async () => {
+  it('does not apply to a 500 error response', async () => {
     const served = await serveMetrics({ renderMetrics: () => failing() });
     const { status, headers } = await httpGet(`${served.url}/metrics`, GZIP);
     expect([status, headers['content-encoding']]).toEqual([500, undefined]);
   });
 
-  it('cuts off a page that fails half-way', async () => {
+  it('aborts a gzipped response when rendering fails midway', async () => {
     const served = await serveMetrics({ renderMetrics: () => failing('a 1\n') });
     await expect(httpGet(`${served.url}/metrics`, GZIP)).rejects.toThrow(/aborted|hang up|ECONNRESET/);
     expect(served.faults).toEqual([boom]);
   });
 
-  it('ends when the client goes away, and reports no scrape', async () => {
+  it('stops rendering when the client disconnects, and records no completed scrape', async () => {
     let isEnded = false;
     let scraped = 0;
     async function* render(): AsyncGenerator<string> {
@@ -168,7 +171,7 @@ describe('compression of /metrics', () => {
   });
 });
 
-it('scrapes that stand still for longer than Prometheus waits give way to a further one', async () => {
+it('when all scrape slots are taken, a scrape stalled for 10 s is dropped to admit a new one', async () => {
   const clock = new FakeClock();
   let begun = 0;
   const served = await serveMetrics({
@@ -193,14 +196,14 @@ async function* endless(): AsyncGenerator<string> {
   await new Promise(() => {});
 }
 
-describe('health', () => {
-  it('is told to any Host, for a kubelet asks by address', async () => {
+describe('the health routes', () => {
+  it('/-/healthy responds with 200 whatever the Host header, because a kubelet probes by IP address', async () => {
     const served = await serveMetrics();
     const answer = await httpGet(`${served.url}/-/healthy`, { headers: { host: '10.1.2.3:9722' } });
     expect([answer.status, answer.body]).toEqual([200, 'healthy\n']);
   });
 
-  it('readiness follows the process', async () => {
+  it('/-/ready responds with 503 until the exporter is ready, and then with 200', async () => {
     let ready = false;
     const served = await serveMetrics({ isReady: () => ready });
     expect((await httpGet(`${served.url}/-/ready`)).status).toBe(503);
@@ -210,7 +213,7 @@ describe('health', () => {
   });
 });
 
-describe('nothing else is served', () => {
+describe('other routes of the metrics listener', () => {
   it.each([
     ['GET', '/metric', 404],
     ['GET', '/metrics/', 404],
@@ -218,7 +221,7 @@ describe('nothing else is served', () => {
     ['GET', '/api/v1/status', 404],
     ['POST', '/metrics', 405],
     ['DELETE', '/-/healthy', 405],
-  ])('%s %s: %i, in JSON', async (method, path, status) => {
+  ])('%s %s is rejected with %i and a JSON error, and counted', async (method, path, status) => {
     const served = await serveMetrics();
     const answer = await httpSend(method, served.url + path, undefined);
     expect(answer.status).toBe(status);
@@ -227,7 +230,7 @@ describe('nothing else is served', () => {
     expect(served.refusals).toEqual([id]);
   });
 
-  it('a wrong path is told the right ones', async () => {
+  it('the error for an unknown path lists the valid paths', async () => {
     const answer = await httpGet(`${(await serveMetrics()).url}/metric`);
     expect(refusalSchema.parse(JSON.parse(answer.body)).error.message).toBe(
       'There is nothing at this path; this listener has /metrics, /-/healthy, /-/ready, /',

@@ -60,7 +60,7 @@ async function addOthers(): Promise<void> {
   }
 }
 
-it('the printed settings select or offer every lock of every library, and nothing else', async () => {
+it('discover prints settings that select or suggest the lock keys of every library, and select no other key', async () => {
   await addOthers();
   // The last of two with one key wins; python-redis-lock has the names that are watched by default.
   const cases = LIBRARY_CASES.filter(({ library }) => library !== 'python-redis-lock');
@@ -88,13 +88,13 @@ it('the printed settings select or offer every lock of every library, and nothin
   );
 });
 
-it('a lock among other keys of the same beginning is selected by its end', async () => {
+it('discover selects a lock by its suffix when it shares its prefix with ordinary keys', async () => {
   await addOthers();
   await redis.set('user:7:lock', '932e09f0584592c4ff1a17ae6f13df33', 'EX', 600);
   expect(settingsOf(['--config=c'], await discover()).keyPatterns).toEqual(['user:*:lock']);
 });
 
-it('a lock that is taken after all keys were read is found', async () => {
+it('discover finds a lock that is acquired after its first full scan', async () => {
   let _taking: Promise<unknown> | undefined;
   const text = await discover(server.url, ({ locks }) => {
     _taking ??= redis.hset('stock:1', HOLDER, 1);
@@ -103,7 +103,7 @@ it('a lock that is taken after all keys were read is found', async () => {
   expect(text).toContain('stock:* # 1 key');
 });
 
-it('other databases with locks become stores, and the ACL line lets the exporter read them', async () => {
+it('discover lists other databases with locks as stores, and prints an ACL rule that permits only their lock keys', async () => {
   await server.client({ db: 1 }).hset('order:1', HOLDER, 1);
   await server.client({ db: 2 }).set('page:1', '<html>');
   await server.client({ db: 3 }).hset('my seat:1', HOLDER, 1);
@@ -126,7 +126,7 @@ it.each([
   ['-select', 1, 'Not read, but with keys: database 5'],
   ['-info -select -client -eval -evalsha', 1, 'database 0,'],
 ])(
-  'a user with %s gets the locks that it can see, and a remark about the rest',
+  'discover as a Redis user with the ACL rules %s finds the locks it can read, and notes the limitation',
   async (rules, count, remark) => {
     await redis.call('ACL', 'SETUSER', 'few', ...`reset on >hidden-word ~* &* +@all ${rules}`.split(' '));
     await redis.hset('order:1', HOLDER, 1);
@@ -141,7 +141,7 @@ it.each([
   },
 );
 
-it('reads every master of a cluster', async () => {
+it('discover reads every master of a cluster', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const client = cluster.client();
@@ -151,7 +151,7 @@ it('reads every master of a cluster', async () => {
   expect(text).toContain('+cluster|slots');
 });
 
-it('without any lock it says so, in a file that is still good', async () => {
+it('discover says that it found no lock, and still prints a valid settings file', async () => {
   await addOthers();
   const text = await discover();
   expect(text).toContain('No lock was found');
@@ -159,20 +159,20 @@ it('without any lock it says so, in a file that is still good', async () => {
   expect(settingsOf(['--config=c'], text).keyPatterns).toEqual([]);
 });
 
-it('a search that runs out of time says how far it came', async () => {
+it('discover reports how many keys it read when it runs out of time, and suggests --for', async () => {
   const names = Array.from({ length: 50_000 }, (_, at) => [`other:${at}`, 'x']);
   await redis.mset(names.flat());
   expect(await discover(server.url, () => true)).toMatch(/Read \d+ of about 50000 keys.*\n.*--for/);
 });
 
-it('a Redis that cannot be read is named, with what to do', async () => {
+it('discover names a Redis that requires a password, and suggests --redis-password-file', async () => {
   const locked = await startRedis({ password: 'word' });
   const text = await discover(`redis://127.0.0.1:${locked.port}`);
   await locked.stop();
   expect(text).toMatch(/^127\.0\.0\.1:\d+ cannot be read: no_auth.*--redis-password-file/s);
 });
 
-it('writes nothing', async () => {
+it('discover sends no write commands to Redis', async () => {
   await addOthers();
   await redis.config('RESETSTAT');
   await discover();
@@ -201,7 +201,7 @@ it('writes nothing', async () => {
   ).toEqual([]);
 });
 
-it('the file is the whole setup: it has the address without its password, and the switches', async () => {
+it('discover prints a complete settings file: the Redis URL without its password, and the discovery options', async () => {
   await redis.call('ACL', 'SETUSER', 'app', ...'reset on >hidden-word ~* &* +@all'.split(' '));
   const text = await discover(`redis://app:hidden-word@127.0.0.1:${server.port}/2`);
   expect(text).not.toContain('hidden-word');

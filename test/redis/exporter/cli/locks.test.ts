@@ -39,7 +39,7 @@ const locksOf = async (...argv: string[]) =>
   JSON.parse((await runCommand(server.url, ['locks', '--json', ...argv])).out).locks;
 const keysOf = async (...argv: string[]) => (await locksOf(...argv)).map(({ key }: { key: string }) => key);
 
-it('finds the locks of libraries without any setting, and nothing else', async () => {
+it('the locks command lists the locks of five libraries without configuration, and no ordinary keys', async () => {
   await lockWithFiveLibraries();
   const locks = await locksOf();
   expect(locks[0]).toMatchObject({
@@ -63,7 +63,7 @@ it('finds the locks of libraries without any setting, and nothing else', async (
   ]);
 });
 
-it('shows those that a person asks for', async () => {
+it('the locks command filters by --holder, --resource, --older-than, --key-prefix and --limit', async () => {
   await lockWithFiveLibraries();
   expect(await keysOf('--holder', 'HOST-1')).toEqual(['job-lock:prod:nightly']);
   expect(await keysOf('--holder', ownerDigest(THREAD).slice(0, 8))).toEqual(['order:4711']);
@@ -73,7 +73,7 @@ it('shows those that a person asks for', async () => {
   expect((await keysOf('--limit', '2')).length).toBe(2);
 });
 
-it('fits a terminal of 80 columns, and no key can steer it', async () => {
+it('the locks table fits 80 columns, and prints no control characters from keys', async () => {
   await lockWithFiveLibraries();
   await redis.set(`lock:${'long:'.repeat(30)}end`, 'v', 'PX', 60_000);
   await redis.set('lock:\x1b[2J\u202Eevil', 'v', 'PX', 60_000);
@@ -86,7 +86,7 @@ it('fits a terminal of 80 columns, and no key can steer it', async () => {
   expect(['\x1b', '\u202E'].filter((character) => out.includes(character))).toEqual([]);
 });
 
-it('a spreadsheet calculates with no cell', async () => {
+it('locks --csv escapes a key that a spreadsheet would run as a formula', async () => {
   await redis.set('lock:a', '=1+1', 'PX', 60_000);
   await redis.set('=cmd,"x"', 'v', 'PX', 60_000);
   const { out } = await runCommand(server.url, ['locks', '--csv', '--key-prefix', 'lock:,=cmd']);
@@ -94,7 +94,7 @@ it('a spreadsheet calculates with no cell', async () => {
   expect(out.split('\r\n')).toHaveLength(4);
 });
 
-it('with --watch it learns how long a lock is held, and that it is renewed', async () => {
+it('locks --watch shows how long a lock has been held, and how often it was renewed', async () => {
   await redis.set('lock:a', 'v', 'PX', 5000);
   let pages = 0;
   let stop = (_signal: string) => {};
@@ -112,7 +112,7 @@ it('with --watch it learns how long a lock is held, and that it is renewed', asy
   expect(last).toMatch(/lock:a .* 4s +\S+ +2$/m);
 });
 
-it('a running exporter says how long locks are held, if it has seen the same holder', async () => {
+it('locks --exporter takes hold time and renewals from the exporter only if it saw the same holder', async () => {
   await redis.set('lock:a', 'v', 'PX', 5000);
   await redis.set('lock:b', 'other', 'PX', 5000);
   const known = { store: 's', heldMs: 600_000, renewals: 9, holder: { app: 'shop', instance: 'pod-7' } };
@@ -132,7 +132,7 @@ it('a running exporter says how long locks are held, if it has seen the same hol
   expect(out).toMatch(/^ {3}lock:b +other +- /m);
 });
 
-it('100,000 locks are listed, the first fifty as text', async () => {
+it('the locks command counts 100,000 locks, and prints only the first 50', async () => {
   for (let batch = 0; batch < 100; batch += 1) {
     const pipeline = redis.pipeline();
     for (let at = 0; at < 1000; at += 1) pipeline.set(`lock:n:${batch * 1000 + at}`, 'v', 'PX', 600_000);
@@ -144,19 +144,19 @@ it('100,000 locks are listed, the first fifty as text', async () => {
   expect(out.split('\n').length).toBeLessThan(60);
 });
 
-it('says why a Redis cannot be read', async () => {
+it('the locks command exits with 1 and the reason when Redis is unreachable', async () => {
   const { status, error } = await runCommand('redis://127.0.0.1:1', ['locks']);
   expect([status, error]).toEqual([1, expect.stringContaining('127.0.0.1:1 cannot be read: connection')]);
 });
 
-it('--older-than says how many locks it cannot judge', async () => {
+it('locks --older-than reports how many locks it left out because their age is unknown', async () => {
   await redis.flushall();
   await redis.set('lock:a', 'one');
   const { error } = await runCommand(server.url, ['locks', '--older-than', '5m']);
   expect(error).toContain('Left out: 1 of unknown age');
 });
 
-it('says what was too large to read, and frees none of it', async () => {
+it('the locks command flags keys that are too large to read, and release refuses to free them', async () => {
   const results = Array.from({ length: 2000 }, (_, at) => [`result-${at}`, 'pickled']);
   await redis.hset('huey.results.shop', 'shop.lock.backup', 1, ...results.flat());
   await redis.hset('cache:page', 'html', 'x'.repeat(200_000));
@@ -177,7 +177,7 @@ it('says what was too large to read, and frees none of it', async () => {
   expect(JSON.stringify(release)).toContain('too large to read, so its holder is not known');
 });
 
-it('lists locks for a user who may not ask for sizes, and logs the missing permission once', async () => {
+it('the locks command works without the ACL permission for MEMORY USAGE, and logs the missing permission once', async () => {
   await redis.call('ACL', 'SETUSER', 'old', 'on', '>secret', '~*', '+@all', '-memory');
   for (const key of ['order:1', 'order:2']) await redis.hset(key, THREAD, 1);
   const lines: string[] = [];
@@ -190,7 +190,7 @@ it('lists locks for a user who may not ask for sizes, and logs the missing permi
   expect(lines).toEqual([expect.stringContaining('+memory|usage')]);
 });
 
-it('names the database that it read, and others that have keys', async () => {
+it('the locks and who commands point to other databases that have keys, and to keys that are not locks', async () => {
   await server.client({ db: 2 }).set('lock:a', 'v', 'PX', 600_000);
   await redis.set('report', 'text');
   await redis.lpush('lock:list', 'item');
@@ -204,7 +204,7 @@ it('names the database that it read, and others that have keys', async () => {
 });
 
 it.each(['--csv', '--json', '--limit=5'])(
-  'a list that time has cut says so and fails, with %s',
+  'locks %s exits with 1 and says that the list is incomplete when --for cuts the scan short',
   async (form) => {
     await redis.eval("for i = 1, 5000 do redis.call('SET', 'cache:' .. i, 'x') end", 0);
     const real = systemClock();
@@ -223,7 +223,7 @@ it.each(['--csv', '--json', '--limit=5'])(
   },
 );
 
-it('a long list is written in parts, each lock once', async () => {
+it('locks --json writes a long list in several chunks, with each lock exactly once', async () => {
   await redis.eval("for i = 1, 12000 do redis.call('SET', 'lock:n:' .. i, 'v', 'EX', 3600) end", 0);
   const parts: string[] = [];
   await runCommand(server.url, ['locks', '--json', '--for', '10min'], {
@@ -238,13 +238,13 @@ it('a long list is written in parts, each lock once', async () => {
 });
 
 it.each([
-  ['a line end', Buffer.from('lock:a\nb')],
-  ['bytes that are no text', Buffer.from([0xac, 0xed, 0, 5, 0x74, 0x85])],
+  ['a line break', Buffer.from('lock:a\nb')],
+  ['binary bytes', Buffer.from([0xac, 0xed, 0, 5, 0x74, 0x85])],
   ['a space at its end', Buffer.from('lock:a ')],
   ['a dash at its start', Buffer.from('-lock')],
   ['a backslash', Buffer.from('App\\xab\\Job')],
-  ['more letters than fit', Buffer.from(`锁:${'订单'.repeat(40)}:7`)],
-])('a key with %s can be given as it was printed', async (_, key) => {
+  ['more characters than its column fits', Buffer.from(`锁:${'订单'.repeat(40)}:7`)],
+])('a key with %s, as printed by the locks command, is accepted by the who command', async (_, key) => {
   await redis.multi().hset(key, THREAD, 1).pexpire(key, 600_000).exec();
   const table = (await runCommand(server.url, ['locks'], { width: 80 })).out;
   const csv = (await runCommand(server.url, ['locks', '--csv'])).out;
@@ -252,7 +252,7 @@ it.each([
     expect(await runCommand(server.url, ['who', printed ?? ''])).toMatchObject({ status: 0, error: '' });
 });
 
-it('columns stay aligned with Chinese keys', async () => {
+it('the columns of the locks table stay aligned with Chinese keys', async () => {
   for (const key of ['订单:1', 'abcd:2'])
     await redis.multi().hset(key, THREAD, 1).pexpire(key, 600_000).exec();
   const { out } = await runCommand(server.url, ['locks']);
@@ -260,7 +260,7 @@ it('columns stay aligned with Chinese keys', async () => {
   expect(out).toContain('   abcd:2  redisson');
 });
 
-it('suggests the resource or library that was meant', async () => {
+it('the locks command suggests the closest name for a misspelled resource or library', async () => {
   await lockWithFiveLibraries();
   expect((await runCommand(server.url, ['locks', '--resource', 'oder'])).out).toContain(
     '(did you mean order?)',
@@ -277,19 +277,29 @@ it.each([
   ['"refund:1"', /^refund:1$/],
   [`PHPREDIS_SESSION:${SESSION_ID}_LOCK`, /^PHPREDIS_SESSION:\[masked-\w+\]_LOCK$/],
   [asJavaString(`session:${SESSION_ID}`), /^session:\[masked-\w+\]$/],
-])('%j is shown as %s, and freed by that name', async (name, expected) => {
-  const token = Buffer.from(asJavaString(CLIENT), 'latin1');
-  await redis.set(Buffer.from(name, 'latin1'), token);
-  const table = await runCommand(server.url, ['locks', '--key-pattern', '*stock*,*refund*,*_LOCK,*session*']);
-  const shown = /^! +(\S+)/m.exec(table.out)?.[1] ?? '';
-  expect(shown).toMatch(expected);
-  const who = await runCommand(server.url, ['who', shown]);
-  const release = await runCommand(server.url, ['release', shown, '--owner', ownerDigest(token), '--yes']);
-  expect([who.status, release.status, await redis.dbsize()]).toEqual([0, 0, 0]);
-  expect(JSON.stringify([table, who, release])).not.toContain(SESSION_ID);
-});
+])(
+  'the locks command shows the key %j as %s, and who and release accept that name',
+  async (name, expected) => {
+    const token = Buffer.from(asJavaString(CLIENT), 'latin1');
+    await redis.set(Buffer.from(name, 'latin1'), token);
+    const table = await runCommand(server.url, [
+      'locks',
+      '--key-pattern',
+      '*stock*,*refund*,*_LOCK,*session*',
+    ]);
+    const shown = /^! +(\S+)/m.exec(table.out)?.[1] ?? '';
+    expect(shown).toMatch(expected);
+    const who = await runCommand(server.url, ['who', shown]);
+    const release = await runCommand(server.url, ['release', shown, '--owner', ownerDigest(token), '--yes']);
+    expect([who.status, release.status, await redis.dbsize()]).toEqual([0, 0, 0]);
+    expect(JSON.stringify([table, who, release])).not.toContain(SESSION_ID);
+  },
+);
 
-it.each(['--reveal-keys', '--json', '--csv'])('%s shows a session id', async (flag) => {
-  await redis.set(`lock:session:${SESSION_ID}`, CLIENT);
-  expect((await runCommand(server.url, ['locks', flag])).out).toContain(SESSION_ID);
-});
+it.each(['--reveal-keys', '--json', '--csv'])(
+  'locks %s shows a session id in a key unmasked',
+  async (flag) => {
+    await redis.set(`lock:session:${SESSION_ID}`, CLIENT);
+    expect((await runCommand(server.url, ['locks', flag])).out).toContain(SESSION_ID);
+  },
+);

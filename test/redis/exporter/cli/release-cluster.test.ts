@@ -18,7 +18,7 @@ function release(key: string, token: string, ...argv: string[]) {
   return runCommand(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, [...words, ...argv]);
 }
 
-it("wakes Redisson's waiter on a sharded channel", async () => {
+it('in a cluster, the release command wakes a Redisson waiter through its sharded pub/sub channel', async () => {
   const channel = 'redisson_lock__channel:{order:1}';
   await redis.hset('order:1', ONE, 1);
   const waiters = cluster.masters.map((master) => master.client());
@@ -33,14 +33,14 @@ it("wakes Redisson's waiter on a sharded channel", async () => {
   expect(await heard).toEqual([channel, '0']);
 });
 
-it('frees the keys of rueidislock in all slots', async () => {
+it('in a cluster, the release command deletes all keys of a rueidislock across hash slots', async () => {
   const keys = [0, 1, 2].map((at) => `rueidislock:${at}:a`);
   for (const key of keys) await redis.set(key, 'mine');
   expect(await release('rueidislock:0:a', 'mine')).toMatchObject({ status: 0 });
   expect(await Promise.all(keys.map((key) => redis.exists(key)))).toEqual([0, 0, 0]);
 });
 
-it('refuses an unlock whose keys are in different slots', async () => {
+it('in a cluster, the release command refuses an unlock whose keys are in different hash slots', async () => {
   await redis.set('lock:a', 'web');
   const { error } = await release('lock:a', 'web', '--locks-of', 'python-redis-lock');
   expect([error, await redis.get('lock:a')]).toEqual([expect.stringContaining('not in one slot'), 'web']);

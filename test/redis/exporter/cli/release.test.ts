@@ -21,7 +21,7 @@ const [ONE, OTHER] = [`${CLIENT}:52`, `${CLIENT}:53`];
 const release = (key: string, owner: string, ...argv: string[]) =>
   runCommand(server.url, ['release', key, '--owner', ownerDigest(owner), '--yes', ...argv]);
 
-describe('who', () => {
+describe('the who command', () => {
   it('names the holder, and the command that frees its lock', async () => {
     await redis.hset('order:47 11', ONE, 1);
     const { out } = await runCommand(server.url, ['who', 'order:47 11']);
@@ -30,14 +30,14 @@ describe('who', () => {
     expect(out).toContain('It has no expiry');
   });
 
-  it('prints no password', async () => {
+  it('masks the password of the Redis URL in its output', async () => {
     await redis.call('ACL', 'SETUSER', 'operator', 'on', '>secret', '~*', '+@all');
     await redis.set('lock:a', 'v');
     const { out } = await runCommand(server.url.replace('//', '//operator:secret@'), ['who', 'lock:a']);
     expect(out).toContain('//operator:***@');
   });
 
-  it('finds a lock by what follows the key prefix, and says so when there is none', async () => {
+  it('finds a lock by its name without the key prefix, and exits with 1 when there is no such lock', async () => {
     await redis.set('lock:stock:1', 'v', 'PX', 60_000);
     expect((await runCommand(server.url, ['who', 'stock:1'])).out).toMatch(/^lock:stock:1\n/);
     const { status, error } = await runCommand(server.url, ['who', 'nothing']);
@@ -45,19 +45,19 @@ describe('who', () => {
   });
 });
 
-describe('release', () => {
+describe('the release command', () => {
   it.each([
     ['a string', () => redis.set('k', ONE)],
     ['a hash', () => redis.hset('k', ONE, 1)],
     ['a read/write lock', () => redis.hset('k', 'mode', 'read', ONE, 1)],
     ['a sorted set', () => redis.zadd('k', Date.now(), ONE)],
-  ])('frees %s of a dead holder, and wakes no other', async (_, lock) => {
+  ])('frees a lock that has no expiry and is stored as %s', async (_, lock) => {
     await lock();
     expect(await release('k', ONE, '--key-prefix', 'k')).toMatchObject({ status: 0, out: 'k is free.\n' });
     expect(await redis.exists('k')).toBe(0);
   });
 
-  it('says that the lock was freed if the named exporter fails afterwards', async () => {
+  it('says that the lock was freed, but exits with 1, when notifying the exporter fails', async () => {
     await redis.set('lock:a', ONE);
     const ask = async ({ path }: { path: string }) =>
       path === '/api/v1/releases' ? { status: 503, text: '' } : { status: 200, text: '{"locks":[]}' };
@@ -70,13 +70,13 @@ describe('release', () => {
     expect(await redis.exists('lock:a')).toBe(0);
   });
 
-  it('frees all keys that the holder has of a lock of rueidis, and no other', async () => {
+  it('deletes all keys of a rueidislock that have the holder’s token, and keeps those of another holder', async () => {
     await redis.mset('rueidislock:0:a:1', ONE, 'rueidislock:1:a:1', OTHER, 'rueidislock:2:a:1', ONE);
     expect(await release('rueidislock:0:a:1', ONE)).toMatchObject({ status: 0 });
     expect(await redis.keys('*')).toEqual(['rueidislock:1:a:1']);
   });
 
-  it('a holder that renews is alive, and keeps its lock unless it is forced', async () => {
+  it('refuses to free a lock that is still being renewed, unless --force is given', async () => {
     await redis.hset('k', ONE, 1);
     await redis.pexpire('k', 30_000);
     const watchdog = setInterval(() => void redis.pexpire('k', 30_000), 400);
@@ -87,26 +87,26 @@ describe('release', () => {
     expect(await release('k', ONE, '--force')).toMatchObject({ status: 0 });
   });
 
-  it('cannot be told to watch for less time than watchdogs take', async () => {
+  it('rejects an --observe time that is too short to see a watchdog’s renewal', async () => {
     await redis.set('lock:k', ONE, 'PX', 60_000);
     const { status, error } = await release('lock:k', ONE, '--observe', '3s');
     expect([status, error, await redis.exists('lock:k')]).toEqual([2, expect.stringContaining('16s'), 1]);
   });
 
-  it('says that a Redlock stands on other masters too', async () => {
+  it('points out that a Redlock is also held on the other masters', async () => {
     const token = `${'a'.repeat(24)}.redlock`;
     await redis.set('lock:k', token);
     expect((await release('lock:k', token)).out).toContain('the other masters too');
   });
 
-  it('waits for a lock that ends by itself', async () => {
+  it('waits for a lock that is about to expire instead of deleting it', async () => {
     await redis.set('lock:k', ONE, 'PX', 700);
     const { status, out, error } = await release('lock:k', ONE);
     expect([status, out]).toEqual([0, 'lock:k has ended by itself.\n']);
     expect(error).toContain('It ends by itself in <1s');
   });
 
-  it('never frees the lock of somebody else', async () => {
+  it('does not free a lock whose holder differs from --owner, or changes while the command runs', async () => {
     await redis.hset('k', OTHER, 1);
     expect(await release('k', ONE)).toMatchObject({ status: 1, out: '' });
     await redis.set('lock:k', ONE, 'PX', 60_000);
@@ -117,7 +117,7 @@ describe('release', () => {
     expect(await redis.get('lock:k')).toBe(OTHER);
   });
 
-  it('of several holders one must be chosen, and the others keep the lock', async () => {
+  it('requires --owner for a lock with several holders, and removes only that holder', async () => {
     await redis.hset('k', 'mode', 'read', ONE, 1, OTHER, 1);
     const asked = await runCommand(server.url, ['release', 'k'], { question: async () => 'yes' });
     expect([asked.status, asked.error]).toEqual([1, expect.stringContaining('choose one with --owner')]);
@@ -125,7 +125,7 @@ describe('release', () => {
     expect(await redis.hkeys('k')).toEqual(['mode', OTHER]);
   });
 
-  it('asks the person, and does nothing without a yes', async () => {
+  it('frees a lock only after a typed "yes", or with both --yes and --owner', async () => {
     await redis.hset('k', ONE, 1);
     const answer = (text: string) => runCommand(server.url, ['release', 'k'], { question: async () => text });
     expect(await answer('y')).toMatchObject({ status: 1, out: '' });
@@ -135,7 +135,7 @@ describe('release', () => {
     expect(await runCommand(server.url, ['release', 'k'])).toMatchObject({ status: 2 });
   });
 
-  it('refuses while the client reports the hold to the exporter', async () => {
+  it('refuses while the lock’s client still reports the hold to the exporter', async () => {
     await redis.set('lock:k', 'v', 'PX', 60_000);
     const ask = async ({ path }: { path: string }) => {
       const { lockId } = await import('../../../../contract/lock-id.js');
@@ -157,7 +157,7 @@ describe('release', () => {
     expect([status, error]).toEqual([1, expect.stringContaining('its client still reports this hold')]);
   });
 
-  it("wakes Redisson's callers, who would sleep until the lease ends", async () => {
+  it('publishes Redisson’s unlock message, so that waiters do not sleep until the lease ends', async () => {
     await redis.hset('order:1', ONE, 1);
     const waiter = server.client();
     const heard = new Promise((resolve) => waiter.on('message', (...message) => resolve(message)));

@@ -26,24 +26,27 @@ it.each([
   ['printer', 'redisson_lock_queue:{printer}'],
   ['{printer}', 'redisson_lock_queue:{printer}'],
   ['printer:{2}', 'redisson_lock_queue:printer:{2}'],
-])('the queue of the fair lock %s is listed only while nobody holds the lock', async (lock, queue) => {
-  await redis.rpush(queue, `${CLIENT}:1`, `${CLIENT}:2`);
-  const stray = [{ key: queue, waiters: 2, trouble: ['queue_without_lock'] }];
-  expect(await listed()).toEqual(stray);
-  expect(await listed('--locks-of', 'redisson', '--key-pattern', '*printer*')).toEqual(stray);
-  expect((await runCommand(server.url, ['who', lock])).out).toMatch(/2 callers.*nobody holds/s);
-  await redis.multi().hset(lock, `${CLIENT}:3`, 1).pexpire(lock, 600_000).exec();
-  expect(await listed()).toEqual([{ key: lock, waiters: 2, trouble: [] }]);
-});
+])(
+  'the locks command lists the wait queue of the Redisson fair lock %s only while nobody holds the lock',
+  async (lock, queue) => {
+    await redis.rpush(queue, `${CLIENT}:1`, `${CLIENT}:2`);
+    const stray = [{ key: queue, waiters: 2, trouble: ['queue_without_lock'] }];
+    expect(await listed()).toEqual(stray);
+    expect(await listed('--locks-of', 'redisson', '--key-pattern', '*printer*')).toEqual(stray);
+    expect((await runCommand(server.url, ['who', lock])).out).toMatch(/2 callers.*nobody holds/s);
+    await redis.multi().hset(lock, `${CLIENT}:3`, 1).pexpire(lock, 600_000).exec();
+    expect(await listed()).toEqual([{ key: lock, waiters: 2, trouble: [] }]);
+  },
+);
 
-it('a selected library adds its queues to the keys that are read', async () => {
+it('locks --locks-of also reads the library’s wait queues, and lists a queue that has no lock', async () => {
   await redis.zadd('rql:lock_queue:import', 1, 'one');
   expect(await listed('--locks-of', 'redis_queued_locks')).toEqual([
     { key: 'rql:lock_queue:import', waiters: 1, trouble: ['queue_without_lock'] },
   ]);
 });
 
-it('a helper key without expiry is a leftover once its lock is gone', async () => {
+it('the locks command lists a library’s helper key without expiry as a leftover once its lock is gone', async () => {
   await redis.set(`${DIGEST}:EXISTS`, JOB, 'EX', 600);
   await redis.hset(`${DIGEST}:GRABBED`, JOB, 1);
   await redis.set(`${DIGEST}:VERSION`, 1, 'EX', 600);
@@ -54,13 +57,13 @@ it('a helper key without expiry is a leftover once its lock is gone', async () =
   expect(await listed()).toEqual([{ key: `${DIGEST}:GRABBED`, waiters: null, trouble: ['leftover'] }]);
 });
 
-it('release leaves a helper key alone', async () => {
+it('the release command refuses to delete a library’s helper key', async () => {
   await redis.set(DIGEST, JOB);
   const { status } = await runCommand(server.url, ['release', DIGEST, '--owner', '00000000', '--yes']);
   expect([status, await redis.get(DIGEST)]).toEqual([1, JOB]);
 });
 
-it('who names the holder by a readable value', async () => {
+it('the who command shows a human-readable lock value as the holder’s name', async () => {
   await redis.set('leader', 'main-0', 'EX', 600);
   expect((await runCommand(server.url, ['who', 'leader'])).out).toContain('name main-0, owner');
 });

@@ -51,14 +51,14 @@ it.each([
   ['UTF-16LE', Buffer.from(`\ufeff${CAPTURE}`, 'utf16le')],
   ['UTF-16BE', Buffer.from(`\ufeff${CAPTURE}`, 'utf16le').swap16()],
   ['gzip', gzipSync(CAPTURE)],
-  ['a cut last line', `${CAPTURE}1798223139.500000 [0 10.0.0.1:1] "se`],
-])('counts a capture with %s', async (_, content) => {
+  ['a truncated last line', `${CAPTURE}1798223139.500000 [0 10.0.0.1:1] "se`],
+])('trace --file counts the grants, releases and losses of a MONITOR capture with %s', async (_, content) => {
   expect(JSON.parse((await traceFile(content, '--json')).out).resources).toMatchObject([
     { grants: 2, releases: 1, lost: 1, lateReleases: 1, lostByConnection: 0, holdP99Ms: 2000, leaseMs: 1000 },
   ]);
 });
 
-it('shows a lost lock, and no token, value or terminal escape', async () => {
+it('trace --file reports a lost lock without printing tokens, values or terminal escapes', async () => {
   const { out, status } = await traceFile(CAPTURE);
   expect(status).toBe(0);
   expect(out).toMatch(/granted to another before the release: \w+ at 10.0.0.2:2/);
@@ -68,12 +68,12 @@ it('shows a lost lock, and no token, value or terminal escape', async () => {
 });
 
 it.each([
-  ['a second capture', CAPTURE.replace('1798223132.1', 'OK\n1798223132.1')],
+  ['the start of a second capture', CAPTURE.replace('1798223132.1', 'OK\n1798223132.1')],
   [
-    'a step back in time',
+    'a backward jump in time',
     CAPTURE.replace('1798223132.1', `${line('0.0', '10.0.0.1:1', 'ping')}1798223132.1`),
   ],
-])('concludes nothing across %s', async (_, content) => {
+])('trace --file treats %s as a gap, and infers no lost lock across it', async (_, content) => {
   const report = JSON.parse((await traceFile(content, '--json')).out);
   expect(report).toMatchObject({ gaps: 1, resources: [{ grants: 2, lost: 0, expiredUnseen: 1 }] });
 });
@@ -83,14 +83,17 @@ it.each([
   [`${SECRET}\n`, 'has no complete line of MONITOR'],
   ['NOAUTH Authentication required.\n', 'refusal of the login'],
   [gzipSync(CAPTURE).subarray(0, 12), 'cut or damaged'],
-])('names the cause when a file is no capture (%#)', async (content, cause) => {
-  const { status, out, error } = await traceFile(content);
-  expect([status, out]).toEqual([1, '']);
-  expect(error).toContain(cause);
-  expect(error).not.toContain(SECRET);
-});
+])(
+  'trace --file explains why a file is not a MONITOR capture, without printing its content (case %#)',
+  async (content, cause) => {
+    const { status, out, error } = await traceFile(content);
+    expect([status, out]).toEqual([1, '']);
+    expect(error).toContain(cause);
+    expect(error).not.toContain(SECRET);
+  },
+);
 
-it('names a stuck holder, a lock without expiry and a lease that is nearly used up before the next step', async () => {
+it('trace --file highlights a stuck holder, a lock without expiry and a nearly used-up lease above its next step', async () => {
   const at = (second: number, client: string, ...words: string[]) =>
     line('0.0', client, ...words).replace(/^\d+/, String(1_798_223_130 + second));
   const renewal = (seconds: number) => [
@@ -116,7 +119,7 @@ it('names a stuck holder, a lock without expiry and a lease that is nearly used 
   );
 });
 
-it('names a folder and a missing file', async () => {
+it('trace --file reports that its path is a folder or does not exist', async () => {
   expect((await runCommand(server.url, ['trace', '--file', folder])).error).toContain('is a folder');
   expect((await runCommand(server.url, ['trace', '--file', join(folder, 'no')])).error).toContain(
     'does not exist',
@@ -146,7 +149,7 @@ async function startTrace(url: string, form = ['--json']) {
   };
 }
 
-it('traces every master of a cluster', async ({ onTestFinished }) => {
+it('the trace command monitors every master of a cluster', async ({ onTestFinished }) => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const redis = cluster.client();
@@ -161,7 +164,7 @@ it('traces every master of a cluster', async ({ onTestFinished }) => {
   expect(resources.reduce((sum: number, one: { grants: number }) => sum + one.grants, 0)).toBe(3);
 });
 
-it('lets Redis end its stream', async () => {
+it('the trace command blocks its MONITOR connection in WAIT, so that Redis itself can end the stream', async () => {
   const trace = await startTrace(server.url);
   expect(await server.client().client('LIST')).toMatch(
     /name=redis-lock-exporter-trace .*flags=Ob .*cmd=wait/,
@@ -169,7 +172,7 @@ it('lets Redis end its stream', async () => {
   await trace.endAt('0 grants');
 });
 
-it('traces a library in any database until it is interrupted', async () => {
+it('the trace command counts a library’s locks in any database until SIGINT, and prints no token or value', async () => {
   const redis = server.client({ db: 3 });
   const trace = await startTrace(server.url);
   await redis.set('cache:1', SECRET);
@@ -186,7 +189,7 @@ it('traces a library in any database until it is interrupted', async () => {
   for (const hidden of [SECRET, mutex.identifier]) expect(out).not.toContain(hidden);
 });
 
-it('names the limit that the exporter needs on a server that does not end the stream, until it is set', async ({
+it('on a Redis without WAIT, the trace command advises an output buffer limit until that limit is set', async ({
   onTestFinished,
 }) => {
   const own = await startRedis({ args: ['--maxmemory', '200mb', '--rename-command', 'WAIT', ''] });
@@ -205,7 +208,7 @@ it('names the limit that the exporter needs on a server that does not end the st
   expect(await audit()).not.toContain('CONFIG SET');
 });
 
-it('says in one line that MONITOR is refused, and names --file', async () => {
+it('the trace command says in one line that MONITOR is denied, and suggests --file', async () => {
   const { status, error } = await runCommand(server.url.replace('//', '//reader:secret@'), ['trace']);
   expect(status).toBe(1);
   expect(error).toMatch(/^[^\n]*MONITOR[^\n]*--file[^\n]*\n$/);

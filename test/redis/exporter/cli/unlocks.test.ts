@@ -51,15 +51,15 @@ const words = (key: string, token: string) => ['release', key, '--owner', ownerD
 const force = (key: string, token: string, argv: string[] = [], url = server.url) =>
   runCommand(url, [...words(key, token), '--yes', '--force', ...argv]);
 
-describe("release leaves the keys and messages of the library's own unlock", () => {
-  it('for every library', () => {
+describe('the release command mirrors each library’s own unlock', () => {
+  it('every known library has an unlock definition and a test case', () => {
     const ids = LIBRARIES.map(({ id }) => id).sort();
     expect(LIBRARIES.flatMap(({ id, unlock }) => (unlock ? [id] : [])).sort()).toEqual(ids);
     expect([...new Set(UNLOCK_CASES.map(({ library }) => library))].sort()).toEqual(ids);
   });
 
   it.each(UNLOCK_CASES.map((one) => [one.library, one.key, one.title ?? '', one] as const))(
-    '%s: %s %s',
+    'leaves the same keys and pub/sub messages as %s for the key %s %s',
     async (library, key, _, { token, before, after = {}, messages: expected = [], signal, endsAtMs }) => {
       await run(...before);
       const woken = signal && waiter.blpop(signal, 0);
@@ -73,8 +73,8 @@ describe("release leaves the keys and messages of the library's own unlock", () 
   );
 });
 
-describe('without --locks-of', () => {
-  it('wakes a caller of python-redis-lock', async () => {
+describe('the release command without --locks-of', () => {
+  it('recognises a python-redis-lock lock, and wakes its waiter', async () => {
     const token = 'Zm9v'.repeat(6);
     await redis.set('lock:a', token);
     const woken = waiter.blpop('lock-signal:a', 0);
@@ -82,7 +82,7 @@ describe('without --locks-of', () => {
     expect(await woken).toEqual(['lock-signal:a', '1']);
   });
 
-  it("wakes Spring's callers if some listen, and otherwise says that it woke nobody", async () => {
+  it('publishes Spring’s unlock message if its channel has subscribers, and otherwise says that it woke nobody', async () => {
     await run(`MSET shop:a ${UUID} other:a ${UUID}`);
     await server.client().subscribe('shop-channel');
     await force('shop:a', UUID);
@@ -94,26 +94,44 @@ describe('without --locks-of', () => {
   });
 });
 
-describe('release refuses and changes nothing', () => {
+describe('the release command refuses, and changes nothing in Redis,', () => {
   const permits = `ZADD {a}:timeout ${LATE} ${HEX}`;
   const sidekiq = `uniquejobs:${HEX}:EXISTS`;
   it.each([
-    ['permits without a counter', '{a}:timeout', HEX, [permits], 'release(permitId)'],
+    ['semaphore permits without a counter key', '{a}:timeout', HEX, [permits], 'release(permitId)'],
     [
-      'permits with two possible counters',
+      'semaphore permits with two possible counter keys',
       '{a}:timeout',
       HEX,
       [permits, 'MSET a 0 {a} 0'],
       'release(permitId)',
     ],
-    ['the counter of free permits', 'a', '1', [permits, 'SET a 1'], 'count of a semaphore'],
-    ['a queue without its lock', 'a', ONE, [`RPUSH redisson_lock_queue:{a} ${ONE}`], 'only a helper key'],
+    ['a semaphore’s counter of free permits', 'a', '1', [permits, 'SET a 1'], 'count of a semaphore'],
+    [
+      'a wait queue without its lock',
+      'a',
+      ONE,
+      [`RPUSH redisson_lock_queue:{a} ${ONE}`],
+      'only a helper key',
+    ],
     ['a plain semaphore', 'a', '0', ['SET a 0'], 'count of a semaphore'],
     ['a hash of an unknown library with other data', 'a', 'web', ['HSET a web 1 since now'], '--locks-of'],
-    ['several holders of Dramatiq', 'distributed-mutex', '1', ['SET distributed-mutex 2'], 'decr()'],
-    ['sidekiq-unique-jobs 6', sidekiq, 'c'.repeat(24), [`SET ${sidekiq} ${'c'.repeat(24)}`], 'Digests'],
     [
-      'a queue of another type',
+      'a Dramatiq mutex with several holders',
+      'distributed-mutex',
+      '1',
+      ['SET distributed-mutex 2'],
+      'decr()',
+    ],
+    [
+      'a lock of sidekiq-unique-jobs 6',
+      sidekiq,
+      'c'.repeat(24),
+      [`SET ${sidekiq} ${'c'.repeat(24)}`],
+      'Digests',
+    ],
+    [
+      'a lock whose queue key has an unexpected Redis type',
       'a',
       ONE,
       [`HSET a ${ONE} 1`, 'SET redisson_lock_queue:{a} x'],
@@ -130,7 +148,7 @@ describe('release refuses and changes nothing', () => {
     expect(await state()).toEqual(before);
   });
 
-  it('for a library whose unlock is not known', async () => {
+  it('for a library whose unlock procedure is unknown', async () => {
     await run(`HSET a ${ONE} 1`);
     const redisson = LIBRARIES.find(({ id }) => id === 'redisson') as Library;
     const lookup = vi.spyOn(redisson, 'unlock', 'get').mockReturnValue(undefined);
@@ -141,7 +159,7 @@ describe('release refuses and changes nothing', () => {
   it.each([
     ['-incrby', 'INCRBY a'],
     ['resetchannels', 'PUBLISH redisson_sc:{a}'],
-  ])('for a login with %s', async (rule, says) => {
+  ])('for a Redis user whose ACL rule %s denies part of the unlock', async (rule, says) => {
     await run(permits, 'SET a 0', `ACL SETUSER person reset on >secret ~* &* +@all ${rule}`);
     const before = await state();
     const { error } = await force('{a}:timeout', HEX, [], server.url.replace('//', '//person:secret@'));
@@ -150,14 +168,14 @@ describe('release refuses and changes nothing', () => {
   });
 });
 
-describe('a new grant with the same token, while the person is asked, is kept', () => {
+describe('the release command, when the lock is acquired again with the same token during the confirmation prompt,', () => {
   it.each([
-    ['a later end', `SET lock:a web PXAT ${SOON}`, `SET lock:a web PXAT ${LATE}`],
-    ['an earlier end', `SET lock:a web PXAT ${LATE}`, `SET lock:a web PXAT ${SOON}`],
-    ['no end any more', `SET lock:a web PXAT ${LATE}`, 'SET lock:a web'],
-    ['no end, as before', 'SET lock:a web', 'SET lock:a web'],
-    ['another score', `ZADD lock:a ${SOON} web`, `ZADD lock:a ${LATE} web`],
-  ])('with %s', async (_, first, second) => {
+    ['a later expiry', `SET lock:a web PXAT ${SOON}`, `SET lock:a web PXAT ${LATE}`],
+    ['an earlier expiry', `SET lock:a web PXAT ${LATE}`, `SET lock:a web PXAT ${SOON}`],
+    ['no expiry, unlike the old one', `SET lock:a web PXAT ${LATE}`, 'SET lock:a web'],
+    ['no expiry, like the old one', 'SET lock:a web', 'SET lock:a web'],
+    ['a different sorted-set score', `ZADD lock:a ${SOON} web`, `ZADD lock:a ${LATE} web`],
+  ])('keeps the new hold, which has %s', async (_, first, second) => {
     await run(first);
     const question = () => run('DEL lock:a', second).then(() => 'yes');
     const { status, error } = await runCommand(server.url, [...words('lock:a', 'web'), '--force'], {
@@ -168,7 +186,7 @@ describe('a new grant with the same token, while the person is asked, is kept', 
   });
 });
 
-describe('renewals count for the chosen holder only', () => {
+describe('the release command on a read lock with two holders', () => {
   /** Each wait of the command takes 6 s on its clock, and lets a holder renew. */
   function releaseWhile(token: string, renewal: (endMs: number) => string[]) {
     let monoMs = 0;
@@ -197,13 +215,18 @@ describe('renewals count for the chosen holder only', () => {
       before: [`ZADD a ${SOON} ${dead} ${SOON} ${alive}`],
       renew: (endMs: number) => `ZADD a ${endMs} ${alive}`,
     },
-  ])('among the readers of $library', async ({ holders: [silent = '', renewing = ''], before, renew }) => {
-    await run(...before, `PEXPIREAT a ${SOON}`);
-    const renewal = (endMs: number) => [renew(endMs), `PEXPIREAT a ${endMs}`];
-    expect(await releaseWhile(renewing, renewal)).toMatchObject({
-      status: 1,
-      error: expect.stringContaining('renewed'),
-    });
-    expect((await releaseWhile(silent, renewal)).out).toBe('a has lost this holder; others still hold it.\n');
-  });
+  ])(
+    'refuses to remove the $library reader that renews, and removes the one that does not',
+    async ({ holders: [silent = '', renewing = ''], before, renew }) => {
+      await run(...before, `PEXPIREAT a ${SOON}`);
+      const renewal = (endMs: number) => [renew(endMs), `PEXPIREAT a ${endMs}`];
+      expect(await releaseWhile(renewing, renewal)).toMatchObject({
+        status: 1,
+        error: expect.stringContaining('renewed'),
+      });
+      expect((await releaseWhile(silent, renewal)).out).toBe(
+        'a has lost this holder; others still hold it.\n',
+      );
+    },
+  );
 });

@@ -23,7 +23,7 @@ async function sample(options: TestSamplerOptions) {
   ]);
 }
 
-it('a queue with 200 jobs, three of them active, has three locks, however its keys were selected', async () => {
+it('a BullMQ queue with 200 jobs, three of them active, shows three locks, whether selected by library or by prefix', async () => {
   const connection = { host: server.host, port: server.port, maxRetriesPerRequest: null };
   const queue = new Queue('mail', { connection });
   await queue.addBulk(

@@ -24,7 +24,7 @@ const text = fc.string({
 });
 const pattern: fc.Arbitrary<KeyPattern> = fc.array(text, { minLength: 1, maxLength: 4 });
 
-it('Redis, Lua and this program find the same names by a pattern', async () => {
+it('a key pattern matches the same names as a SCAN glob, a Lua pattern and a JavaScript RegExp', async () => {
   const check = fc.asyncProperty(pattern, fc.array(text, { maxLength: 8 }), async (parts, names) => {
     await redis.flushall();
     // Names that match for certain are among them.

@@ -33,7 +33,7 @@ const seen = ({ key, library, resource, holders, waiters, leftMs, ownerInfo }: S
 const CASES = [...LIBRARY_CASES, ...RENAMED_CASES];
 
 it.each(CASES.flatMap((one) => (['script', 'commands'] as const).map((by) => ({ ...one, by }))))(
-  'a lock of $library, $key, is one lock and says who holds it, read by $by',
+  'the $library lock $key is listed as one lock with its holder when read by $by',
   async ({ by, commands, keyPatterns = [], ...expected }) => {
     for (const [name = '', ...args] of commands) await redis.call(String(name), ...args);
     const { holders = 1, waiters = null, expires = true, ownerInfo = null } = expected;
@@ -43,12 +43,12 @@ it.each(CASES.flatMap((one) => (['script', 'commands'] as const).map((by) => ({ 
   },
 );
 
-it('every library in the table has a case', () => {
+it('every known lock library has a test case with its lock commands', () => {
   const tested = new Set([...LIBRARY_CASES.map(({ library }) => library), ...OWN.map(({ id }) => id)]);
   expect(LIBRARIES.map(({ id }) => id).filter((id) => !tested.has(id))).toEqual([]);
 });
 
-it('the table says what is shown of the owners of each library', () => {
+it('the holder details that each library declares in "shows" match those in its test cases', () => {
   const names = new Map([
     ['startedAtMs', 'start'],
     ['endsAtMs', undefined],

@@ -63,15 +63,18 @@ const isOfFirst = (name: string) => keySlot(Buffer.from(name)) < 5461;
 const MOVING = NAMES.find(isOfFirst) ?? '';
 const setAll = () => Promise.all(NAMES.map((name) => client.set(name, 'v', 'PX', 60_000)));
 
-it.each(['script', 'commands'] as const)('every master is swept by %s, each key once', async (by) => {
-  await setAll();
-  const { sampler, records, keys } = make({ by });
-  await sampler.tick();
-  expect([records.up, records.errors, records.last.truncated]).toEqual(['ok', [], false]);
-  expect(keys()).toEqual([...NAMES].sort());
-});
+it.each(['script', 'commands'] as const)(
+  'a scan by %s covers every master of a cluster, and finds each key once',
+  async (by) => {
+    await setAll();
+    const { sampler, records, keys } = make({ by });
+    await sampler.tick();
+    expect([records.up, records.errors, records.last.truncated]).toEqual(['ok', [], false]);
+    expect(keys()).toEqual([...NAMES].sort());
+  },
+);
 
-it('replicas are swept where that is asked for, and nothing of a master is', async () => {
+it('when configured to scan the replicas of a cluster, the sampler finds all keys and sends no SCAN to a master', async () => {
   await setAll();
   await Promise.all(admins.map(untilReplicated));
   const { sampler, keys } = make({ replicas: true });
@@ -82,7 +85,7 @@ it('replicas are swept where that is asked for, and nothing of a master is', asy
   expect(stats.join()).not.toContain('cmdstat_scan');
 });
 
-it('keys of a slot on its way are not lost twice: truncated and moved, then whole again', async () => {
+it('a slot migration marks the sample as truncated until it ends, and the moved key is not counted as released', async () => {
   await setAll();
   const { sampler, records, keys } = make();
   await sampler.tick();
@@ -102,7 +105,7 @@ it('keys of a slot on its way are not lost twice: truncated and moved, then whol
 });
 
 it.each(['sweep', 'held'] as const)(
-  'one node named by itself: a %s shows its own keys, and says that others are elsewhere',
+  'with one cluster node configured as a standalone server, a %s sample has only its keys and is marked truncated',
   async (mode) => {
     // oliver006/redis_exporter#979, redis/redis#4810: a node lists keys it must not answer for.
     await setAll();
@@ -119,7 +122,7 @@ it.each(['sweep', 'held'] as const)(
   },
 );
 
-it('a cluster of one node, named by itself, is whole', async () => {
+it('a single-node cluster configured as a standalone server gives a complete sample', async () => {
   const server = await startRedis({ args: ['--cluster-enabled', 'yes'] });
   try {
     const admin = server.client();
@@ -138,7 +141,7 @@ it('a cluster of one node, named by itself, is whole', async () => {
   }
 });
 
-it('held keys are looked at on their own masters', async () => {
+it('in a cluster, each key that a client holds is read from the master that owns it', async () => {
   await setAll();
   const { watch, sampler, ledger, records } = make();
   await sampler.tick();
@@ -153,7 +156,7 @@ it('held keys are looked at on their own masters', async () => {
   expect(new Set(looks.map(({ serverId }) => serverId)).size).toBe(3);
 });
 
-it('a master that is down costs its keys and no others; its replica takes over without a restart', async () => {
+it('when a cluster master dies, only its keys are missing, and they return after the failover without a restart', async () => {
   await setAll();
   const [first] = cluster.masters;
   const { sampler, records, keys } = make({ connection: { commandTimeoutMs: 500 } });

@@ -21,11 +21,11 @@ afterEach(async () => {
   for (const step of undo.splice(0).reverse()) await step();
 });
 
-describe('a user with few rights', () => {
+describe('the sampler, as a Redis user with minimal ACL permissions,', () => {
   const login = { user: 'exporter', readPassword: () => 'secret' };
   const ACL = 'exporter on >secret resetchannels -@all ~lock:*';
 
-  it('sweeps by script with these commands', async () => {
+  it('scans by script with only SELECT, TIME, EVAL, EVALSHA, SCAN, PTTL, TYPE and GETRANGE', async () => {
     const server = await start({ acl: [`${ACL} +select +time +evalsha +eval +scan +pttl +type +getrange`] });
     await server.client().set('lock:a', 'v');
     await server.client().set('other', 'v');
@@ -37,7 +37,7 @@ describe('a user with few rights', () => {
   it.each([
     ['no scripts', '+scan +pttl +type +getrange'],
     ['scripts, but not TIME', '+evalsha +eval +scan +pttl +type +getrange'],
-  ])('sweeps by plain commands when it may run %s', async (_what, rights) => {
+  ])('falls back to plain commands when it may run %s', async (_what, rights) => {
     const server = await start({ acl: [`${ACL} +select ${rights}`] });
     await server.client().set('lock:a', 'v', 'PX', 60_000);
     const { sampler, records, keys } = make(server.port, { by: 'fallback', connection: login });
@@ -48,7 +48,7 @@ describe('a user with few rights', () => {
   });
 
   it.each(['script', 'commands'] as const)(
-    'sweeps two prefixes that have no beginning in common by %s, and asks for no key beside them',
+    'scans two unrelated key prefixes by %s, and reads no key outside them',
     async (by) => {
       const rights = '+select +time +evalsha +eval +scan +pttl +type +getrange';
       const acl = `exporter on >secret resetchannels -@all ~lock:* ~bull:* ${rights}`;
@@ -69,42 +69,45 @@ describe('a user with few rights', () => {
     },
   );
 
-  describe.each(['script', 'commands'] as const)('that may not read every lock key, by %s', (by) => {
-    async function hide() {
-      const rights = '+select +time +evalsha +eval +scan +pttl +type +getrange +info';
-      const acl = `exporter on >secret resetchannels -@all ~lock:open:* ${rights}`;
-      const server = await start({ acl: [acl] });
-      const client = server.client();
-      for (const key of ['lock:open:1', 'lock:open:2', 'lock:secret:1']) await client.set(key, 'v');
-      return { client, ...make(server.port, { by, connection: login }) };
-    }
+  describe.each(['script', 'commands'] as const)(
+    'when some lock keys are denied and it reads by %s,',
+    (by) => {
+      async function hide() {
+        const rights = '+select +time +evalsha +eval +scan +pttl +type +getrange +info';
+        const acl = `exporter on >secret resetchannels -@all ~lock:open:* ${rights}`;
+        const server = await start({ acl: [acl] });
+        const client = server.client();
+        for (const key of ['lock:open:1', 'lock:open:2', 'lock:secret:1']) await client.set(key, 'v');
+        return { client, ...make(server.port, { by, connection: login }) };
+      }
 
-    it('sees the others, and counts what it may not read', async () => {
-      const { client, sampler, records, keys } = await hide();
-      await sampler.tick();
-      expect([records.up, keys()]).toEqual(['ok', ['lock:open:1', 'lock:open:2']]);
-      expect(records.last).toMatchObject({ unreadableKeys: 1, incomplete: ['unreadable_keys'] });
-      expect(records.errors).toEqual(['no_permission']);
-      // What happens to the others is still seen.
-      await sampler.tick();
-      await client.del('lock:open:1');
-      await sampler.tick();
-      expect(records.changes.get('open')).toMatchObject({ released: 1 });
-    });
+      it('keeps tracking the readable keys, and counts the unreadable ones', async () => {
+        const { client, sampler, records, keys } = await hide();
+        await sampler.tick();
+        expect([records.up, keys()]).toEqual(['ok', ['lock:open:1', 'lock:open:2']]);
+        expect(records.last).toMatchObject({ unreadableKeys: 1, incomplete: ['unreadable_keys'] });
+        expect(records.errors).toEqual(['no_permission']);
+        // What happens to the others is still seen.
+        await sampler.tick();
+        await client.del('lock:open:1');
+        await sampler.tick();
+        expect(records.changes.get('open')).toMatchObject({ released: 1 });
+      });
 
-    it('does not take a key for released that it may not read any more', async () => {
-      const { client, sampler, records, keys } = await hide();
-      await sampler.tick();
-      await sampler.tick();
-      await client.acl('SETUSER', 'exporter', 'resetkeys', '~lock:open:1');
-      await sampler.tick();
-      expect([records.up, keys(), records.last.unreadableKeys]).toEqual(['ok', ['lock:open:1'], 2]);
-      expect([...records.changes.values()]).toEqual([]);
-    });
-  });
+      it('does not count a key as released when it becomes unreadable', async () => {
+        const { client, sampler, records, keys } = await hide();
+        await sampler.tick();
+        await sampler.tick();
+        await client.acl('SETUSER', 'exporter', 'resetkeys', '~lock:open:1');
+        await sampler.tick();
+        expect([records.up, keys(), records.last.unreadableKeys]).toEqual(['ok', ['lock:open:1'], 2]);
+        expect([...records.changes.values()]).toEqual([]);
+      });
+    },
+  );
 
   it.each(['script', 'commands'] as const)(
-    'looks at held keys by %s, all but those it may not read',
+    'reads the keys that clients hold by %s, and counts the denied ones as unreadable',
     async (by) => {
       const commands = by === 'script' ? '+evalsha +eval' : '';
       const acl = `exporter on >secret resetchannels -@all ~lock:open:* +select +time +pttl +type +getrange ${commands}`;
@@ -119,7 +122,7 @@ describe('a user with few rights', () => {
     },
   );
 
-  it('says no_permission when it may do neither', async () => {
+  it('reports no_permission when it may run neither scripts nor SCAN', async () => {
     const server = await start({ acl: [`${ACL} +select +pttl`] });
     const { sampler, records } = make(server.port, { by: 'fallback', connection: login });
     await sampler.tick();

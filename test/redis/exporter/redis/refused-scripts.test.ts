@@ -48,20 +48,23 @@ it.each([
   ],
   ['a proxy that routes by key', "CROSSSLOT Keys in request don't hash to the same slot"],
   ['a server without EVAL', "ERR unknown command 'evalsha', with args beginning with: 'f00' '0' 'lock:*' "],
-  ['a server that forbids it in its own words', 'ERR operation not permitted'],
-])('%s refuses scripts without keys: sweeps and held looks go on by plain commands', async (_, refusal) => {
-  const { door } = await startDoor(() => errorReply(refusal));
-  const swept = make(door.port);
-  await swept.sampler.tick();
-  await swept.sampler.tick();
-  expect([swept.records.up, swept.records.errors, swept.keys()]).toEqual(['ok', [], ['lock:a']]);
-  expect(swept.sampler.find(undefined, 10_000).locks[0]?.owner).not.toBeNull();
-  expect(door.requestsOf('EVALSHA')).toHaveLength(1);
-  const held = make(door.port, { mode: 'held' });
-  holdKey(held.ledger, 'lock:a', 'token');
-  await held.sampler.tick();
-  expect([held.records.up, held.records.errors, held.keys()]).toEqual(['ok', [], ['lock:a']]);
-});
+  ['a server with a non-standard error message', 'ERR operation not permitted'],
+])(
+  'when %s rejects scripts without keys, scans and reads of held keys fall back to plain commands',
+  async (_, refusal) => {
+    const { door } = await startDoor(() => errorReply(refusal));
+    const swept = make(door.port);
+    await swept.sampler.tick();
+    await swept.sampler.tick();
+    expect([swept.records.up, swept.records.errors, swept.keys()]).toEqual(['ok', [], ['lock:a']]);
+    expect(swept.sampler.find(undefined, 10_000).locks[0]?.owner).not.toBeNull();
+    expect(door.requestsOf('EVALSHA')).toHaveLength(1);
+    const held = make(door.port, { mode: 'held' });
+    holdKey(held.ledger, 'lock:a', 'token');
+    await held.sampler.tick();
+    expect([held.records.up, held.records.errors, held.keys()]).toEqual(['ok', [], ['lock:a']]);
+  },
+);
 
 it.each([
   ['loading', redisErrors.loading()],
@@ -71,18 +74,21 @@ it.each([
     errorReply("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."),
   ],
   ['cluster_down', redisErrors.clusterDown()],
-])('a server that is %s for a while has not refused the script', async (reason, answer) => {
-  let isPassing = true;
-  const { door } = await startDoor(() => (isPassing ? answer : undefined));
-  const { sampler, records } = make(door.port);
-  await sampler.tick();
-  expect([records.up, door.requestsOf('SCAN')]).toEqual([reason, []]);
-  isPassing = false;
-  await sampler.tick();
-  expect([records.up, door.requestsOf('SCAN')]).toEqual(['ok', []]);
-});
+])(
+  'a temporary %s error does not make the sampler fall back from its script to plain commands',
+  async (reason, answer) => {
+    let isPassing = true;
+    const { door } = await startDoor(() => (isPassing ? answer : undefined));
+    const { sampler, records } = make(door.port);
+    await sampler.tick();
+    expect([records.up, door.requestsOf('SCAN')]).toEqual([reason, []]);
+    isPassing = false;
+    await sampler.tick();
+    expect([records.up, door.requestsOf('SCAN')]).toEqual(['ok', []]);
+  },
+);
 
-it('the script is tried again over a new connection: the server behind it may be another', async () => {
+it('the sampler retries a rejected script after a reconnect, because the server may have changed', async () => {
   let isRefused = true;
   const { door } = await startDoor(() =>
     isRefused ? errorReply('ERR Lua scripts are not supported') : undefined,

@@ -13,54 +13,57 @@ import { callsOf } from '../inference/trace/start-monitor.js';
 it.each([
   ['tracking', ['-wait']],
   ['notifications', ['-wait', '-client|tracking']],
-])('all connections log in again when the password file changes, with %s', async (_, rights) => {
-  const server = await startRedis({ args: ['--notify-keyspace-events', 'KA'] });
-  onTestFinished(() => server.stop());
-  const folder = makeTempDir('password');
-  onTestFinished(folder.remove);
-  const [admin, file] = [server.client(), join(folder.path, 'password')];
-  await admin.acl('SETUSER', 'exporter', 'on', '>token-1', '~*', '&*', '+@all', ...rights);
-  writeFileSync(file, 'token-1\n');
-  const exporter = await startExporterProcess([
-    ...['--redis-url', server.url, '--redis-user', 'exporter', '--redis-password-file', file],
-    ...['--trace', 'always', '--trace-accept-risk', '--first-increment-hold', '0s'],
-  ]);
-  onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
-  for (const family of ['redis_lock_watching', 'redis_lock_tracing'])
-    await waitFor(() => exporter.value(family, { reason: 'ok' }), { what: family });
-  const connections = async () =>
-    String(await admin.client('LIST'))
-      .split('\n')
-      .filter((line) => line.includes('user=exporter'))
-      .map((line) => line.split(' ')[0]);
-  const before = await connections();
+])(
+  'all Redis connections re-authenticate without reconnecting when the password file changes (watch by %s)',
+  async (_, rights) => {
+    const server = await startRedis({ args: ['--notify-keyspace-events', 'KA'] });
+    onTestFinished(() => server.stop());
+    const folder = makeTempDir('password');
+    onTestFinished(folder.remove);
+    const [admin, file] = [server.client(), join(folder.path, 'password')];
+    await admin.acl('SETUSER', 'exporter', 'on', '>token-1', '~*', '&*', '+@all', ...rights);
+    writeFileSync(file, 'token-1\n');
+    const exporter = await startExporterProcess([
+      ...['--redis-url', server.url, '--redis-user', 'exporter', '--redis-password-file', file],
+      ...['--trace', 'always', '--trace-accept-risk', '--first-increment-hold', '0s'],
+    ]);
+    onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
+    for (const family of ['redis_lock_watching', 'redis_lock_tracing'])
+      await waitFor(() => exporter.value(family, { reason: 'ok' }), { what: family });
+    const connections = async () =>
+      String(await admin.client('LIST'))
+        .split('\n')
+        .filter((line) => line.includes('user=exporter'))
+        .map((line) => line.split(' ')[0]);
+    const before = await connections();
 
-  writeFileSync(file, 'token-2\n');
-  await exporter.process.stdout.next(/refuses the new password/);
-  await admin.config('RESETSTAT');
-  await admin.acl('SETUSER', 'exporter', '>token-2', '<token-1');
-  const logins = async () => {
-    const [, calls = 0, failed = 0] =
-      /cmdstat_auth:calls=(\d+).*failed_calls=(\d+)/.exec(await admin.info('commandstats')) ?? [];
-    return Number(calls) - Number(failed);
-  };
-  // Each login is tried on a new connection first.
-  await waitFor(async () => (await logins()) >= 2 * before.length, { what: 'a login on each connection' });
-  await exporter.process.stdout.next(/accepted the new password/);
+    writeFileSync(file, 'token-2\n');
+    await exporter.process.stdout.next(/refuses the new password/);
+    await admin.config('RESETSTAT');
+    await admin.acl('SETUSER', 'exporter', '>token-2', '<token-1');
+    const logins = async () => {
+      const [, calls = 0, failed = 0] =
+        /cmdstat_auth:calls=(\d+).*failed_calls=(\d+)/.exec(await admin.info('commandstats')) ?? [];
+      return Number(calls) - Number(failed);
+    };
+    // Each login is tried on a new connection first.
+    await waitFor(async () => (await logins()) >= 2 * before.length, { what: 'a login on each connection' });
+    await exporter.process.stdout.next(/accepted the new password/);
 
-  await admin.set('lock:order:1', '6f1c1e0a9b7d4c3e8a2f', 'PX', 60_000, 'NX');
-  await waitFor(() => exporter.value('redis_lock_acquire_total'), { what: 'the traced grant' });
-  await waitFor(() => exporter.value('redis_lock_resource_source_info', { source: 'watch' }), {
-    what: 'the watch',
-  });
-  await admin.del('lock:order:1');
-  await waitFor(() => exporter.value('redis_lock_observed_released_total'), { what: 'the release' });
-  expect(before).toHaveLength(3);
-  expect(await connections()).toEqual(before);
-  expect(exporter.process.stdout.text()).not.toMatch(/token-\d/);
-});
+    await admin.set('lock:order:1', '6f1c1e0a9b7d4c3e8a2f', 'PX', 60_000, 'NX');
+    await waitFor(() => exporter.value('redis_lock_acquire_total'), { what: 'the traced grant' });
+    await waitFor(() => exporter.value('redis_lock_resource_source_info', { source: 'watch' }), {
+      what: 'the watch',
+    });
+    await admin.del('lock:order:1');
+    await waitFor(() => exporter.value('redis_lock_observed_released_total'), { what: 'the release' });
+    expect(before).toHaveLength(3);
+    expect(await connections()).toEqual(before);
+    expect(exporter.process.stdout.text()).not.toMatch(/token-\d/);
+  },
+);
 
-it('a refused password is never sent on a connection in use, where Redis may not answer it', async () => {
+it('a new password is tried on a separate connection, so a wrong one is never sent on a connection in use', async () => {
   const server = await startRedis({ acl: ['exporter on >token-1 ~* &* +@all'] });
   onTestFinished(() => server.stop());
   let password = 'token-1';
@@ -88,7 +91,7 @@ it('a refused password is never sent on a connection in use, where Redis may not
   expect(refusals).not.toContain(`client-info,id=${id} `);
 });
 
-it('a leased stream goes on while both passwords are valid, and returns if one replaces the other at once', async () => {
+it('the MONITOR stream survives a password rotation with an overlap, and reopens after one without an overlap', async () => {
   // Without a password for the default user, a step whose AUTH fails can go on as that user.
   const server = await startRedis({ password: 'other', acl: ['exporter on >token-1 ~* &* +@all'] });
   onTestFinished(() => server.stop());

@@ -27,7 +27,7 @@ function connect(
   return connectNode(0, { connection: { address, readSentinelPassword } }, role);
 }
 
-it('a replica is swept where that is asked for, and held keys are looked at on the master all the same', async () => {
+it('with Sentinel and scans on a replica, SCAN goes only to the replica, and held keys are read from the master', async () => {
   const master = await setup.master();
   const replica = setup.servers.find((server) => server !== master);
   await master.client().set('lock:a', 'v', 'PX', 60_000);
@@ -43,7 +43,7 @@ it('a replica is swept where that is asked for, and held keys are looked at on t
   expect(made.records.heldSamples.at(-1)).toMatchObject([{ state: 'there', serverId: runId }]);
 });
 
-it('after a failover the new master is sampled without a restart, and what the old one lost is no release', async () => {
+it('after a Sentinel failover, the new master is sampled without a restart, and missing keys do not count as released', async () => {
   await (await setup.master()).client().set('lock:b', 'v', 'PX', 60_000);
   await untilReplicated((await setup.master()).client());
   made = sampleDeployment(singleServer(connect('master')));
@@ -58,7 +58,7 @@ it('after a failover the new master is sampled without a restart, and what the o
   expect([...records.changes.values()].map(({ released }) => released)).toEqual([]);
 });
 
-it('a password of the Sentinels is read again at each connect, and a wrong one is said as no_auth', async () => {
+it('a wrong Sentinel password is reported as no_auth, and the password is read again on each connect', async () => {
   const admins = setup.sentinels.map((at) => new Redis({ ...at, lazyConnect: true }));
   let password = 'wrong';
   try {
@@ -78,7 +78,7 @@ it('a password of the Sentinels is read again at each connect, and a wrong one i
   }
 });
 
-it('Sentinels that come only later are found without a restart, however many looks failed before', async () => {
+it('Sentinels that start after several failed samples are found without a restart', async () => {
   const port = await freePort();
   const address = {
     kind: 'sentinel',
@@ -110,7 +110,7 @@ it('Sentinels that come only later are found without a restart, however many loo
   }
 });
 
-it('a master that the Sentinels do not know is no connection', async () => {
+it('a master name unknown to the Sentinels is reported as a connection failure', async () => {
   made = sampleDeployment(singleServer(connect('master', 'nobody')));
   await made.sampler.tick();
   expect(made.records.up).toBe('connection');

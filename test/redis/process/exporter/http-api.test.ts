@@ -21,7 +21,7 @@ const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:k3v9q0m1c7e2t5r8b4n
 const HOLDER = '285475da-9152-4c83-822a-67ee2f116a79:52';
 
 /** What docs/reference/http-api.md says of the answers, against answers of an exporter with real locks. */
-describe('the fields of the JSON pages', () => {
+describe('the JSON API and its reference documentation', () => {
   let redis: RedisServer;
   let exporter: ExporterProcess;
   const get = async (path: string): Promise<Json> =>
@@ -51,7 +51,7 @@ describe('the fields of the JSON pages', () => {
     await redis?.stop();
   });
 
-  it('findings', async () => {
+  it('/api/v1/findings returns exactly the documented fields', async () => {
     expectFields([await get('findings')], documentedFields('findings'));
     const [shown, traced] = [await findings(), await tracedLoss()];
     const { expire, answers, store } = makeStore();
@@ -84,7 +84,7 @@ describe('the fields of the JSON pages', () => {
     );
   });
 
-  it('timeline', async () => {
+  it('/api/v1/timeline returns exactly the documented fields', async () => {
     const timelines = await Promise.all((await findings()).map(({ lock }) => get(`timeline?lock=${lock}`)));
     expectFields(timelines, documentedFields('timeline'));
     expectFields(
@@ -95,7 +95,7 @@ describe('the fields of the JSON pages', () => {
     );
   });
 
-  it('locks', async () => {
+  it('/api/v1/locks returns exactly the documented fields', async () => {
     const whole = await waitFor(
       async () => {
         const answer = await get('locks');
@@ -107,7 +107,7 @@ describe('the fields of the JSON pages', () => {
     expectFields(whole.locks as Json[], documentedFields('A held lock'));
   });
 
-  it('hot', async () => {
+  it('/api/v1/hot returns exactly the documented fields', async () => {
     const first = await get('hot');
     const sidecar = makeStore({ argv: [redis.url, '--sample-mode', 'held'] });
     expectFields([first, { ...sidecar.answers.hot(2) }], documentedFields('hot'));
@@ -127,7 +127,7 @@ describe('the fields of the JSON pages', () => {
     expectFields(answers.hot(2).locks as unknown as Json[], documentedFields('A hot lock'));
   });
 
-  it('verdict', async () => {
+  it('/api/v1/verdict returns exactly the documented fields', async () => {
     await redis.client().set('lock:forever:1', 'token');
     await waitFor(async () => ((await get('verdict?resource=forever')).troubles as Json[]).length > 0, {
       what: 'the trouble',
@@ -154,7 +154,7 @@ describe('the fields of the JSON pages', () => {
     });
   });
 
-  it('status', async () => {
+  it('/api/v1/status returns exactly the documented fields', async () => {
     const status = await get('status');
     expectFields([status], documentedFields('status'));
     expectFields([status.ingest as Json], documentedFields('Ingest'));
@@ -165,7 +165,7 @@ describe('the fields of the JSON pages', () => {
     expectFields([sampler, await samplerWithoutRedis()], documentedFields('The sampler'));
   });
 
-  it('that are missing or made up are found out', () => {
+  it('the helper that compares fields fails on a missing or an undocumented field', () => {
     const fields = { a: ['', ''], b: ['', ''] } as const;
     expect(() => expectFields([{ a: 1 }], fields)).toThrow();
     expect(() => expectFields([{ a: 1, b: 1, c: 1 }], fields)).toThrow();

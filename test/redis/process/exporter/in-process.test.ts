@@ -74,7 +74,7 @@ function acquired(resource: string) {
 }
 
 describe('sampling', () => {
-  it('locks of any library show on the page, in the status and in the list, by id and not by key', async () => {
+  it('a lock in Redis appears in /metrics, /api/v1/status and /api/v1/locks, without its key or token', async () => {
     const server = await redis();
     await server.client().set('lock:stock:1', 'secret-token', 'PX', 60_000, 'NX');
     const started = await start(['--redis-url', server.url]);
@@ -99,7 +99,7 @@ describe('sampling', () => {
     }
   });
 
-  it('--reveal-keys shows keys in the list, and nowhere else', async () => {
+  it('--reveal-keys shows keys in /api/v1/locks, but not in /metrics', async () => {
     const server = await redis();
     const binary = Buffer.from([...Buffer.from('lock:b:'), 0xff]);
     await server.client().mset('lock:stock:1', 'v', binary, 'v');
@@ -113,7 +113,7 @@ describe('sampling', () => {
     expect(await started.page()).not.toContain('lock:stock:1');
   });
 
-  it('a dead Redis costs no event: the page stays, up is 0, the list says why', async () => {
+  it('while Redis is down, /metrics keeps the event counters, redis_lock_up is 0, and /api/v1/locks gives the reason', async () => {
     const server = await redis();
     await server.client().set('lock:stock:1', 'v');
     const started = await start(['--redis-url', server.url, '--sample-schedule', '* * * * * *']);
@@ -135,7 +135,7 @@ describe('sampling', () => {
     await isUp(started);
   });
 
-  it('--sample-mode off never connects, and claims nothing of Redis', async () => {
+  it('--sample-mode off publishes no redis_lock_up, and the API reports that sampling is off', async () => {
     const started = await start(['--sample-mode', 'off', '--redis-url', 'redis://127.0.0.1:1']);
     expect(await started.page()).not.toMatch(/^redis_lock_up/m);
     expect(await started.page()).toContain('redis_lock_exporter_sampling_info{mode="off"} 1');
@@ -144,7 +144,7 @@ describe('sampling', () => {
   });
 });
 
-describe('passwords with special characters', () => {
+describe('a Redis password with special characters', () => {
   const SECRET = 'p@ss:w/o#r%d,"$}';
   const encoded = encodeURIComponent(SECRET);
 
@@ -163,7 +163,7 @@ describe('passwords with special characters', () => {
           { readFile: () => `${SECRET}\n` },
         ] as const,
     ],
-  ])('%s: it connects, and the secret shows nowhere', async (_where, given) => {
+  ])('works when given %s, and appears in neither metrics, status nor log', async (_where, given) => {
     const server = await redis({ password: SECRET });
     const [argv, sources] = given(server.port);
     const started = await start(argv, sources);
@@ -174,7 +174,7 @@ describe('passwords with special characters', () => {
     }
   });
 
-  it('a wrong one is said as no_auth, and shows nowhere', async () => {
+  it('is reported as no_auth when wrong, and appears in neither metrics nor log', async () => {
     const server = await redis({ password: SECRET });
     const started = await start([`--redis-url=redis://:wrong-canary@127.0.0.1:${server.port}`]);
     const up0 = 'redis_lock_up{store="default",reason="no_auth"} 0';
@@ -183,8 +183,8 @@ describe('passwords with special characters', () => {
   });
 });
 
-describe('events', () => {
-  it('are counted once, by a tally that the status shows', async () => {
+describe('client events posted to a running exporter', () => {
+  it('are counted once when a batch is repeated, and /api/v1/status shows the ingest totals', async () => {
     const started = await start(['--sample-mode', 'off', '--first-increment-hold', '0s']);
     const url = `${started.exporter.localAddress}/v1/events`;
     const body = batch([acquired('stock'), { kind: 'nonsense' }]);
@@ -202,7 +202,7 @@ describe('events', () => {
     );
   });
 
-  it('names of the prototype leave every object of the process as it was', async () => {
+  it('do not pollute Object.prototype when they contain __proto__ or constructor', async () => {
     const started = await start(['--sample-mode', 'off', '--first-increment-hold', '0s']);
     const url = `${started.exporter.localAddress}/v1/events`;
     const odd = JSON.stringify(batch([acquired('__proto__')])).replace('{', '{"__proto__":{"polluted":1},');
@@ -212,7 +212,7 @@ describe('events', () => {
     expect(await started.page()).toContain('resource="__proto__"');
   });
 
-  it('the token of the file is asked for', async () => {
+  it('the local listener requires one of the tokens in --token-file', async () => {
     const started = await start(['--sample-mode=off', '--token-file=t'], { readFile: () => 'one\ntwo\n' });
     const url = `${started.exporter.localAddress}/api/v1/status`;
     expect((await httpGet(url)).status).toBe(401);
@@ -220,8 +220,8 @@ describe('events', () => {
   });
 });
 
-describe('life', () => {
-  it('two exporters in one process know nothing of each other', async () => {
+describe('startup, shutdown and isolation', () => {
+  it('two exporters in one process share no metrics, and stop independently', async () => {
     const one = await start(['--sample-mode=off', '--store=default', '--first-increment-hold=0s']);
     const two = await start(['--sample-mode=off', '--store=default', '--first-increment-hold=0s']);
     await httpPost(`${one.exporter.localAddress}/v1/events`, batch([acquired('stock')]));
@@ -232,7 +232,7 @@ describe('life', () => {
   });
 
   // prometheus/client_js#196, #334: a metric registered twice, by a second instance or a second copy of the module.
-  it('two copies of the client in a CommonJS application leave its own metrics as they are', async () => {
+  it('two copies of the lock client in a CommonJS application leave the application’s metrics unchanged', async () => {
     const server = await redis();
     const main = fileURLToPath(new URL('../../../support/two-copies-main.cjs', import.meta.url));
     const child = await spawnChild(process.execPath, { args: [main], env: { REDIS_URL: server.url } });
@@ -244,7 +244,7 @@ describe('life', () => {
     });
   });
 
-  it('during the grace it takes events and serves metrics; after it, nobody listens', async () => {
+  it('the exporter accepts events and serves metrics during the shutdown grace period, then closes both listeners', async () => {
     const { exporter } = await start(['--sample-mode=off', '--shutdown-grace=400ms']);
     const url = `${exporter.localAddress}/v1/events`;
     const stopped = exporter.stop();
@@ -256,7 +256,7 @@ describe('life', () => {
     await expect(httpGet(`${localAddress}/api/v1/status`)).rejects.toThrow();
   });
 
-  it('a port in use is listen_failed, names the address, and leaves nothing running', async () => {
+  it('startup on a port in use fails with listen_failed, and names the address', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     undo.push(() => new Promise((resolve) => other.close(resolve)));
@@ -270,7 +270,7 @@ describe('life', () => {
   });
 });
 
-it('logs an address that can be opened, and which listener is open to other hosts', async () => {
+it('at startup the exporter logs a usable URL for 0.0.0.0, and names the listener that is open on all interfaces', async () => {
   const { log } = await start([], {
     argv: [
       '--sample-mode=off',

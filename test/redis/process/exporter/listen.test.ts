@@ -47,7 +47,7 @@ async function failure(address: ListenAddress): Promise<RedisLockError> {
   return error;
 }
 
-describe('a TCP address', () => {
+describe('listening on a TCP address', () => {
   for (const [test, host, shown, reachedBy] of [
     [it, '127.0.0.1', '127.0.0.1', '127.0.0.1'],
     [it, 'localhost', '127.0.0.1', '127.0.0.1'],
@@ -55,7 +55,7 @@ describe('a TCP address', () => {
     [itNeeds('IPv6'), '::', '[::]', '127.0.0.1'],
     [it, '0.0.0.0', '0.0.0.0', '127.0.0.1'],
   ] as const) {
-    test(`${host} listens as ${shown}, at a port of the system’s choice`, async () => {
+    test(`serves ${host} as ${shown}, on a port that the system chooses`, async () => {
       const listener = await open(tcp(host));
       const port = portOf(listener);
       expect(listener.address).toBe(`${shown}:${port}`);
@@ -63,7 +63,7 @@ describe('a TCP address', () => {
     });
   }
 
-  it('in use: the failure names it', async () => {
+  it('fails with the address and the flag to change when the port is in use', async () => {
     const taken = await open(tcp('127.0.0.1'));
     const { message } = await failure(tcp('127.0.0.1', portOf(taken)));
     expect(message).toContain(`Cannot listen on ${taken.address}: another process listens there`);
@@ -73,17 +73,17 @@ describe('a TCP address', () => {
   it.each([
     ['192.0.2.1', 'this machine has no such address'],
     ['no-such-host.invalid', 'this host name is not known'],
-  ])('%s cannot be used: %s', async (host, words) => {
+  ])('fails for the host %s with "%s"', async (host, words) => {
     expect((await failure(tcp(host))).message).toContain(words);
   });
 
-  it('a failure to listen is thrown, not reported as well', () => {
+  it('throws its failures without also reporting them as internal errors', () => {
     expect(faults).toEqual([]);
   });
 });
 
-describe('a unix socket', () => {
-  it('is for owner and group only, whatever the umask, and gone after the close', async () => {
+describe('listening on a unix socket', () => {
+  it('creates the socket with mode 0660 whatever the umask, and removes it on close', async () => {
     const path = `${folder.path}/s`;
     const before = process.umask(0);
     const listener = await open(unix(path));
@@ -95,7 +95,7 @@ describe('a unix socket', () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  it('left behind by a killed process is replaced', async () => {
+  it('replaces a stale socket file of a killed process', async () => {
     const path = `${folder.path}/s`;
     const script = `require('net').createServer().listen(${JSON.stringify(path)},()=>console.log('up'))`;
     const child = await spawnChild(process.execPath, { args: ['-e', script] });
@@ -106,14 +106,14 @@ describe('a unix socket', () => {
     expect((await httpGet('http://x/', { unixSocket: path })).body).toBe('hello');
   });
 
-  it('that somebody serves is left to him', async () => {
+  it('fails when another listener serves the socket, and leaves that listener working', async () => {
     const path = `${folder.path}/s`;
     await open(unix(path));
     expect((await failure(unix(path))).message).toContain('another process listens there');
     expect((await httpGet('http://x/', { unixSocket: path })).body).toBe('hello');
   });
 
-  it('served by one who speaks another language counts as served', async () => {
+  it('fails when a server that does not speak HTTP uses the socket', async () => {
     const path = `${folder.path}/s`;
     const silent = createNetServer();
     await new Promise<void>((resolve) => silent.listen(path, resolve));
@@ -121,7 +121,7 @@ describe('a unix socket', () => {
     await new Promise((resolve) => silent.close(resolve));
   });
 
-  it('never takes the place of a file', async () => {
+  it('fails rather than overwrite a regular file', async () => {
     const path = `${folder.path}/s`;
     writeFileSync(path, 'precious');
     expect((await failure(unix(path))).message).toContain('not a socket');
@@ -131,14 +131,14 @@ describe('a unix socket', () => {
   it.each([
     ['too long', () => `${folder.path}/${'x'.repeat(107)}`, 'more than 107 bytes'],
     ['in a folder that is missing', () => `${folder.path}/none/s`, 'there is no folder'],
-  ])('%s: one clear line', async (_, path, words) => {
+  ])('fails with a one-line explanation when the path is %s', async (_, path, words) => {
     const { message } = await failure(unix(path()));
     expect(message).toContain(`unix:${path()}`);
     expect(message).toContain(words);
   });
 });
 
-describe('what is no request', () => {
+describe('a listener that receives invalid HTTP', () => {
   it.each([
     ['another protocol', 'SSH-2.0-x\r\n\r\n', 400, 'bad_request'],
     ['a broken header', 'GET / HTTP/1.1\r\nHost : x\r\n\r\n', 400, 'bad_request'],
@@ -149,19 +149,19 @@ describe('what is no request', () => {
       'headers_too_large',
     ],
     [
-      'an address that cannot be read',
+      'an unparsable URL',
       'GET http://[ HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n',
       400,
       'bad_request',
     ],
     [
-      'what is not expected of anybody',
+      'an unknown Expect header',
       'POST / HTTP/1.1\r\nHost: x\r\nExpect: x\r\nContent-Length: 5\r\n\r\n',
       400,
       'bad_request',
     ],
-    ['a tunnel', 'CONNECT a:1 HTTP/1.1\r\nHost: x\r\n\r\n', 405, 'method_not_allowed'],
-  ])('%s is refused in JSON and counted, and the connection closed', async (_, text, status, id) => {
+    ['a CONNECT request', 'CONNECT a:1 HTTP/1.1\r\nHost: x\r\n\r\n', 405, 'method_not_allowed'],
+  ])('rejects %s with a JSON error, counts it, and closes the connection', async (_, text, status, id) => {
     refusals.length = 0;
     const { socket, closed } = openRaw(portOf(await open(tcp('127.0.0.1'))));
     socket.write(text);
@@ -172,7 +172,7 @@ describe('what is no request', () => {
   });
 });
 
-it('a connection beyond the limit is closed at once and counted, and the others stay', async () => {
+it('a listener closes and counts a connection beyond its limit, and keeps serving the existing one', async () => {
   refusals.length = 0;
   const listener = closeLater(await listen(hello, tcp('127.0.0.1'), { ...options, maxConnections: 1 }));
   const first = openRaw(portOf(listener));
@@ -183,8 +183,8 @@ it('a connection beyond the limit is closed at once and counted, and the others 
   expect(await first.closed).toContain('hello');
 });
 
-describe('the close', () => {
-  it('lets a request under way end, takes no other, and then closes its connection', async () => {
+describe('closing a listener', () => {
+  it('lets an in-flight request finish, refuses new connections, and then closes its keep-alive connection', async () => {
     const arrivals = new EventEmitter();
     const slow: RequestListener = (_, response) => void arrivals.emit('one', () => response.end('late'));
     const listener = closeLater(await listen(slow, tcp('127.0.0.1'), options));
@@ -200,7 +200,7 @@ describe('the close', () => {
     agent.destroy();
   });
 
-  it('cuts off after the grace what does not end', async () => {
+  it('aborts a request that is still running after the grace period', async () => {
     const never = closeLater(await listen(() => {}, tcp('127.0.0.1'), options));
     const { socket, closed } = openRaw(portOf(never));
     await new Promise((resolve) => socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n', resolve));
@@ -208,7 +208,7 @@ describe('the close', () => {
     expect(await closed).toBe('');
   });
 
-  it('does not wait for idle connections, and may be repeated', async () => {
+  it('closes idle connections at once, and can be called twice', async () => {
     const accepted: Socket[] = [];
     const remember: RequestListener = (request, response) => {
       accepted.push(request.socket);
@@ -222,7 +222,7 @@ describe('the close', () => {
     await Promise.all([closed, listener.close(0)]);
   });
 
-  it('an idle connection is told how long it may be used, longer than clients pause', async () => {
+  it('a response sent before the close advertises a keep-alive timeout of 65 s', async () => {
     const listener = await open(tcp('127.0.0.1'));
     const { socket, closed } = openRaw(portOf(listener));
     socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');

@@ -24,8 +24,8 @@ function refusalOf(answer: HttpAnswer) {
   return { status: answer.status, ...refusalSchema.parse(JSON.parse(answer.body)).error };
 }
 
-describe('a batch', () => {
-  it('is handed on as it was sent, and its answer goes back', async () => {
+describe('an event batch posted to /v1/events', () => {
+  it('reaches the ingest handler unchanged, and the handler’s result is the response', async () => {
     const served = await serveLocal();
     const answer = await post(served, { v: 1, text: 'é𝄞' });
     expect([answer.status, JSON.parse(answer.body)]).toEqual([200, ANSWER]);
@@ -40,7 +40,7 @@ describe('a batch', () => {
     expect(served.bodies).toEqual([{ v: 1 }]);
   });
 
-  it('is refused in the words of whoever receives it', async () => {
+  it('is rejected with the status and error that the ingest handler returns', async () => {
     const refusal = { error: { id: 'wrong_store', message: 'not here' } } as const;
     const served = await serveLocal({ receiveBatch: () => ({ status: 400, refusal }) });
     expect(refusalOf(await post(served, {}))).toEqual({
@@ -50,7 +50,7 @@ describe('a batch', () => {
     });
   });
 
-  it('is taken, refused and counted alike when its address has a query, which Express reads', async () => {
+  it('is accepted, rejected and counted as usual when the URL has a query string', async () => {
     let isClosing = false;
     const served = await serveLocal({ isClosing: () => isClosing });
     const send = (body: string) => httpPost(`${served.url}${EVENTS_PATH}?from=test`, body);
@@ -69,20 +69,20 @@ describe('a batch', () => {
     expect(answer.headers.connection).toBe('keep-alive');
   });
 
-  it('names that every object has by its prototype change nothing', async () => {
+  it('does not pollute Object.prototype through __proto__ or constructor keys', async () => {
     const served = await serveLocal();
     await post(served, '{"__proto__":{"polluted":1},"constructor":{"prototype":{"polluted":1}}}');
     expect(Reflect.get({}, 'polluted')).toBeUndefined();
   });
 });
 
-describe('a body that cannot be read', () => {
+describe('parsing the body of an event batch', () => {
   it.each([
     ['broken JSON', '{"v":1', 'bad_json', 400],
-    ['no body', '', 'bad_json', 400],
+    ['an empty body', '', 'bad_json', 400],
     ['bytes that are not UTF-8', Buffer.from([0x22, 0xff, 0x22]), 'bad_json', 400],
-    ['a secret in broken JSON', '{"token":tok-3f9c}', 'bad_json', 400],
-  ])('%s', async (_, body, id, status) => {
+    ['broken JSON that contains a secret', '{"token":tok-3f9c}', 'bad_json', 400],
+  ])('rejects %s with 400 bad_json, without echoing the body', async (_, body, id, status) => {
     const served = await serveLocal();
     const answer = await post(served, body);
     expect(refusalOf(answer)).toMatchObject({ status, id });
@@ -91,7 +91,7 @@ describe('a body that cannot be read', () => {
     expect(served.bodies).toEqual([]);
   });
 
-  it('cut off gzip', async () => {
+  it('rejects truncated gzip with 400 bad_json', async () => {
     const served = await serveLocal();
     const body = gzipSync('{"v":1}').subarray(0, 15);
     const answer = await post(served, body, { headers: { 'content-encoding': 'gzip' } });
@@ -107,14 +107,14 @@ describe('a body that cannot be read', () => {
     [{ 'content-type': '' }],
     [{ 'content-encoding': 'br' }],
     [{ 'content-encoding': 'gzip, gzip' }],
-  ])('%o is another media type', async (headers) => {
+  ])('rejects the headers %o with 415', async (headers) => {
     const served = await serveLocal();
     expect(refusalOf(await post(served, '{}', { headers }))).toMatchObject({ status: 415 });
     expect(served.results).toEqual(['unsupported_media_type']);
   });
 
   it.each(['application/json', 'Application/JSON; charset=UTF-8', 'application/json;charset="utf-8"'])(
-    '%s is JSON',
+    'accepts the content type %s',
     async (type) => {
       const served = await serveLocal();
       expect((await post(served, '{}', { headers: { 'content-type': type } })).status).toBe(200);
@@ -122,14 +122,18 @@ describe('a body that cannot be read', () => {
   );
 });
 
-describe('a body that is too large', () => {
+describe('the size limit of an event batch', () => {
   const spaces = (bytes: number) => Buffer.alloc(bytes, ' ');
 
   it.each([
-    ['plain', spaces(5 * MAX_BODY_BYTES), {}],
-    ['by one byte', spaces(MAX_BODY_BYTES + 1), {}],
-    ['once inflated', gzipSync(spaces(50 * MAX_BODY_BYTES)), { 'content-encoding': 'gzip' }],
-  ])('%s', async (_, body, headers) => {
+    ['five times the limit', spaces(5 * MAX_BODY_BYTES), {}],
+    ['one byte too large', spaces(MAX_BODY_BYTES + 1), {}],
+    [
+      'too large only after decompression',
+      gzipSync(spaces(50 * MAX_BODY_BYTES)),
+      { 'content-encoding': 'gzip' },
+    ],
+  ])('rejects a body that is %s with 413', async (_, body, headers) => {
     const served = await serveLocal();
     const answer = await post(served, body, { headers });
     expect(refusalOf(answer)).toMatchObject({ status: 413, id: 'too_large' });
@@ -137,13 +141,13 @@ describe('a body that is too large', () => {
     expect(served.bodies).toEqual([]);
   });
 
-  it('the limit itself is not', async () => {
+  it('accepts a body of exactly the limit', async () => {
     const served = await serveLocal();
     const body = Buffer.concat([Buffer.from('{}'), spaces(MAX_BODY_BYTES - 2)]);
     expect((await post(served, body)).status).toBe(200);
   });
 
-  it('and endless: it is answered, and the connection closed', async () => {
+  it('rejects an endless chunked body with 413, and closes the connection', async () => {
     const served = await serveLocal();
     const { socket, closed } = openRaw(served.port);
     socket.write(chunkedHead(served.port));
@@ -156,7 +160,7 @@ describe('a body that is too large', () => {
     expect(await closed).toMatch(/^HTTP\/1.1 413 [\s\S]*connection: close[\s\S]*"id":"too_large"/i);
   });
 
-  it('from a client that reads no answer before it has sent all: it still sees why', async () => {
+  it('delivers the 413 to a client that reads the response only after sending its whole body', async () => {
     const served = await serveLocal();
     const { socket, closed } = openRaw(served.port);
     socket.pause();
@@ -167,7 +171,7 @@ describe('a body that is too large', () => {
     expect(await closed).toMatch(/^HTTP\/1.1 413 /);
   });
 
-  it('a hundred at once leave memory alone, and another’s batch is still taken', async () => {
+  it('keeps memory bounded under 100 concurrent gzip bombs, and accepts a valid batch afterwards', async () => {
     const served = await serveLocal();
     const bomb = gzipSync(spaces(50 * MAX_BODY_BYTES));
     const before = process.memoryUsage.rss();
@@ -182,11 +186,14 @@ describe('a body that is too large', () => {
   });
 });
 
-describe('who may come in', () => {
-  it.each(['localhost', '127.0.0.1', '[::1]', 'LOCALHOST:80', '127.0.0.1:1'])('Host %s', async (host) => {
-    const served = await serveLocal();
-    expect((await post(served, {}, { headers: { host } })).status).toBe(200);
-  });
+describe('the Host and Origin checks of the local listener', () => {
+  it.each(['localhost', '127.0.0.1', '[::1]', 'LOCALHOST:80', '127.0.0.1:1'])(
+    'accept the loopback Host %s',
+    async (host) => {
+      const served = await serveLocal();
+      expect((await post(served, {}, { headers: { host } })).status).toBe(200);
+    },
+  );
 
   it.each([
     'evil.example',
@@ -194,7 +201,7 @@ describe('who may come in', () => {
     '127.0.0.1.evil.example',
     '10.0.0.1',
     'evil.example:9723',
-  ])('not Host "%s": a name that was pointed at this machine', async (host) => {
+  ])('reject the Host "%s" with 403, to prevent DNS rebinding', async (host) => {
     const served = await serveLocal();
     expect(refusalOf(await post(served, {}, { headers: { host } }))).toMatchObject({
       status: 403,
@@ -203,7 +210,7 @@ describe('who may come in', () => {
     expect(served.results).toEqual(['forbidden']);
   });
 
-  it('not without a Host', async () => {
+  it('reject a request without a Host header with 403', async () => {
     const served = await serveLocal();
     const { socket, closed } = openRaw(served.port);
     socket.write('GET /api/v1/status HTTP/1.1\r\nConnection: close\r\n\r\n');
@@ -211,7 +218,7 @@ describe('who may come in', () => {
   });
 
   it.each(['http://evil.example', 'null', 'http://localhost:3000', 'http://127.0.0.1'])(
-    'not a page of Origin %s',
+    'reject a request from the foreign Origin %s with 403',
     async (origin) => {
       const served = await serveLocal();
       expect(refusalOf(await post(served, {}, { headers: { origin } }))).toMatchObject({ status: 403 });
@@ -221,12 +228,12 @@ describe('who may come in', () => {
     },
   );
 
-  it('a page of its own', async () => {
+  it('accept a request from the listener’s own Origin', async () => {
     const served = await serveLocal();
     expect((await post(served, {}, { headers: { origin: served.url } })).status).toBe(200);
   });
 
-  it('on a unix socket any Host', async () => {
+  it('accept any Host on a unix socket', async () => {
     const folder = makeTempDir('http');
     const unixSocket = `${folder.path}/s`;
     await serveLocal({}, { kind: 'unix', path: unixSocket });
@@ -235,7 +242,7 @@ describe('who may come in', () => {
     expect(answer.status).toBe(200);
   });
 
-  it('no preflight is answered with leave', async () => {
+  it('reject a CORS preflight with 403 and no Access-Control-Allow-Origin header', async () => {
     const served = await serveLocal();
     const headers = { origin: 'http://evil.example', 'access-control-request-method': 'POST' };
     const answer = await httpSend('OPTIONS', served.url + EVENTS_PATH, undefined, { headers });
@@ -244,22 +251,22 @@ describe('who may come in', () => {
   });
 });
 
-describe('with tokens', () => {
+describe('the local listener with bearer tokens configured', () => {
   const tokens = () => ['first-token', 'second-token'];
   const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
-  it.each(['first-token', 'second-token'])('%s opens the door', async (token) => {
+  it.each(['first-token', 'second-token'])('accepts the configured token %s', async (token) => {
     const served = await serveLocal({ tokens });
     expect((await post(served, {}, bearer(token))).status).toBe(200);
   });
 
   it.each([
-    ['none', {}],
-    ['a wrong one', bearer('third-token')],
-    ['the beginning of one', bearer('first-toke')],
-    ['an empty one', bearer('')],
-    ['another scheme', { headers: { authorization: 'Basic first-token' } }],
-  ])('%s does not', async (_, options) => {
+    ['no token', {}],
+    ['a wrong token', bearer('third-token')],
+    ['a prefix of a valid token', bearer('first-toke')],
+    ['an empty token', bearer('')],
+    ['a valid token under the Basic scheme', { headers: { authorization: 'Basic first-token' } }],
+  ])('responds with 401 to a request with %s', async (_, options) => {
     const served = await serveLocal({ tokens });
     const answer = await post(served, {}, options);
     expect(refusalOf(answer)).toMatchObject({ status: 401, id: 'unauthorized' });
@@ -269,17 +276,17 @@ describe('with tokens', () => {
     expect((await httpGet(`${served.url}/api/v1/locks`, options)).status).toBe(401);
   });
 
-  it('a list that is empty keeps everybody out', async () => {
+  it('responds with 401 when the token list is empty', async () => {
     const served = await serveLocal({ tokens: () => [] });
     expect((await post(served, {}, bearer(''))).status).toBe(401);
   });
 
-  it('an empty token in the list opens to nobody', async () => {
+  it('does not accept an empty or missing token when the list contains an empty string', async () => {
     const served = await serveLocal({ tokens: () => [''] });
     for (const options of [bearer(''), {}]) expect((await post(served, {}, options)).status).toBe(401);
   });
 
-  it('the list is read anew each time', async () => {
+  it('reads the token list again for each request', async () => {
     let valid = ['old'];
     const served = await serveLocal({ tokens: () => valid });
     valid = ['new'];
@@ -288,8 +295,8 @@ describe('with tokens', () => {
   });
 });
 
-describe('too many batches at a time', () => {
-  it('are refused at once, and the place of one that went away is free again', async () => {
+describe('the limit of concurrent event batches', () => {
+  it('rejects a further batch with 503 at once, and frees a slot when its client disconnects', async () => {
     const served = await serveLocal({ limits: { maxBatches: 1 } });
     const slow = openRaw(served.port);
     slow.socket.write(`${chunkedHead(served.port)}1\r\n{\r\n`);
@@ -309,8 +316,8 @@ describe('too many batches at a time', () => {
   });
 });
 
-describe('while the exporter ends', () => {
-  it('everything is refused with 503', async () => {
+describe('the local listener during shutdown', () => {
+  it('rejects event batches and API requests with 503', async () => {
     const served = await serveLocal({ isClosing: () => true });
     const answer = await post(served, {});
     expect(refusalOf(answer)).toMatchObject({ status: 503, id: 'shutting_down' });
@@ -321,8 +328,8 @@ describe('while the exporter ends', () => {
   });
 });
 
-describe('the API', () => {
-  it('shows the status', async () => {
+describe('the JSON API of the local listener', () => {
+  it('serves /api/v1/status uncached, without ETag or X-Powered-By headers', async () => {
     const served = await serveLocal({ status: () => Promise.resolve({ store: 'orders' }) });
     const answer = await httpGet(`${served.url}/api/v1/status`, { headers: { 'if-none-match': '*' } });
     expect([answer.status, JSON.parse(answer.body)]).toEqual([200, { store: 'orders' }]);
@@ -336,7 +343,7 @@ describe('the API', () => {
     ['?limit=5', { limit: 5 }],
     ['?resource=__proto__&limit=1000', { resource: '__proto__', limit: 1000 }],
     ['?resource=a%22b%0A', { resource: 'a"b\n', limit: 100 }],
-  ])('passes on what locks are asked for: "%s"', async (query, expected) => {
+  ])('parses the /api/v1/locks query "%s" into a resource filter and a limit', async (query, expected) => {
     const served = await serveLocal();
     const answer = await httpGet(`${served.url}/api/v1/locks${query}`);
     expect(JSON.parse(answer.body)).toEqual({ query: expected });
@@ -351,7 +358,7 @@ describe('the API', () => {
     '?resource=a&resource=b',
     '?x=1',
     '?limit=',
-  ])('refuses a query that it cannot read: %s', async (query) => {
+  ])('rejects the /api/v1/locks query %s with 400 bad_query', async (query) => {
     const served = await serveLocal();
     expect(refusalOf(await httpGet(`${served.url}/api/v1/locks${query}`))).toMatchObject({
       status: 400,
@@ -371,13 +378,13 @@ describe('the API', () => {
     ['GET', '/metrics', 404],
     ['GET', '/api/v1/%ff', 404],
     ['GET', '/../etc/passwd', 404],
-  ])('%s %s: %i, in JSON', async (method, path, status) => {
+  ])('rejects %s %s with %i and a JSON error', async (method, path, status) => {
     const served = await serveLocal();
     expect(refusalOf(await httpSend(method, served.url + path, undefined)).status).toBe(status);
   });
 });
 
-describe('a handed function that throws', () => {
+describe('the local listener, when one of its callbacks fails,', () => {
   const boom = new Error('boom at /srv/secret.ts');
   const fail = () => {
     throw boom;
@@ -386,30 +393,33 @@ describe('a handed function that throws', () => {
   it.each([
     ['receiveBatch', { receiveBatch: fail }, 'POST', EVENTS_PATH],
     ['status', { status: fail }, 'GET', '/api/v1/status'],
-    ['status, later', { status: () => Promise.reject(boom) }, 'GET', '/api/v1/status'],
+    ['status, asynchronously', { status: () => Promise.reject(boom) }, 'GET', '/api/v1/status'],
     ['locks', { locks: fail }, 'GET', '/api/v1/locks'],
     ['tokens', { tokens: fail }, 'GET', '/api/v1/locks'],
     ['tokens, for a batch', { tokens: fail }, 'POST', EVENTS_PATH],
     ['isClosing', { isClosing: fail }, 'GET', '/api/v1/locks'],
-  ])('%s: 500 without an inside view, reported, and the process goes on', async (_, change, method, path) => {
-    const served = await serveLocal(change);
-    const headers = { 'content-type': 'application/json' };
-    const answer = await httpSend(method, served.url + path, method === 'POST' ? '{}' : undefined, {
-      headers,
-    });
-    expect(refusalOf(answer)).toMatchObject({ status: 500, id: 'internal' });
-    expect(answer.body).not.toMatch(/boom|secret|\.ts/);
-    expect(served.faults).toEqual([boom]);
-    expect((await httpGet(`${served.url}/nothing`)).status).toBeGreaterThanOrEqual(404);
-  });
+  ])(
+    'responds with 500 and no error details, reports the error, and keeps serving (%s)',
+    async (_, change, method, path) => {
+      const served = await serveLocal(change);
+      const headers = { 'content-type': 'application/json' };
+      const answer = await httpSend(method, served.url + path, method === 'POST' ? '{}' : undefined, {
+        headers,
+      });
+      expect(refusalOf(answer)).toMatchObject({ status: 500, id: 'internal' });
+      expect(answer.body).not.toMatch(/boom|secret|\.ts/);
+      expect(served.faults).toEqual([boom]);
+      expect((await httpGet(`${served.url}/nothing`)).status).toBeGreaterThanOrEqual(404);
+    },
+  );
 
-  it('a refused batch that cannot be counted: the connection ends, and nobody waits for an answer', async () => {
+  it('closes the connection and reports the error if counting a rejected batch throws', async () => {
     const served = await serveLocal({ countBatch: fail });
     await expect(post(served, '{')).rejects.toThrow('socket hang up');
     expect(served.faults).toEqual([boom]);
   });
 
-  it('a status that is no JSON: 500', async () => {
+  it('responds with 500 if the status cannot be serialised as JSON', async () => {
     const loop: Record<string, unknown> = {};
     loop.self = loop;
     const served = await serveLocal({ status: () => loop });

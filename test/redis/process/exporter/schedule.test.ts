@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { cronSchedule, type Schedule } from '../../../../exporter/sources/schedule.js';
 
-describe('ticks', () => {
+describe('the ticks of a cron schedule', () => {
   let schedule: Schedule | undefined;
   const ticks: number[] = [];
 
@@ -29,7 +29,7 @@ describe('ticks', () => {
     vi.useRealTimers();
   });
 
-  it('come at the seconds of the expression, a phase later', async () => {
+  it('fire at the times of the cron expression plus a random offset', async () => {
     const { msToNext } = start(0.5);
     expect(typeof msToNext).toBe('function');
     expect(schedule?.msToNext()).toBe(10_000 + 2500);
@@ -37,13 +37,13 @@ describe('ticks', () => {
     expect(ticks.map((at) => Math.round(at / 100) * 100)).toEqual([2500, 17_500, 32_500, 47_500]);
   });
 
-  it('come also while one is under way, so that they can be counted as left out', async () => {
+  it('fire even while the previous tick is still running, so that skipped runs can be counted', async () => {
     start(0, () => new Promise((resolve) => setTimeout(resolve, 20_000)));
     await vi.advanceTimersByTimeAsync(69_000);
     expect(ticks).toHaveLength(4);
   });
 
-  it('go on when the wall clock is set back by an hour', async () => {
+  it('keep firing when the wall clock is set back by an hour', async () => {
     start();
     await vi.advanceTimersByTimeAsync(12_000);
     vi.setSystemTime(Date.now() - 3_600_000);
@@ -57,7 +57,7 @@ describe('ticks', () => {
     ['America/New_York', 'in November', Date.UTC(2026, 10, 1, 5, 59, 50)],
     ['Europe/Vienna', 'in March', Date.UTC(2026, 2, 29, 0, 59, 50)],
     ['Europe/Vienna', 'in October', Date.UTC(2026, 9, 25, 0, 59, 50)],
-  ])('in %s go on at their interval when the clocks change %s, five minutes long', async (zone, _, now) => {
+  ])('keep their interval in %s across the daylight saving change %s', async (zone, _, now) => {
     vi.stubEnv('TZ', zone);
     try {
       vi.setSystemTime(now);
@@ -77,7 +77,7 @@ describe('ticks', () => {
     }
   });
 
-  it('end with stop(), also in the middle of the phase', async () => {
+  it('end with stop(), even while a tick is waiting for its random offset', async () => {
     start(0.999);
     await vi.advanceTimersByTimeAsync(11_000);
     schedule?.stop();

@@ -42,16 +42,19 @@ async function stalledMonitor(rights: string) {
 }
 
 it.each([
-  ['its own', '+@all', 'wait in Redis for the trace'],
-  ['any, without CLIENT', '+@all -client', 'wait in Redis for a client'],
-])('ends when an output buffer grows: %s', async (_, rights, words) => {
-  const { client, untilEnded } = await stalledMonitor(rights);
-  for (let turn = 0; turn < 24; turn += 1) await client.set('other', Buffer.alloc(256 * 1024));
-  await expect.poll(() => client.info('clients')).toMatch(/client_recent_max_output_buffer:\d{8}/);
-  expect(await untilEnded()).toContain(words);
-});
+  ['the trace’s own buffer', '+@all', 'wait in Redis for the trace'],
+  ['any buffer, if CLIENT is denied', '+@all -client', 'wait in Redis for a client'],
+])(
+  'the MONITOR trace stops when a stalled link makes a client output buffer in Redis grow (%s)',
+  async (_, rights, words) => {
+    const { client, untilEnded } = await stalledMonitor(rights);
+    for (let turn = 0; turn < 24; turn += 1) await client.set('other', Buffer.alloc(256 * 1024));
+    await expect.poll(() => client.info('clients')).toMatch(/client_recent_max_output_buffer:\d{8}/);
+    expect(await untilEnded()).toContain(words);
+  },
+);
 
-it('ends when the stream is silent although Redis answers', async () => {
+it('the MONITOR trace stops when its stream is silent although Redis replies to other commands', async () => {
   const { untilEnded } = await stalledMonitor('+@all');
   expect(await untilEnded()).toContain('shows nothing');
 });
