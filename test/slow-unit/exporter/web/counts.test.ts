@@ -22,19 +22,22 @@ async function start(...flags: string[]) {
   };
 }
 
-describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) => {
-  it.each([0, 300])('shows that holds of %d ms have stopped, beside a busy neighbour', async (holdMs) => {
-    const { every, hold, pass, box } = await start(...SELECTED, '--trace', trace);
-    every(SECOND, (n) => hold(`lock:order:${n}`, 300));
-    hold('lock:tag:0', 300);
-    const stop = every(SECOND, (n) => hold(`lock:tag:${n}`, holdMs));
-    await pass(MINUTE);
-    stop();
-    await pass(150_500);
-    expect(box()).toMatch(/No loss seen.*Last grant 2m\d+s ago in tag, &lt;1s ago in order/s);
-  });
+describe.each(['auto', 'off'])('the verdict box of the web UI with --trace %s', (trace) => {
+  it.each([0, 300])(
+    'shows the age of the last grant of a resource whose %d ms holds have stopped, while another stays busy',
+    async (holdMs) => {
+      const { every, hold, pass, box } = await start(...SELECTED, '--trace', trace);
+      every(SECOND, (n) => hold(`lock:order:${n}`, 300));
+      hold('lock:tag:0', 300);
+      const stop = every(SECOND, (n) => hold(`lock:tag:${n}`, holdMs));
+      await pass(MINUTE);
+      stop();
+      await pass(150_500);
+      expect(box()).toMatch(/No loss seen.*Last grant 2m\d+s ago in tag, &lt;1s ago in order/s);
+    },
+  );
 
-  it('does not count a late release as in time', async () => {
+  it('counts a release after the lease as expired, not as released in time', async () => {
     const { hold, pass, box } = await start(...SELECTED, '--trace', trace);
     for (const holdMs of [300, 400, LEASE_MS + 2000]) hold(`lock:order:${holdMs}`, holdMs);
     hold('lock:order:1', MINUTE, { leaseMs: 2 * MINUTE });
@@ -44,7 +47,7 @@ describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) =>
     expect(box()).toContain(`2 released in time 1 expired ${calls} Oldest hold now 20s`);
   });
 
-  it('counts no release of a holder that finds its lock gone, and takes it again', async () => {
+  it('counts expiries and no releases for a holder that acquires its lock again after each expiry', async () => {
     const { every, send, pass, box } = await start(...SELECTED, '--trace', trace);
     every(LEASE_MS + SECOND, () => {
       send('HEXISTS', 'lock:scheduler:1', `${TOKEN}:1`);
@@ -55,7 +58,7 @@ describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) =>
     expect(box()).toMatch(/\D0 released in time [1-9]\d* expired/);
   });
 
-  it('counts expiries that seem to be meant', async () => {
+  it('counts expiries that look intentional, and still shows "No loss seen"', async () => {
     const { every, hold, send, pass, box } = await start(...SELECTED, '--trace', trace);
     every(2 * SECOND, (n) => hold(`lock:order:${n}`, 300));
     every(30 * SECOND, () => send('SET', 'lock:order:done-for-now', TOKEN, 'NX', 'PX', `${LEASE_MS}`));
@@ -64,7 +67,7 @@ describe.each(['auto', 'off'])('the verdict’s box with --trace %s', (trace) =>
   });
 });
 
-it('counts the holds and callers of a lock client, whose loss would page for certain', async () => {
+it('the web UI counts a lock client’s releases, expiries and failed calls, and says "Yes" to whether a loss would page', async () => {
   const { pod, pass, box, page } = await start(...SELECTED, '--trace', 'auto');
   const [a, b] = [pod('a', 'heard'), pod('b', 'heard')];
   a('lock:stock:1', 3000);
@@ -77,7 +80,7 @@ it('counts the holds and callers of a lock client, whose loss would page for cer
   expect(page()).toContain('>Yes<');
 });
 
-it('does not count earlier releases again when the first lock client reports', async () => {
+it('earlier releases of a resource are not counted again when the first lock client reports on it', async () => {
   const { every, hold, pod, sidecar, pass, exporter, truth } = await start(...SELECTED);
   const elsewhere = pod('a', 'heard', await sidecar('a'));
   const stop = every(SECOND, (n) => {
@@ -94,7 +97,7 @@ it('does not count earlier releases again when the first lock client reports', a
   expect([truth.released - 1, truth.released]).toContain(stock?.releasedInTime);
 });
 
-it('says "Usually" where a page rests on the inference', async () => {
+it('the web UI says that a loss would "Usually" page when it can only be inferred from Redis', async () => {
   const { every, hold, pass, page, exporter } = await start('--trace', 'auto');
   every(SECOND, (n) => hold(`lock:order:${n}`, 300));
   await pass(MINUTE);
@@ -102,7 +105,7 @@ it('says "Usually" where a page rests on the inference', async () => {
   expect(page()).toContain('>Usually<');
 });
 
-it('points to keys that were found and are not monitored', async () => {
+it('the web UI’s verdict box lists discovered keys that are not monitored', async () => {
   const { every, send, pass, box, clock } = await start('--trace', 'auto');
   expect(box()).toContain('released in time not measured expired not measured refused at once not measured');
   every(2 * SECOND, () => send('SET', 'scheduler_lock_report', `${clock.wallMs()}999999`));
@@ -111,7 +114,7 @@ it('points to keys that were found and are not monitored', async () => {
   expect(box()).not.toContain('Use your application');
 });
 
-it('does not call selected keys without an expiry unmonitored', async () => {
+it('the web UI’s verdict box does not list a selected key without expiry as "Not monitored"', async () => {
   const { send, pass, box } = await start('--trace', 'auto');
   send('SET', 'lock:order:1', '1');
   await pass(2 * MINUTE);
@@ -119,7 +122,7 @@ it('does not call selected keys without an expiry unmonitored', async () => {
   expect(box()).not.toContain('Not monitored');
 });
 
-it('words troubles that have ended in the past tense', async () => {
+it('the verdict describes problems that have ended in the past tense', async () => {
   const { pod, pass, exporter } = await start(...SELECTED);
   const [a, b] = [pod('a', 'heard'), pod('b', 'heard')];
   a('lock:stock:1', 0.9 * LEASE_MS);

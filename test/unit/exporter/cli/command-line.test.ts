@@ -23,13 +23,13 @@ const FLAGS = {
   json: switchFlag('--json', 'for programs'),
 };
 
-describe('the flags of a command', () => {
+describe('command-line flag parsing', () => {
   it.each([
     [[], { forMs: 30_000, last: undefined, jobs: [], json: undefined }],
     [['--for', 'soon', '--for=2s', '--json'], { forMs: 2000, json: true }],
     [['--job-of-the-cluster', 'a, b', '--job-of-the-cluster=c'], { jobs: ['a', 'b', 'c'] }],
     [['--last='], { last: undefined }],
-  ])('%j gives %j', (argv, flags) => {
+  ])('parses %j as %j', (argv, flags) => {
     expect(readCommandLine(argv, FLAGS)).toMatchObject({ flags, problems: [] });
   });
 
@@ -40,15 +40,15 @@ describe('the flags of a command', () => {
     [['--last', 's3cret'], '--last must be a whole number in digits, such as 5000'],
     [['--jsno', 's3cret'], '--jsno is not an option (did you mean --json?)'],
     [['--json', 's3cret'], 'word 1 belongs to no option'],
-  ])('%j has one problem, which repeats no value', (argv, problem) => {
+  ])('reports exactly one error for %j, without echoing the value', (argv, problem) => {
     expect(readCommandLine(argv, FLAGS).problems).toEqual([problem]);
   });
 
-  it('count as given with an invalid value, but not by their default', () => {
+  it('marks a flag with an invalid value as given, but not a flag that has its default', () => {
     expect(readCommandLine(['--last', '0'], FLAGS).isGiven).toMatchObject({ last: true, forMs: false });
   });
 
-  it('are kept apart from the options of the exporter', () => {
+  it('separates the exporter’s options from the command’s own flags', () => {
     expect(readCommandLine(['--store', 'a', '--json', '--reveal-keys', 'true'], FLAGS, 'key')).toMatchObject({
       options: { store: { texts: ['a'] }, revealKeys: { texts: ['true'] } },
       typedOptions: ['--store', 'a', '--reveal-keys'],
@@ -56,13 +56,13 @@ describe('the flags of a command', () => {
     });
   });
 
-  it('end at --, and only a key may begin with one dash', () => {
+  it('treats everything after -- as positional, and allows a leading dash only in a key argument', () => {
     expect(readCommandLine(['--', '--json'], FLAGS, 'words').words).toEqual(['--json']);
     expect(readCommandLine(['-x'], FLAGS, 'key')).toMatchObject({ words: ['-x'], problems: [] });
     expect(readCommandLine(['-x'], FLAGS, 'words').problems).toEqual(['-x is not an option']);
   });
 
-  it('are listed in help with their defaults', () => {
+  it('lists the flags with their defaults in the help text', () => {
     expect(flagsHelp(FLAGS).split('\n')).toEqual([
       '  --for TIME          how long; 30s by default',
       '  --last N            the last ones',

@@ -14,18 +14,21 @@ it.each([
     'my boards',
     (text: string) => withWebUi(text, ADDRESS),
   ],
-])('writes and lists the shipped dashboards: %j', async (flags, folder, change) => {
-  const written = new Map<string, string>();
-  const { status, out } = await runCli(['dashboards', ...flags], {
-    writeFile: (path, text) => written.set(path, text),
-  });
-  expect([status, written.size]).toEqual([0, 4]);
-  expect(out.trimEnd().split('\n')).toEqual([...written.keys()]);
-  for (const name of readdirSync(SHIPPED))
-    expect(written.get(join(folder, name))).toBe(change(readFileSync(new URL(name, SHIPPED), 'utf8')));
-});
+])(
+  'the dashboards command writes the shipped dashboards and prints their paths, with the flags %j',
+  async (flags, folder, change) => {
+    const written = new Map<string, string>();
+    const { status, out } = await runCli(['dashboards', ...flags], {
+      writeFile: (path, text) => written.set(path, text),
+    });
+    expect([status, written.size]).toEqual([0, 4]);
+    expect(out.trimEnd().split('\n')).toEqual([...written.keys()]);
+    for (const name of readdirSync(SHIPPED))
+      expect(written.get(join(folder, name))).toBe(change(readFileSync(new URL(name, SHIPPED), 'utf8')));
+  },
+);
 
-it('presets the address of the web UI, and no other variable', () => {
+it('withWebUi sets the default of a dashboard’s web_ui variable, and changes no other variable', () => {
   const board = (...list: object[]) => JSON.stringify({ templating: { list } });
   const job = { name: 'job', query: 'label_values(job)' };
   const box = { name: 'web_ui', type: 'textbox', query: '' };
@@ -37,12 +40,15 @@ it('presets the address of the web UI, and no other variable', () => {
   expect(withWebUi(board(job), ADDRESS)).toBe(board(job));
 });
 
-it.each(['--out=', '--exporter=locks.local', '--all'])('refuses %s', async (flag) => {
-  const error = expect.stringContaining(`dashboards: ${flag.split('=')[0]}`);
-  expect(await runCli(['dashboards', flag])).toMatchObject({ status: 2, out: '', error });
-});
+it.each(['--out=', '--exporter=locks.local', '--all'])(
+  'the dashboards command rejects %s with exit code 2',
+  async (flag) => {
+    const error = expect.stringContaining(`dashboards: ${flag.split('=')[0]}`);
+    expect(await runCli(['dashboards', flag])).toMatchObject({ status: 2, out: '', error });
+  },
+);
 
-it('says why it cannot write a file', async () => {
+it('the dashboards command exits with 1 and the reason when it cannot write a file', async () => {
   const writeFile = () => {
     throw new Error('EACCES: permission denied');
   };

@@ -32,7 +32,7 @@ const FINDINGS = {
   findings: [FINDING, { ...FINDING, resource: 'order' }],
 };
 
-it('findings are a table, newest first', async () => {
+it('the findings command prints the exporter’s findings as a table, and filters them by --resource', async () => {
   const { out, asked } = await runWith(['findings', '--exporter', 'unix:/run/x'], FINDINGS);
   expect(asked).toMatchObject([{ address: 'unix:/run/x', path: '/api/v1/findings' }]);
   expect(out).toMatch(/^2 findings since the exporter's start 1h ago$/m);
@@ -41,7 +41,7 @@ it('findings are a table, newest first', async () => {
   expect((await runWith(['findings'], { ...FINDINGS, findings: [] })).out).toMatch(/^No loss seen/);
 });
 
-it('without findings it begins with a stuck holder, and says what may have been missed', async () => {
+it('with no findings, the findings command prints a stuck holder first, and notes gaps in the monitoring', async () => {
   const held = { lock: LOCK, key: 'ledger:1', ownerInfo: { host: 'pod-1' }, heldMs: 1_200_000, locks: 1 };
   const { out } = await runWith(
     ['findings', '--resource', 'ledger'],
@@ -71,12 +71,12 @@ it('without findings it begins with a stuck holder, and says what may have been 
   expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });
 
-it('after a restart, the list begins with the number of all findings', async () => {
+it('the findings command counts findings from before a restart in its heading, and says that none is new', async () => {
   const { out } = await runWith(['findings'], { ...FINDINGS, sinceAtMs: NOW_MS - 2000, total: 0 });
   expect(out).toMatch(/^2 findings, none of them since the exporter's start 2s ago$/m);
 });
 
-it('hot locks are a table, once a minute is over', async () => {
+it('the hot command prints a table, or says when to ask again if the first minute is incomplete', async () => {
   const hot = { lock: LOCK, resource: 'stock', attempts: 1151, contendedRatio: 0.75, busyRatio: 0.656 };
   const answer = {
     windowMs: 60_000,
@@ -93,14 +93,14 @@ it('hot locks are a table, once a minute is over', async () => {
   expect((await runWith(['hot'], { ...answer, windowComplete: false })).out).toContain('ask again in 20s');
 });
 
-it('the address is that of the exporter with the same settings', async () => {
+it('the findings command queries the exporter at the address of --local-listen', async () => {
   for (const address of ['[::1]:9999', 'unix:/run/locks.sock']) {
     const { asked } = await runWith(['findings', '--local-listen', address], FINDINGS);
     expect(asked).toMatchObject([{ address }]);
   }
 });
 
-it('an answer that is not JSON is reported as a problem', async () => {
+it('the findings command exits with 1 and "is not an exporter" when the response is not JSON', async () => {
   const { status, error } = await runCli(['findings'], {
     ask: async () => ({ status: 200, text: '<html>' }),
   });

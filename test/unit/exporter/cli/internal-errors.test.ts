@@ -7,7 +7,7 @@ import { runCli } from './run-cli.js';
 
 const BUG = new TypeError('a bug');
 
-describe('timeline, when the request for held locks fails', () => {
+describe('the timeline command, when the request for held locks fails,', () => {
   function runFailing(error: Error): ReturnType<typeof runCli> {
     const ask = vi
       .spyOn(ExporterClient.prototype, 'ask')
@@ -17,33 +17,36 @@ describe('timeline, when the request for held locks fails', () => {
     return runCli(['timeline', 'lock:a']);
   }
 
-  it('reports a refusal as an incomplete answer', async () => {
+  it('says that its output is incomplete if the exporter rejected the request', async () => {
     expect((await runFailing(new CommandError('refused'))).error).toContain('this is incomplete');
   });
 
-  it('does not hide a bug', async () => {
+  it('rethrows a programming error', async () => {
     await expect(runFailing(BUG)).rejects.toBe(BUG);
   });
 });
 
-describe.each(['typeOf', 'databasesWithKeys'])('who, when %s fails for a missing lock', (method) => {
-  function runFailing(error: Error): ReturnType<typeof runCli> {
-    const inspector = {
-      find: async () => undefined,
-      typeOf: async () => undefined,
-      databasesWithKeys: async () => [],
-      close: () => {},
-      [method]: () => Promise.reject(error),
-    };
-    const inspection = { inspector, redis: 'redis', explain: String };
-    return runCli(['who', 'lock:a'], { inspect: () => inspection as unknown as Inspection });
-  }
+describe.each(['typeOf', 'databasesWithKeys'])(
+  'the who command, when %s fails for a missing lock,',
+  (method) => {
+    function runFailing(error: Error): ReturnType<typeof runCli> {
+      const inspector = {
+        find: async () => undefined,
+        typeOf: async () => undefined,
+        databasesWithKeys: async () => [],
+        close: () => {},
+        [method]: () => Promise.reject(error),
+      };
+      const inspection = { inspector, redis: 'redis', explain: String };
+      return runCli(['who', 'lock:a'], { inspect: () => inspection as unknown as Inspection });
+    }
 
-  it('ignores a failure of Redis', async () => {
-    expect((await runFailing(new StepFailure('connection'))).error).toContain('there is no lock');
-  });
+    it('still says "there is no lock" if the failure is a Redis connection error', async () => {
+      expect((await runFailing(new StepFailure('connection'))).error).toContain('there is no lock');
+    });
 
-  it('does not hide a bug', async () => {
-    await expect(runFailing(BUG)).rejects.toBe(BUG);
-  });
-});
+    it('rethrows a programming error', async () => {
+      await expect(runFailing(BUG)).rejects.toBe(BUG);
+    });
+  },
+);

@@ -13,7 +13,7 @@ function settingsOf(argv: string[], { env = {}, file = 'token' } = {}) {
   return reading.config.settings;
 }
 
-describe('an address alone', () => {
+describe('a Redis address as a positional argument', () => {
   it.each([
     ['redis://cache:6380/2', 'redis://cache:6380/2'],
     ['cache:6380', 'redis://cache:6380/0'],
@@ -23,13 +23,16 @@ describe('an address alone', () => {
     ['valkeys://cache', 'rediss://cache:6379/0'],
     ['valkey+cluster://a:1,b:2', 'redis+cluster://a:1,b:2'],
     ['unix:/run/redis.sock', 'unix:/run/redis.sock?db=0'],
-  ])('%s finds locks, watches connections and shows keys', (address, url) => {
-    const settings = settingsOf([address], { env: { REDIS_URL: 'redis://other' } });
-    expect(writeRedisTarget(settings.redisUrl)).toBe(url);
-    expect(settings).toMatchObject({ discover: true, watchConnections: true, revealKeys: true });
-  });
+  ])(
+    '%s sets the Redis URL, and turns on --discover, --watch-connections and --reveal-keys',
+    (address, url) => {
+      const settings = settingsOf([address], { env: { REDIS_URL: 'redis://other' } });
+      expect(writeRedisTarget(settings.redisUrl)).toBe(url);
+      expect(settings).toMatchObject({ discover: true, watchConnections: true, revealKeys: true });
+    },
+  );
 
-  it('--redis-url keeps the defaults', () => {
+  it('differs from --redis-url, which leaves --discover, --watch-connections and --reveal-keys off', () => {
     const settings = settingsOf(['--redis-url', 'redis://cache']);
     expect(settings).toMatchObject({ discover: false, watchConnections: false, revealKeys: false });
   });
@@ -39,7 +42,7 @@ describe('an address alone', () => {
     [['--reveal-keys=false'], {}],
     [['--token-file=t'], { env: { REDIS_LOCK_LOCAL_LISTEN: '10.0.0.1:9723' } }],
     [['--config=c'], { file: 'reveal-keys: false' }],
-  ])('shows no keys with %j %j', (flags, around) => {
+  ])('leaves --reveal-keys off with the flags %j and the settings %j', (flags, around) => {
     expect(settingsOf(['cache:6379', ...flags], around)).toMatchObject({ discover: true, revealKeys: false });
   });
 
@@ -48,14 +51,14 @@ describe('an address alone', () => {
     [['redis://a', '--redis-url=redis://b'], 'Redis is named twice'],
     [['http://user:hidden-word@cache'], 'the address must be redis://'],
     [['--redis.addr=cache:6379'], 'did you mean --redis-url?'],
-  ])('%j is refused with its cause', async (argv, cause) => {
+  ])('is rejected in %j with the cause, and without printing a password', async (argv, cause) => {
     const { status, error } = await runCli(argv);
     expect({ status, error }).toEqual({ status: 2, error: expect.stringContaining(cause) });
     expect(error).not.toContain('hidden-word');
   });
 });
 
-describe('the output of the start', () => {
+describe('the exporter’s startup output', () => {
   const start: CliTools['start'] = async (_, log: Log) => {
     log.info(MESSAGES.listening, { metrics: 'http://0.0.0.0:9722', local: 'http://127.0.0.1:9723' });
     log.warn(MESSAGES.notSampling, { reason: 'connection', error: 'connect ECONNREFUSED' });
@@ -71,7 +74,7 @@ describe('the output of the start', () => {
     return { reload: async () => {}, stop: async () => {} };
   };
 
-  it('is a few sentences on a terminal', async () => {
+  it('is plain sentences on a terminal when Redis is given as a positional address', async () => {
     const { out } = await runCli(['cache:6379'], { start, width: 80 });
     expect(out.split('\n')).toEqual([
       'Open http://127.0.0.1:9723/ to see your locks, and whether a loss would page. Prometheus scrapes port 9722.',
@@ -86,25 +89,28 @@ describe('the output of the start', () => {
   it.each([
     [['cache:6379'], undefined, /--reveal-keys/],
     [['--redis-url=cache:6379'], 80, /listening/],
-  ])('is JSON otherwise: %j, width %s', async (argv, width, first) => {
-    const lines = (await runCli(argv, { start, width })).out.trimEnd().split('\n');
-    expect(lines[0]).toMatch(first);
-    for (const line of lines) expect(JSON.parse(line)).toHaveProperty('msg');
-  });
+  ])(
+    'is JSON lines without a terminal or with --redis-url: %j, terminal width %s',
+    async (argv, width, first) => {
+      const lines = (await runCli(argv, { start, width })).out.trimEnd().split('\n');
+      expect(lines[0]).toMatch(first);
+      for (const line of lines) expect(JSON.parse(line)).toHaveProperty('msg');
+    },
+  );
 });
 
-it('-h fits a small terminal, and --help has every option', async () => {
+it('-h fits an 80x24 terminal, and --help also lists advanced options', async () => {
   const lines = (await runCli(['-h'])).out.trimEnd().split('\n');
   expect(lines.length).toBeLessThan(24);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   expect((await runCli(['--help'])).out).toContain('--trace-budget');
 });
 
-it('findings --reveal-keys says where that setting belongs', async () => {
+it('findings --reveal-keys says to give that flag to the running exporter instead', async () => {
   expect((await runCli(['findings', '--reveal-keys'])).error).toContain('Give it to the running exporter');
 });
 
-describe('rules', () => {
+describe('the rules command', () => {
   const shipped = (name: string) =>
     parse(readFileSync(new URL(`../../../../alerts/${name}.yml`, import.meta.url), 'utf8')).groups;
   const links = [
@@ -113,14 +119,14 @@ describe('rules', () => {
     '--exporter=https://exporter.example.com',
   ];
 
-  it('prints the shipped rules when it is given their links', async () => {
+  it('prints exactly the shipped Prometheus rules when given their example URLs', async () => {
     expect(parse((await runCli(['rules', ...links])).out).groups).toEqual(shipped('starter-rules'));
     expect(parse((await runCli(['rules', '--all', ...links])).out).groups).toEqual(
       ['alert-rules', 'recording-rules', 'recording-rules-daily'].flatMap(shipped),
     );
   });
 
-  it('leaves out each link that was not given, and names the job', async () => {
+  it('omits the links whose URL was not given, and uses the job label of --job', async () => {
     const { out } = await runCli([
       'rules',
       '--all',
@@ -141,7 +147,7 @@ describe('rules', () => {
     '--grafana=grafana.local',
     '--exporter=https://x/{{.}}',
     '--runbooks=https://x/?a=b',
-  ])('refuses %s', async (flag) => {
+  ])('rejects the invalid flag %s with exit code 2', async (flag) => {
     expect(await runCli(['rules', flag])).toMatchObject({
       status: 2,
       out: '',

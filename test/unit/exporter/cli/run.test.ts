@@ -6,30 +6,33 @@ import { FakeClock } from '../../../support/clocks.js';
 import { runCli } from './run-cli.js';
 
 describe('the command line', () => {
-  it('--help and --version answer with status 0, also beside problems', async () => {
+  it('--help and --version exit with 0, and --help does so even beside an unknown flag', async () => {
     expect(await runCli(['--help', '--nonsense'])).toMatchObject({ status: 0, error: '', started: 0 });
     expect(await runCli(['--version'])).toMatchObject({ status: 0, out: 'redis-lock-exporter 9.9.9\n' });
   });
 
-  it('--help names the command beside the exporter', async () => {
+  it('--help lists the timeline subcommand', async () => {
     expect((await runCli(['--help'])).out).toMatch(/^ {2}timeline +shows what/m);
   });
 
-  it.each(['timelin', 'timelines', 'Timeline'])('%s is told the command that was meant', async (word) => {
-    expect(await runCli([word, 'lock:stock:1'])).toMatchObject({
-      status: 2,
-      started: 0,
-      error: `redis-lock-exporter: "${word}" is not a command (did you mean timeline?); --help shows all\n`,
-    });
-  });
+  it.each(['timelin', 'timelines', 'Timeline'])(
+    'the unknown command %s exits with 2, and suggests timeline',
+    async (word) => {
+      expect(await runCli([word, 'lock:stock:1'])).toMatchObject({
+        status: 2,
+        started: 0,
+        error: `redis-lock-exporter: "${word}" is not a command (did you mean timeline?); --help shows all\n`,
+      });
+    },
+  );
 
-  it('--check-config says it is good, and starts nothing', async () => {
+  it('--check-config confirms a valid configuration without starting the exporter', async () => {
     const { status, out, started } = await runCli(['--check-config']);
     expect([status, out, started]).toEqual([0, 'The configuration has no faults.\n', 0]);
   });
 
   it.each([[['--check-config']], [['--print-config']], [[]]])(
-    '%j with problems: status 2, one line each',
+    '%j with an invalid configuration exits with 2, and prints one line for each error',
     async (argv) => {
       const { status, error, started } = await runCli([...argv, '--store', 'a b', '--sample-duty', '5']);
       expect([status, started]).toEqual([2, 0]);
@@ -42,7 +45,7 @@ describe('the command line', () => {
     },
   );
 
-  it('a variable that is not the exporter’s is a warning: in the log while it runs, else beside the answer', async () => {
+  it('an unknown REDIS_LOCK_ variable causes a warning: in the log when serving, on stderr with --check-config', async () => {
     const env = { REDIS_LOCK_TTL: '30' };
     const warning = 'ignored, because the exporter has no such variable: REDIS_LOCK_TTL';
     const [checked, served] = [await runCli(['--check-config'], { env }), await runCli([], { env })];
@@ -51,7 +54,7 @@ describe('the command line', () => {
     expect(JSON.parse(served.out.split('\n')[0] ?? '')).toMatchObject({ level: 'warn', warning });
   });
 
-  it('without an action it serves until it is asked to end', async () => {
+  it('without a command, the exporter runs until SIGTERM, and logs its shutdown', async () => {
     const { status, out, started, stopped } = await runCli([]);
     expect([status, started, stopped]).toEqual([0, 1, 1]);
     expect(
@@ -70,7 +73,7 @@ describe('the command line', () => {
     ['SIGTERM', true, 'after-scrape'],
     ['SIGINT', false, 'after-grace'],
     ['SIGINT', true, 'at-once'],
-  ])('%s, in a terminal: %s: it ends %s', async (signal, isTerminal, how) => {
+  ])('%s (in a terminal: %s) stops the exporter in the mode %s', async (signal, isTerminal, how) => {
     const asked: string[] = [];
     const start = async () => ({
       reload: async () => {},
@@ -80,7 +83,7 @@ describe('the command line', () => {
     expect(asked).toEqual([how]);
   });
 
-  it('a port in use is one clear line and status 1', async () => {
+  it('a port in use prints a one-line error, and exits with 1', async () => {
     const start = () => Promise.reject(new RedisLockError('listen_failed', 'Cannot listen on 127.0.0.1:1'));
     const { status, error } = await runCli([], { start });
     expect(status).toBe(1);
@@ -88,7 +91,7 @@ describe('the command line', () => {
   });
 });
 
-it('a log line is one JSON object; lower levels are left out; line breaks cannot forge a line', () => {
+it('the logger writes one JSON object per line, omits lower levels, and escapes line breaks', () => {
   const lines: string[] = [];
   const log = createLog('warn', (line) => lines.push(line), new FakeClock(0));
   log.info('no');
@@ -104,8 +107,8 @@ it('a log line is one JSON object; lower levels are left out; line breaks cannot
   });
 });
 
-describe('discover', () => {
-  it('hands on its time and the settings, and prints what was found', async () => {
+describe('the discover command', () => {
+  it('passes --for and the Redis settings to the search, and prints the result', async () => {
     const asked: unknown[] = [];
     const discover: CommandClients['discover'] = async ({ redisUrl }, { deadlineMs }) => {
       asked.push([redisUrl.db, deadlineMs]);
@@ -121,16 +124,16 @@ describe('discover', () => {
   });
 
   it.each([
-    ['a wrong time', ['discover', '--for', '5'], 2, '--for must be a number with a unit'],
-    ['a flag that is none', ['discover', '--redis'], 2, '--redis is not an option'],
-    ['a Redis that does not answer', ['discover'], 1, 'no_auth'],
-  ])('with %s says so', async (_, argv, status, words) => {
+    ['a duration without a unit', ['discover', '--for', '5'], 2, '--for must be a number with a unit'],
+    ['an unknown flag', ['discover', '--redis'], 2, '--redis is not an option'],
+    ['a Redis that rejects the login', ['discover'], 1, 'no_auth'],
+  ])('exits with an error message for %s', async (_, argv, status, words) => {
     const result = await runCli(argv, { discover: async () => ({ problem: 'no_auth' }) });
     expect([result.status, result.out]).toEqual([status, '']);
     expect(result.error).toContain(words);
   });
 
-  it('draws its progress on a terminal only, and leaves nothing of it', async () => {
+  it('shows progress only on a terminal, and erases it at the end', async () => {
     const discover: CommandClients['discover'] = async (_, { onProgress }) => {
       onProgress({ keys: 50, locks: 2, total: 100 });
       return { text: 'x' };

@@ -40,7 +40,7 @@ const findingsOf = (...findings: object[]) => ({
   findings,
 });
 
-it('findings of all are listed, and a loss that the watcher saw as an expiry is listed once', async () => {
+it('the findings command merges several exporters, and lists a loss once when another exporter saw it as an expiry', async () => {
   const { status, out } = await ask(['findings', '--json'], {
     'a:1': findingsOf({ ...OF_HOLD, kind: 'lost', foundAtMs: 1 }),
     'b:1': findingsOf({ ...OF_HOLD, lock: 'b'.repeat(16), kind: 'overlap', foundAtMs: 3 }),
@@ -50,7 +50,7 @@ it('findings of all are listed, and a loss that the watcher saw as an expiry is 
   expect(JSON.parse(out)).toMatchObject({ total: 2, findings: [{ kind: 'overlap' }, { kind: 'lost' }] });
 });
 
-it('an exporter that is down is named, and the status is not 0', async () => {
+it('the findings command names an unreachable exporter, prints the findings of the others, and exits with 1', async () => {
   const answers = {
     'a:1': findingsOf({ ...OF_HOLD, kind: 'lost', foundAtMs: 1 }),
     'watcher:1': findingsOf(),
@@ -62,7 +62,7 @@ it('an exporter that is down is named, and the status is not 0', async () => {
   });
 });
 
-it('one finding is shown by the exporter that has it', async () => {
+it('the findings command shows a finding by id when only one of several exporters has it', async () => {
   const finding = { ...OF_HOLD, id: 'abcdefabcdef', kind: 'lost', foundAtMs: 1, entries: [] };
   expect(
     await ask(['findings', 'abcdefabcdef'], { 'a:1': null, 'b:1': finding, 'watcher:1': null }),
@@ -72,7 +72,7 @@ it('one finding is shown by the exporter that has it', async () => {
   });
 });
 
-it('reported uses of a hot lock add up, and the watched ones are not added', async () => {
+it('the hot command sums the client-reported figures of several exporters, without adding those seen by the watch', async () => {
   const { out } = await ask(['hot', '--json'], {
     'a:1': { ...HOT, attempts: 30, locks: [{ ...USE, attempts: 30, contendedRatio: 2 / 3 }] },
     'b:1': { ...HOT, attempts: 10, locks: [{ ...USE, attempts: 10, contendedRatio: 0 }] },
@@ -88,7 +88,7 @@ it('reported uses of a hot lock add up, and the watched ones are not added', asy
   });
 });
 
-it('a timeline has each hold once', async () => {
+it('the timeline command shows a hold once when two exporters both report it', async () => {
   const timelineOf = (...entries: object[]) => ({ store: 'orders', lock: LOCK, entries });
   const [own, foreign] = ['a', 'b'].map((digit) => ({ ...GRANT, owner: digit.repeat(16) }));
   const { out } = await ask(['timeline', LOCK], {

@@ -18,7 +18,7 @@ function terminal(...flags: string[]) {
   return { log, clock, lines, warnings: reading.warnings };
 }
 
-it('announces a resource once for each store, whatever is learned about it later', () => {
+it('the terminal log announces a discovered resource only once for each store', () => {
   const { log, lines } = terminal();
   const found = { store: 'default', resource: 'order', library: 'redisson', kind: 'mutex' };
   log.info(MESSAGES.found, { ...found, page: false });
@@ -28,7 +28,7 @@ it('announces a resource once for each store, whatever is learned about it later
   expect(lines).toEqual(['Found order (Redisson).', 'Found order (Redisson) in the store db2.']);
 });
 
-it('prints one line for a loss, as soon as it is known', async () => {
+it('the terminal log prints a single line for a lock that is reported as expired, then overrun, then lost', async () => {
   const { log, clock, lines } = terminal();
   log.info(EXPIRED, ORDER);
   await clock.advance(12_000);
@@ -40,7 +40,7 @@ it('prints one line for a loss, as soon as it is known', async () => {
   expect(lines).toHaveLength(1);
 });
 
-it('prints an expiry whose holder stays away, and a loss that is proven after that', async () => {
+it('the terminal log prints an expiry whose holder does not return, and a second line if a loss is proven later', async () => {
   const { log, clock, lines } = terminal();
   log.info(`${EXPIRED}, probably`, { ...ORDER, certain: false });
   log.info(EXPIRED, ORDER);
@@ -52,7 +52,7 @@ it('prints an expiry whose holder stays away, and a loss that is proven after th
   ]);
 });
 
-it('prints the pending expiries when the exporter stops', () => {
+it('the terminal log prints its pending expiries when the exporter stops', () => {
   const { log, lines } = terminal();
   log.info(EXPIRED, ORDER);
   log.info(EXPIRED, { ...ORDER, id: 'b2' });
@@ -60,7 +60,7 @@ it('prints the pending expiries when the exporter stops', () => {
   expect(lines).toHaveLength(2);
 });
 
-it('gives a sidecar on a socket commands instead of links, the facts of each finding, and no warning', () => {
+it('for a sidecar on a unix socket, the terminal log prints each finding with its details and a command instead of a link', () => {
   const { log, lines, warnings } = terminal('--sample-mode', 'held');
   log.info(MESSAGES.listening, { local: 'unix:/run/a b.sock', metrics: 'http://0.0.0.0:9722' });
   log.info(LOST, { ...ORDER, lock: 'f0', holderInstance: 'shop-a' });
@@ -74,6 +74,6 @@ it('gives a sidecar on a socket commands instead of links, the facts of each fin
   ]);
 });
 
-it('still warns of a --discover that was typed for a sidecar', () => {
+it('an explicit --discover with --sample-mode held causes a warning', () => {
   expect(terminal('--sample-mode', 'held', '--discover').warnings).toHaveLength(1);
 });

@@ -39,7 +39,7 @@ const overlap: TimelineEntry[] = [
   },
 ];
 
-describe('a timeline as text', () => {
+describe('a lock’s timeline as text', () => {
   const drawn = (entries: TimelineEntry[]) => {
     const lines = textOf(entries).split('\n');
     return lines.flatMap((line) => /\|(.*)\|/.exec(line)?.[1]?.trimEnd() ?? []);
@@ -48,7 +48,7 @@ describe('a timeline as text', () => {
   const released = { ...A, kind: 'release', outcome: 'expired', leaseMs: 800, spanMs: 600 } as const;
   const settled = { serverUs: START_US + 600_000, settledUs: START_US + 600_000 } as const;
 
-  it('shows two holds that overlap, on one scale', () => {
+  it('draws two overlapping holds as bars on one time scale', () => {
     const text = textOf(overlap);
     const bars = text.split('\n').filter((line) => line.includes('|'));
     expect(bars).toEqual([
@@ -61,7 +61,7 @@ describe('a timeline as text', () => {
     expect(text).toContain('lost deadline');
   });
 
-  it('keeps the clocks of two servers apart, and says so', () => {
+  it('has a separate section for each Redis server, and says that their clocks are not compared', () => {
     const moved = {
       ...B,
       kind: 'acquire',
@@ -75,7 +75,7 @@ describe('a timeline as text', () => {
     expect(text.match(/^Server s[12]/gm)).toEqual(['Server s1', 'Server s2']);
   });
 
-  it('has one server, though a finding or an event names none', () => {
+  it('keeps a single server section when some entries have no server id', () => {
     const nameless: TimelineEntry[] = [
       { kind: 'abandoned', owner: A.owner, ...wall(350) },
       { kind: 'abandoned', owner: A.owner, ...wall(600_000), reason: 'taken_over' },
@@ -88,7 +88,7 @@ describe('a timeline as text', () => {
     expect(text).toMatch(/- {2}aaaaaaaa {2}abandoned +another was granted the lock since .*by the exporter/);
   });
 
-  it('sorts in what Redis gave no time to: since the grant, or by the clock of the same client', () => {
+  it('orders entries without a Redis timestamp by the time since the grant, or by the same client’s clock', () => {
     const wallMs = A.atMs - 3_600_000;
     const client = { producer: 'p' } as const;
     const entries: TimelineEntry[] = [
@@ -117,7 +117,7 @@ describe('a timeline as text', () => {
     expect(lines.at(2)).toContain('~ by the client’s clock');
   });
 
-  it('puts a commit where it was within the work, however long Redis took to grant the lock', () => {
+  it('places a commit relative to the grant, not to the start of a slow acquire call', () => {
     // Asked for the lock 700 ms before it was granted, committed 400 ms after the grant, and settled 100 ms later.
     const commit = { ...A, ...wall(400), kind: 'commit', spanMs: 1100 } as const;
     const end = {
@@ -136,14 +136,14 @@ describe('a timeline as text', () => {
     expect(textOf([grant, { ...commit, ...wall(-5000) }])).toMatch(/ ~1100 +aaaaaaaa {2}commit/);
   });
 
-  it('says where entries are forgotten', () => {
+  it('says how many older entries were dropped, and before which time', () => {
     const omitted = { after: 1, entries: 70 };
     expect(
       timelineText({ store: 'orders', lock: LOCK, entries: overlap, omitted, sinceAtMs: A.atMs }),
     ).toContain('70 entries from before 00:53:20.300 are forgotten');
   });
 
-  it('names nobody as granted meanwhile when the begin of an overlap is not known', () => {
+  it('lists no other holder as "granted meanwhile" when the start of an overlap is unknown', () => {
     const before = {
       ...B,
       kind: 'acquire',
@@ -155,7 +155,7 @@ describe('a timeline as text', () => {
     expect(text).not.toContain('granted meanwhile');
   });
 
-  it('explains the bars and the cause, and shows the scale', () => {
+  it('has a legend, a time scale, and the cause of an overlap in plain words', () => {
     const found: TimelineEntry[] = [
       { ...A, kind: 'overlap', cause: 'slow_work', serverUs: START_US + 300_000, latestFence: 101 },
     ];
@@ -168,24 +168,27 @@ describe('a timeline as text', () => {
     expect(text).not.toContain('slow_work');
   });
 
-  it.each(['check', 'renew'])('draws no lease after a %s found the key gone in mid-lease', (by) => {
-    const found = {
-      ...A,
-      kind: 'lost',
-      outcome: by,
-      serverUs: START_US + 400_000,
-      leaseMs: 800,
-      spanMs: 401,
-    } as const;
-    expect(drawn([granted, found, { ...released, ...settled }])).toEqual(['?'.repeat(40) + '!'.repeat(20)]);
-  });
+  it.each(['check', 'renew'])(
+    'draws a hold as uncertain until a %s found its key gone mid-lease, and as unprotected afterwards',
+    (by) => {
+      const found = {
+        ...A,
+        kind: 'lost',
+        outcome: by,
+        serverUs: START_US + 400_000,
+        leaseMs: 800,
+        spanMs: 401,
+      } as const;
+      expect(drawn([granted, found, { ...released, ...settled }])).toEqual(['?'.repeat(40) + '!'.repeat(20)]);
+    },
+  );
 
   it.each([
     ['expired', '?'.repeat(60)],
     ['stolen', '?'.repeat(60)],
     ['released', '#'.repeat(60)],
   ])(
-    'doubts the lease since Redis last confirmed it when a release in mid-lease is answered %s',
+    'draws a hold as uncertain since its last confirmation only if a mid-lease release fails (outcome: %s)',
     (outcome, bar) => {
       const last = { ...released, ...settled, outcome };
       expect(drawn([granted, last])).toEqual([bar]);
@@ -194,14 +197,14 @@ describe('a timeline as text', () => {
     },
   );
 
-  it('draws no doubt when the lease ended by itself, a little early by the clock of the grant', () => {
+  it('draws no uncertain span when the release finds the lock expired 1 ms before the computed end of its lease', () => {
     const last = { ...released, serverUs: START_US + 799_000, settledUs: START_US + 799_000 };
     const text = textOf([granted, last]);
     expect(text).toContain(`|${'#'.repeat(60)}|`);
     expect(text).not.toContain('?');
   });
 
-  it('draws work without the lease, however short it was', () => {
+  it('draws at least one character for work without the lock, however short it was', () => {
     const found = {
       ...A,
       kind: 'lost',
@@ -212,7 +215,7 @@ describe('a timeline as text', () => {
     expect(drawn([granted, found, { ...released, ...settled }])).toEqual([`${'?'.repeat(59)}!`]);
   });
 
-  it('draws no lease after another was granted the lock, though the holder learnt of it at its release', () => {
+  it('draws a hold as unprotected from the next holder’s grant, even if the loss was noticed only at the release', () => {
     const other = {
       ...B,
       kind: 'acquire',
@@ -227,13 +230,13 @@ describe('a timeline as text', () => {
     ]);
   });
 
-  it('draws the lease to its end when the client gave it up at maxHoldMs', () => {
+  it('draws a hold as protected until its release when the client gave it up at maxHoldMs', () => {
     const found = { ...A, kind: 'lost', outcome: 'max_hold', leaseMs: 800, spanMs: 400 } as const;
     const givenBack = { ...released, ...settled, outcome: 'released' };
     expect(drawn([granted, found, givenBack])).toEqual(['#'.repeat(60)]);
   });
 
-  it('draws nothing after the work settled, though the answer to the release told no time of Redis', () => {
+  it('ends a hold’s bar when its work ended, even if the failed release has no Redis timestamp', () => {
     const wrongType = { ...released, ...wall(600), outcome: 'error', reason: 'wrong_type' };
     const found = { ...A, ...wall(300), kind: 'lost', outcome: 'check', leaseMs: 800, spanMs: 300 } as const;
     const next = {
@@ -247,7 +250,7 @@ describe('a timeline as text', () => {
     expect(textOf([granted, wrongType])).toMatch(/~600 +aaaaaaaa {2}release error/);
   });
 
-  it('draws nothing after the work settled, though another server answered the release', () => {
+  it('ends a hold’s bar when its work ended, even if another server replied to the release', () => {
     const client = { producer: 'p', serverId: 's2' } as const;
     const renewed = {
       ...A,
@@ -263,7 +266,7 @@ describe('a timeline as text', () => {
     expect(drawn([{ ...granted, producer: 'p' }, last])).toEqual(['#'.repeat(40) + '!'.repeat(20)]);
   });
 
-  it('names everybody who was granted the lock in an overlap, at the time of the first', () => {
+  it('shows an overlap at the time of the first other grant, and lists up to eight other holders plus a count', () => {
     const others = Array.from(
       { length: 10 },
       (_, n): TimelineEntry => ({
@@ -299,7 +302,7 @@ describe('a timeline as text', () => {
     expect(line).not.toContain('bbbbbbbb');
   });
 
-  it('says so when nothing is remembered', () => {
+  it('says that nothing is remembered when the lock has no entries', () => {
     expect(textOf([])).toMatch(/nothing is remembered.*before its start at 2026-11-30T00:53:20\.000Z/);
   });
 });
@@ -320,7 +323,7 @@ describe('redis-lock-exporter timeline', () => {
   };
   const good = { status: 200, text: JSON.stringify({ store: 'orders', lock: LOCK, entries: overlap }) };
 
-  it('asks by id in the address, by key in the body', async () => {
+  it('sends a lock id in the URL, and a key in the request body', async () => {
     const address = '127.0.0.1:9723';
     expect((await runWith([LOCK], good)).asked).toEqual([{ address, path: `/api/v1/timeline?lock=${LOCK}` }]);
     expect((await runWith(['lock:stock:1'], good)).asked).toEqual([
@@ -328,7 +331,7 @@ describe('redis-lock-exporter timeline', () => {
     ]);
   });
 
-  it('--last shows only the holds that the last entries are about, each whole', async () => {
+  it('--last shows the complete holds that the last entries belong to, and no earlier ones', async () => {
     const early = {
       ...B,
       owner: 'cccccccccccccccc',
@@ -358,7 +361,7 @@ describe('redis-lock-exporter timeline', () => {
     expect(asked).toMatchObject([{ token: 'new' }]);
   });
 
-  it('takes another exporter and a token', async () => {
+  it('uses the address of --exporter and the token of --token-file', async () => {
     const argv = [LOCK, '--exporter', 'unix:/run/locks.sock', '--token-file', 'token'];
     const { asked, status, out } = await runWith(argv, good);
     expect(asked).toMatchObject([{ address: 'unix:/run/locks.sock', token: 'secret' }]);
@@ -371,7 +374,7 @@ describe('redis-lock-exporter timeline', () => {
     [[LOCK, '--nonsense', 'a']],
     [[LOCK, '--exporter']],
     [[LOCK, '--last', '0']],
-  ])('%o: says how it is used', async (argv) => {
+  ])('prints its usage and exits with 2 for the invalid arguments %o', async (argv) => {
     expect(await runWith(argv, good)).toMatchObject({
       status: 2,
       asked: [],
@@ -379,7 +382,7 @@ describe('redis-lock-exporter timeline', () => {
     });
   });
 
-  it('--help says it, too, with status 0', async () => {
+  it('--help prints its usage and exits with 0', async () => {
     expect(await runWith(['--help'], good)).toMatchObject({
       status: 0,
       asked: [],
@@ -387,7 +390,7 @@ describe('redis-lock-exporter timeline', () => {
     });
   });
 
-  it('does not show a token given in the place of its file', async () => {
+  it('does not print a token that was passed to --token-file instead of a path', async () => {
     const files = () => {
       throw Object.assign(new Error("ENOENT: no such file or directory, open 's3cret'"), { code: 'ENOENT' });
     };
@@ -396,7 +399,7 @@ describe('redis-lock-exporter timeline', () => {
     expect(error).not.toContain('s3cret');
   });
 
-  it('says why there is no answer', async () => {
+  it('exits with 1 and the reason when the exporter is unreachable or rejects the token', async () => {
     expect(await runWith([LOCK], new Error('connect ECONNREFUSED'))).toMatchObject({
       status: 1,
       error: expect.stringContaining('ECONNREFUSED'),
@@ -410,7 +413,7 @@ describe('redis-lock-exporter timeline', () => {
 });
 
 it.each(['report:daily', LOCK])(
-  'a held lock without a history is shown as held, by the name %s',
+  'the timeline command for %s shows the current holder when the lock has no history',
   async (name) => {
     const locks = [{ lock: LOCK, owner: A.owner, library: 'redis-py', heldMs: 90_000, leftMs: null }];
     const ask = async ({ path }: ExporterRequest) => ({
@@ -422,7 +425,7 @@ it.each(['report:daily', LOCK])(
   },
 );
 
-it('a thread that takes a lock again after it expired did not work without the lock in between', () => {
+it('the timeline draws no work without the lock between an expiry and the same thread’s next grant', () => {
   const at = (ms: number) => ({ ...A, ...wall(ms), serverUs: START_US + ms * 1000, leaseMs: 100 });
   const text = textOf([
     { ...at(0), kind: 'acquire', outcome: 'acquired' },
@@ -433,7 +436,7 @@ it('a thread that takes a lock again after it expired did not work without the l
   expect(text.match(/\|.*\|/g)).toEqual([expect.not.stringContaining('!'), expect.not.stringContaining('!')]);
 });
 
-it('shortens a long timeline to whole holds: the latest, and those around an expiry', () => {
+it('a long timeline is shortened to complete holds: the latest ones, and those around an expiry', () => {
   const entries = Array.from({ length: 60 }, (_, at): TimelineEntry[] => {
     const hold = { owner: A.owner, source: 'watch', atMs: A.atMs, leaseMs: 500 } as const;
     const us = START_US + at * 1_000_000;
@@ -449,7 +452,7 @@ it('shortens a long timeline to whole holds: the latest, and those around an exp
   expect(timelineText(brief)).toContain('102 entries are left out: `timeline --all` shows them.');
 });
 
-it('marks an expired hold for as long as its holder is known to have been alive', () => {
+it('the timeline extends an expired hold’s bar for as long as its holder is known to have been alive', () => {
   const watched = { ...A, source: 'watch', leaseMs: 1000 } as const;
   const entries: TimelineEntry[] = [
     { ...watched, kind: 'acquire', outcome: 'acquired', serverUs: START_US },

@@ -13,8 +13,8 @@ const hold = (peakUse: number, resource = 'order') => ({
   peakUse,
 });
 
-describe('the holds of the last hour', () => {
-  it('keep their size under any load, and the highest and the longest among them', () => {
+describe('the last hour’s holds kept for the lease-use chart', () => {
+  it('stay bounded in number under heavy load, and retain the highest lease use and the longest hold', () => {
     const log = new LeaseUseLog('orders', (name) => name);
     const endMs = START_MS + 2 * CHART_MS;
     for (let atMs = START_MS; atMs <= endMs; atMs += 50) {
@@ -31,14 +31,14 @@ describe('the holds of the last hour', () => {
     expect(log.longest('order', endMs + CHART_MS / 4)).toBeNull();
   });
 
-  it('fold the resources beyond the cardinality limit', () => {
+  it('are grouped under one name for resources beyond the cardinality limit', () => {
     const log = new LeaseUseLog('orders', (name) => (name === 'order' ? name : 'other'));
     for (const resource of ['order', 'a', 'b']) log.add(hold(0.5, resource), START_MS);
     expect(log.read(START_MS).map(({ resource }) => resource)).toEqual(['order', 'other']);
   });
 });
 
-describe('the chart', () => {
+describe('the lease-use chart of the web UI', () => {
   function chartOf({ answers, clock }: ReturnType<typeof makeStore>): string {
     const scene = { ...answers.findings(), stores: [], nowMs: clock.wallMs() } as unknown as Scene;
     return leaseChart(answers.leaseUse(), scene, START_MS)?.text ?? '';
@@ -48,7 +48,7 @@ describe('the chart', () => {
     expect(chartOf(makeStore())).toBe('');
   });
 
-  it('shows a lease that becomes too short as rising dots', async () => {
+  it('draws holds that use more of their lease as dots closer to the limit line', async () => {
     const bench = makeStore();
     for (const holdMs of [200, 500, 900]) {
       bench.watch('order:1', redisson(HOLDER, 1000));
@@ -64,7 +64,7 @@ describe('the chart', () => {
     expect(chart).toMatch(/Highest within its lease: 90%, in <a[^>]*>order/);
   });
 
-  it('still counts the losses whose findings a storm has evicted', async () => {
+  it('still counts losses whose findings were evicted from the full findings list', async () => {
     const bench = makeStore();
     bench.store.state.findings.list.limitTo({ grave: 2, expiries: 2 });
     for (const key of ['order:1', 'order:2', 'order:3', 'order:4', 'order:5'])

@@ -122,19 +122,19 @@ function pageOf(scene: Scene) {
   );
 }
 
-it('what stands in a template is text, unless it is HTML already', () => {
+it('the html template escapes interpolated values, except nested html fragments', () => {
   expect(html`<b title="${EVIL}">${[html`<i>${1}</i>`, null, false]}</b>`.text).toBe(
     '<b title="&quot;&gt;&lt;img src=x onerror=alert(1)&gt;&#39;&amp;"><i>1</i></b>',
   );
 });
 
-it('asks for the watch mode only where it is off', () => {
+it('the web UI suggests --sample-mode for the "Expired" column only if no resource is watched', () => {
   const swept: ResourceFigures = { ...WATCHED, resource: 'job', sources: ['sweep'], expired: null };
   expect(pageOf({ resources: [swept] })).toMatch(/“Expired” needs .{0,10}--sample-mode/);
   expect(pageOf({ resources: [swept, WATCHED] })).toContain('“Expired” needs change notifications');
 });
 
-describe('the verdict', () => {
+describe('the verdict on the web UI’s overview', () => {
   const only = (facts: Partial<ResourceFigures>): Scene => ({ resources: [{ ...WATCHED, ...facts }] });
   it.each<[string, string, Scene]>([
     ['Unsafe', 'two holders overlapped', { findings: [found('expired'), found('lost'), found('overlap')] }],
@@ -161,7 +161,7 @@ describe('the verdict', () => {
       'in the last 5 minutes',
       { findings: [found('overlap', { foundAtMs: NOW_MS - 960_000 })] },
     ],
-  ])('is %s: %s', (word, statement, scene) => {
+  ])('is "%s" with a headline that contains "%s"', (word, statement, scene) => {
     const page = pageOf(scene);
     expect(page).toContain(`<title>${word} · `);
     expect(/<h1>(.*)<\/h1>/.exec(page)?.[1]?.toLowerCase()).toContain(statement.toLowerCase());
@@ -169,11 +169,11 @@ describe('the verdict', () => {
     expect(page).toMatch(/Oldest hold.*Last grant.*without a lock is not seen/s);
   });
 
-  it('of a resource stays safe beside the locks of another database', () => {
+  it('stays safe for a monitored resource when another database has unmonitored locks', () => {
     expect(pageOf({ databases: [1] })).toMatch(/class="badge safe".{0,200}>stock</s);
   });
 
-  it('leads with a thread that waits for itself, also in the title, while an expiry is unexplained', () => {
+  it('shows a self-deadlock, with the title "Needs attention", ahead of an unexplained expiry', () => {
     const lock = {
       lock: '0123456789abcdef',
       key: 'doc:1',
@@ -189,19 +189,19 @@ describe('the verdict', () => {
     expect(page).toMatch(/doc:1.*That thread waits for its own lock/);
   });
 
-  it('says above an earlier loss that Redis is down now', () => {
+  it('says that Redis cannot be read now, above the headline about an earlier loss', () => {
     const page = pageOf({ stores: [UNREAD], findings: [found('lost')] });
     expect(page).toMatch(/Now:<\/b> Redis cannot be read.*<h1>.*lost/s);
   });
 
-  it('says where callers gave up, and for how many resources that is not measured', () => {
+  it('names the resource in which callers gave up, and says for how many resources that is not measured', () => {
     const resources = [WATCHED, { ...WATCHED, resource: 'cart', gaveUpCalls: 1860 }];
     expect(pageOf({ resources })).toContain(
       '<b>1,860</b> <span>gave up</span> <small>1,860 in cart, not measured in 1 of 2 resources',
     );
   });
 
-  it('names the lock, the holder and the setting of its library', () => {
+  it('names a lost lock’s key, its holder and the lease setting of its library', () => {
     const holder = {
       ...NOBODY,
       ownerInfo: { name: 'mailer-1', process: '3dbe5863-2d92-4687-bcf6-8bce93ca9eba' },
@@ -216,10 +216,10 @@ describe('the verdict', () => {
   });
 });
 
-describe('the table of resources', () => {
+describe('the web UI’s table of resources', () => {
   const titles = (page: string) => page.match(/(?<=<th class="number">)[^<]+/g);
 
-  it('leaves out the columns that no resource can fill, and says what would add them', () => {
+  it('omits the columns for which no resource has data, and names the flag that would add them', () => {
     const page = pageOf({});
     expect(titles(page)).toEqual([
       'Lease used, P99',
@@ -232,14 +232,14 @@ describe('the table of resources', () => {
     expect(page).toContain('1.2s</span><small>lease 30s');
   });
 
-  it('shows a dash, and no 0, where only another resource has the number', () => {
+  it('shows a dash instead of 0 for a figure that is measured only for another resource', () => {
     const page = pageOf({ resources: [WATCHED, { ...WATCHED, resource: 'traced', notOwned: 0 }] });
     expect(page.match(/(?<=data-title="Unlock returned 0"><span class="\w*">)[^<]+/g)).toEqual(['–', '0']);
   });
 });
 
-describe('the overview', () => {
-  it('shows a single finding beside a storm, and only the chosen resource’s on request', () => {
+describe('the web UI’s overview', () => {
+  it('keeps one resource’s finding visible beside 400 of another, and filters findings by resource', () => {
     const storm = Array.from({ length: 400 }, (_, at) => found('expired', { id: `storm${at}` }));
     const findings = [...storm, found('expired', { id: 'single', resource: 'order' })];
     const linked = (view: View) =>
@@ -252,7 +252,7 @@ describe('the overview', () => {
     expect(linked({ store: 'orders', resource: 'order' })).toEqual(new Set(['single']));
   });
 
-  it('lists ten resources of 30 stores, the worst first', () => {
+  it('lists only ten of the resources of 30 stores, the worst first', () => {
     const stores = Array.from({ length: 30 }, (_, at) => ({ ...STORE, store: `s${at}` }));
     const resources = stores.map(({ store }) => ({ ...WATCHED, store }));
     const page = pageOf({ stores, resources, findings: [found('lost', { store: 's29' })] });
@@ -261,7 +261,7 @@ describe('the overview', () => {
     expect(rows?.[0]).toMatch(/Unsafe.*s29 \/ stock/);
   });
 
-  it('does not say that no lock is held while Redis is not read', () => {
+  it('does not claim that no lock is held while Redis cannot be read', () => {
     expect(pageOf({ stores: [UNREAD] })).not.toContain('held now');
   });
 
@@ -296,7 +296,7 @@ describe('the overview', () => {
       view: { resource: EVIL },
     });
 
-  it('shows users’ texts as text, and hosts only where keys are revealed', () => {
+  it('escapes HTML in names and keys, and shows holder hosts only when keys are revealed', () => {
     const hidden = pageWith([lock]);
     expect(hidden).toContain('no expiry');
     expect(hidden).toContain('bbbbbbbb');
@@ -305,12 +305,12 @@ describe('the overview', () => {
     expect(revealed.split('onerror').length).toBeGreaterThan(hidden.split('onerror').length);
   });
 
-  it('says how many locks there are beyond those shown', () => {
+  it('shows the total number of held locks when it lists only some', () => {
     expect(pageWith([lock])).toContain('100,000 locks held now');
   });
 });
 
-describe('the page of a lock', () => {
+describe('the web UI’s view of one lock', () => {
   const pageWith = (entries: TimelineEntry[], findings: ShownFinding[] = []) =>
     lockPage(
       {
@@ -399,7 +399,7 @@ describe('the page of a lock', () => {
     [{}, 'until its process used a lock again'],
     [{ connections: 'open' }, 'its connections were still open'],
   ] as const)(
-    'draws an expired hold red as far as the evidence reaches, and names it: %j',
+    'draws an expired hold in red for as long as its holder was seen alive, and names the evidence: %j',
     (evidence, text) => {
       const ownerInfo = { host: 'shop-1' };
       const expiry: TimelineEntry[] = [
@@ -418,7 +418,7 @@ describe('the page of a lock', () => {
     },
   );
 
-  it('ends a watched hold whose end was missed at the next grant', () => {
+  it('draws a hold whose end was not observed up to the next grant', () => {
     const page = pageWith([granted, { ...granted, owner: 'bbbb', serverUs: start + 250_000 }]);
     expect(rectanglesOf(page, 'open')).toEqual([
       { x: 0, width: 20 },
@@ -426,7 +426,7 @@ describe('the page of a lock', () => {
     ]);
   });
 
-  it('without a history says so', () => {
+  it('says that nothing is remembered, and draws no chart, when the lock has no history', () => {
     const page = pageWith([]);
     expect(page).toContain('nothing is remembered of it');
     expect(page).not.toContain('<svg');
@@ -441,7 +441,7 @@ it.each([
     'It costs Redis about 3.7% of a core, and reads 800 kB a second.',
   ],
   [{ mode: 'off', reason: 'over_budget' }, 'not running as asked (over_budget). It is off.'],
-] as const)('the overview says what --trace auto does now: %o', (state, text) => {
+] as const)('the web UI’s overview describes the current state of --trace auto: %o', (state, text) => {
   const stores = [{ ...STORE, trace: { setting: 'auto', ...state } } as const];
   for (const resources of [[], [WATCHED]]) expect(pageOf({ stores, resources })).toContain(text);
   expect(pageOf({ stores })).not.toContain('<code>--trace auto</code>');

@@ -26,18 +26,21 @@ it.each([
   ['hot.holds-p99', 'abc'],
   ['-hot.holds-p99', 'bac'],
   ['held.lock', 'bca'],
-])('sorts by %s, with unknown values last', (sort, expected) => {
-  expect(order(page(sort))).toBe(expected);
-});
+])(
+  'a web UI table with the sort parameter %s orders its rows accordingly, with unknown values last',
+  (sort, expected) => {
+    expect(order(page(sort))).toBe(expected);
+  },
+);
 
-it('sorts before it cuts, and links to the reverse order of the same view', () => {
+it('a web UI table sorts before it applies its row limit, and its header links to the reverse order', () => {
   expect(order(page('hot.holds-p99', 1))).toBe('a');
   expect(page('hot.holds-p99')).toContain(
     'aria-sort="descending"><a href="/?store=s&amp;sort=-hot.holds-p99">',
   );
 });
 
-it('makes links relative, and leaves a key alone that looks like one', () => {
+it('relativeTo makes the web UI’s links relative, and leaves text that looks like a link unchanged', () => {
   const { text } = html`<a href="/lock/1">${' href="/x'}</a><form action="/search"><a href="https://x/">`;
   expect(relativeTo('../', text)).toBe(
     '<a href="../lock/1"> href=&quot;/x</a><form action="../search"><a href="https://x/">',

@@ -88,27 +88,30 @@ function play(callers: readonly Caller[], { take, release }: (typeof RECIPES)[st
   return monitorLines(...sent.sort((a, b) => a.atMs - b.atMs).map(({ atMs, line }) => `${atMs} ${line}`));
 }
 
-describe('an excerpt of locks that were never lost shows no loss, and no mistake that they lack', () => {
-  it.each(Object.entries(RECIPES))('%s', async (_, recipe) => {
-    const excerpts = fc.record({
-      callers: fc.array(caller, { minLength: 2, maxLength: 12, size: 'max' }),
-      head: fc.nat(999),
-      length: fc.integer({ min: 1, max: 40 }),
-      isFiltered: fc.boolean(),
-      argv: fc.constantFrom([], ['--key', KEY]),
-    });
-    await fc.assert(
-      fc.asyncProperty(excerpts, async ({ callers, head, length, isFiltered, argv }) => {
-        const lines = play(callers, recipe).filter((line) => !isFiltered || line.includes(KEY));
-        const excerpt = lines.slice(head % lines.length).slice(0, length);
-        const { lostLocks, mistakes } = await auditJson(excerpt, ...argv);
-        const named = mistakes.map(({ mistake }) => mistake).filter((one) => one !== 'no_jitter');
-        expect(lostLocks, excerpt.join('\n')).toEqual([]);
-        expect(recipe.mistakes, excerpt.join('\n')).toEqual(expect.arrayContaining(named));
-      }),
-      { numRuns: runs(300) },
-    );
-  });
+describe('the audit of a random excerpt of a MONITOR capture in which no lock was lost', () => {
+  it.each(Object.entries(RECIPES))(
+    'reports no loss, and no mistake that the code does not make, for locks that use %s',
+    async (_, recipe) => {
+      const excerpts = fc.record({
+        callers: fc.array(caller, { minLength: 2, maxLength: 12, size: 'max' }),
+        head: fc.nat(999),
+        length: fc.integer({ min: 1, max: 40 }),
+        isFiltered: fc.boolean(),
+        argv: fc.constantFrom([], ['--key', KEY]),
+      });
+      await fc.assert(
+        fc.asyncProperty(excerpts, async ({ callers, head, length, isFiltered, argv }) => {
+          const lines = play(callers, recipe).filter((line) => !isFiltered || line.includes(KEY));
+          const excerpt = lines.slice(head % lines.length).slice(0, length);
+          const { lostLocks, mistakes } = await auditJson(excerpt, ...argv);
+          const named = mistakes.map(({ mistake }) => mistake).filter((one) => one !== 'no_jitter');
+          expect(lostLocks, excerpt.join('\n')).toEqual([]);
+          expect(recipe.mistakes, excerpt.join('\n')).toEqual(expect.arrayContaining(named));
+        }),
+        { numRuns: runs(300) },
+      );
+    },
+  );
 });
 
 const pair = (atMs: number, gapMs: number, token: string) => [
@@ -178,23 +181,26 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
     [`0 1 ${SET(A)}`, `1100 1 ${SET(B)}`, `1200 1 watch ${KEY}`, `1201 1 get ${KEY}`],
     [],
   ],
-])('an excerpt with %s shows only what it proves', async (_, commands, claims) => {
-  const { lostLocks, mistakes } = await auditJson(monitorLines(...commands), '--key', KEY);
-  expect([...lostLocks.map(() => 'lost'), ...mistakes.map(({ mistake }) => mistake)]).toEqual(claims);
-});
+])(
+  'the audit of a MONITOR excerpt with %s reports only the losses and mistakes that it proves',
+  async (_, commands, claims) => {
+    const { lostLocks, mistakes } = await auditJson(monitorLines(...commands), '--key', KEY);
+    expect([...lostLocks.map(() => 'lost'), ...mistakes.map(({ mistake }) => mistake)]).toEqual(claims);
+  },
+);
 
-it('takes the retry of a script for the grant, and not for a renewal', async () => {
+it('the MONITOR audit counts the successful retry of a lock script as the grant, not as a renewal', async () => {
   const take = `evalsha t 1 ${KEY} ${A} 1000 | setnx ${KEY} ${A}`;
   const lines = monitorLines(`0 1 ${take}`, `80 1 ${take} | ${EXPIRE}`, `200 1 ${RELEASE(A)}`);
   expect((await auditJson(lines)).resources).toMatchObject([{ grants: 1, renewals: 0, holdP50Ms: 120 }]);
 });
 
-it('does not count the retries of a waiter as holds', async () => {
+it('the MONITOR audit does not count the retries of a waiter as holds', async () => {
   const retries = [0, 400, 800, 1200, 1600, 2000, 2400, 2800].map((atMs) => `${atMs} 1 ${SET(A)}`);
   expect((await auditJson(monitorLines(...retries), '--key', KEY)).stories).toEqual([]);
 });
 
-it('names the plain DEL of a pool of connections, although each key is used only once', async () => {
+it('the MONITOR audit flags a plain DEL unlock from another pooled connection, even if each key is used only once', async () => {
   const holds = [1, 2, 3, 4, 5].flatMap((id) => [
     `${id * 100} 1 set lock:order:${id} ${A}${id} NX PX 60000`,
     `${id * 100 + 9} 2 del lock:order:${id}`,

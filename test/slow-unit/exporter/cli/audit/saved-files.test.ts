@@ -25,12 +25,12 @@ const isInner = (line: string) => line.includes(' lua] ');
 
 it.each<readonly [string, (line: string, at: number) => string]>([
   ['an indent', (line) => `\t > ${line}`],
-  ['the name and number of grep', (line, at) => `node1.txt:${at + 1}:${line}`],
+  ['grep’s file name and line number', (line, at) => `node1.txt:${at + 1}:${line}`],
   ['the colours of grep', (line) => line.replace('lock', '\x1b[01;31m\x1b[Klock\x1b[m\x1b[K')],
-  ['the time of a collector', (line) => `redis-1  | 2027-01-15T08:00:00.000000001Z ${line}`],
-  ['a table row', (line) => `| \`${line}\``],
-  ['a JSON log', (line) => JSON.stringify({ stream: 'stdout', log: `${line}\n` })],
-])('reads lines with %s', async (_, wrap) => {
+  ['a log collector’s prefix and timestamp', (line) => `redis-1  | 2027-01-15T08:00:00.000000001Z ${line}`],
+  ['Markdown table syntax', (line) => `| \`${line}\``],
+  ['a JSON log envelope', (line) => JSON.stringify({ stream: 'stdout', log: `${line}\n` })],
+])('the MONITOR audit parses capture lines decorated with %s', async (_, wrap) => {
   expect(await auditJson(LOSS.map(wrap))).toMatchObject({
     complete: true,
     unreadableLines: 0,
@@ -38,7 +38,7 @@ it.each<readonly [string, (line: string, at: number) => string]>([
   });
 });
 
-it('reads a server that prints a call after its lines', async () => {
+it('the MONITOR audit handles a server that logs a script call after the script’s own commands', async () => {
   const [grant = '', renewal = '', get = '', pexpire = '', call = '', ...rest] = IN_TIME;
   const lines = [grant, get, pexpire, renewal, ...rest.slice(0, -1), call];
   expect(await auditJson(lines)).toMatchObject({
@@ -47,7 +47,7 @@ it('reads a server that prints a call after its lines', async () => {
   });
 });
 
-it('a whole file shows a lock that was gone within its lease, and a cut one does not', async () => {
+it('the MONITOR audit reports a lock that vanished within its lease from a complete file, but not from a truncated one', async () => {
   const lines = monitorLines(
     `0 1 ${take('lock:a:1', A)}`,
     `100 1 evalsha x 1 lock:a:1 ${A} 1000 | get lock:a:1 | pexpire lock:a:1 1000`,
@@ -61,14 +61,14 @@ it('a whole file shows a lock that was gone within its lease, and a cut one does
     ]);
 });
 
-it('takes no saved capture, and no script that counts something else, for a filtered file', async () => {
+it('the MONITOR audit does not mistake a complete capture, or a script that is no lock, for a filtered file', async () => {
   const counter = monitorLines('0 1 evalsha c 1 job:1 30000 | hincrby job:1 attempts 1');
   for (const lines of [counter, ...CAPTURES.map((capture) => capture.lines)])
     expect((await auditJson(lines)).omissions).toEqual([]);
 });
 
-describe('several masters', () => {
-  it('in one file each are added up', async () => {
+describe('the audit of MONITOR captures from several masters', () => {
+  it('adds up the counts when each master has its own file', async () => {
     const { out } = await auditFiles([LOSS, IN_TIME], ['--json']);
     expect(JSON.parse(out)).toMatchObject({
       tracedMs: 3000,
@@ -77,7 +77,7 @@ describe('several masters', () => {
     });
   });
 
-  it('in one file give the same result, however their lines alternate', async () => {
+  it('gives the same result however their lines are interleaved in one file', async () => {
     const hold = (at: number, key: string) => [
       `${at * 9} 1 ${take(key, A + key + at)}`,
       `${at * 9 + 5} 1 ${release(key, A + key + at)}`,
@@ -98,7 +98,7 @@ describe('several masters', () => {
     );
   });
 
-  it('in one file keep the lines of a script that builds its key from a prefix', async () => {
+  it('attributes interleaved script commands to the right caller when the script builds its key from a prefix', async () => {
     const token = '0f8fad5b-d9cb-469f-a165-70867728950e';
     const worker = (queue: string) =>
       monitorLines(
@@ -116,7 +116,7 @@ describe('several masters', () => {
     ]);
   });
 
-  it('of a Redlock in one file are named as such', async () => {
+  it('recognises the copies of a Redlock in one merged file, and reports no loss or mistake', async () => {
     const merged = IN_TIME.flatMap((line) =>
       [1, 2, 3].map((master) => line.replace('.1:2]', `.1:2${master}]`)),
     );
@@ -124,8 +124,8 @@ describe('several masters', () => {
   });
 });
 
-describe('a filtered file', () => {
-  it('with only the lines of scripts shows a grant that expired', async () => {
+describe('the audit of a filtered MONITOR capture', () => {
+  it('reports an expired lock when only the commands inside scripts remain', async () => {
     const key = 'bull:mail:7:lock';
     const token = '0f8fad5b-d9cb-469f-a165-70867728950e';
     const lines = monitorLines(
@@ -138,7 +138,7 @@ describe('a filtered file', () => {
     });
   });
 
-  it('without the lines of scripts does not take a renewed hold for a lost or expired one', async () => {
+  it('does not report a renewed hold as lost or expired when the commands inside scripts are missing', async () => {
     const lines = IN_TIME.filter((line) => !isInner(line));
     expect(await auditJson(lines)).toMatchObject({
       complete: false,
@@ -150,7 +150,7 @@ describe('a filtered file', () => {
     );
   });
 
-  it('with only attempts names the likely keys, and no session', async () => {
+  it('suggests likely lock keys, but no session key, when only acquire attempts remain', async () => {
     const lines = monitorLines(
       `0 1 ${take('order:1', A)}`,
       `9 2 ${take('order:1', B)}`,
@@ -167,7 +167,7 @@ describe('a filtered file', () => {
   });
 });
 
-it('no cut or filter of a saved capture invents a loss or a mistake', async () => {
+it('truncating or filtering a MONITOR capture never makes the audit report an additional loss or mistake', async () => {
   const claimsOf = ({ lostLocks, mistakes }: AuditReport) => [
     ...lostLocks.map(({ owner, resource }) => `${resource} lost by ${owner}`),
     ...mistakes.flatMap(({ mistake, resources }) => resources.map((resource) => `${resource} ${mistake}`)),

@@ -26,14 +26,17 @@ const CASES = Object.entries(GRANTS).flatMap(([how, take]) =>
   ['1', 'locked', 'true', 'worker-1', A].map((token) => [token, how, take] as const),
 );
 
-it.each(CASES)('losses are unknown where all callers use the token %s, by %s', async (token, _, take) => {
-  const lines = capture(take, () => token);
-  expect((await auditJson(lines)).resources).toMatchObject([{ lossesKnown: false }]);
-  expect((await auditFiles([lines])).out).toContain('Losses are unknown, because with a constant token');
-});
+it.each(CASES)(
+  'the MONITOR audit reports losses as unknown when all callers share the token %s and acquire by %s',
+  async (token, _, take) => {
+    const lines = capture(take, () => token);
+    expect((await auditJson(lines)).resources).toMatchObject([{ lossesKnown: false }]);
+    expect((await auditFiles([lines])).out).toContain('Losses are unknown, because with a constant token');
+  },
+);
 
 it.each(Object.entries(GRANTS))(
-  'losses are known where each caller has a token of its own, by %s',
+  'the MONITOR audit reports zero losses when each caller has its own token and acquires by %s',
   async (_, take) => {
     const { resources } = await auditJson(capture(take, (caller) => (caller === 1 ? A : B)));
     expect(resources).toMatchObject([{ lossesKnown: true, lost: 0 }]);

@@ -16,7 +16,7 @@ const FILE = "key-pattern: ['order:*']\n";
 const WORDS = [...'abcdefghijklm'].map((letter) => `queue-${letter}x:1`);
 
 it.each<readonly [string, readonly string[], readonly string[]]>([
-  ['no selection', ['order:1', 'lock:stock:1', 'bull:mail:1:lock'], []],
+  ['no key selection', ['order:1', 'lock:stock:1', 'bull:mail:1:lock'], []],
   ['many kinds of keys', WORDS, []],
   [
     'a rare kind of key in a busy resource',
@@ -28,26 +28,29 @@ it.each<readonly [string, readonly string[], readonly string[]]>([
   ['a library', ['redlock:order:1'], ['--locks-of', 'redlock-net']],
   ['a settings file', ['order:1'], ['--config', 'locks.yml']],
   ['a settings file and a flag', ['cart:1'], ['--config', 'locks.yml', '--key-pattern', 'cart:*']],
-])('the suggested exporter selects the keys of an audit with %s', async (_, keys, flags) => {
-  const { out } = await auditFiles([holds(keys)], flags, FILE);
-  const command = out.slice(out.lastIndexOf('--trace auto')).replaceAll('\\\n', '');
-  const argv = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
-  const reading = loadConfig({ argv, env: {}, readFile: () => FILE });
-  if (!reading.ok) throw new Error(reading.problems.join());
-  expect(keys.filter(lockKeys(selectedPatterns(reading.config.settings)).matches)).toEqual(keys);
-});
+])(
+  'the exporter command that a MONITOR audit suggests selects all audited keys, given %s',
+  async (_, keys, flags) => {
+    const { out } = await auditFiles([holds(keys)], flags, FILE);
+    const command = out.slice(out.lastIndexOf('--trace auto')).replaceAll('\\\n', '');
+    const argv = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
+    const reading = loadConfig({ argv, env: {}, readFile: () => FILE });
+    if (!reading.ok) throw new Error(reading.problems.join());
+    expect(keys.filter(lockKeys(selectedPatterns(reading.config.settings)).matches)).toEqual(keys);
+  },
+);
 
-it('offers the trace without a change to the server', async () => {
+it('the audit of a MONITOR file suggests --trace auto without asking for a buffer limit in Redis', async () => {
   const { out } = await auditFiles([holds(['order:1'])]);
   expect(out).toContain('--trace auto');
   expect(out).not.toContain('buffer');
 });
 
-it('names the database that the exporter must read', async () => {
+it('the audit of a MONITOR file names the database that the suggested exporter must read', async () => {
   const { out } = await auditFiles([holds(['order:1']).map((line) => line.replace('[0 ', '[3 '))]);
   expect(out).toMatch(/must end in \/3:\n.*--key-pattern 'order:\*'/);
 });
 
-it('says that no pattern selects a key that is only an id', async () => {
+it('the audit of a MONITOR file says that no key pattern can select a key that is only an id', async () => {
   expect((await auditFiles([holds(['1234'])])).out).toContain('No pattern selects keys that are only an id');
 });

@@ -13,7 +13,7 @@ const MANY = monitorLines(
   }).flat(),
 );
 
-it('a small file tells each hold in order, also one whose holder never came back', async () => {
+it('the audit of a small MONITOR file lists each hold in order, including one that was never released', async () => {
   const lines = monitorLines(
     `0 1 ${take(A)}`,
     `9000 2 ${take(B)}`,
@@ -41,13 +41,16 @@ it.each([
   ['a hold that used over half of its lease', [`7000 1 ${release(A)}`], 15_000],
   ['a lost hold', [`25000 1 evalsha r 1 ${KEY} ${A} | get ${KEY}`], 60_000],
   ['a renewed hold', [`5000 1 set ${KEY} ${A} IFEQ ${A} PX 10000`, `12000 1 ${release(A)}`], null],
-])('suggests the lease for %s', async (_, rest, suggestedLeaseMs) => {
-  expect((await auditJson(monitorLines(`0 1 ${take(A)}`, ...rest))).stories).toMatchObject([
-    { suggestedLeaseMs },
-  ]);
-});
+])(
+  'the MONITOR audit suggests a longer lease only where one is needed: %s',
+  async (_, rest, suggestedLeaseMs) => {
+    expect((await auditJson(monitorLines(`0 1 ${take(A)}`, ...rest))).stories).toMatchObject([
+      { suggestedLeaseMs },
+    ]);
+  },
+);
 
-it('a large file tells only the key that is asked for, up to the limit', async () => {
+it('the audit of a large MONITOR file lists single holds only for the key of --key, up to --limit', async () => {
   expect((await auditJson(MANY)).stories).toEqual([]);
   const report = await auditJson(MANY, '--key', KEY);
   expect(report).toMatchObject({
@@ -59,7 +62,7 @@ it('a large file tells only the key that is asked for, up to the limit', async (
   expect((await textOf(MANY, '--key', KEY, '--limit', '3')).match(/held by|later holds/g)).toHaveLength(4);
 });
 
-it('gives the advice of the library beside a lost lock', async () => {
+it('the MONITOR audit prints library-specific advice for a lost lock', async () => {
   const thread = '0f8fad5b-d9cb-469f-a165-70867728950e:7';
   const lines = monitorLines(
     `0 1 evalsha a 1 k 1000 ${thread} | exists k | hincrby k ${thread} 1 | pexpire k 1000`,
@@ -70,7 +73,7 @@ it('gives the advice of the library beside a lost lock', async () => {
 
 it.each([
   [
-    'an unknown write',
+    'an unrecognised write command',
     [`0 1 ${take(A)}`, `9 1 delex ${KEY} IFDEQ 1a2b`, '20000 1 ping'],
     'does not understand a DELEX',
   ],
@@ -79,7 +82,7 @@ it.each([
     [`0 unix:/r ${take(A)}`, `11000 unix:/r ${take(B)}`, `12000 unix:/r del ${KEY}`],
     'unix socket cannot be told apart',
   ],
-])('after %s, ends and losses are unknown', async (_, commands, note) => {
+])('after %s, the MONITOR audit reports hold outcomes and losses as unknown', async (_, commands, note) => {
   const lines = monitorLines(...commands);
   const { resources, stories } = await auditJson(lines, '--key', KEY);
   expect(resources).toMatchObject([{ lossesKnown: false, expiredUnseen: 0, releases: 0, holdP99Ms: null }]);

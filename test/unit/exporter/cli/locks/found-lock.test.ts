@@ -9,10 +9,13 @@ it.each([
   ['hash', true],
   ['list', false],
   ['stream', false],
-])('commands and sampler agree on whether an unread %s under the prefix is a lock', (type, isLock) => {
-  const recognizer = new LockRecognizer();
-  const key = live(null, null, type);
-  const options = { recognizer, classify: () => 'jobs', serverUs: 0, isSelected: true };
-  expect(readFoundLock('lock:jobs', key, options) !== undefined).toBe(isLock);
-  expect(new LockReader(recognizer).read('lock:jobs', key, 0) !== undefined).toBe(isLock);
-});
+])(
+  'the CLI and the sampler agree on whether a %s key under the lock prefix, with its value unread, is a lock',
+  (type, isLock) => {
+    const recognizer = new LockRecognizer();
+    const key = live(null, null, type);
+    const options = { recognizer, classify: () => 'jobs', serverUs: 0, isSelected: true };
+    expect(readFoundLock('lock:jobs', key, options) !== undefined).toBe(isLock);
+    expect(new LockReader(recognizer).read('lock:jobs', key, 0) !== undefined).toBe(isLock);
+  },
+);

@@ -3,20 +3,20 @@ import { comparedMs, growthByRow } from '../../../../../exporter/cli/report/grow
 import { LATER_CALLS, rowKey } from '../../../../../exporter/cli/report/series.js';
 import { MS_PER_DAY } from '../../../../../exporter/model/basics.js';
 
-it('compares whole weeks, however short the period is', () => {
+it('the report’s traffic growth compares whole weeks, even for a period shorter than a week', () => {
   expect([1.9, 2, 7, 14, 30].map((days) => comparedMs(days * MS_PER_DAY) / MS_PER_DAY)).toEqual([
     7, 7, 7, 7, 14,
   ]);
 });
 
 it.each([
-  ['a rise', 1000, 1500, 14, 14, 0.5],
-  ['traffic that ended', 1000, 0, 14, 14, -1],
-  ['a difference that chance explains', 100, 114, 14, 14, 0],
-  ['a few calls', 2, 6, 14, 14, null],
-  ['a resource that is younger than the compared weeks', 1000, 1500, 13, 13, null],
-  ['a day without data', 1000, 1500, 14, 13, null],
-])('judges %s', (_, earlier, later, ageDays, seenDays, growth) => {
+  ['+50% for 1000 calls followed by 1500', 1000, 1500, 14, 14, 0.5],
+  ['-100% for traffic that stopped', 1000, 0, 14, 14, -1],
+  ['0 for a difference within random noise', 100, 114, 14, 14, 0],
+  ['unknown for too few calls', 2, 6, 14, 14, null],
+  ['unknown for a resource that is younger than the compared weeks', 1000, 1500, 13, 13, null],
+  ['unknown if a day has no data', 1000, 1500, 14, 13, null],
+])('the report’s traffic growth is %s', (_, earlier, later, ageDays, seenDays, growth) => {
   const key = rowKey({});
   const weeks = {
     periodMs: 14 * MS_PER_DAY,

@@ -37,8 +37,8 @@ const serving = (page: string, answers = ANSWERS) => ({
 });
 const tools = serving(PAGE);
 
-describe('a report of one exporter', () => {
-  it('has the holds that the exporter beside Redis does not publish, also those too short to measure', async () => {
+describe('the report command against one exporter', () => {
+  it('includes hold counts that are not on /metrics, even of holds too short to measure', async () => {
     const labels = { store: 'default', resource: 'stock' };
     const samples = [
       { name: 'redis_lock_release_total', labels, value: 40 },
@@ -68,15 +68,18 @@ describe('a report of one exporter', () => {
     ['localhost:9723', 'http://[::1]:9722', 'http://[::1]:9722'],
     ['https://localhost:9723', 'https://0.0.0.0:9722', 'https://localhost:9722'],
     ['unix:/run/locks.sock', 'http://127.0.0.1:9722', 'http://127.0.0.1:9722'],
-  ])('at %s, which listens at %s, reads the metrics at %s', async (exporter, metrics, expected) => {
-    const text = JSON.stringify({ uptimeS: 1, listeners: { metrics }, locks: [] });
-    const ask = vi.fn(async ({ path }: { path: string }) => ({
-      status: 200,
-      text: path === '/metrics' ? PAGE : text,
-    }));
-    await runCli(['report', '--exporter', exporter], { ask });
-    expect(ask).toHaveBeenCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
-  });
+  ])(
+    'with --exporter %s and the metrics listener %s, fetches /metrics from %s',
+    async (exporter, metrics, expected) => {
+      const text = JSON.stringify({ uptimeS: 1, listeners: { metrics }, locks: [] });
+      const ask = vi.fn(async ({ path }: { path: string }) => ({
+        status: 200,
+        text: path === '/metrics' ? PAGE : text,
+      }));
+      await runCli(['report', '--exporter', exporter], { ask });
+      expect(ask).toHaveBeenCalledWith(expect.objectContaining({ address: expected, path: '/metrics' }));
+    },
+  );
 
   it('names the resources in use when --resource matches none', async () => {
     const { out } = await runCli(['report', '--resource', 'stok'], tools);
@@ -92,7 +95,7 @@ describe('a report of one exporter', () => {
     expect(out).not.toMatch(/\b1 (hold|call|lock)s/);
   });
 
-  it('has the numbers of each resource', async () => {
+  it('prints the call, hold, lease and loss figures of each resource with --json', async () => {
     const { out } = await runCli(['report', '--json'], tools);
     const { periodMs, resources, hotLocks } = JSON.parse(out);
     expect([periodMs, hotLocks]).toEqual([HOUR_MS, [{ ...HOT, advice: 'calls_unknown' }]]);
@@ -114,7 +117,7 @@ describe('a report of one exporter', () => {
     expect(resources[0].waitP99Ms).toBeCloseTo(950, 0);
   });
 
-  it('answers the questions of a review, of one resource where that is asked', async () => {
+  it('prints the lease review and the figures of only the resource of --resource', async () => {
     const { out } = await runCli(['report', '--resource', 'stock'], tools);
     expect(out).toContain('Based on 1000 holds in less than a day (1h); the longest took over 2.5s');
     expect(out).toContain('nobody: the work must end within the lease. 2 holds did not');
@@ -123,7 +126,7 @@ describe('a report of one exporter', () => {
     expect(out).not.toContain('=a');
   });
 
-  it('lists the keys with fixed names, and the rules that separate them', async () => {
+  it('lists the keys without an id of the "default" resource, and resource rules that separate them', async () => {
     const unnamed = serving(PAGE.replaceAll('"stock"', '"default"'));
     expect((await runCli(['report'], unnamed)).out).toContain('For "default" it also lists the keys');
     const { out } = await runCli(['report', '--resource', 'default'], unnamed);
@@ -134,17 +137,20 @@ describe('a report of one exporter', () => {
   it.each([
     ['ab', '  - "stock:b=stock:b"'],
     ['abcdefghi', '9 keys without an id share the figures and alerts of: stock.'],
-  ])('says in the overview how to separate fixed names: %s', async (names, text) => {
-    const fixedNames = [...names].map((name) => ({ ...PAYROLL, key: `stock:${name}` }));
-    const resources = [{ store: 'default', resource: 'stock', fixedNames }];
-    const { out } = await runCli(
-      ['report'],
-      serving(PAGE, { ...ANSWERS, '/api/v1/resources': { resources } }),
-    );
-    expect(out).toContain(text);
-  });
+  ])(
+    'says in the overview that keys without an id share a resource, or how to separate them (keys: %s)',
+    async (names, text) => {
+      const fixedNames = [...names].map((name) => ({ ...PAYROLL, key: `stock:${name}` }));
+      const resources = [{ store: 'default', resource: 'stock', fixedNames }];
+      const { out } = await runCli(
+        ['report'],
+        serving(PAGE, { ...ANSWERS, '/api/v1/resources': { resources } }),
+      );
+      expect(out).toContain(text);
+    },
+  );
 
-  it('stays text in a spreadsheet', async () => {
+  it('prints CSV with a header row, and escapes a name that a spreadsheet would run as a formula', async () => {
     const { out } = await runCli(['report', '--csv'], tools);
     expect(out).toContain(`default,"'=a ""b""",3,`);
     expect(out.split('\r\n')[0]).toMatch(
@@ -161,10 +167,10 @@ const answering = (textOf: (url: string, headers: Readonly<Record<string, string
   }),
 });
 
-describe('a report of Prometheus', () => {
+describe('the report command against Prometheus', () => {
   const answer = (result: unknown) => JSON.stringify({ status: 'success', data: { result } });
 
-  it('logs in, and gives no growth for two days of data', async () => {
+  it('sends the URL’s credentials as basic auth, and reports no growth figure for two days of data', async () => {
     const asked: { query: string | null; login: string | undefined }[] = [];
     const fetchText = async (url: string, headers?: Readonly<Record<string, string>>) => {
       const { pathname, searchParams, username } = new URL(url);
@@ -184,7 +190,7 @@ describe('a report of Prometheus', () => {
     expect(new Set(asked.map(({ login }) => login))).toEqual(new Set([`Basic ${btoa('me:p@ss')}`]));
   });
 
-  it('keeps the hottest locks of each store', async () => {
+  it('lists the hottest locks per store, so that a busy store does not crowd out a quiet one', async () => {
     const hot = (store: string, attempts: number) => ({
       metric: { store, resource: 'stock', lock: `${store}${attempts}` },
       value: [0, String(attempts)],
@@ -218,7 +224,7 @@ describe('a report of Prometheus', () => {
     ['<html>', 'answers with a web page. It is not Prometheus'],
     [JSON.stringify({ status: 'error', error: 'query timed out' }), 'refuses the query: query timed out'],
     [answer([]), 'has no metrics of Redis locks'],
-  ])('says what is wrong with the answer %s', async (text, words) => {
+  ])('exits with 1 and an explanation for the unusable response %s', async (text, words) => {
     const argv = ['report', '--prometheus', 'mon:9090'];
     const { status, error } = await runCli(
       argv,
@@ -228,7 +234,7 @@ describe('a report of Prometheus', () => {
   });
 });
 
-it('of locks that only Redis shows, it claims neither 0 overlaps nor that a lease would do', async () => {
+it('for locks seen only in Redis, the report leaves calls and overlaps unknown, and does not call the lease sufficient', async () => {
   const holds = PAGE.split('\n').filter((line) => line.startsWith('redis_lock_hold_'));
   const page = [...holds, `redis_lock_observed_unreported_expired_total{${AT}} 90`].join('\n');
   const { out } = await runCli(['report', '--resource', 'stock'], serving(page));
@@ -244,7 +250,7 @@ it('of locks that only Redis shows, it claims neither 0 overlaps nor that a leas
   expect(csv.out).toContain('default,stock,,,,1000,');
 });
 
-it('a Prometheus with one hour of data gives averages of that hour, not of seven days', async () => {
+it('the report averages over one hour, not seven days, when Prometheus has only one hour of data', async () => {
   const fetchText = async (url: string) => {
     if (/max%28count_over_time%28redis_lock_acquire/.test(url))
       return JSON.stringify({ data: { result: [] } });

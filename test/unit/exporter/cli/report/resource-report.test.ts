@@ -56,47 +56,67 @@ function held(...groups: Holds[]): CountedSample[] {
 const report = (samples: CountedSample[], more: Partial<ReportNumbers> = {}) =>
   resourceReports({ source: '', periodMs: 7 * DAY_MS, hotLocks: [], samples, ...more })[0];
 
-describe('lease advice', () => {
+describe('the report’s lease advice', () => {
   const MANY = held([20_000, 0.02, 60], [5, 1.6, 60]);
 
   it.each<[string, CountedSample[], number | null, string]>([
-    ['covers rare long holds', MANY, 10_000, 'Based on 20005 holds in 7 days; the longest took at most 2.5s'],
-    ['keeps a lease that they need', held([1000, 0.02, 5], [5, 1.6, 5]), null, 'keep it'],
-    ['does not shorten after few holds', held([9000, 0.02, 60]), null, 'needs 10000 holds and 7 days'],
-    ['does not shorten after a loss', [...MANY, one('lost_total', 1)], null, '1 hold did not end'],
     [
-      'advises nothing beside a hold that hangs',
+      'shortens an oversized lease to one that still covers rare long holds',
+      MANY,
+      10_000,
+      'Based on 20005 holds in 7 days; the longest took at most 2.5s',
+    ],
+    ['keeps a lease that rare long holds need', held([1000, 0.02, 5], [5, 1.6, 5]), null, 'keep it'],
+    [
+      'does not shorten a lease based on too few holds',
+      held([9000, 0.02, 60]),
+      null,
+      'needs 10000 holds and 7 days',
+    ],
+    [
+      'does not shorten a lease after a lost lock',
+      [...MANY, one('lost_total', 1)],
+      null,
+      '1 hold did not end',
+    ],
+    [
+      'suggests no lease while a hold appears to hang',
       [...MANY, one('oldest_hold_seconds', 300)],
       null,
       'one hold lasted 5m and was not seen released',
     ],
     [
-      'does not lengthen for rare losses far above all other holds',
+      'does not lengthen a lease for rare losses that took far longer than all other holds',
       [...held([500, 0.5, 20], [2, 20, 20]), expired(2), one('overruns_total', 2)],
       null,
       '2 holders hung or never unlocked',
     ],
     [
-      'does not lengthen for many missing unlocks beside short holds',
+      'does not lengthen a lease when many unlocks are missing and all other holds are short',
       [...held([100, 0.5, 20]), expired(20)],
       null,
       'no unlock arrived in time: 20 holders',
     ],
     [
-      'does not doubt the unlock of a holder that came back',
+      'blames a hang, not a missing unlock, when the holders came back after the expiry',
       [...held([500, 0.5, 20], [2, 20, 20]), expired(2), one('lost_total', 2)],
       null,
       '2 holders may have hung,',
     ],
     [
-      'does not doubt that a holder was alive',
+      'lengthens a lease that a holder known to be alive outlasted',
       [...held([500, 3, 5], [1, 5, 5]), expired(1), one('overruns_total', 1)],
       10_000,
       'a live holder outlasted it',
     ],
-    ['lengthens after one hold', held([1, 4, 5]), 10_000, 'Based on 1 hold in'],
     [
-      'takes an expiry as a lower bound',
+      'lengthens a lease after a single hold that used most of it',
+      held([1, 4, 5]),
+      10_000,
+      'Based on 1 hold in',
+    ],
+    [
+      'treats an expired hold as a lower bound of the work’s duration',
       [...held([500, 0.02, 2], [3, 2, 2]), expired(3)],
       5000,
       'may take longer',
@@ -108,16 +128,41 @@ describe('lease advice', () => {
       'lengthen',
     ],
     [
-      'leaves a cron lock',
+      'suggests no lease for a cron lock that expires by design',
       [...held([9, 1, 60], [3, 60, 60]), expired(3), one('resource_info', 1, { kind: 'cron' })],
       null,
       'by design',
     ],
-    ['has no number beyond the last bucket', held([20_000, 1, 7200], [1, 2000, 7200]), null, 'over 30m'],
-    ['leaves a renewed lease', [...MANY, one('renewals_total', 9)], null, 'it is renewed'],
-    ['has no number for mixed leases', held([20_000, 0.4, 0.6], [500, 20, 600]), null, 'different leases'],
-    ['covers a mix that looks like one lease', held([900, 1.2, 2], [900, 2, 4]), 5000, 'keep theirs'],
-    ['distrusts renamed buckets', [...MANY, one('hold_seconds_bucket', 5, { le: '5.0' })], null, 'renamed'],
+    [
+      'suggests no lease when a hold exceeds the last histogram bucket',
+      held([20_000, 1, 7200], [1, 2000, 7200]),
+      null,
+      'over 30m',
+    ],
+    [
+      'suggests no lease for a lock that is renewed',
+      [...MANY, one('renewals_total', 9)],
+      null,
+      'it is renewed',
+    ],
+    [
+      'suggests no lease when the resource’s locks have very different leases',
+      held([20_000, 0.4, 0.6], [500, 20, 600]),
+      null,
+      'different leases',
+    ],
+    [
+      'suggests one lease that covers all holds when two leases are too similar to tell apart',
+      held([900, 1.2, 2], [900, 2, 4]),
+      5000,
+      'keep theirs',
+    ],
+    [
+      'suggests no lease when the histogram’s le labels were rewritten',
+      [...MANY, one('hold_seconds_bucket', 5, { le: '5.0' })],
+      null,
+      'renamed',
+    ],
   ])('%s', (_, samples, suggestedLeaseMs, words) => {
     expect(report(samples)).toMatchObject({ suggestedLeaseMs, leaseAdvice: expect.stringContaining(words) });
   });
@@ -126,31 +171,31 @@ describe('lease advice', () => {
     { periodMs: DAY_MS },
     { measuredMs: new Map([[rowKey(AT), DAY_MS]]) },
     { warnings: ['partial response'] },
-  ])('does not shorten with %o', (more) => {
+  ])('does not shorten a lease when the data is short or partial: %o', (more) => {
     expect(report(MANY, more)?.suggestedLeaseMs).toBeNull();
   });
 });
 
-it('no quantile is longer than the period', () => {
+it('the report caps the P99 hold time at the length of the reported period', () => {
   expect(report(held([50, 61, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
   expect(report(held([50, 2000, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
 });
 
-describe('bounds in 22 minutes of data', () => {
+describe('the report’s hold times, with only 22 minutes of data,', () => {
   const periodMs = 22 * 60_000;
 
-  it('give the lower one of a hold whose bucket is longer', () => {
+  it('use the lower bucket bound when the upper bound exceeds the period', () => {
     expect(report(held([4, 445, 600]), { periodMs })).toMatchObject({
       leaseAdvice: expect.stringMatching(/at least 30m.*the longest took over 5m, and none used over \d+%/),
       suggestedLeaseMs: 1_800_000,
     });
   });
 
-  it('claim no length for a hold that began before them', () => {
+  it('say only "longer than this period" for a hold that began before the data', () => {
     expect(report(held([1, 2000, 6000]), { periodMs })?.leaseAdvice).toMatch(/took longer than this period/);
   });
 
-  it('allow for a hold that began before a shorter period', () => {
+  it('may exceed a shorter report period, up to the length of all data', () => {
     const renewed = [...held([9, 480, 30]), one('renewals_total', 9)];
     expect(report(renewed, { periodMs: 400_000, earlierMs: periodMs - 400_000 })).toMatchObject({
       holdP99AtMostMs: periodMs,
@@ -159,7 +204,7 @@ describe('bounds in 22 minutes of data', () => {
   });
 });
 
-it('no wait is bounded by more than the period', () => {
+it('the report caps the upper bound of the P99 wait time at the length of the reported period', () => {
   const waits = Object.entries({ 10: 0, 30: 5, '+Inf': 5 }).map(([le, count]) =>
     one('acquire_wait_seconds_bucket', count, { le }),
   );
@@ -168,9 +213,9 @@ it('no wait is bounded by more than the period', () => {
   expect(row?.review[1]?.answer).toMatch(/^over 10s;/);
 });
 
-describe('the P99s of a row', () => {
+describe('the report’s P99 hold time and P99 lease use', () => {
   it.each([0.5, 3, 30, 45, 600, 3600])(
-    'agree with each other and with the truth, for a lease of %d s',
+    'are consistent with each other and close to the true values, for a lease of %d s',
     (leaseS) => {
       for (let share = 0.003; share <= 1.5; share *= 1.1) {
         const row = report(held([1000, share * leaseS, leaseS]));
@@ -187,19 +232,19 @@ describe('the P99s of a row', () => {
     },
   );
 
-  it('agree with the advice', () => {
+  it('match the lease use that the lease advice quotes', () => {
     expect(report(held([1000, 11, 30]))?.leaseAdvice).toMatch(/^keep it.*none used over 40% of its lease$/);
   });
 
   it.each([
     ['renewed', [...held([1000, 11, 30]), one('renewals_total', 9)]],
     ['mixed', held([1000, 0.4, 0.6], [100, 11, 600])],
-  ])('give seconds only as a bound if leases are %s', (leases, samples) => {
+  ])('give the hold time only as an upper bound if leases are %s', (leases, samples) => {
     expect(report(samples)).toMatchObject({ leases, holdP99AtMostMs: 30_000 });
   });
 });
 
-describe('sources', () => {
+describe('the report’s figures from several sources', () => {
   const WATCHED = [...from('watch'), ...held([100, 0.02, 5]), expired(4)];
   const APPLICATION = labelled({ instance: 'app' }, [
     ...from('application'),
@@ -213,22 +258,22 @@ describe('sources', () => {
 
   it.each<[string, CountedSample[], object]>([
     [
-      'a traced loss counts once',
+      'count a loss once when both trace and watch saw it',
       [...WATCHED, ...from('trace'), one('lost_total', 3)],
       { lost: 4, calls: null, overlaps: null },
     ],
     [
-      'a full trace knows calls',
+      'include the calls that a continuous trace counted',
       [...WATCHED, ...from('trace_always'), one('acquire_total', 120, { mode: 'unknown' })],
       { calls: 120, holdsBeyondLease: 0, overlaps: null },
     ],
     [
-      'a full trace may not know calls',
+      'leave calls unknown when a continuous trace counted none',
       [...WATCHED, ...from('trace_always')],
       { calls: null, failedRatio: null },
     ],
     [
-      'an application knows no times',
+      'take calls, holds and losses from an application’s own counters, and leave concurrency and overlaps unknown',
       APPLICATION,
       {
         calls: 200,
@@ -241,33 +286,37 @@ describe('sources', () => {
       },
     ],
     [
-      'an application with only calls knows no losses',
+      'leave losses and holds unknown when an application counts only calls',
       APPLICATION.slice(0, 2),
       { lost: null, holds: null, failedRatio: null },
     ],
     [
-      'an application and the watch see the same holds',
+      'do not add an application’s holds and losses to those that the watch saw',
       [...APPLICATION, ...WATCHED],
       { holds: 100, lost: 4 },
     ],
     [
-      'a client and another library lose different holds',
+      'add a lock client’s losses to the expiries of another library',
       [...WATCHED, ...from('client'), one('lost_total', 3)],
       { lost: 7 },
     ],
-    ['an expiry alone says nothing of its holder', WATCHED, { expired: 4, lostWhileAlive: null }],
     [
-      'a holder that was alive lost its lock',
+      'leave losses of live holders unknown when only expiries were seen',
+      WATCHED,
+      { expired: 4, lostWhileAlive: null },
+    ],
+    [
+      'count an overrun as the loss of a live holder',
       [...WATCHED, one('overruns_total', 3)],
       { expired: 4, lostWhileAlive: 3 },
     ],
     [
-      'two watchers see one loss, and their clients have their own',
+      'count once an overrun that two watching exporters saw, and add up their clients’ losses',
       twice([...WATCHED, ...from('client'), one('overruns_total', 1), one('lost_total', 2)]),
       { lostWhileAlive: 5 },
     ],
     [
-      'a sidecar and the exporter beside Redis see one loss',
+      'count a loss once when both a sidecar and the central exporter saw it',
       twice([...from('client'), one('lost_total', 1)]).map((sample) =>
         sample.labels.instance === 'b' && sample.labels.source
           ? { ...sample, labels: { ...sample.labels, source: 'trace' } }
@@ -275,13 +324,21 @@ describe('sources', () => {
       ),
       { lost: 1 },
     ],
-    ['two watchers count once', twice(WATCHED), { holds: 100, lost: 4 }],
-    ['shards are added', twice([...from('client'), ...held([100, 1, 5])]), { holds: 200 }],
+    [
+      'count holds and losses once when two exporters watch the same Redis',
+      twice(WATCHED),
+      { holds: 100, lost: 4 },
+    ],
+    [
+      'add up the holds of exporters that receive events from different clients',
+      twice([...from('client'), ...held([100, 1, 5])]),
+      { holds: 200 },
+    ],
   ])('%s', (_, samples, expected) => {
     expect(report(samples)).toMatchObject(expected);
   });
 
-  it('a watcher and its successor are added', () => {
+  it('add up the counts of two watching exporters that ran one after the other', () => {
     const spans = new Map([
       ['a', { firstAgeS: 600, lastAgeS: 300 }],
       ['b', { firstAgeS: 300, lastAgeS: 0 }],

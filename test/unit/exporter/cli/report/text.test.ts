@@ -36,14 +36,14 @@ function linesOf(hotLocks: ReportedHotLock[], samples = used('sale', 9), resourc
 
 const keysOf = (lines: readonly string[]) => lines.flatMap((line) => /^lock:(\S+)/.exec(line)?.[1] ?? []);
 
-describe('the hot locks', () => {
-  it('leave out cold ones, but not a short rush', () => {
+describe('the hot locks in the text report', () => {
+  it('omit rarely used locks unless --resource is given, but include a lock with a short burst', () => {
     const locks = [hot('lock:cold', 0.01), hot('lock:rush', 0.001, { busyRatio: 0.6 }), hot('lock:top', 0.5)];
     expect(keysOf(linesOf(locks))).toEqual(['top', 'rush']);
     expect(keysOf(linesOf(locks, undefined, 'sale'))).toEqual(['top', 'cold', 'rush']);
   });
 
-  it('are five, and any that needs a change, however cold it is', () => {
+  it('are the top five, plus any lock with advice to act on, however little it is used', () => {
     const locks = [1, 2, 3, 4, 5, 6, 7].map((n) =>
       hot(`lock:${n}`, n === 7 ? 0.001 : 1 / n, { advice: n === 7 ? 'giving_up' : 'room' }),
     );
@@ -54,14 +54,17 @@ describe('the hot locks', () => {
     [{ isHeldByDesign: true }, 'Held by design'],
     [{ holds: 0, advice: 'long_hold' as const }, 'Long holds'],
     [{ holds: 1, advice: 'long_hold' as const }, 'Long holds'],
-  ])('only name a leader with %o', (more, words) => {
-    const lines = linesOf([hot('lock:leader', 1, more), hot('lock:top', 0.03)]);
-    expect(keysOf(lines)).toEqual(['top']);
-    expect(lines).toContainEqual(expect.stringMatching(`^${words}.*: lock:leader .100%.$`));
-    expect(lines.join()).not.toMatch(/split/i);
-  });
+  ])(
+    'mention a permanently held lock with %o in a note, not in the table, and do not advise splitting it',
+    (more, words) => {
+      const lines = linesOf([hot('lock:leader', 1, more), hot('lock:top', 0.03)]);
+      expect(keysOf(lines)).toEqual(['top']);
+      expect(lines).toContainEqual(expect.stringMatching(`^${words}.*: lock:leader .100%.$`));
+      expect(lines.join()).not.toMatch(/split/i);
+    },
+  );
 
-  it('keep a long key within the terminal, and as text', () => {
+  it('shorten a long key to the terminal width, and print no escape characters', () => {
     const key = `lock:\u001b[2J${'键'.repeat(200)}:7`;
     const lines = linesOf([hot(key, 0.9), hot(key, 1, { isHeldByDesign: true })]);
     expect(lines.filter((line) => stringWidth(line) > 80 || line.includes('\u001b'))).toEqual([]);
@@ -69,7 +72,7 @@ describe('the hot locks', () => {
   });
 });
 
-it('of 200 resources shows the most used, and those that need attention', () => {
+it('the text report of 200 resources shows only the most used ones and those that need attention', () => {
   const samples = Array.from({ length: 200 }, (_, n) => used(`r${n}`, 1000 - n, n === 150 ? 9 : 0));
   const lines = linesOf([], samples.flat());
   expect(lines.length).toBeLessThanOrEqual(40);
@@ -82,27 +85,33 @@ it.each([
   [36_000, new Map(), true],
   [180_000, new Map(), false],
   [36_000, undefined, false],
-])('warns only of a short history in Prometheus: %i ms, spans %o', (periodMs, spans, warns) => {
-  const numbers = {
-    source: 'a test',
-    periodMs,
-    samples: used('sale', 9),
-    hotLocks: [],
-    ...(spans && { spans }),
-  };
-  const text = reportText(resourceReports(numbers), numbers, { width: 80, resource: undefined });
-  expect(text.includes('losses may be missing')).toBe(warns);
-});
+])(
+  'the text report warns that losses may be missing only for a short Prometheus history: %i ms, spans %o',
+  (periodMs, spans, warns) => {
+    const numbers = {
+      source: 'a test',
+      periodMs,
+      samples: used('sale', 9),
+      hotLocks: [],
+      ...(spans && { spans }),
+    };
+    const text = reportText(resourceReports(numbers), numbers, { width: 80, resource: undefined });
+    expect(text.includes('losses may be missing')).toBe(warns);
+  },
+);
 
 it.each([
   [0, null],
   [2, 2],
-])('with only a count of %i loss notes, the lost locks are %s', (notes, lostWhileAlive) => {
-  const lost = sample('lost_total', notes, { detected_by: 'note' });
-  expect(reportOf(sample('observed_unreported_expired_total', 2), lost)).toMatchObject({ lostWhileAlive });
-});
+])(
+  'with %i loss notes and no other loss counter, the report’s count of live holders that lost a lock is %s',
+  (notes, lostWhileAlive) => {
+    const lost = sample('lost_total', notes, { detected_by: 'note' });
+    expect(reportOf(sample('observed_unreported_expired_total', 2), lost)).toMatchObject({ lostWhileAlive });
+  },
+);
 
-describe('the four numbers', () => {
+describe('the report’s columns for failure rate, lease use, failed unlocks and renewals', () => {
   const samples = [
     sample('acquire_total', 1000),
     sample('acquire_failures_total', 200, { reason: 'contended' }),
@@ -114,7 +123,7 @@ describe('the four numbers', () => {
     sample('overlaps_total', 1),
   ];
 
-  it('stay in a narrow terminal', () => {
+  it('are all shown in a terminal of 80 columns', () => {
     const lines = linesOf([], samples);
     const at = lines.indexOf('Resources') + 1;
     expect(lines.slice(at, at + 3)).toEqual([
@@ -124,12 +133,12 @@ describe('the four numbers', () => {
     ]);
   });
 
-  it('count once what two exporters have traced', () => {
+  it('count an unmatched release once when two exporters traced it', () => {
     const traced = ['a', 'b'].map((instance) => sample('release_unmatched_total', 4, { instance }));
     expect(reportOf(...samples, ...traced)).toMatchObject({ lateReleases: 3, unmatchedReleases: 4 });
   });
 
-  it('have no renewals for locks that are only scanned, and 0 for a client that never renews', () => {
+  it('show renewals as unknown for locks that are only scanned, and as 0 for a client that never renews', () => {
     expect(reportOf(sample('observed_unreported_expired_total', 2))?.renewalsPerMinute).toBeNull();
     expect(reportOf(sample('acquire_total', 2))?.renewalsPerMinute).toBe(0);
   });
