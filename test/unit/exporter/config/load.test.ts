@@ -39,8 +39,8 @@ function problems(given: Given): string[] {
   return reading.ok ? [] : [...reading.problems];
 }
 
-describe('where a value comes from', () => {
-  it('without any input every default holds, and it is good', () => {
+describe('loading settings from flags, environment and file', () => {
+  it('uses the defaults when nothing is given', () => {
     expect(settings({})).toMatchObject({
       store: 'default',
       keyPrefixes: ['lock:'],
@@ -57,7 +57,7 @@ describe('where a value comes from', () => {
     });
   });
 
-  it('a flag wins over the environment, that over the file, that over the default', () => {
+  it('prefers a flag to the environment, the environment to the file, and the file to the default', () => {
     const files = { 'c.yaml': 'store: file\nsample-duty: 2%\nshutdown-grace: 1s\n' };
     const reading = load({
       argv: ['--config', 'c.yaml', '--store=flag'],
@@ -96,7 +96,7 @@ describe('where a value comes from', () => {
     expect(settings({ argv: ['--config=c'], files }).keyPrefixes).toEqual(two);
   });
 
-  it('commas divide everywhere, and spaces beside them are dropped', () => {
+  it('commas separate list values in flags, variables and the file, and spaces around them are trimmed', () => {
     const two = ['a:', 'b:'];
     expect(settings({ argv: ['--key-prefix', 'a:, b:'] }).keyPrefixes).toEqual(two);
     expect(settings({ env: { REDIS_LOCK_KEY_PREFIX: ' a: ,b:' } }).keyPrefixes).toEqual(two);
@@ -108,19 +108,19 @@ describe('where a value comes from', () => {
     ]);
   });
 
-  it('a prefix with a pattern sign is literal, with a warning that names what fits', () => {
+  it('a wildcard in --key-prefix is taken literally, with a warning that suggests --key-pattern', () => {
     const argv = ['--key-prefix', 'bull:*:*:lock'];
     expect(settings({ argv }).keyPrefixes).toEqual(['bull:*:*:lock']);
     expect(warnings({ argv })).toEqual([expect.stringContaining('--key-pattern')]);
   });
 
-  it('a number in the file is read as it is written', () => {
+  it('a number-like value in the file, such as 007 or 1e3, keeps its original text', () => {
     const files = { c: 'store: 007\nmax-connections: 5000\nkey-prefix: [1e3, 0x1]' };
     const { store, maxConnections, keyPrefixes } = settings({ argv: ['--config=c'], files });
     expect([store, maxConnections, keyPrefixes]).toEqual(['007', 5000, ['1e3', '0x1']]);
   });
 
-  it('a file with other line ends, words in capitals', () => {
+  it('accepts a file with CR or CRLF line ends and upper-case values', () => {
     const files = { c: 'store: a\rreveal-keys: FALSE\r\nlog-level: WARN' };
     expect(settings({ argv: ['--config=c'], files })).toMatchObject({
       store: 'a',
@@ -129,15 +129,15 @@ describe('where a value comes from', () => {
     });
   });
 
-  it('of a flag given twice the last counts, as a wrapper’s flags can be overruled so', () => {
+  it('the last value wins when a single-value flag is given twice', () => {
     expect(settings({ argv: ['--store', 'a', '--store=b'] }).store).toBe('b');
   });
 
-  it('an empty variable is not set', () => {
+  it('an empty environment variable counts as unset', () => {
     expect(settings({ env: { REDIS_LOCK_STORE: '', REDIS_URL: '' } }).store).toBe('default');
   });
 
-  it('a switch stands alone, with =false or with a word after it', () => {
+  it('a boolean flag works alone, with =false, or with true as the next argument', () => {
     expect(settings({ argv: ['--reveal-keys'] }).revealKeys).toBe(true);
     expect(settings({ argv: ['--reveal-keys=false'] }).revealKeys).toBe(false);
     expect(settings({ argv: ['--reveal-keys', 'true', '--store', 'x'] })).toMatchObject({
@@ -147,8 +147,8 @@ describe('where a value comes from', () => {
   });
 });
 
-describe('problems', () => {
-  it('all are said at once, each naming where it stands', () => {
+describe('configuration errors', () => {
+  it('are all reported together, each with its flag, variable or line of the file', () => {
     const given = {
       argv: [
         '--sample-dutty',
@@ -205,7 +205,7 @@ describe('problems', () => {
       '"conf/exporter.yaml" belongs to no flag; a settings file is named with --config',
     ],
     [['s3cr3t!'], 'argument 1 belongs to no flag'],
-  ])('%j: %s', (argv, problem) => {
+  ])('the arguments %j give exactly one error, containing: %s', (argv, problem) => {
     const found = problems({
       argv,
       env: {},
@@ -215,19 +215,31 @@ describe('problems', () => {
   });
 
   it.each([
-    ['key twice', 'store: a\nstore: b\nbogus: c\n', ['c:2 "store" appears twice', 'c:3 "bogus"']],
-    ['field twice', 'resources:\n  a: {page: true, page: false}\n', ['c:2 "page" appears twice']],
-    ['open quote', 'log-level: info\nstore: "abc\nredis-url: x\n', ['c:2 has a quote that is never closed']],
-    ['open list', 'key-prefix: [a, b\nlog-level: info\n', ['c:1 has a [ or { that is never closed']],
-    ['a colon at the end', 'key-prefix: lock:\n', ['c:1 has a second ": "']],
+    ['a duplicate key', 'store: a\nstore: b\nbogus: c\n', ['c:2 "store" appears twice', 'c:3 "bogus"']],
     [
-      'such a list',
+      'a duplicate policy field',
+      'resources:\n  a: {page: true, page: false}\n',
+      ['c:2 "page" appears twice'],
+    ],
+    [
+      'an unclosed quote',
+      'log-level: info\nstore: "abc\nredis-url: x\n',
+      ['c:2 has a quote that is never closed'],
+    ],
+    ['an unclosed list', 'key-prefix: [a, b\nlog-level: info\n', ['c:1 has a [ or { that is never closed']],
+    ['an unquoted value that ends in a colon', 'key-prefix: lock:\n', ['c:1 has a second ": "']],
+    [
+      'unquoted list items that end in a colon',
       'key-prefix: [lock:, order:]\n',
       ['c:1 key-prefix has a map where a text belongs; a text that ends in a colon needs quotes'],
     ],
-    ['a bare star', 'sample-schedule: */15 * * * * *\n', ['c:1 has a value that begins with *']],
     [
-      'a star in a list',
+      'an unquoted value that begins with *',
+      'sample-schedule: */15 * * * * *\n',
+      ['c:1 has a value that begins with *'],
+    ],
+    [
+      'an unquoted list item that begins with *',
       'key-prefix: [*a]\n',
       ['c:1 key-prefix begins with *, which means an alias in YAML: put the value in quotes'],
     ],
@@ -236,13 +248,17 @@ describe('problems', () => {
       'LOG-LEVEL: info\n',
       ['c:1 "LOG-LEVEL" is not an option (did you mean log-level?)'],
     ],
-    ['UTF-16', Buffer.from('\ufeffstore: a\n', 'utf16le').toString(), ['c is not saved as UTF-8']],
-    ['tab', 'store: a\n\tlog-level: b\n', ['c:2 is indented with a tab; use spaces']],
-    ['no colon', 'store: a\nlog-level\n', ['c:2 has no ": " between key and value']],
-    ['no colon, first', 'store a\nlog-level: b\n', ['c:1 has no ": " between key and value']],
-    ['two colons', 'store: a: b\n', ['c:1 has a second ": "']],
+    [
+      'UTF-16 bytes that were decoded as UTF-8',
+      Buffer.from('\ufeffstore: a\n', 'utf16le').toString(),
+      ['c is not saved as UTF-8'],
+    ],
+    ['a tab as indentation', 'store: a\n\tlog-level: b\n', ['c:2 is indented with a tab; use spaces']],
+    ['a line without a colon', 'store: a\nlog-level\n', ['c:2 has no ": " between key and value']],
+    ['a first line without a colon', 'store a\nlog-level: b\n', ['c:1 has no ": " between key and value']],
+    ['two colons in one line', 'store: a: b\n', ['c:1 has a second ": "']],
     ['a reserved first character', 'store: @x\n', ['c:1 has a value that must be in quotes']],
-  ])('YAML with %s is told in plain words, at its line', (_, text, expected) => {
+  ])('a settings file with %s gives a plain-language error with its location', (_, text, expected) => {
     const found = problems({ argv: ['--config', 'c'], env: {}, files: { c: text } });
     expect(found).toEqual(expected.map((start) => expect.stringContaining(start)));
   });
@@ -253,11 +269,11 @@ describe('problems', () => {
     ['127.0.0.1:0', '127.0.0.1:0', 0],
     ['localhost:9722', '127.0.0.1:9722', 1],
     ['127.0.0.1:9722', '[::]:9722', 1],
-  ])('listening on %s and %s has %i problems', (local, metrics, count) => {
+  ])('--local-listen %s with --metrics-listen %s gives %i port conflict errors', (local, metrics, count) => {
     expect(problems({ argv: ['--local-listen', local, '--metrics-listen', metrics] })).toHaveLength(count);
   });
 
-  it('the links that Kubernetes makes for a service called redis-lock-exporter are no problems', () => {
+  it('the variables that Kubernetes injects for a service named redis-lock-exporter cause no error', () => {
     const env = {
       REDIS_LOCK_EXPORTER_SERVICE_HOST: '10.0.0.1',
       REDIS_LOCK_EXPORTER_SERVICE_PORT_METRICS: '9722',
@@ -267,15 +283,15 @@ describe('problems', () => {
     expect(problems({ env })).toEqual([]);
   });
 
-  it('an address that others can reach is good with a token', () => {
+  it('a non-loopback --local-listen causes no error when --token-file is given', () => {
     expect(
       problems({ argv: ['--local-listen', '[::]:1', '--token-file', 't'], files: { t: 'abc' } }),
     ).toEqual([]);
   });
 });
 
-describe('what is not meant for the exporter is ignored with one warning', () => {
-  it('variables of an application; a misspelt one of ours gets a suggestion', () => {
+describe('settings input that the exporter ignores', () => {
+  it('unknown REDIS_LOCK_ variables give one warning, with a suggestion for a misspelled one', () => {
     const env = {
       REDIS_LOCK_TTL: '30',
       REDIS_LOCK_SAMPEL_MODE: 'off',
@@ -289,7 +305,7 @@ describe('what is not meant for the exporter is ignored with one warning', () =>
     ]);
   });
 
-  it('parameters of client libraries in a URL, named without their values', () => {
+  it('URL parameters of Redis client libraries give one warning that names them without their values', () => {
     const env = {
       REDIS_URL: `"rediss://:x@h:7/0?family=0&ssl_cert_reqs=${encodeURIComponent(CANARY)}&family=6"\n`,
     };
@@ -301,14 +317,14 @@ describe('what is not meant for the exporter is ignored with one warning', () =>
     ]);
   });
 
-  it('white space around a value is dropped, but not around a password', () => {
+  it('whitespace around a value is trimmed, except around a password', () => {
     const env = { REDIS_LOCK_STORE: ' prod\n', REDIS_LOCK_REDIS_PASSWORD: ' a ' };
     const { store, redisPassword } = settings({ env });
     expect([store, redisPassword?.reveal()]).toEqual(['prod', ' a ']);
   });
 });
 
-describe('a secret never shows in a problem', () => {
+describe('a configuration error', () => {
   it.each([
     { argv: ['--redis-password', CANARY] },
     { argv: [`--redis-password=${CANARY}`] },
@@ -325,14 +341,14 @@ describe('a secret never shows in a problem', () => {
     { env: { REDIS_LOCK_REDIS_SENTINEL_PASSWORD_FILE: CANARY } },
     { argv: ['--config', 'c'], files: { c: `redis-key: '${CANARY}'\n` } },
     { argv: ['--config', 'c'], files: { c: `redis-password: ${encodeURIComponent(CANARY)}\n` } },
-  ])('%j', (given) => {
+  ])('does not reveal the password in %j', (given) => {
     const found = problems(given);
     expect(found.length).toBeGreaterThan(0);
     expect(found.join('\n')).not.toMatch(/p@ss|p%40ss|%25d|w\/o/);
   });
 });
 
-it('a problem of a secret or a path in the settings file names its option', () => {
+it('an error about a URL or a secret’s file in the settings file names the line and the option', () => {
   const text = 'redis-password-file: SECRET\ntoken-file: OTHER\nredis-url: SECRET\n';
   expect(problems({ argv: ['--config', 'c'], files: { c: text } })).toEqual([
     expect.stringMatching(/^c:3 redis-url must be /),
@@ -341,13 +357,13 @@ it('a problem of a secret or a path in the settings file names its option', () =
   ]);
 });
 
-it('a secret too long for a path, in the place of one, is not shown either', () => {
+it('the error for an overlong secret passed as a file path does not reveal the secret', () => {
   expect(problems({ argv: ['--redis-key', CANARY.repeat(500)] })).toEqual([
     '--redis-key must have at most 4096 bytes',
   ]);
 });
 
-it('--help and --version are understood beside problems, and help wins', () => {
+it('--help and --version are recognised beside invalid flags, and --help takes precedence', () => {
   expect(readAction(['--nonsense', '--version', '-h'])).toBe('help');
   expect(readAction(['--store', '--version'])).toBe('version');
   expect(readAction(['--print-config', '--check-config'])).toBe('checkConfig');

@@ -9,7 +9,7 @@ import { printConfig } from '../../../../exporter/config/print-config.js';
 const rows = Object.entries(OPTIONS) as [string, OptionSpec][];
 const noFiles = () => '';
 
-it('every flag, variable and YAML key is used once', () => {
+it('no two options share a flag or an environment variable', () => {
   const all = [...Object.values(OPTIONS), ...Object.values(ACTIONS)];
   for (const names of [all.map((row) => row.flag), all.flatMap((row): readonly string[] => row.env)]) {
     const known = names.filter((name) => name !== null);
@@ -17,12 +17,15 @@ it('every flag, variable and YAML key is used once', () => {
   }
 });
 
-it.each(rows)('%s: its defaults are good values, and its name says the unit', (name, spec) => {
-  if (spec.default !== undefined) expect(spec.type.read(spec.default, expect.fail)).toBeDefined();
-  expect(spec.default !== undefined).toBe(spec.count === 'one' || name === 'keyPrefixes');
-  expect(name.endsWith('Ms')).toBe(spec.type.form === 'duration');
-  expect(spec.description).toMatch(/\.$/);
-});
+it.each(rows)(
+  'the option %s has a valid default where it needs one, a name that ends in Ms only for a duration, and a description',
+  (name, spec) => {
+    if (spec.default !== undefined) expect(spec.type.read(spec.default, expect.fail)).toBeDefined();
+    expect(spec.default !== undefined).toBe(spec.count === 'one' || name === 'keyPrefixes');
+    expect(name.endsWith('Ms')).toBe(spec.type.form === 'duration');
+    expect(spec.description).toMatch(/\.$/);
+  },
+);
 
 it('--help names every flag, variable and default', () => {
   const help = helpText([{ name: 'locks', purpose: 'lists locks' }]);
@@ -35,7 +38,7 @@ it('--help names every flag, variable and default', () => {
   expect(Math.max(...help.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
 });
 
-it('--help begins with the README’s sidecar, its command for other libraries, and the common options, within a small terminal', () => {
+it('--help begins with the README’s two example commands and the common options, within an 80x24 terminal', () => {
   const screen = helpText([]).split('\nCommands, ')[0]?.split('\n') ?? [];
   const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
   const commands = readme.match(/redis-lock-exporter redis:\S+( [\w-]+)*/g);
@@ -53,7 +56,7 @@ it('--help has one full entry for each option, and the list of libraries last', 
   expect(others.at(-1)?.replace(/\s+/g, ' ')).toContain(OPTIONS.locksOf.type.range);
 });
 
-it('--print-config shows every row with its origin and no secret, and can be read back', () => {
+it('--print-config shows every option with its origin, masks secrets, and can be loaded as a settings file', () => {
   const reading = loadConfig({
     argv: ['--redis-url', 'redis://u:canary@h:1/2', '--resource-rule', 'a:*=b', '--reveal-keys'],
     env: { REDIS_LOCK_REDIS_PASSWORD: 'canary' },

@@ -13,8 +13,8 @@ function policiesOf(yaml: string) {
   return reading.ok ? Object.fromEntries(reading.config.settings.policies) : reading.problems;
 }
 
-describe('resources: in the settings file', () => {
-  it('gives each resource its policy, the default for what is left out', () => {
+describe('the "resources" section of the settings file', () => {
+  it('gives each resource its policy, with defaults for omitted fields', () => {
     const yaml =
       'resources:\n  nightly: { kind: cron, interval: 25h, expiry: required }\n  stock:\n    page: false\n  bull: { events: none, page-on: overruns }\n';
     expect(policiesOf(yaml)).toEqual({
@@ -45,7 +45,7 @@ describe('resources: in the settings file', () => {
     });
   });
 
-  it('"*" is the policy of resources without one, and no resource; it is printed so that it can be read again', () => {
+  it('treats "*" as the default policy rather than a resource, also after a round trip through --print-config', () => {
     const reading = load('resources: { "*": { events: none }, stock: { page: false, page-on: overruns } }\n');
     if (!reading.ok) throw new Error(reading.problems.join('\n'));
     const { policies, commonPolicy } = reading.config.settings;
@@ -78,7 +78,7 @@ describe('resources: in the settings file', () => {
     ['resources:\n  stock: { kind: cron, interval: 5s }\n', 'interval must be from 1m to 800h'],
     ['resources:\n  1: { kind: cron }\n', 'the name of a resource must be text'],
     ['resorces: {}\n', '"resorces" is not an option (did you mean resources?)'],
-  ])('%j is a problem that says what to do', (yaml, problem) => {
+  ])('rejects %j with one error that says what is expected', (yaml, problem) => {
     expect(policiesOf(yaml)).toEqual([expect.stringContaining(problem)]);
   });
 
@@ -96,7 +96,7 @@ describe('resources: in the settings file', () => {
     ]);
   });
 
-  it('warns of policies that leave no room for other resources', () => {
+  it('warns when its policies use up the limit of 200 resources', () => {
     const policies = (count: number) =>
       `resources:\n  "*": { page: false }\n${Array.from({ length: count }, (_, at) => `  r${at}: {}\n`).join('')}`;
     expect(load(policies(200)).warnings).toEqual([]);
@@ -109,7 +109,7 @@ describe('resources: in the settings file', () => {
     });
   });
 
-  it('is printed so that it can be read again', () => {
+  it('survives a round trip through --print-config', () => {
     const reading = load(
       'resources:\n  nightly: { kind: cron, interval: 25h }\n  "a: b": { page: false, events: none }\n',
     );
@@ -118,7 +118,7 @@ describe('resources: in the settings file', () => {
     expect(policiesOf(printed)).toEqual(Object.fromEntries(reading.config.settings.policies));
   });
 
-  it('is read from the example of docs/alerts.md without a problem', () => {
+  it('accepts the example in docs/alerts.md', () => {
     const page = readFileSync(fileURLToPath(new URL('../../../../docs/alerts.md', import.meta.url)), 'utf8');
     const example = codeBlocks(page, 'yaml').find((text) => text.startsWith('resources:')) ?? '';
     expect(policiesOf(example)).toMatchObject({
@@ -127,7 +127,7 @@ describe('resources: in the settings file', () => {
     });
   });
 
-  it('has a default in range for each field', () => {
+  it('has a valid default for each policy field that has one', () => {
     for (const [name, field] of Object.entries(POLICY_FIELDS)) {
       if (field.default !== '–') expect(field.type.read(field.default, expect.fail), name).toBeDefined();
     }

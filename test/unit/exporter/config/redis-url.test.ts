@@ -22,7 +22,7 @@ it.each([
   ['rediss://cache/2#insecure', true],
   ['redis+sentinel://a:26379/main/0', true],
   ['unix:/run/redis.sock?db=0', true],
-])('%s names a database: %s', (url, isNamed) => {
+])('whether the Redis URL %s names a database explicitly is %s', (url, isNamed) => {
   expect(namesDatabase(url)).toBe(isNamed);
 });
 
@@ -56,12 +56,15 @@ it.each([
   '#insecure',
   '/#insecure',
   '?protocol=resp3#insecure',
-])('%s does not turn verification off, and the warning shows the way', (end) => {
-  expect(read(`rediss://h:1${end}`)).toEqual({
-    url: 'rediss://h:1/0',
-    warning: expect.stringMatching(/always verified.*--redis-ca.*--redis-server-name/),
-  });
-});
+])(
+  '%s in a Redis URL does not disable TLS verification, and the warning suggests --redis-ca and --redis-server-name',
+  (end) => {
+    expect(read(`rediss://h:1${end}`)).toEqual({
+      url: 'rediss://h:1/0',
+      warning: expect.stringMatching(/always verified.*--redis-ca.*--redis-server-name/),
+    });
+  },
+);
 
 it.each([
   ['ssl_cert_reqs=required', /ignored: ssl_cert_reqs$/],
@@ -69,13 +72,16 @@ it.each([
   ['ssl_certfile=SECRET&ssl_keyfile=SECRET', /ssl_keyfile. Give a client certificate with [^.]*$/],
   ['ssl[peer_name]=SECRET', /ssl\[peer_name\]. Give the name .* --redis-server-name$/],
   ['password=SECRET&SECRET', /password, …. Give the login with .*--redis-password-file$/],
-])('the warning for %s names what replaces it, and no value', (query, expected) => {
-  const { warning } = read(`rediss://h?${query}`);
-  expect(warning).toMatch(expected);
-  expect(warning).not.toContain('SECRET');
-});
+])(
+  'the warning for the ignored Redis URL parameter %s names any flag that replaces it, and not its value',
+  (query, expected) => {
+    const { warning } = read(`rediss://h?${query}`);
+    expect(warning).toMatch(expected);
+    expect(warning).not.toContain('SECRET');
+  },
+);
 
-it.each(['redis://h:1?ssl=true', 'h:1?tls=True', 'tls://h:1'])('%s is encrypted', (text) => {
+it.each(['redis://h:1?ssl=true', 'h:1?tls=True', 'tls://h:1'])('the Redis URL %s enables TLS', (text) => {
   expect(read(text)).toEqual({ url: 'rediss://h:1/0', warning: '' });
 });
 
@@ -83,7 +89,7 @@ it('ssl=false does not turn the encryption of rediss:// off', () => {
   expect(read('rediss://h:1?ssl=false').url).toBe('rediss://h:1/0');
 });
 
-it('a password among the parameters is hidden in a printed command', () => {
+it('a password in a Redis URL’s query string is masked when the URL is printed', () => {
   expect(withoutSecrets('redis://h?db=1&password=SECRET&a=b')).toBe('redis://h?db=1&password=***&a=b');
 });
 
@@ -105,30 +111,35 @@ it.each([
   ['10.0.0.1:1,ssl=true,sslHost=cache', 'rediss://10.0.0.1:1 and give --redis-server-name cache'],
   ['cache:1,password=SECRET,SECRET:2', 'redis://cache:1 '],
   ['password=SECRET,cache:1', 'redis://HOST:PORT '],
-])('the connection string %s is shown as a URL, without its password', (text, form) => {
-  for (const problem of [problemOf(text), problemOf('--redis-url', text)]) {
-    expect(problem).toContain(`is a connection string of StackExchange.Redis or Azure: write it as ${form}`);
-    expect(problem).not.toContain('SECRET');
-  }
-});
+])(
+  'the error for the StackExchange.Redis connection string %s suggests a URL, and hides the password',
+  (text, form) => {
+    for (const problem of [problemOf(text), problemOf('--redis-url', text)]) {
+      expect(problem).toContain(
+        `is a connection string of StackExchange.Redis or Azure: write it as ${form}`,
+      );
+      expect(problem).not.toContain('SECRET');
+    }
+  },
+);
 
-it('a password that looks like a connection string stays a password', () => {
+it('a password in a Redis URL that contains ",ssl=true" is not mistaken for a connection string', () => {
   expect(readRedisUrl('redis://:a,ssl=true@h', expect.fail).password?.reveal()).toBe('a,ssl=true');
   expect(isAddress('locks')).toBe(false);
 });
 
-it('an unknown option among the hosts is not taken for a host', () => {
+it('an option such as pwd=… in a cluster URL’s host list is rejected, and its value is not printed', () => {
   expect(problemOf('redis+cluster://a:1,pwd=SECRET')).toMatch(/^the address has no host(?!.*SECRET)/);
 });
 
-it('a server name needs TLS, and is no URL', () => {
+it('--redis-server-name is rejected without TLS, or when its value is a URL', () => {
   expect(problemOf('redis://h', '--redis-server-name', 'a')).toContain('needs a --redis-url with rediss://');
   expect(problemOf('rediss://h', '--redis-server-name', 'rediss://:SECRET@a')).toBe(
     '--redis-server-name must be a host name or an IP address, without a scheme or a port',
   );
 });
 
-it('server names in a file apply to the stores with TLS, and --print-config gives them back', () => {
+it('redis-server-name in the settings file applies only to stores with TLS, and survives --print-config', () => {
   const namesIn = (file: string) => {
     const reading = load(['--config', 'file.yml'], file);
     if (!reading.ok) throw new Error(reading.problems.join('\n'));

@@ -23,18 +23,18 @@ function bench(text = SETTINGS) {
 const upTo = (end: string) => SETTINGS.slice(0, SETTINGS.indexOf(end) + end.length);
 
 it.each([
-  ['empty', '', /has no settings/],
-  ['only comments', '---\r\n# Settings\r\n', /has no settings/],
-  ['cut in a value', upTo('- ord'), /half written/],
-  ['cut after the name of a section', upTo('resources:\n'), /half written/],
-  ['without its last line end', SETTINGS.trimEnd(), /^ok$/],
-  ['without its last section and a comment', upTo('order:*'), /^ok$/],
-  ['an empty map', '{}', /^ok$/],
-])('a reload of a file that is %s', async (_, text, result) => {
+  ['rejects an empty file', '', /has no settings/],
+  ['rejects a file with only comments', '---\r\n# Settings\r\n', /has no settings/],
+  ['rejects a file that is truncated inside a value', upTo('- ord'), /half written/],
+  ['rejects a file that is truncated after a section name', upTo('resources:\n'), /half written/],
+  ['accepts a file without its final newline', SETTINGS.trimEnd(), /^ok$/],
+  ['accepts a file whose last section and a comment were removed', upTo('order:*'), /^ok$/],
+  ['accepts a file that is an empty map', '{}', /^ok$/],
+])('a settings reload %s', async (_, text, result) => {
   expect(await bench().reload(text)).toMatch(result);
 });
 
-it('a file that was empty at the start may stay so, until it has had settings', async () => {
+it('a settings reload accepts an empty file only if the file has had no settings since startup', async () => {
   const { reload } = bench('');
   expect([await reload('# none\n'), await reload(SETTINGS), await reload(''), await reload('')]).toEqual([
     ...['ok', 'ok'],
@@ -42,7 +42,7 @@ it('a file that was empty at the start may stay so, until it has had settings', 
   ]);
 });
 
-it('many signals are one reload, of the file as its writer leaves it', async () => {
+it('a burst of reload signals causes one reload, after the settings file has stopped changing', async () => {
   const { clock, file, readings, reloads } = bench();
   for (let signals = 0; signals < 50; signals += 1) void reloads.ask();
   for (const end of ['[redisson]\n', 'keys\n', 'mutex }\n']) {

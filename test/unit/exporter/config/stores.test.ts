@@ -18,11 +18,11 @@ function configOf(...given: Parameters<typeof load>) {
 
 const stores = (...given: Parameters<typeof load>) => storesOf(configOf(...given).settings);
 
-it('a file without the list has one store, the top level', () => {
+it('a settings file without "stores" defines one store from its top-level settings', () => {
   expect(stores('store: orders')).toMatchObject([{ store: 'orders', stores: [] }]);
 });
 
-it('the top level with flags and variables is the default, and an entry’s own value wins', () => {
+it('each store inherits top-level settings, flags and variables, and its own values override them', () => {
   const [a, b, c] = stores(
     `reveal-keys: true
 resources: { stock: { kind: cron }, mail: { page: false } }
@@ -56,14 +56,17 @@ it.each([
   ['redis-user: u\nredis-password-file: top', 'database: 1', 'u', 'top-file'],
   ['redis-user: u\nredis-password-file: top', 'redis-url: "redis://v:own@b"', 'v', 'own'],
   ['redis-user: u\nredis-password-file: top', 'redis-password-file: own', 'u', 'own-file'],
-])('the login beside %j of an entry with %j', (top, own, user, password) => {
-  const logins = stores(`${top}\nstores:\n  - { store: a, ${own} }`).map((one) =>
-    redisLogin(one, (path) => FILES[path] ?? ''),
-  );
-  expect(logins.map((one) => [one.user, one.readPassword()])).toEqual([[user, password]]);
-});
+])(
+  'with the top-level settings %j, a store with %j inherits or overrides the Redis user and password',
+  (top, own, user, password) => {
+    const logins = stores(`${top}\nstores:\n  - { store: a, ${own} }`).map((one) =>
+      redisLogin(one, (path) => FILES[path] ?? ''),
+    );
+    expect(logins.map((one) => [one.user, one.readPassword()])).toEqual([[user, password]]);
+  },
+);
 
-it('defaults for TLS and replicas apply only to the stores that can have them', () => {
+it('top-level redis-ca and sample-from apply only to stores whose URL supports TLS or replicas', () => {
   const text = `redis-ca: ca
 sample-from: replica
 stores:
@@ -75,11 +78,11 @@ stores:
   ]);
 });
 
-it('stores that only receive events need no address', () => {
+it('stores need no Redis address of their own with sample-mode off', () => {
   expect(stores('sample-mode: off\nstores: [{ store: a }, { store: b }]')).toHaveLength(2);
 });
 
-describe('refused, with one problem that names the line', () => {
+describe('an invalid "stores" list in the settings file', () => {
   it.each([
     ['[{ store: a }, { store: a, database: 1 }]', 'has the same name "a"'],
     [
@@ -100,7 +103,7 @@ describe('refused, with one problem that names the line', () => {
     ['[{ store: a, stores: [] }]', 'belongs at the top level'],
     ['{ a: { database: 1 } }', 'must be a list'],
     ['[]', 'at least one entry'],
-  ])('%s', (list, problem) => {
+  ])('%s is rejected with one error that names the line', (list, problem) => {
     expect(load(`stores: ${list}`)).toMatchObject({
       problems: [expect.stringMatching(new RegExp(`^x.yml:1 .*${problem}`))],
     });

@@ -29,21 +29,24 @@ it.each([
   ['a.b', 'dots'],
   ['axb', 'platform'],
   ['order', 'platform'],
-])('%s belongs to %s, also after the settings were printed and read again', (resource, team) => {
-  const config = configOf(FILE);
-  expect(teamOf(resource, config.settings)).toBe(team);
-  expect(teamOf(resource, configOf(printConfig(config)).settings)).toBe(team);
-});
+])(
+  'the resource %s belongs to the team %s, also after a round trip through --print-config',
+  (resource, team) => {
+    const config = configOf(FILE);
+    expect(teamOf(resource, config.settings)).toBe(team);
+    expect(teamOf(resource, configOf(printConfig(config)).settings)).toBe(team);
+  },
+);
 
-it('without a setting there is no team', () => {
+it('a resource has no team when no team setting matches it', () => {
   expect(teamOf('order', configOf('resources: { stock: { team: shop } }').settings)).toBeUndefined();
 });
 
-it('an entry that has only a team is no policy', () => {
+it('a "resources" entry that sets only a team creates no policy', () => {
   expect([...configOf(FILE).settings.policies.keys()]).toEqual(['bull:mail:urgent']);
 });
 
-it('a store has its own teams before those of the top level', () => {
+it('a store’s team settings override the corresponding top-level ones', () => {
   const { settings } = configOf(`team: platform
 resources: { order: { team: shop }, stock: { team: shop } }
 stores:
@@ -62,6 +65,6 @@ it.each([
   ['resources: { order: { team: "" } }', 'team must have 1 to 64 characters'],
   ['resources: { order: { team: [shop, billing] } }', 'team'],
   [`team: ${'x'.repeat(65)}`, 'must have 1 to 64 characters'],
-])('refuses %s', (yaml, problem) => {
+])('rejects the invalid team setting %s', (yaml, problem) => {
   expect(load(yaml)).toMatchObject({ ok: false, problems: [expect.stringContaining(problem)] });
 });

@@ -21,13 +21,13 @@ it.each([
     '{ trace: always, stores: [{ store: a }, { store: b, sample-mode: off }] }',
     { stores: [{ trace: 'always' }, { trace: 'off' }] },
   ],
-])('reads %s', (file, settings) => {
+])('loads the trace settings "%s" with the expected values', (file, settings) => {
   expect(load(file)).toMatchObject({ ok: true, config: { settings } });
 });
 
 it.each([
   ['{ trace: always, sample-mode: held }', 'needs --sample-mode watch'],
   ['trace-budget: much', 'such as 500kB'],
-])('refuses %s', (file, text) => {
+])('rejects the invalid trace settings "%s"', (file, text) => {
   expect(load(file)).toMatchObject({ ok: false, problems: [expect.stringContaining(text)] });
 });

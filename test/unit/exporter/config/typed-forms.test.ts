@@ -17,21 +17,21 @@ it.each([
   ['1h 30 Minutes', 5_400_000],
   ['2 weeks', 1_209_600_000],
   ['2.4s', 2400],
-])('the duration %s', (text, ms) => {
+])('parses the duration "%s" into milliseconds', (text, ms) => {
   expect(readMs(text)).toBe(ms);
 });
 
-it.each(['10', '1m30', '1M', '1y', 's', '-1s', '1,5s'])('%s is no duration', (text) => {
+it.each(['10', '1m30', '1M', '1y', 's', '-1s', '1,5s'])('rejects "%s" as a duration', (text) => {
   expect(() => readMs(text)).toThrow('must be a number with a unit');
 });
 
 const TEXT = 'key-prefix:\r\n  - "锁:"\r\n';
 it.each([
-  ['UTF-8 with a mark', Buffer.from(`\ufeff${TEXT}`)],
+  ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
+  ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
   ['big-endian UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
-])('a settings file in %s', (_, bytes) => {
+])('loads a settings file encoded as %s', (_, bytes) => {
   const dir = makeTempDir('settings');
   onTestFinished(() => dir.remove());
   const file = join(dir.path, 'locks.yml');

@@ -29,7 +29,7 @@ describe('durations', () => {
     (text) => expect(() => read(text, noWarning)).toThrow(InvalidValue),
   );
 
-  it('what is written is read back', () => {
+  it('every formatted duration parses back to the same value', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 86_400_000 }), (ms) => {
         expect(read(write(ms), noWarning)).toBe(ms);
@@ -38,7 +38,7 @@ describe('durations', () => {
   });
 });
 
-it('a share needs its percent sign, because 1 could be all or a hundredth', () => {
+it('a percentage setting must be in range and have a % sign, because a bare 1 is ambiguous', () => {
   const { read } = percentage(0.01, 100);
   expect(read('0.5%', noWarning)).toBe(0.005);
   for (const text of ['1', '0.01', '0%', '101%', '-1%', '1 %', '%'])
@@ -53,7 +53,7 @@ describe('listen addresses', () => {
     'localhost:80',
     'my-host.example:65535',
     'unix:/run/x.sock',
-  ])('%s is read, and written as it was', (text) => {
+  ])('%s is parsed, and formatted back unchanged', (text) => {
     expect(writeListenAddress(readListenAddress(text))).toBe(text);
   });
 
@@ -76,7 +76,7 @@ describe('listen addresses', () => {
     expect(isLocalOnly(readListenAddress('127.nodes.example:1'))).toBe(false);
   });
 
-  it('only loopback and sockets are local', () => {
+  it('only loopback addresses and unix sockets count as local', () => {
     const local = (text: string) => isLocalOnly(readListenAddress(text));
     expect(['127.0.0.1:1', '127.9.9.9:1', '[::1]:1', 'localhost:1', 'unix:/x'].map(local)).not.toContain(
       false,
@@ -118,7 +118,7 @@ describe('Redis URLs', () => {
     expect(target(text).db).toBe(db);
   });
 
-  it('an IPv6 address without brackets is asked for them', () => {
+  it('an IPv6 address without brackets is rejected with an example that has them', () => {
     for (const text of ['redis://::1:6379', 'redis://:a:b@fe80::1/0'])
       expect(() => target(text)).toThrow('redis://[::1]:6379');
   });
@@ -126,14 +126,14 @@ describe('Redis URLs', () => {
   it.each([
     ...['redis://:secret@h', 'redis://u:secret@[::1]:1/3', 'redis://h:1/0'],
     ...['rediss+sentinel://u:secret@a,[::1]:1/m%20n/2', 'redis+cluster://:secret@a:1,b'],
-  ])('%s is written masked', (text) => {
+  ])('%s is formatted without a password, and parses back to the same address, database and user', (text) => {
     const written = writeRedisTarget(target(text));
     expect(written).not.toContain('secret');
     const { address, db, user } = target(text);
     expect(target(written)).toMatchObject({ address, db, user });
   });
 
-  it('Sentinels come as a list, with the name of the master and perhaps a database', () => {
+  it('a Sentinel URL is parsed into hosts, master name, database and login', () => {
     const { password, ...rest } = target('rediss+sentinel://u:p%40ss@a.example,[::1]:7000/my%2Fmaster/3');
     expect(password?.reveal()).toBe('p@ss');
     const hosts = [
@@ -147,7 +147,7 @@ describe('Redis URLs', () => {
     });
   });
 
-  it('a cluster is some of its nodes; it has one database', () => {
+  it('a cluster URL is parsed into seed nodes, and may name only database 0', () => {
     const hosts = [
       { host: 'a', port: 6379 },
       { host: 'b', port: 1 },
@@ -159,7 +159,7 @@ describe('Redis URLs', () => {
     expect(() => target('redis+cluster://a,b:1/2')).toThrow('database 0 only');
   });
 
-  it('a list of hosts without a word of what they are is asked about', () => {
+  it('several hosts in a plain redis:// URL are rejected with a hint to use the Sentinel or Cluster scheme', () => {
     expect(() => target('redis://:p@a:1,b:2/0')).toThrow('redis+sentinel:// or redis+cluster://');
   });
 
@@ -190,7 +190,7 @@ describe('Redis URLs', () => {
     ],
   ])('%j is refused', (text) => expect(() => target(text)).toThrow(InvalidValue));
 
-  it('any password that is percent-encoded comes back as it was', () => {
+  it('any percent-encoded password is decoded to the original', () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (password) => {
         expect(target(`redis://:${encodeURIComponent(password)}@h:1`).password?.reveal()).toBe(password);
@@ -199,7 +199,7 @@ describe('Redis URLs', () => {
   });
 });
 
-describe('counts', () => {
+describe('an integer setting from 10 to 2000', () => {
   const { read } = count(10, 2000);
 
   it('takes whole numbers within its range', () => {
@@ -217,11 +217,11 @@ describe('cron expressions', () => {
     ['61 * * * *', '"61" is no minute (0 to 59)'],
     ['* * * foo *', '"foo" is no month (1 to 12)'],
     ['every 5s', 'it has 2 fields, not five, or six that begin with the second'],
-  ])('%s: %s', (expression, words) => {
+  ])('"%s" is rejected with the explanation: %s', (expression, words) => {
     expect(cronProblem(expression)).toContain(words);
   });
 
-  it.each(['*/15 * * * * *', '* * * * *', '0 0 * * 1'])('%s is good', (expression) =>
+  it.each(['*/15 * * * * *', '* * * * *', '0 0 * * 1'])('"%s" is accepted', (expression) =>
     expect(cronProblem(expression)).toBeUndefined(),
   );
   it.each(['', 'x', '61 * * * * *', '* * *', '* * * * * * *', '15s'])(

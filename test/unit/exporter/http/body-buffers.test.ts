@@ -3,7 +3,7 @@ import { BodyBuffers } from '../../../../exporter/http/body.js';
 
 const MAX_BYTES = 1_000_000;
 
-it('the buffer of a large body serves the next one, and never two at a time', () => {
+it('a large request body’s buffer is reused after it is returned, and never handed out twice at once', () => {
   const buffers = new BodyBuffers(MAX_BYTES);
   const [first, second] = [buffers.take(500_000), buffers.take(undefined)];
   expect([first.length, second.length]).toEqual([MAX_BYTES, MAX_BYTES]);
@@ -14,7 +14,7 @@ it('the buffer of a large body serves the next one, and never two at a time', ()
   expect(buffers.take(70_000) === first).toBe(false);
 });
 
-it('a small body gets a buffer of its own size', () => {
+it('a small request body gets a buffer of its own size, which is not pooled', () => {
   const buffers = new BodyBuffers(MAX_BYTES);
   const small = buffers.take(10);
   expect(small).toHaveLength(10);
@@ -22,7 +22,7 @@ it('a small body gets a buffer of its own size', () => {
   expect(buffers.take(undefined)).toHaveLength(MAX_BYTES);
 });
 
-it('a burst leaves few buffers behind', () => {
+it('the request body pool keeps only 4 buffers after a burst of 64', () => {
   const buffers = new BodyBuffers(MAX_BYTES);
   const burst = Array.from({ length: 64 }, () => buffers.take(undefined));
   for (const buffer of burst) buffers.giveBack(buffer);

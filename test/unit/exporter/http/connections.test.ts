@@ -15,15 +15,18 @@ function make(maxConnections: number, maxFiles?: number) {
 }
 
 it.each([
-  ['no limit of open files', undefined, { metrics: 10_000, local: 10_000 }],
-  ['plenty', 1_048_576, { metrics: 10_000, local: 10_000 }],
-  ['enough for clients', 12_000, { metrics: 1900, local: 10_000 }],
-  ['few', 1024, { metrics: 93, local: 831 }],
-])('with %s the listeners share what there is', (_, maxFiles, limits) => {
-  expect(make(10_000, maxFiles).connections.limits).toEqual(limits);
-});
+  ['unknown', undefined, { metrics: 10_000, local: 10_000 }],
+  ['ample', 1_048_576, { metrics: 10_000, local: 10_000 }],
+  ['just above --max-connections', 12_000, { metrics: 1900, local: 10_000 }],
+  ['far below --max-connections', 1024, { metrics: 93, local: 831 }],
+])(
+  'the connection limits of both listeners fit the open-file limit when that is %s',
+  (_, maxFiles, limits) => {
+    expect(make(10_000, maxFiles).connections.limits).toEqual(limits);
+  },
+);
 
-it('says at most once a minute how many were refused, and what to raise', async () => {
+it('refused connections are logged at most once a minute, with their count and the limit to raise', async () => {
   const { clock, lines, connections } = make(10_000);
   for (let count = 0; count < 5; count += 1) connections.refused('local');
   expect(lines).toMatchObject([

@@ -17,7 +17,7 @@ function loginsOf(hash: string, clock: Clock = systemClock()) {
 }
 
 it.each(['$2a$', '$2b$', '$2y$'])(
-  'checks a %s hash, and admits no other name with its password',
+  'basic auth verifies a %s bcrypt hash, and rejects a wrong password or user name',
   async (form) => {
     const { attempt } = loginsOf(form + hashSync('pä:ss', 4).slice(4));
     const results = await Promise.all(['ann:pä:ss', 'ann:pä', 'bob:pä:ss', 'ann'].map(attempt));
@@ -25,7 +25,7 @@ it.each(['$2a$', '$2b$', '$2y$'])(
   },
 );
 
-it('bounds pending checks, and admits a remembered login beside them until its hash changes', async () => {
+it('basic auth limits pending password checks, and still admits a cached login until its hash changes', async () => {
   const { users, attempt } = loginsOf(hashSync('right', 4));
   await attempt('ann:right');
   const wrong = Array.from({ length: MAX_PENDING_CHECKS }, (_, index) => attempt(`ann:${index}`));
@@ -35,7 +35,7 @@ it('bounds pending checks, and admits a remembered login beside them until its h
   expect(await attempt('ann:right')).toBe('unauthorized');
 });
 
-it('rests nine times as long as a wrong password took, before it checks the next', async () => {
+it('after a wrong password, basic auth pauses for nine times the duration of the check before the next one', async () => {
   const clock = new FakeClock();
   const { attempt } = loginsOf(hashSync('right', 4), clock);
   const wrong = attempt('ann:wrong');

@@ -27,17 +27,17 @@ async function refuse(error: Error, answer?: ServerResponse): Promise<string> {
   return socket.text;
 }
 
-describe('a connection on which no request comes to its end', () => {
-  it('too slow: 408, in JSON', async () => {
+describe('a connection whose HTTP request times out', () => {
+  it('gets a 408 response with a JSON error', async () => {
     expect(await refuse(timeout)).toMatch(/^HTTP\/1.1 408 [\s\S]*"id":"request_timeout"/);
   });
 
-  it('after an answer that went out whole: refused like a fresh one', async () => {
+  it('gets a 408 response if its previous response was sent completely', async () => {
     const answer = answerThat({ headersSent: true, writableFinished: true });
     expect(await refuse(timeout, answer)).toMatch(/^HTTP\/1.1 408 /);
   });
 
-  it('while its answer goes out: nothing is written into that', async () => {
+  it('is closed without a 408 if a response is still being sent', async () => {
     expect(await refuse(timeout, answerThat({ headersSent: true, writableFinished: false }))).toBe('');
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { roundNumbers } from '../../../../exporter/http/api.js';
 
-it('milliseconds are shown to the microsecond, ratios to four decimals, at any depth', () => {
+it('roundNumbers rounds milliseconds to three decimals and ratios to four, also in nested objects', () => {
   const answer = {
     lengthMs: 405.87800000000004,
     hot: [{ busyRatio: 0.123456789, meanHoldMs: null, attempts: 5e-324 }],
@@ -14,7 +14,7 @@ it('milliseconds are shown to the microsecond, ratios to four decimals, at any d
   });
 });
 
-it('whole numbers, texts, null and what is missing stay as they are', () => {
+it('roundNumbers leaves integers, strings, booleans, null and undefined unchanged', () => {
   const answer = { grantUs: 1_796_000_000_000_001, owner: 'a', other: null, ok: true, gone: undefined };
   expect(roundNumbers(answer)).toEqual(answer);
   expect(roundNumbers(undefined)).toBeUndefined();

@@ -15,7 +15,7 @@ function startIn(slots: Slots) {
   return { work, finish: () => finish() };
 }
 
-it('the work that has had its slot for longest gives it up, and not before its turn is over', async () => {
+it('when all slots are taken, new work evicts the oldest work, but only after its minimum time in the slot', async () => {
   const clock = new FakeClock();
   const slots = new Slots({ clock, limit: 2, turnMs: 1000 });
   const first = startIn(slots);

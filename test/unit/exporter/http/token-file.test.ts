@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createTokenSource } from '../../../../exporter/http/access.js';
 import { FakeClock } from '../../../support/clocks.js';
 
-it('one token a line; the file is read again after a while, and a lost file leaves the last tokens in force', () => {
+it('the token file has one token per line, is read again after 2 s, and its last tokens stay valid if it disappears', () => {
   const clock = new FakeClock();
   let text: string | undefined = 'one\r\n\n two \n';
   const tokens = createTokenSource(
@@ -24,16 +24,16 @@ it('one token a line; the file is read again after a while, and a lost file leav
 });
 
 it.each([
-  ['a header', '# Ansible managed\n#\n#old\none\n', ['one']],
+  ['a comment header', '# Ansible managed\n#\n#old\none\n', ['one']],
   ['bare CR line ends', '# managed\rone\rtwo\r', ['one', 'two']],
   ['byte order marks', '\ufeff# managed\r\n\ufeffone\r\n', ['one']],
   ['indented comments', '  # managed\n\t#old\none', ['one']],
   ['comments after tokens', 'one  # shop\ntwo\t#billing', ['one', 'two']],
-  ['headers in other styles', '//\n// managed\n ; managed\none', ['one']],
+  ['// and ; comments', '//\n// managed\n ; managed\none', ['one']],
   ['comment characters in tokens', 'a#b\n//c=\n;d', ['a#b', '//c=', ';d']],
   ['only comments', '# managed\n# old\n', []],
-  ['nothing yet', '\n', ['old']],
-])('reloads a file with %s', (_, changed, expected) => {
+  ['no content yet', '\n', ['old']],
+])('reloading a token file with %s yields the right tokens', (_, changed, expected) => {
   const clock = new FakeClock();
   let text = 'old';
   const tokens = createTokenSource('t', () => text, clock);

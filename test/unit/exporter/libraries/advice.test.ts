@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { libraryAdvice } from '../../../../exporter/libraries/advice.js';
 
-describe('advice in the words of a library', () => {
+describe('library-specific advice for a lost lock', () => {
   it.each([
     ['redisson', 'leaseTime', 'IllegalMonitorStateException'],
     ['spring-integration', 'expireAfter', 'Lock was released in the store'],
@@ -18,10 +18,13 @@ describe('advice in the words of a library', () => {
     ['python-redis-lock', 'expire', 'is not acquired or it already expired'],
     ['celery-redbeat', 'redbeat_lock_timeout', 'LockNotOwnedError'],
     ['symfony', '$ttl', 'LockConflictedException'],
-  ])('of %s names %s, and the error in its logs', (library, setting, error) => {
-    expect(libraryAdvice(library)).toContain(`\`${setting}\``);
-    expect(libraryAdvice(library)).toContain(`logs for \`${error}`);
-  });
+  ])(
+    'for %s names the lease setting %s, and the error to search for in the logs',
+    (library, setting, error) => {
+      expect(libraryAdvice(library)).toContain(`\`${setting}\``);
+      expect(libraryAdvice(library)).toContain(`logs for \`${error}`);
+    },
+  );
 
   it.each([
     ['bullmq', 'Missing lock for job', '`Lock mismatch for job`'],
@@ -29,7 +32,7 @@ describe('advice in the words of a library', () => {
     ['redsync', 'failed to unlock, lock was already expired', '`lock already taken` from `Unlock`'],
     ['sentry', 'No lock at key exists', '`cannot be released by`'],
   ])(
-    'of %s names both errors: for a lock that is gone, and for one that another holds',
+    'for %s names two errors: one for a lock that is gone, and one for a lock that another holder has',
     (library, gone, taken) => {
       expect(libraryAdvice(library)).toContain(
         `for \`${gone}\` (the lock was gone) and for ${taken} (another holder had the lock).`,
@@ -37,23 +40,26 @@ describe('advice in the words of a library', () => {
     },
   );
 
-  it('says when only another holder causes an error', () => {
+  it('says that RedLock.net logs an error only if another holder has the lock', () => {
     expect(libraryAdvice('redlock-net')).toMatch(/another holder had the lock.*only gone causes no error\.$/);
   });
 
-  it('names the error of a semaphore too', () => {
+  it('for redis-semaphore names its semaphore error as well', () => {
     expect(libraryAdvice('redis-semaphore')).toContain('`Lost semaphore for key`');
   });
 
-  it('names no error where the library logs none', () => {
+  it('for ShedLock names no error, because the library logs none', () => {
     expect(libraryAdvice('shedlock')).toBe('Raise `lockAtMostFor` of the job far above its slowest run.');
   });
 
-  it.each(['bullmq', 'bull', 'redis-semaphore', 'redlock-net'])('does not tell %s to renew', (library) => {
-    expect(libraryAdvice(library)).not.toMatch(/renew|during the work/i);
-  });
+  it.each(['bullmq', 'bull', 'redis-semaphore', 'redlock-net'])(
+    'does not advise users of %s to renew the lock',
+    (library) => {
+      expect(libraryAdvice(library)).not.toMatch(/renew|during the work/i);
+    },
+  );
 
-  it('does not offer the watchdog to a holder that was renewed', () => {
+  it('for a Redisson lock that was renewed names lockWatchdogTimeout instead of leaseTime', () => {
     expect(libraryAdvice('redisson', { renewals: 2 })).toMatch(
       /^No renewal came in time.*lockWatchdogTimeout/,
     );
@@ -61,7 +67,7 @@ describe('advice in the words of a library', () => {
     expect(libraryAdvice('redisson', { renewals: null })).toContain('leaseTime');
   });
 
-  it.each([null, undefined, 'of-a-newer-exporter'])('is left out for %s', (library) => {
+  it.each([null, undefined, 'of-a-newer-exporter'])('is omitted for the unknown library %s', (library) => {
     expect(libraryAdvice(library)).toBeUndefined();
   });
 });

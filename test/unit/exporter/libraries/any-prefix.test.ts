@@ -32,7 +32,7 @@ it.each([
   ['redis-semaphore', 'mutex:stock', UUID],
   ['gitlab', 'gitlab:exclusive_lease:gc:1', UUID],
   ['dapr', 'lock||shop||stock', 'worker-7'],
-])('%s is recognised in every namespace: %s = %s', (library, name, value) => {
+])('a %s lock is recognised under any key namespace: %s = %s', (library, name, value) => {
   const libraries = NAMESPACES.map((namespace) => recognise(namespace + name, value)?.library?.id);
   expect(libraries).toEqual(NAMESPACES.map(() => library));
 });
@@ -44,7 +44,7 @@ it.each([
   ['redbeat::schedule'],
   ['celery-task-meta-1'],
   [`uniquejobs:${HEX}:INFO`],
-])('%s is no lock in any namespace', (name) => {
+])('the library key %s is not recognised as a lock under any key namespace', (name) => {
   expect(NAMESPACES.filter((namespace) => recognise(namespace + name, '1'))).toEqual([]);
 });
 
@@ -56,9 +56,12 @@ it.each([
   ['shop:l:17', HEX],
   ['faqo_17', HEX],
   ['shop:mutex:17', '1'],
-])('%s stays a lock of no known library', (name, value) => {
-  expect(recognise(name, value)).toMatchObject({ library: undefined, holders: [{ token: value }] });
-});
+])(
+  'the key %s, which only resembles a library’s key, is recognised as a lock of no known library',
+  (name, value) => {
+    expect(recognise(name, value)).toMatchObject({ library: undefined, holders: [{ token: value }] });
+  },
+);
 
 it.each([
   [['laravel'], 'cache:podcast:1', 'x7Kq0mPzYt3LwB9c', 'laravel'],
@@ -69,19 +72,25 @@ it.each([
   [['dapr'], 'report:1', 'worker-7', 'dapr'],
   [['dapr'], 'lock:report', 'worker-7', undefined],
   [['dapr', 'redsync'], 'report:1', 'worker-7', undefined],
-])('with %j selected, %s = %s belongs to %s', (selected, name, value, library) => {
-  expect(recognise(name, value, selected)).toMatchObject({ library: library && { id: library } });
-});
+])(
+  'with the libraries %j selected, the lock %s = %s is attributed to %s',
+  (selected, name, value, library) => {
+    expect(recognise(name, value, selected)).toMatchObject({ library: library && { id: library } });
+  },
+);
 
 it.each([
   ['kombu', 'unacked_mutex'],
   ['celery-redbeat', 'redbeat::lock'],
-])('discovering the only lock of %s does not give it the locks of the application', (id, ownKey) => {
-  const key = { type: 'string', reply: Buffer.from(HEX) };
-  const libraryOf = (name: string) => new LockRecognizer([], [id]).recognise(name, key)?.library?.id;
-  expect([ownKey, `shop:${ownKey}`, 'lock:report:1'].map(libraryOf)).toEqual([id, id, undefined]);
-  expect(recognise('renamed', HEX, [id])?.library?.id).toBe(id);
-});
+])(
+  'discovering the one internal lock of %s does not attribute the application’s locks to that library',
+  (id, ownKey) => {
+    const key = { type: 'string', reply: Buffer.from(HEX) };
+    const libraryOf = (name: string) => new LockRecognizer([], [id]).recognise(name, key)?.library?.id;
+    expect([ownKey, `shop:${ownKey}`, 'lock:report:1'].map(libraryOf)).toEqual([id, id, undefined]);
+    expect(recognise('renamed', HEX, [id])?.library?.id).toBe(id);
+  },
+);
 
 it.each([
   ['redlock-net', 'redlock:invoice:1', UUID, 'redlock-net'],
@@ -92,16 +101,22 @@ it.each([
   ['dapr', 'report:1', 'worker-7', undefined],
   ['laravel', 'shop_database_shop_cache_:podcast:1', 'x7Kq0mPzYt3LwB9c', 'laravel'],
   ['laravel', 'order:1', 'x7Kq0mPzYt3LwB9c', undefined],
-])('with %s only discovered, %s = %s belongs to %s', (found, name, value, library) => {
-  const lock = new LockRecognizer([], [found]).recognise(name, { type: 'string', reply: Buffer.from(value) });
-  expect(lock).toMatchObject({ library: library && { id: library } });
-});
+])(
+  'with %s discovered but not selected, the lock %s = %s is attributed to %s',
+  (found, name, value, library) => {
+    const lock = new LockRecognizer([], [found]).recognise(name, {
+      type: 'string',
+      reply: Buffer.from(value),
+    });
+    expect(lock).toMatchObject({ library: library && { id: library } });
+  },
+);
 
-it('RedLock.net is a guess unless the user names it', () => {
+it('attributing a lock to RedLock.net counts as a guess unless the user selected that library', () => {
   expect([isGuess('redlock-net', []), isGuess('redlock-net', ['redlock-net'])]).toEqual([true, false]);
 });
 
-it('the keys of one rueidislock in a namespace are one lock', () => {
+it('the numbered keys of a rueidislock under a key namespace map to one main key', () => {
   expect(new LockRecognizer().mainKeyOf('shop:1:rueidislock:2:stock')).toBe('shop:1:rueidislock:0:stock');
 });
 
@@ -111,7 +126,7 @@ it.each([
   ['shop:job-lock:default:nightly', 'shedlock', 'shop:job-lock:*', 'nightly'],
   ['{job-lock}:default:büro', 'shedlock', '{job-lock}:*', 'büro'],
 ])(
-  'the resource of %s comes from the naming of %s, unless that is an id',
+  'the resource name of %s follows the key format of %s, unless that would give an id',
   (key, library, pattern, resource) => {
     expect(resourceOf(key, library, pattern)).toBe(resource);
   },
@@ -121,10 +136,13 @@ it.each([
   ['bull:mail:1:lock', undefined],
   ['shop:bull:mail:1:lock', ['shop:bull:', ':lock']],
   ['{bull}:mail:1:lock', ['{bull}:', ':lock']],
-])('the pattern for %s keeps its namespace', (name, pattern) => {
-  const [names] = LIBRARIES.filter(({ id }) => id === 'bullmq').map((library) => new LibraryNames(library));
-  expect(names?.patternOf(name)).toEqual(pattern);
-});
+])(
+  'the extra key pattern for the BullMQ lock %s keeps its namespace, and is absent if it has none',
+  (name, pattern) => {
+    const [names] = LIBRARIES.filter(({ id }) => id === 'bullmq').map((library) => new LibraryNames(library));
+    expect(names?.patternOf(name)).toEqual(pattern);
+  },
+);
 
 it.each([
   ['main-workflows-0'],
@@ -137,7 +155,7 @@ it.each([
   ['10.0.0.7:4711'],
   ['4711'],
   ['订单服务'],
-])('the value %s is the name of the holder', (value) => {
+])('the lock value %s is shown as the holder’s name', (value) => {
   expect(recognise('leader', value)?.holders[0]?.name).toBe(Buffer.from(value).toString('latin1'));
 });
 
@@ -154,6 +172,6 @@ it.each([
   ['1798118144408'],
   ['a\u001b[2Jword'],
   ['word '.repeat(50)],
-])('the value %j is only a token', (value) => {
+])('the lock value %j is treated as an opaque token, not as a holder’s name', (value) => {
   expect(recognise('leader', value)?.holders).toEqual([{ token: value }]);
 });

@@ -26,11 +26,11 @@ it.each([
   ['visa-4111-1111-1111-1111', undefined],
   ['paid by Alice Smith', undefined],
   ['redis://app:hunter2@cache', undefined],
-])('of the value %s, the name is %s', (value, name) => {
+])('the holder name extracted from the lock value %s is %s', (value, name) => {
   expect(nameIn(value)).toBe(name);
 });
 
-it('no library shows a secret as the name of a holder', () => {
+it('a secret in a lock value never appears in the holder’s name, whichever library is selected', () => {
   const selected = fc.constantFrom(...LIBRARIES.map(({ id }) => id));
   const keys = fc.constantFrom('order:1', 'lock:order:1', 'lock||shop||order', 'mutex:order');
   const prefixes = fc.constantFrom('', `${UUID}-`, 'Zk3-abc_Qw9x0LmN7pR2tY');

@@ -13,7 +13,7 @@ const MD5 = 'fa9b2c3d4e5f60718293a4b5c6d7e8f9';
 const UUID = 'ef8fad5b-d9cb-469f-a165-70867728950e';
 
 it.each([':7', '7', '12345', `:${UUID}`, UUID, MD5, '01ARZ3NDEKTSV4RRFFQ69G5FAV', '7:eu'])(
-  'the id "%s" is no part of a job’s resource',
+  'the id suffix "%s" of a Laravel job lock is left out of the resource name',
   (id) => {
     for (const prefix of ['laravel_unique_job', 'laravel-queue-overlap'])
       expect(resourceOf(`${prefix}:App\\Jobs\\SendInvoice${id}`)).toBe(
@@ -28,6 +28,6 @@ it.each([
   ['laravel-queue-overlap:user_15', /^user$/],
   ['laravel_unique_job:App\\V2\\CopyToS3:7', /^App.+V2.+CopyToS3$/],
   ['laravel_unique_job:App\\Jobs\\Send2faCode:7', /Send2faCode$/],
-])('names the resource of %s', (key, resource) => {
+])('derives the resource name of the Laravel lock %s without its ids', (key, resource) => {
   expect(resourceOf(key)).toMatch(resource);
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { saysLeader } from '../../../../exporter/libraries/key-shape.js';
 
 it.each(['app:leader', 'LEADER_LOCK', 'jobsElection:*', 'leaderelection', 'elected:*', 'leaderboard:leader'])(
-  '%s names a leader',
+  'the key name %s suggests a leader election lock',
   (name) => {
     expect(saysLeader(name)).toBe(true);
   },
@@ -16,6 +16,6 @@ it.each([
   'electronics:*',
   'elective:*',
   'SELECT',
-])('%s names none', (name) => {
+])('the key name %s does not suggest a leader election lock', (name) => {
   expect(saysLeader(name)).toBe(false);
 });

@@ -28,7 +28,7 @@ function sampleRenewed(type: 'hash' | 'string', locksOf: readonly string[], name
   return { changes: events.take(), resource };
 }
 
-it('a token that belongs to one hold shows its renewals and its age', () => {
+it('scans of a lock with a per-hold token count its renewals and measure its age', () => {
   const { changes, resource } = sampleRenewed('string', []);
   expect(changes).toMatchObject([{ renewals: 6, handovers: 0, released: 0 }]);
   expect(resource).toMatchObject({ oldestHoldS: 60, oldestRenewedHoldS: 60 });
@@ -39,14 +39,17 @@ it.each([
   ['a registry of Spring', 'string', ['spring-integration'], 'order:1'],
   ['a Mutex of redis-semaphore', 'string', [], 'mutex:order:1'],
   ['an id of python-redis-lock', 'string', ['python-redis-lock'], 'lock:order:1'],
-] as const)('many short holds of %s are not one long hold that is renewed', (_, type, locksOf, name) => {
-  const { changes, resource } = sampleRenewed(type, locksOf, name);
-  expect(changes).toEqual([]);
-  expect(resource).toMatchObject({ oldestHoldS: 0 });
-  expect(resource).not.toHaveProperty('oldestRenewedHoldS');
-});
+] as const)(
+  'scans do not infer one long renewed hold from the token of %s, which is reused across holds',
+  (_, type, locksOf, name) => {
+    const { changes, resource } = sampleRenewed(type, locksOf, name);
+    expect(changes).toEqual([]);
+    expect(resource).toMatchObject({ oldestHoldS: 0 });
+    expect(resource).not.toHaveProperty('oldestRenewedHoldS');
+  },
+);
 
-it('while the server evicts keys, a lock that is gone before its expiry was not released for certain', () => {
+it('while Redis evicts keys, a lock that disappears before its expiry is not counted as released', () => {
   const events = new ObservedEvents();
   const view = new KeyspaceView(() => 'order', events.emit);
   const part = new KeyspacePart();
@@ -66,7 +69,7 @@ it('while the server evicts keys, a lock that is gone before its expiry was not 
   }
 });
 
-it('evictions on one node of a cluster do not change how the locks of another node end', () => {
+it('evictions on one cluster node do not stop releases on another node from being counted', () => {
   const events = new ObservedEvents();
   const view = new KeyspaceView((key) => key.toString(), events.emit);
   const parts = { full: new KeyspacePart(), healthy: new KeyspacePart() };

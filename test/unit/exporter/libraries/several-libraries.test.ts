@@ -10,15 +10,18 @@ it.each([
   [['python-redis-lock', 'redlock'], HEX, 'redlock'],
   [['python-redis-lock', 'redlock'], 'host-1', 'python-redis-lock'],
   [['redis-py', 'redlock'], HEX, undefined],
-])('among %j the value %s belongs to %s', (selected, value, library) => {
-  const lock = new LockRecognizer(selected).recognise('lock:a', {
-    type: 'string',
-    reply: Buffer.from(value),
-  });
-  expect([lock?.library?.id, lock?.holders.length]).toEqual([library, 1]);
-});
+])(
+  'with the libraries %j selected, a lock with the value %s is attributed to %s',
+  (selected, value, library) => {
+    const lock = new LockRecognizer(selected).recognise('lock:a', {
+      type: 'string',
+      reply: Buffer.from(value),
+    });
+    expect([lock?.library?.id, lock?.holders.length]).toEqual([library, 1]);
+  },
+);
 
-it('the details of a holder are read as UTF-8', () => {
+it('a holder’s host name in a lock value is decoded as UTF-8', () => {
   const reply = Buffer.from('ADDED:2026-12-24T13:00:00.000Z@büro-1');
   const live = { state: 'there', type: 'string', leftMs: 1, owner: null, reply } as const;
   expect(new LockReader(new LockRecognizer()).read('job-lock:a:b', live, 0)?.facts.owner?.host).toBe(

@@ -31,8 +31,8 @@ function setUp(holdMs = 0) {
   return { ...families, refused, show, advance: (ms: number) => (nowMs += ms) };
 }
 
-describe('the first-increment hold', () => {
-  it('shows a new counter as 0 for exactly the hold, then with all that was added meanwhile', () => {
+describe('the first-increment hold, which delays the value of a new series,', () => {
+  it('shows a new counter as 0 for exactly the hold time, and then with all increments made meanwhile', () => {
     const { counter, show, advance } = setUp(60_000);
     const series = counter.series('default', 'x');
     series.inc();
@@ -45,7 +45,7 @@ describe('the first-increment hold', () => {
     expect(show(counter)).toEqual([3]);
   });
 
-  it('holds every line of a histogram back together', () => {
+  it('shows all buckets, the sum and the count of a new histogram as 0 until it ends', () => {
     const { histogram, show, advance } = setUp(60_000);
     histogram.series('default').observe(2);
     expect(show(histogram)).toEqual([0, 0, 0, 0, 0]);
@@ -53,7 +53,7 @@ describe('the first-increment hold', () => {
     expect(show(histogram)).toEqual([0, 1, 1, 2, 1]);
   });
 
-  it('counts from the start of each series, not of its metric', () => {
+  it('is timed from the creation of each series, not of its metric', () => {
     const { counter, show, advance } = setUp(60_000);
     counter.series('default', 'early').inc();
     advance(60_000);
@@ -61,7 +61,7 @@ describe('the first-increment hold', () => {
     expect(show(counter)).toEqual([1, 0]);
   });
 
-  it("leaves gauges and the exporter's own families alone, and 0 turns it off", () => {
+  it('does not apply to gauges or the exporter’s own metrics, and is disabled by a hold time of 0', () => {
     const { gauge, own, show } = setUp(60_000);
     const off = setUp(0);
     gauge.series('default', 'x').set(7);
@@ -71,8 +71,8 @@ describe('the first-increment hold', () => {
   });
 });
 
-describe('values that are negative or not finite', () => {
-  it.each(BAD_VALUES)('%d never poisons a counter', (bad) => {
+describe('invalid metric values', () => {
+  it.each(BAD_VALUES)('a counter rejects %d and keeps counting', (bad) => {
     const { counter, refused, show } = setUp();
     const series = counter.series('default', 'x');
     for (const amount of [2, bad, 3]) series.inc(amount);
@@ -80,7 +80,7 @@ describe('values that are negative or not finite', () => {
     expect(refused).toEqual(['counter']);
   });
 
-  it.each(BAD_VALUES)('%d never poisons a histogram: neither its sum nor its count', (bad) => {
+  it.each(BAD_VALUES)('a histogram rejects %d without changing its sum or its count', (bad) => {
     const { histogram, refused, show } = setUp();
     const series = histogram.series('default');
     for (const value of [0.5, bad, 9]) series.observe(value);
@@ -88,7 +88,7 @@ describe('values that are negative or not finite', () => {
     expect(refused).toEqual(['histogram']);
   });
 
-  it.each(BAD_VALUES)('%d leaves a gauge at its last value', (bad) => {
+  it.each(BAD_VALUES)('a gauge rejects %d and keeps its last value', (bad) => {
     const { gauge, refused, show } = setUp();
     const series = gauge.series('default', 'x');
     expect([series.set(4), series.set(bad)]).toEqual([true, false]);
@@ -96,14 +96,14 @@ describe('values that are negative or not finite', () => {
     expect(refused).toEqual(['gauge']);
   });
 
-  it('refuses what would carry a sum to infinity', () => {
+  it('a counter rejects an increment that would overflow it to infinity', () => {
     const { counter, show } = setUp();
     const series = counter.series('default', 'x');
     for (let times = 0; times < 2; times += 1) series.inc(Number.MAX_VALUE);
     expect(show(counter)).toEqual([Number.MAX_VALUE]);
   });
 
-  it('refuses text where a number belongs instead of appending it', () => {
+  it('a counter rejects a string instead of concatenating it', () => {
     const { counter, show } = setUp();
     const series = counter.series('default', 'x');
     series.inc(1);
@@ -112,15 +112,15 @@ describe('values that are negative or not finite', () => {
   });
 });
 
-describe('series', () => {
-  it('are one and the same for the same label values', () => {
+describe('the series of a metric', () => {
+  it('are the same object for the same label values', () => {
     const { counter } = setUp();
     expect(counter.series('a', 'b')).toBe(counter.series('a', 'b'));
     expect(counter.all()).toHaveLength(1);
   });
 
   // prometheus/client_js#682.
-  it('stay apart when a separator stands inside a value', () => {
+  it('stay distinct when a label value contains a comma or a quote', () => {
     const { counter } = setUp();
     const values = [
       ['x,owner:y', 'z'],
@@ -134,7 +134,7 @@ describe('series', () => {
     expect(counter.all()).toHaveLength(values.length);
   });
 
-  it('take names of Object.prototype like any others', () => {
+  it('accept label values such as __proto__ and constructor', () => {
     const { counter, show } = setUp();
     for (const name of ['__proto__', 'constructor', 'hasOwnProperty', 'toString']) {
       counter.series('default', name).inc();
@@ -143,13 +143,13 @@ describe('series', () => {
     expect(counter.all()[0]?.collect(0)[0]?.sharedLabels).toEqual({ group: 'default', word: '__proto__' });
   });
 
-  it('refuse a wrong number of label values, which the page would show as "undefined"', () => {
+  it('throw for a wrong number of label values', () => {
     const { counter } = setUp();
     expect(() => counter.series('default')).toThrow('group, word');
   });
 });
 
-it('the label store has the one store of the exporter', () => {
+it('the "store" label of each series is filled in with the configured store name', () => {
   const settings = {
     clock: { monoMs: () => 0, wallMs: () => 0 },
     store: 'orders',
@@ -165,8 +165,8 @@ it('the label store has the one store of the exporter', () => {
   ]);
 });
 
-describe('a gauge that is published as a whole', () => {
-  it('replaces what it had', () => {
+describe('publishing all series of a gauge at once', () => {
+  it('replaces the previous series', () => {
     const { gauge, show } = setUp();
     gauge.publish([
       { values: ['a', 'x'], value: 1 },
@@ -176,7 +176,7 @@ describe('a gauge that is published as a whole', () => {
     expect(show(gauge)).toEqual([4]);
   });
 
-  it('shows no series for a value that is not a number', () => {
+  it('omits a series whose value is NaN, and reports the rejection', () => {
     const { gauge, show, refused } = setUp();
     gauge.publish([
       { values: ['a', 'x'], value: Number.NaN },

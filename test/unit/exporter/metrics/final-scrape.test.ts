@@ -50,8 +50,8 @@ function close(socket: Socket): void {
   socket.emit('close');
 }
 
-describe('the end of an exporter waits for', () => {
-  it('the scrape that shows what was held back, and for no further one', async () => {
+describe('an exporter that is shutting down', () => {
+  it('waits for one scrape of the counts that it was holding back, and for no further scrape', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const prometheus = connection();
     lose();
@@ -66,7 +66,7 @@ describe('the end of an exporter waits for', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('nothing when all was scraped, when nothing was counted, and when nobody scrapes', async () => {
+  it('does not wait if everything was scraped, nothing was counted, or nobody scrapes it', async () => {
     const shown = makeBench();
     shown.lose();
     await shown.clock.advance(HOLD_MS);
@@ -82,7 +82,7 @@ describe('the end of an exporter waits for', () => {
     }
   });
 
-  it('a first scrape, when the exporter is young, but not as long as for a known scraper', async () => {
+  it('waits only 8 s for a first scrape if it has just started, and then logs the unscraped counts', async () => {
     const { clock, last, lines, end, lose } = makeBench();
     lose();
     const state = end(20_000, { isCentral: true });
@@ -94,7 +94,7 @@ describe('the end of an exporter waits for', () => {
     expect(JSON.parse(lines.at(-2) ?? '')).toMatchObject({ level: 'warn', redis_lock_lost_total: 1 });
   });
 
-  it('the last counts of a job that ends just after a scrape, at an interval of 30 s', async () => {
+  it('waits a full 30 s scrape interval for counts that arrived just after a scrape', async () => {
     const { clock, metrics, scrape, end } = makeBench();
     const prometheus = connection();
     await scrape(prometheus);
@@ -109,7 +109,7 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(true);
   });
 
-  it('a loss that comes while a sidecar waits for its first scrape', async () => {
+  it('extends its wait for a first scrape when a lock is lost meanwhile', async () => {
     const { clock, metrics, end, lose } = makeBench();
     for (const event of EXAMPLE_EVENTS.acquire) metrics.recordEvent(event);
     const state = end(45_000);
@@ -119,7 +119,7 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(false);
   });
 
-  it('each of two servers, unless one goes away', async () => {
+  it('waits until each Prometheus server has scraped it or disconnected', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const [one, other, third] = [connection(), connection(), connection()];
     for (const server of [one, other, third]) await scrape(server);
@@ -136,7 +136,7 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(true);
   });
 
-  it('a connection with a single scrape too, because a second server may just have found the sidecar', async () => {
+  it('also waits for a connection that has scraped only once, which may be a second Prometheus server', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const prometheus = connection();
     lose();
@@ -149,7 +149,7 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(false);
   });
 
-  it('no scraper that is due only after the end', async () => {
+  it('does not wait for a scraper whose next scrape is due after the shutdown deadline', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const [prometheus, rare] = [connection(), connection()];
     lose();
@@ -166,7 +166,7 @@ describe('the end of an exporter waits for', () => {
     expect(state.isOver).toBe(true);
   });
 
-  it('no page that was not sent to its end', async () => {
+  it('keeps waiting after a scrape that was aborted midway', async () => {
     const { clock, last, end, lose } = makeBench();
     lose();
     const state = end(20_000);
@@ -198,7 +198,7 @@ describe('a stopping central exporter', () => {
     expect(state).toEqual({ isOver: true, begun: 1 });
   });
 
-  it('keeps counting after a single request, and ends with the first of two servers', async () => {
+  it('keeps counting after a one-off scrape, and exits once the first of two Prometheus servers has scraped', async () => {
     const prometheus = connection();
     const { clock, scrape, state, lose } = await stopWith(prometheus, connection());
     await scrape(connection());
@@ -210,7 +210,7 @@ describe('a stopping central exporter', () => {
     expect(state).toEqual({ isOver: true, begun: 1 });
   });
 
-  it('ends if its last scrape breaks off, because it has stopped watching Redis', async () => {
+  it('exits if its final scrape is aborted, because it has already stopped watching Redis', async () => {
     const prometheus = connection();
     const { clock, last, state } = await stopWith(prometheus);
     for await (const _ of last.render(prometheus)) break;
@@ -220,8 +220,8 @@ describe('a stopping central exporter', () => {
   });
 });
 
-describe('a counter that is younger than the last scrape', () => {
-  it('shows 0 once more when another scrape fits, so that increase() sees it rise', async () => {
+describe('during shutdown, a counter created after the last scrape', () => {
+  it('shows 0 first if there is time for a second scrape, so that increase() sees it rise', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const prometheus = connection();
     await scrape(prometheus);
@@ -235,7 +235,7 @@ describe('a counter that is younger than the last scrape', () => {
     expect(await scrape(prometheus)).toBe('1');
   });
 
-  it('shows its value at once when none fits, or when nobody can say', async () => {
+  it('shows its value at once if there is no time for a second scrape, or the scrape interval is unknown', async () => {
     const seldom = makeBench();
     const prometheus = connection();
     await seldom.scrape(prometheus);
@@ -254,7 +254,7 @@ describe.each([
   { sidecar: 'that is scraped every 30 s', scrapes: 2, idleMs: 0, usualMs: 45_000 },
   { sidecar: 'in its first seconds', scrapes: 0, idleMs: 0, usualMs: 8000 },
   { sidecar: 'whose Prometheus is away', scrapes: 2, idleMs: 600_000, usualMs: 0 },
-])('a sidecar $sidecar', ({ scrapes, idleMs, usualMs }) => {
+])('on shutdown, a sidecar $sidecar', ({ scrapes, idleMs, usualMs }) => {
   async function makeSidecar() {
     const [bench, prometheus] = [makeBench(), connection()];
     for (let at = 0; at < scrapes; at += 1) {
@@ -265,7 +265,7 @@ describe.each([
     return { ...bench, prometheus, end: () => bench.end(45_000) };
   }
 
-  it('waits for one scrape of a loss, also of one that no counter has', async () => {
+  it('waits for one scrape after a loss, even if the loss set only a timestamp and no counter', async () => {
     const { clock, metrics, last, lines, scrape, prometheus, end } = await makeSidecar();
     metrics.markEvent('stock', 'lost');
     const state = end();
@@ -278,14 +278,14 @@ describe.each([
     expect(lines.join()).not.toContain('ended');
   });
 
-  it('ends at once with nothing new', async () => {
+  it('exits at once if it has nothing new to report', async () => {
     const { clock, end } = await makeSidecar();
     const state = end();
     await clock.settle();
     expect(state.isOver).toBe(true);
   });
 
-  it('warns if no scrape came', async () => {
+  it('logs a warning if a lost lock was not scraped before the deadline', async () => {
     const { clock, last, lines, lose, end } = await makeSidecar();
     lose();
     const state = end();
@@ -296,7 +296,7 @@ describe.each([
     expect(lines.at(-1)).toMatch(/"warn".*before a lost lock was scraped/);
   });
 
-  it('does not wait longer for healthy counts, or for a loss that is too old to page', async () => {
+  it('does not extend its wait for ordinary counts, or for a loss that is too old to page', async () => {
     const { clock, metrics, end } = await makeSidecar();
     for (const event of EXAMPLE_EVENTS.acquire) metrics.recordEvent(event);
     metrics.markEvent('stock', 'lost', clock.wallMs() - 900_000);

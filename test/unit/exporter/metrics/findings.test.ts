@@ -5,44 +5,49 @@ import { makeMetrics, readSeries } from './page-reader.js';
 const OF = { resource: 'stock' } as const;
 const of = (family: string, more = '') => `redis_lock_${family}{store="default",resource="stock"${more}}`;
 
-describe('a finding', () => {
+describe('recording a finding in the metrics', () => {
   it.each([
     ['ghost_holder', 'ghost_holders_total'],
     ['zombie_renewal', 'zombie_renewals_total'],
     ['fence_regression', 'fence_regressions_total'],
     ['overlap', 'overlaps_total'],
-  ] as const)('%s counts in %s', async (kind, family) => {
+  ] as const)('counts %s in %s', async (kind, family) => {
     const metrics = makeMetrics();
     metrics.recordFinding({ kind, ...OF });
     expect((await readSeries(metrics)).get(of(family))).toBe(1);
   });
 
-  it.each([true, false])('of an abandoned hold tells whether it was taken over: %s', async (takenOver) => {
+  it.each([true, false])('counts an abandoned hold with the label taken_over="%s"', async (takenOver) => {
     const metrics = makeMetrics();
     metrics.recordFinding({ kind: 'abandoned', takenOver, ...OF });
     const series = await readSeries(metrics);
     expect(series.get(of('abandoned_total', `,taken_over="${takenOver}"`))).toBe(1);
   });
 
-  it.each([true, false])('of a split brain tells whether it is certain: %s', async (certain) => {
-    const metrics = makeMetrics();
-    const read = async () =>
-      (await readSeries(metrics)).get(`redis_lock_split_brains_total{store="default",certain="${certain}"}`);
-    expect(await read(), 'only clients can show one').toBeUndefined();
-    metrics.recordFinding({ kind: 'overlap', ...OF });
-    expect(await read(), 'from the first report on, so that the first one is an increase').toBe(0);
-    metrics.recordFinding({ kind: 'split_brain', certain, ...OF });
-    metrics.recordFinding({ kind: 'split_brain_end', ...OF });
-    expect(await read()).toBe(1);
-  });
+  it.each([true, false])(
+    'counts a split brain with the label certain="%s", in a series that starts at 0',
+    async (certain) => {
+      const metrics = makeMetrics();
+      const read = async () =>
+        (await readSeries(metrics)).get(
+          `redis_lock_split_brains_total{store="default",certain="${certain}"}`,
+        );
+      expect(await read(), 'only clients can show one').toBeUndefined();
+      metrics.recordFinding({ kind: 'overlap', ...OF });
+      expect(await read(), 'from the first report on, so that the first one is an increase').toBe(0);
+      metrics.recordFinding({ kind: 'split_brain', certain, ...OF });
+      metrics.recordFinding({ kind: 'split_brain_end', ...OF });
+      expect(await read()).toBe(1);
+    },
+  );
 
-  it('of a ghost is a loss found by a sample', async () => {
+  it('counts a ghost holder in lost_total with detected_by="sample"', async () => {
     const metrics = makeMetrics();
     metrics.recordFinding({ kind: 'ghost_holder', ...OF });
     expect((await readSeries(metrics)).get(of('lost_total', ',detected_by="sample"'))).toBe(1);
   });
 
-  it('of an overlap’s end is observed in seconds', async () => {
+  it('observes the length of an ended overlap in seconds', async () => {
     const metrics = makeMetrics();
     metrics.recordFinding({ kind: 'overlap_end', lengthMs: 2500, ...OF });
     const series = await readSeries(metrics);
@@ -50,7 +55,7 @@ describe('a finding', () => {
     expect(series.get(of('overlap_seconds_count'))).toBe(1);
   });
 
-  it('has its counter at 0 from the first event of its resource on, where a rule waits for it', async () => {
+  it('starts from counters that the resource’s first event created at 0, so that alerts see the increase', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent(acquired());
     const series = await readSeries(metrics);
@@ -61,8 +66,8 @@ describe('a finding', () => {
   });
 });
 
-describe('gauges of the ledger', () => {
-  it('are replaced as a whole', async () => {
+describe('the gauges of current holds', () => {
+  it('lose their series when the next update no longer lists the resource', async () => {
     const metrics = makeMetrics();
     metrics.publishHolders([{ resource: 'stock', holders: 3, unsure: 1 }]);
     metrics.publishStandings([{ resource: 'stock', unreported: 2, orphans: 1, reportingWithoutExpiry: 0 }]);
@@ -80,7 +85,7 @@ describe('gauges of the ledger', () => {
     ]);
   });
 
-  it('add up what is folded into one resource', async () => {
+  it('add up the resources beyond the cardinality limit under __other__', async () => {
     const metrics = makeMetrics({ resourceCap: 1 });
     const counts = ['a', 'b', 'c'].map((resource) => ({ resource, holders: 2, unsure: 0 }));
     metrics.publishHolders(counts);
@@ -89,7 +94,7 @@ describe('gauges of the ledger', () => {
     );
   });
 
-  it('of a hot lock without an ended hold say nothing of its hold', async () => {
+  it('omit hot_hold_seconds for a hot lock that has no completed hold', async () => {
     const metrics = makeMetrics();
     const lock = {
       lock: '0123456789abcdef',

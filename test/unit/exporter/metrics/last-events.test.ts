@@ -17,8 +17,8 @@ async function timesOf(metrics: Metrics): Promise<Record<string, number>> {
 it.each<[string, string, (metrics: Metrics) => void]>([
   ['a sample', 'lost', (metrics) => metrics.recordFinding({ kind: 'ghost_holder', resource })],
   ['the watch', 'lost', (metrics) => metrics.countLost(resource, 'watch')],
-  ['a report', 'lost', (metrics) => metrics.countLost(resource, 'report')],
-  ['a note', 'lost', (metrics) => metrics.countLost(resource, 'note')],
+  ['a posted loss report', 'lost', (metrics) => metrics.countLost(resource, 'report')],
+  ['a loss note', 'lost', (metrics) => metrics.countLost(resource, 'note')],
   ['the watch', 'failover', (metrics) => metrics.countLost(resource, 'failover')],
   ['the watch', 'overrun', (metrics) => metrics.countOverruns(resource, 1)],
   [
@@ -31,15 +31,18 @@ it.each<[string, string, (metrics: Metrics) => void]>([
     'split_brain',
     (metrics) => metrics.recordFinding({ kind: 'split_brain', resource, certain: true }),
   ],
-])('the first page has the time at which %s found "%s", and the policy', async (_, kind, act) => {
-  const clock = new FakeClock();
-  const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
-  act(metrics);
-  expect(await timesOf(metrics)).toEqual({ [`stock ${kind}`]: clock.wallMs() });
-  expect(await readPage(metrics)).toMatch(/^redis_lock_resource_info.*"stock"/m);
-});
+])(
+  'when %s detects "%s", the very first scrape has the last-event timestamp and the resource’s policy',
+  async (_, kind, act) => {
+    const clock = new FakeClock();
+    const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
+    act(metrics);
+    expect(await timesOf(metrics)).toEqual({ [`stock ${kind}`]: clock.wallMs() });
+    expect(await readPage(metrics)).toMatch(/^redis_lock_resource_info.*"stock"/m);
+  },
+);
 
-it('has no time for what does not page', async () => {
+it('no last-event timestamp is published for events that do not page', async () => {
   const metrics = makeMetrics();
   metrics.countLost(resource, 'failover', 0);
   metrics.countOverruns(resource, 0);
@@ -48,7 +51,7 @@ it('has no time for what does not page', async () => {
   expect(await timesOf(metrics)).toEqual({});
 });
 
-it('a time never falls, and is never in the future', async () => {
+it('a last-event timestamp never decreases, and is never in the future', async () => {
   const clock = new FakeClock();
   const metrics = makeMetrics({ clock });
   for (const ageMs of [5000, 9000]) metrics.countLost(resource, 'note', 1, clock.wallMs() - ageMs);
@@ -59,7 +62,7 @@ it('a time never falls, and is never in the future', async () => {
   });
 });
 
-it('a resource beyond the limit pages as __other__', async () => {
+it('a resource beyond the cardinality limit gets its last-event timestamp and policy under __other__', async () => {
   const metrics = makeMetrics({ resourceCap: 0 });
   metrics.markEvent(resource, 'lost');
   expect(Object.keys(await timesOf(metrics))).toEqual(['__other__ lost']);
@@ -67,7 +70,7 @@ it('a resource beyond the limit pages as __other__', async () => {
 });
 
 it.each(['remove', 'retire'] as const)(
-  '%s keeps the time and the found policy while the event pages',
+  '%s() keeps a resource’s last-event timestamp and discovered policy until the event is too old to page',
   async (how) => {
     const clock = new FakeClock();
     const found = new Map([[resource, { ...DEFAULT_POLICY, page: false }]]);
@@ -84,7 +87,7 @@ it.each(['remove', 'retire'] as const)(
   },
 );
 
-it('a removed resource that is used again keeps its new series', async () => {
+it('a removed resource that is used again keeps its new series when the delayed cleanup runs', async () => {
   const clock = new FakeClock();
   const metrics = makeMetrics({ clock });
   metrics.countLost(resource, 'watch');

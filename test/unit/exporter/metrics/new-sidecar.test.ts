@@ -8,17 +8,23 @@ const LOSSES = 'redis_lock_lost_total{store="default",resource="stock",detected_
 
 it.each<[string, string, string, (LockEvent | undefined)[], number[]]>([
   [
-    'shows steady calls from the second scrape on',
+    'shows a steadily rising acquire counter from the second scrape on',
     'held',
     CALLS,
     [acquired(), acquired(), undefined],
     [0, 2, 2],
   ],
-  ['holds back a single call', 'held', CALLS, [acquired(), undefined, undefined], [0, 0, 0]],
-  ['holds back losses, however many', 'held', LOSSES, [lost(), lost(), lost()], [0, 0, 0]],
-  ['holds back steady calls too', 'sweep', CALLS, [acquired(), acquired(), acquired()], [0, 0, 0]],
+  ['shows a single acquire call as 0', 'held', CALLS, [acquired(), undefined, undefined], [0, 0, 0]],
+  ['shows any number of losses as 0', 'held', LOSSES, [lost(), lost(), lost()], [0, 0, 0]],
+  [
+    'shows even a steadily rising acquire counter as 0',
+    'sweep',
+    CALLS,
+    [acquired(), acquired(), acquired()],
+    [0, 0, 0],
+  ],
 ])(
-  'in its first minute, an exporter %s with the mode %s',
+  'in its first minute, an exporter %s with --sample-mode %s',
   async (_, sampleMode, series, events, expected) => {
     const metrics = makeMetrics({ sampleMode, firstIncrementHoldMs: 60_000 });
     const shown = [];

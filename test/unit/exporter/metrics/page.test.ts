@@ -49,7 +49,7 @@ async function collect(families: readonly PageFamily[], onRenderError: (name: st
   return pieces.map((piece) => piece.replaceAll(METRIC_PREFIX, ''));
 }
 
-describe('the page', () => {
+describe('rendering the /metrics response', () => {
   it('escapes help texts and shows metrics without series', async () => {
     const [text] = await collect([counters('a_total', 1), counters('b_total', 0)]);
     expect(text).toBe(
@@ -65,7 +65,7 @@ describe('the page', () => {
   });
 
   // Also fails if a new prom-client stops reading `sharedLabels`.
-  it('escapes label values, leaves empty ones out, and begins a bucket with its bound', async () => {
+  it('escapes label values, omits empty labels, and puts the le label first', async () => {
     const row = { ...ROW, type: 'histogram', labels: ['store', 'empty', 'word'], buckets: [0.5] } as const;
     const { a } = createFamilies({ a: row }, SETTINGS);
     a.series('', '"\\\né').observe(2);
@@ -78,7 +78,7 @@ describe('the page', () => {
     ]);
   });
 
-  it('keeps the views of concurrent scrapes apart', async () => {
+  it('gives each concurrent scrape the values as of its own point in time', async () => {
     const row = { ...ROW, sources: ['client'] } as const;
     const { held } = createFamilies({ held: row }, { ...SETTINGS, firstIncrementHoldMs: 1000 });
     held.series('x').inc(3);
@@ -95,7 +95,7 @@ describe('the page', () => {
     ]);
   });
 
-  it('is cut between metrics into bounded pieces, nothing lost, nothing twice', async () => {
+  it('splits the output into bounded chunks, with no line lost or repeated', async () => {
     const pieces = await collect(manyCounters());
     expect(pieces.length).toBeGreaterThan(2);
     for (const piece of pieces) expect(piece.length).toBeLessThan(1.1 * PIECE_LENGTH);
@@ -109,7 +109,7 @@ describe('the page', () => {
     );
   });
 
-  it('gives the event loop a turn after each piece', async () => {
+  it('yields to the event loop after each chunk', async () => {
     let turns = 0;
     let going = true;
     const turn = () => {
@@ -126,7 +126,7 @@ describe('the page', () => {
     for (const [index, count] of seen.slice(1).entries()) expect(count).toBeGreaterThan(seen[index] ?? 0);
   });
 
-  it('ends a piece as soon as it took too long, however short', async () => {
+  it('ends a chunk when its time budget is used up, however short the chunk is', async () => {
     let nowMs = 0;
     const slow = { monoMs: () => (nowMs += PIECE_MS) };
     const parts = { families: manyCounters(), onRenderError: () => {} };
@@ -136,12 +136,12 @@ describe('the page', () => {
     expect(Math.max(...sizes)).toBeLessThan(PIECE_LENGTH / 10);
   });
 
-  it('gathers small families into one piece instead of a turn for each', async () => {
+  it('combines small metrics into one chunk', async () => {
     const families = Array.from({ length: 40 }, (_, index) => counters(`f${index}_total`, 3));
     expect(await collect(families)).toHaveLength(1);
   });
 
-  it('shows one sample on one page, also when the next is published while it renders', async () => {
+  it('shows the gauges of one Redis sample throughout, even if the next sample is published meanwhile', async () => {
     const gauge = { ...ROW, type: 'gauge', labels: ['store'] } as const;
     const { first, second } = createFamilies({ first: gauge, second: gauge }, SETTINGS);
     const publish = (value: number) => {
@@ -158,7 +158,7 @@ describe('the page', () => {
   });
 
   // element-hq/synapse#20214, prometheus/node_exporter#514.
-  it('leaves a family that throws out, counts it, and shows all the others', async () => {
+  it('omits and reports a metric that throws, and renders all the others', async () => {
     const fail = () => {
       throw new Error('broken');
     };
@@ -175,7 +175,7 @@ describe('the page', () => {
     expect(failed.sort()).toEqual(['broken_total', 'unreadable']);
   });
 
-  it('goes on when a process default throws or rejects', async () => {
+  it('continues when a default process metric throws or rejects', async () => {
     const registry = createProcessRegistry();
     const names = ['process_open_fds', 'process_heap_bytes'];
     for (const [index, name] of names.entries()) {
@@ -197,7 +197,7 @@ describe('the page', () => {
     expect(text).toContain('\nnodejs_version_info{');
   });
 
-  it('stops rendering when the reader goes away', async () => {
+  it('stops when the reader stops consuming the output', async () => {
     let read = 0;
     const series: Series = {
       countAt: () => 0,
@@ -213,7 +213,7 @@ describe('the page', () => {
   });
 
   // Two Prometheus servers, or a person beside one. The second page of prom-client's own has NaN.
-  it('has a number for each of Node’s own figures, however close two pages come together', async () => {
+  it('shows no NaN in the Node.js process metrics for back-to-back scrapes', async () => {
     const registry = createProcessRegistry();
     await registry.metrics();
     for (let page = 0; page < 3; page += 1) expect(await registry.metrics()).not.toMatch(/ nan$/im);

@@ -18,7 +18,7 @@ async function stalled(): Promise<LoopDelays> {
   return delays;
 }
 
-it('shows a stall of the event loop to every scraper', async () => {
+it('nodejs_eventloop_lag_max_seconds shows a stall to every scraper, not only to the first', async () => {
   const registry = createProcessRegistry(await stalled());
   for (const _scraper of ['one', 'another']) {
     const text = await registry.getSingleMetricAsString('nodejs_eventloop_lag_max_seconds');
@@ -26,7 +26,7 @@ it('shows a stall of the event loop to every scraper', async () => {
   }
 });
 
-it('remembers a stall for one window at least, and for two at most', async () => {
+it('the maximum event loop delay survives one window rotation, and is reset by the second', async () => {
   const delays = await stalled();
   delays.turn();
   expect(delays.recorded.max).toBeGreaterThanOrEqual(STALL_NS);

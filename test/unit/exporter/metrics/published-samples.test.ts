@@ -61,13 +61,13 @@ const GOOD = {
   sample_failed_nodes: 0,
 };
 
-describe('a published sample', () => {
-  it('comes from the sampler through its own port', () => {
+describe('publishing a sample of Redis to the metrics', () => {
+  it('is possible through the SamplePort interface', () => {
     const port: SamplePort = makeMetrics();
     expect(typeof port.publishSample).toBe('function');
   });
 
-  it('shows every sampled family, in seconds', async () => {
+  it('sets the key counts and sample metrics, with times in seconds', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     expect(await sampled(metrics)).toEqual({
@@ -81,7 +81,7 @@ describe('a published sample', () => {
     });
   });
 
-  it('shows nothing for what the sample did not look at', async () => {
+  it('omits the expiry and hold-age gauges when a truncated sample has no values for them', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(
       report([{ resource: 'stock', keys: 1, withoutExpiry: 1 }], {
@@ -99,7 +99,7 @@ describe('a published sample', () => {
     });
   });
 
-  it('the counters of observed changes begin at 0 with the resource, and outlive its keys', async () => {
+  it('creates a resource’s observed_ counters at 0, and keeps them after its keys are gone', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK], { ignoredKeys: 4 }));
     metrics.publishSample(report([], { ignoredKeys: 4 }));
@@ -119,7 +119,7 @@ describe('a published sample', () => {
     });
   });
 
-  it('creates no event family', async () => {
+  it('creates none of the metrics that come from client events', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     expect([...(await readSeries(metrics)).keys()].join('\n')).not.toMatch(
@@ -127,7 +127,7 @@ describe('a published sample', () => {
     );
   });
 
-  it('adds up what is folded into __other__ by the cap it shares with events', async () => {
+  it('aggregates resources beyond the cardinality limit, which it shares with events, under __other__', async () => {
     const metrics = makeMetrics({ resourceCap: 1 });
     metrics.recordFinding({ kind: 'overlap', resource: 'first' });
     const b = { ...STOCK, resource: 'b', earliestExpiryMs: 1_796_000_000_500, oldestHoldS: 9 };
@@ -141,7 +141,7 @@ describe('a published sample', () => {
     });
   });
 
-  it('is not published in part when reading its resources fails', async () => {
+  it('changes no metric when reading the sample’s resources throws midway', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     const before = await sampled(metrics);
@@ -153,7 +153,7 @@ describe('a published sample', () => {
     expect(await sampled(metrics)).toEqual(before);
   });
 
-  it('leaves a value out that is no number, and says so', async () => {
+  it('omits a NaN or negative value, and counts the rejection', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([{ ...STOCK, keys: Number.NaN, oldestHoldS: -1 }]));
     const series = await sampled(metrics);
@@ -165,8 +165,8 @@ describe('a published sample', () => {
   });
 });
 
-describe('a withdrawn sample', () => {
-  it('leaves the reason and the time of the last good one, nothing frozen and nothing at 0', async () => {
+describe('withdrawing the sample when Redis cannot be read', () => {
+  it('removes the sampled gauges, and keeps the failure reason and the time of the last good sample', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     metrics.withdrawSample('connection');
@@ -178,7 +178,7 @@ describe('a withdrawn sample', () => {
     });
   });
 
-  it('is one series of up, before, during and after', async () => {
+  it('always leaves exactly one redis_lock_up series, with the current reason', async () => {
     const metrics = makeMetrics();
     const up = async () =>
       Object.entries(await sampled(metrics)).filter(([series]) => series.startsWith('up'));
@@ -191,7 +191,7 @@ describe('a withdrawn sample', () => {
     expect(await up()).toEqual([['up{reason="connection"}', 0]]);
   });
 
-  it('leaves the events alone', async () => {
+  it('does not change the event counters', async () => {
     const metrics = makeMetrics();
     metrics.recordFinding({ kind: 'overlap', resource: 'stock' });
     metrics.withdrawSample('connection');
@@ -201,8 +201,8 @@ describe('a withdrawn sample', () => {
   });
 });
 
-describe('sample errors', () => {
-  it('are counted by reason and withdraw nothing', async () => {
+describe('errors while sampling Redis', () => {
+  it('are counted by reason, and leave the last sample’s metrics in place', async () => {
     const metrics = makeMetrics();
     metrics.publishSample(report([STOCK]));
     const before = await sampled(metrics);
@@ -217,7 +217,7 @@ describe('sample errors', () => {
     });
   });
 
-  it('hold a first error of a new reason back, so that increase() sees it', async () => {
+  it('show as 0 at first for a new reason, so that increase() sees the first error', async () => {
     const metrics = makeMetrics({ firstIncrementHoldMs: 60_000 });
     metrics.sampleError('moved');
     expect(await sampled(metrics)).toHaveProperty(['sample_errors_total{reason="moved"}'], 0);

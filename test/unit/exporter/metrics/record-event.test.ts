@@ -61,17 +61,17 @@ interface Case {
 
 const CASES: Case[] = [
   {
-    name: 'a grant: one call, its wait, the time of receipt',
+    name: 'a grant counts one call, its wait and the time of receipt',
     event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner },
     moves: { ...WAIT_CALL, ...WAITED, last_acquired_timestamp_seconds: 1_704_067_200 },
   },
   {
-    name: 'a grant on the way to further keys: no call',
+    name: 'a partial grant of a multi-key lock counts its wait, but no call',
     event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner, isPartial: true },
     moves: { ...WAITED, last_acquired_timestamp_seconds: 1_704_067_200 },
   },
   {
-    name: 'a grant after three attempts: two retries',
+    name: 'a grant after three attempts counts two retries',
     event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner, attempts: 3 },
     moves: {
       ...WAIT_CALL,
@@ -81,7 +81,7 @@ const CASES: Case[] = [
     },
   },
   {
-    name: 'a contended try: a failure of mode try, and no wait',
+    name: 'a contended try counts a failure with mode="try", and no wait',
     event: { ...ACQUIRE, mode: 'try', outcome: 'contended' },
     moves: {
       'acquire_total{mode="try"}': 1,
@@ -89,78 +89,82 @@ const CASES: Case[] = [
     },
   },
   {
-    name: 'a timed-out wait: a failure, and its wait',
+    name: 'a timed-out wait counts a failure and its wait time',
     event: { ...ACQUIRE, outcome: 'timeout', reason: 'wait_limit' },
     moves: { ...WAIT_CALL, ...WAITED, 'acquire_failures_total{mode="wait",reason="wait_limit"}': 1 },
   },
   {
-    name: 'an acquire aborted before its first attempt: no retries below zero',
+    name: 'an acquire aborted before its first attempt counts a failure, and no negative retries',
     event: { ...ACQUIRE, outcome: 'aborted', reason: 'shed', attempts: 0 },
     moves: { ...WAIT_CALL, 'acquire_failures_total{mode="wait",reason="shed"}': 1 },
   },
   {
-    name: 'an acquire that Redis refused',
+    name: 'an acquire that Redis rejected counts a failure with its reason',
     event: { ...ACQUIRE, outcome: 'error', reason: 'readonly' },
     moves: { ...WAIT_CALL, 'acquire_failures_total{mode="wait",reason="readonly"}': 1 },
   },
   {
-    name: 'an acquire of unknown outcome',
+    name: 'an acquire with an unknown outcome counts a failure with its reason',
     event: { ...ACQUIRE, outcome: 'unknown', reason: 'command_timeout' },
     moves: { ...WAIT_CALL, 'acquire_failures_total{mode="wait",reason="command_timeout"}': 1 },
   },
   {
-    name: 'a confirmed renewal',
+    name: 'a confirmed renewal counts a renewal, its margin and its lateness',
     event: { ...RENEW, outcome: 'renewed' },
     moves: { ...RENEWAL_SENT, renewals_total: 1 },
   },
   {
-    name: 'a renewal that found the key gone',
+    name: 'a renewal that found the key gone counts a renewal failure as "expired"',
     event: { ...RENEW, outcome: 'expired' },
     moves: { ...RENEWAL_SENT, 'renewal_failures_total{reason="expired"}': 1 },
   },
   {
-    name: "a renewal that found another's key",
+    name: 'a renewal that found another holder counts a renewal failure as "stolen"',
     event: { ...RENEW, outcome: 'stolen' },
     moves: { ...RENEWAL_SENT, 'renewal_failures_total{reason="stolen"}': 1 },
   },
   {
-    name: 'a renewal that Redis refused',
+    name: 'a renewal that Redis rejected counts a renewal failure with its reason',
     event: { ...RENEW, outcome: 'error', reason: 'loading' },
     moves: { ...RENEWAL_SENT, 'renewal_failures_total{reason="loading"}': 1 },
   },
   {
-    name: 'a renewal of unknown outcome',
+    name: 'a renewal with an unknown outcome counts a renewal failure with its reason',
     event: { ...RENEW, outcome: 'unknown', reason: 'connection' },
     moves: { ...RENEWAL_SENT, 'renewal_failures_total{reason="connection"}': 1 },
   },
   {
-    name: 'a renewal that the caller asked for: not late, whenever it comes',
+    name: 'a manual renewal records no lateness',
     event: { ...RENEW, outcome: 'renewed', lateMs: undefined } as unknown as LockEvent,
     moves: { renewals_total: 1, renewal_margin_ratio_sum: 0.666667, renewal_margin_ratio_count: 1 },
   },
   ...(['held', 'expired', 'stolen'] as const).map((outcome) => ({
-    name: `a check answered ${outcome}: no loss by itself`,
+    name: `a check with the outcome ${outcome} counts a check, and no loss`,
     event: { ...HOLD, kind: 'check', outcome } as LockEvent,
     moves: { [`checks_total{outcome="${outcome}"}`]: 1 },
   })),
   {
-    name: 'a check that Redis did not answer',
+    name: 'a check without a reply from Redis counts a check with outcome="error"',
     event: { ...HOLD, kind: 'check', outcome: 'error', reason: 'connection' },
     moves: { 'checks_total{outcome="error"}': 1 },
   },
   ...(['deadline', 'renew', 'check', 'release', 'max_hold'] as const).map((by) => ({
-    name: `a loss found by ${by}, and nothing else`,
+    name: `a loss detected by ${by} counts in lost_total, and in no other counter`,
     event: { ...LOST, by },
     moves: { [`lost_total{detected_by="${by}"}`]: 1, ...(by !== 'max_hold' && timeOf('lost')) },
   })),
   {
-    name: 'work that outlived its key after maxHoldMs',
+    name: 'work that outlives its key after maxHoldMs sets only the last-loss timestamp',
     event: { ...LOST, by: 'deadline', isAfterMaxHold: true },
     moves: timeOf('lost'),
   },
-  { name: 'a release of a fixed lease', event: RELEASE, moves: FIXED },
   {
-    name: 'a release of a renewed lease: peak use judges it, not hold ÷ lease',
+    name: 'a release of a lease without renewals records its hold time and lease use',
+    event: RELEASE,
+    moves: FIXED,
+  },
+  {
+    name: 'a release of a renewed lease sets last_hold_lease_ratio to its peak use, not to hold time ÷ lease',
     event: { ...RELEASE, holdMs: 15_000, renewals: 12, peakUse: 0.4 },
     moves: {
       release_total: 1,
@@ -176,48 +180,48 @@ const CASES: Case[] = [
     },
   },
   {
-    name: 'a release after a loss: not lost once more',
+    name: 'a release after a loss does not count the loss again',
     event: { ...RELEASE, lost: true },
     moves: FIXED,
   },
   {
-    name: 'a release that found the key gone',
+    name: 'a release that found the key gone counts in release_not_owned_total as "expired"',
     event: { ...RELEASE, outcome: 'expired', lost: true },
     moves: { ...FIXED, 'release_not_owned_total{cause="expired"}': 1 },
   },
   {
-    name: "a release that found another's key",
+    name: 'a release that found another holder counts in release_not_owned_total as "stolen"',
     event: { ...RELEASE, outcome: 'stolen', lost: true },
     moves: { ...FIXED, 'release_not_owned_total{cause="stolen"}': 1 },
   },
   {
-    name: 'a release that Redis refused',
+    name: 'a release that Redis rejected counts a release failure with its reason',
     event: { ...RELEASE, outcome: 'error', reason: 'readonly' },
     moves: { ...FIXED, 'release_failures_total{reason="readonly"}': 1 },
   },
   {
-    name: 'a release of unknown outcome',
+    name: 'a release with an unknown outcome counts a release failure with its reason',
     event: { ...RELEASE, outcome: 'unknown', reason: 'connection' },
     moves: { ...FIXED, 'release_failures_total{reason="connection"}': 1 },
   },
-  { name: 'a commit', event: { ...HOLD, kind: 'commit', sinceGrantMs: 640 }, moves: {} },
+  { name: 'a commit changes no metric', event: { ...HOLD, kind: 'commit', sinceGrantMs: 640 }, moves: {} },
   {
-    name: 'a fenced write that was accepted',
+    name: 'an accepted fenced write changes no metric',
     event: { ...COMMON, kind: 'fence', outcome: 'accepted', fence: 42, seen: 41 },
     moves: {},
   },
   {
-    name: 'a fenced write that was rejected',
+    name: 'a rejected fenced write counts a fence rejection',
     event: { ...COMMON, kind: 'fence', outcome: 'rejected', fence: 41, seen: 42 },
     moves: { fence_rejections_total: 1 },
   },
   {
-    name: 'a duplicate that idempotency absorbed',
+    name: 'a duplicate execution that idempotency absorbed counts with absorbed="true"',
     event: { ...COMMON, kind: 'duplicate', outcome: 'absorbed' },
     moves: { 'duplicate_executions_total{absorbed="true"}': 1 },
   },
   {
-    name: 'a duplicate that nothing absorbed',
+    name: 'an unabsorbed duplicate execution counts with absorbed="false", and sets the last-event timestamp',
     event: { ...COMMON, kind: 'duplicate', outcome: 'unabsorbed' },
     moves: { 'duplicate_executions_total{absorbed="false"}': 1, ...timeOf('duplicate') },
   },
@@ -228,7 +232,7 @@ function familyOf(series: string): string {
   return series.replace(/\{.*/, '').replace(/_(sum|count)$/, '');
 }
 
-describe('an event moves exactly its families', () => {
+describe('recording a client event changes exactly the expected metrics', () => {
   it.each(CASES)('$name', async ({ event, moves }) => {
     const metrics = makeMetrics();
     const moved = await movedBy(metrics, () => metrics.recordEvent(event));
@@ -236,21 +240,21 @@ describe('an event moves exactly its families', () => {
     expect(moved).toEqual(moves);
   });
 
-  it('an overlap moves overlaps_total and its time alone, also when no event of the resource came first', async () => {
+  it('an overlap as a resource’s first record changes only overlaps_total, its timestamp and the resource count', async () => {
     const metrics = makeMetrics();
     const moved = await movedBy(metrics, () => metrics.recordFinding({ kind: 'overlap', resource: 'stock' }));
     expect(moved).toEqual({ overlaps_total: 1, ...timeOf('overlap'), exporter_resources: 1 });
   });
 
-  it('leaves no event family of the catalogue without an event that moves it', () => {
+  it('every event metric in the catalogue is covered by a test case', () => {
     const moved = new Set(CASES.flatMap(({ moves }) => Object.keys(moves)).map(familyOf));
     moved.add('overlaps_total');
     expect(Object.keys(EVENT_FAMILIES).filter((name) => !moved.has(name))).toEqual([]);
   });
 });
 
-describe('what an event creates', () => {
-  it('seeds the known label values of a fresh resource with 0', async () => {
+describe('recording a client event', () => {
+  it('creates a new resource’s loss and overlap counters at 0', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent(RELEASE);
     const series = await readSeries(metrics);
@@ -262,7 +266,7 @@ describe('what an event creates', () => {
     expect(series.get('redis_lock_overlaps_total{store="default",resource="stock"}')).toBe(0);
   });
 
-  it('keeps the families of watchdog, check, fence and duplicate away until they are used', async () => {
+  it('creates no renewal, check, fence or duplicate series until those features are used', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent({ ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner });
     metrics.recordEvent(RELEASE);
@@ -270,14 +274,14 @@ describe('what an event creates', () => {
     expect(used).not.toMatch(/renewal|checks_total|fence_rejections|duplicate_executions|renewed="true"/);
   });
 
-  it('shows a rejection count of 0 once an accepted write was reported, so that the first rejection is an increase', async () => {
+  it('creates fence_rejections_total at 0 on an accepted write, so that the first rejection is an increase', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent({ ...COMMON, kind: 'fence', outcome: 'accepted', fence: 42, seen: 41 });
     const series = await readSeries(metrics);
     expect(series.get('redis_lock_fence_rejections_total{store="default",resource="stock"}')).toBe(0);
   });
 
-  it('keeps a resource in typical use, sampled as well, within 132 series and the time of its loss', async () => {
+  it('keeps a typical resource within 132 series, including sampled gauges and excluding the last-loss timestamp', async () => {
     const metrics = makeMetrics();
     for (const event of typicalUse()) metrics.recordEvent(event);
     const events = [...(await readSeries(metrics)).keys()].filter(
@@ -288,7 +292,7 @@ describe('what an event creates', () => {
     expect(events + sampled).toBeLessThanOrEqual(132);
   });
 
-  it('shows the time of receipt by its own clock, whatever the client says', async () => {
+  it('sets the last-acquired timestamp from the exporter’s clock, not the client’s', async () => {
     const clock = new FakeClock(Date.UTC(2030, 0, 1));
     const metrics = makeMetrics({ clock });
     metrics.recordEvent({ ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner, atMs: 9_999_999_999_999 });
@@ -298,7 +302,7 @@ describe('what an event creates', () => {
     );
   });
 
-  it('puts each value into the bucket whose bound it does not exceed', async () => {
+  it('counts a value in a histogram bucket if it is at most the bucket’s bound', async () => {
     const metrics = makeMetrics();
     for (const holdMs of [0, 3000, 3003, 3004, 30_000, 30_001]) {
       metrics.recordEvent({ ...RELEASE, holdMs });

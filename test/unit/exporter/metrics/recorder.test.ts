@@ -12,14 +12,14 @@ const [RELEASE] = EXAMPLE_EVENTS.release;
 
 const LOST_SERIES = 'redis_lock_lost_total{store="default",resource="stock",detected_by="deadline"}';
 
-describe('the whole page', () => {
-  it('is the golden one', async () => {
+describe('the complete /metrics response', () => {
+  it('matches the snapshot golden-page.txt', async () => {
     const metrics = makeMetrics();
     fillWithEverything(metrics);
     await expect(await readPage(metrics)).toMatchFileSnapshot('golden-page.txt');
   });
 
-  it('has no timestamps, whatever the events say', async () => {
+  it('has no per-sample timestamps, whatever time the events carry', async () => {
     const metrics = makeMetrics();
     for (const atMs of [1_000_000_000_000, 9_999_999_999_999])
       metrics.recordEvent({ ...of(LOST, 'stock'), atMs });
@@ -28,7 +28,7 @@ describe('the whole page', () => {
     }
   });
 
-  it('holds neither keys nor owners nor lock ids', async () => {
+  it('contains no lock keys, owner digests or lock ids from events', async () => {
     const metrics = makeMetrics();
     fillWithEverything(metrics);
     const page = await readPage(metrics);
@@ -38,8 +38,8 @@ describe('the whole page', () => {
   });
 });
 
-describe('first increments', () => {
-  it('a loss right after the creation of its resource shows as 0 first and as 1 after the hold', async () => {
+describe('the first-increment hold, which shows a new series as 0 for a while', () => {
+  it('a new resource’s loss shows as 0 until the hold time has passed, and then as 1', async () => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(GRANT, 'stock'));
@@ -50,7 +50,7 @@ describe('first increments', () => {
     expect((await readSeries(metrics)).get(LOST_SERIES)).toBe(1);
   });
 
-  it('a loss of a resource that is older than the hold shows at once', async () => {
+  it('a loss shows at once if its resource is older than the hold time', async () => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(GRANT, 'stock'));
@@ -59,7 +59,7 @@ describe('first increments', () => {
     expect((await readSeries(metrics)).get(LOST_SERIES)).toBe(1);
   });
 
-  it('is counted on the monotonic clock: a jump of the wall clock neither shows early nor hides longer', async () => {
+  it('uses the monotonic clock, so a wall clock jump neither shortens nor extends it', async () => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(LOST, 'stock'));
@@ -70,7 +70,7 @@ describe('first increments', () => {
     expect((await readSeries(metrics)).get(LOST_SERIES)).toBe(1);
   });
 
-  it('holds overlaps and histograms, and shows gauges and own counters at once', async () => {
+  it('applies to overlaps and histograms, but not to gauges or the exporter’s own counters', async () => {
     const metrics = makeMetrics({ firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(RELEASE, 'stock'));
     metrics.recordFinding({ kind: 'overlap', resource: 'stock' });
@@ -93,8 +93,8 @@ describe('first increments', () => {
   });
 });
 
-describe('resource names', () => {
-  it('of any kind stay distinct series and come back as they were', async () => {
+describe('resource names as label values', () => {
+  it('stay distinct and unchanged on /metrics, whatever characters they contain', async () => {
     const metrics = makeMetrics();
     for (const name of ODD_NAMES) metrics.recordEvent(of(LOST, name));
     const lost = [...(await readSeries(metrics))].filter(
@@ -107,7 +107,7 @@ describe('resource names', () => {
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
 
-  it('with broken surrogates become one series, not two that look alike and spoil the scrape', async () => {
+  it('merge into one series when they differ only in lone surrogates, to avoid duplicate series in a scrape', async () => {
     const metrics = makeMetrics();
     for (const name of ['\ud800', '\ud801', '\ufffd']) metrics.recordEvent(of(LOST, name));
     const series = await readSeries(metrics);
@@ -118,8 +118,8 @@ describe('resource names', () => {
   });
 });
 
-describe('bounds', () => {
-  it('200,000 resources keep 200 names and one __other__, and no event is missing from the sum', async () => {
+describe('the cardinality limit on resources', () => {
+  it('reduces 200,000 resources to 200 names plus __other__, without losing an event from the total', async () => {
     const metrics = makeMetrics();
     for (let index = 0; index < 200_000; index += 1) metrics.recordEvent(of(LOST, `r${index}`));
     const series = await readSeries(metrics);
@@ -131,7 +131,7 @@ describe('bounds', () => {
     expect(series.size).toBeLessThan(201 * 132);
   });
 
-  it('a name once admitted keeps its series, and counts on, whatever comes later', async () => {
+  it('lets an admitted resource keep counting in its own series after the limit is reached', async () => {
     const metrics = makeMetrics({ resourceCap: 2 });
     for (const name of ['a', 'b', 'c', 'a', 'd', 'a']) metrics.recordEvent(of(LOST, name));
     const series = await readSeries(metrics);
@@ -141,8 +141,8 @@ describe('bounds', () => {
   });
 });
 
-describe('values that break the contract', () => {
-  it('are left out and counted, while the release itself counts', async () => {
+describe('NaN, negative or infinite values from a release event', () => {
+  it('are omitted and counted as refused, while the release itself is still counted', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent(of(RELEASE, 'stock'));
     const bad = { ...of(RELEASE, 'stock'), holdMs: Number.NaN, peakUse: -1 } as LockEvent;
@@ -160,8 +160,8 @@ describe('values that break the contract', () => {
   });
 });
 
-describe('what the exporter counts of itself', () => {
-  it('moves its families and no other', async () => {
+describe('the exporter’s own metrics', () => {
+  it('each change only their own series', async () => {
     const metrics = makeMetrics();
     const before = await readSeries(metrics);
     metrics.count('exporter_batches_total', 1, 'accepted');
@@ -185,7 +185,7 @@ describe('what the exporter counts of itself', () => {
     expect([metrics.totalOf(counter), metrics.totalOf(counter, 'other')]).toEqual([12, 5]);
   });
 
-  it('shows all zeros before anything happened', async () => {
+  it('show build_info, and event and drop counters at 0, before any event arrives', async () => {
     const series = await readSeries(makeMetrics());
     expect(series.get('redis_lock_exporter_build_info{version="1.2.3"}')).toBe(1);
     expect(series.get('redis_lock_exporter_events_total{kind="lost"}')).toBe(0);
@@ -193,9 +193,9 @@ describe('what the exporter counts of itself', () => {
   });
 });
 
-describe('several in one process', () => {
+describe('metrics recorders in one process', () => {
   // prometheus/client_js#196, #334, willsoto/nestjs-prometheus#1928.
-  it("count apart, and leave prom-client's global registry as the application made it", async () => {
+  it('count independently, and register nothing in prom-client’s global registry', async () => {
     collectDefaultMetrics({ register: new Registry() });
     const [first, second] = [makeMetrics({ processMetrics: true }), makeMetrics({ processMetrics: true })];
     first.recordEvent(of(LOST, 'stock'));
@@ -204,7 +204,7 @@ describe('several in one process', () => {
     expect(register.getMetricsAsArray()).toEqual([]);
   });
 
-  it('render two pages at once without mixing them', async () => {
+  it('render identical output for two concurrent scrapes', async () => {
     const metrics = makeMetrics();
     for (let index = 0; index < 30; index += 1) metrics.recordEvent(of(RELEASE, `r${index}`));
     const [first, second] = await Promise.all([readPage(metrics), readPage(metrics)]);

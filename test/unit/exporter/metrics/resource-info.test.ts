@@ -30,12 +30,12 @@ const NIGHTLY_SERIES = [
 const STOCK_SERIES =
   'redis_lock_resource_info{store="shop",resource="stock",kind="mutex",page="true",expiry="optional",events="expected"} 1';
 
-describe('the policy of a resource', () => {
-  it('is on the page from the start when it is configured: a job that never ran must be missed', async () => {
+describe('the policy of a resource in redis_lock_resource_info', () => {
+  it('is published from startup for a configured resource, so that a job that never ran can alert', async () => {
     expect(await infos(metricsWithPolicies())).toEqual(NIGHTLY_SERIES);
   });
 
-  it('is the default for a resource that is not configured, seen first by an event or by a sample, once', async () => {
+  it('is the default policy, published once, for an unconfigured resource first seen in an event or a sample', async () => {
     const byEvent = metricsWithPolicies();
     const [release] = EXAMPLE_EVENTS.release;
     if (release === undefined) throw new Error('no example');

@@ -29,7 +29,7 @@ function growthOf(series: readonly string[]): number {
   return fine / (series.length - fine);
 }
 
-it('a resource whose locks are taken and given back has about 130 series', async () => {
+it('a resource with only ordinary acquires and releases has at most 137 series', async () => {
   const everyday = ALL.filter(
     (event) =>
       (event.kind === 'acquire' && event.outcome === 'acquired' && !event.watchdog) ||
@@ -41,7 +41,7 @@ it('a resource whose locks are taken and given back has about 130 series', async
   expect(series.length).toBeLessThanOrEqual(137);
 });
 
-it('one that uses everything and has met every failure of the examples has at most 214', async () => {
+it('a resource with every example event, including all failures, has at most 214 series', async () => {
   const series = await seriesAfter(ALL);
   expect(growthOf(series)).toBeLessThanOrEqual(1 / 3);
   expect(series.length).toBeLessThanOrEqual(214);
@@ -49,7 +49,7 @@ it('one that uses everything and has met every failure of the examples has at mo
 
 // A watched resource without a policy has the fewest other series. The trace only adds some, and a scan has no buckets.
 it.each([0, 1])(
-  'the fine buckets add at most a third to an idle watched resource, after %d renewals',
+  'the fine histogram buckets add at most a third to the series of an idle watched resource, after %d renewals',
   async (renewals) => {
     const { clock, server, metrics } = simulatedStore();
     const lock = ['lock:stock:1', 'a'.repeat(32)] as const;

@@ -42,17 +42,17 @@ async function ages(metrics: Metrics, clock: FakeClock): Promise<(number | undef
   ];
 }
 
-describe('times on the page', () => {
+describe('timestamp gauges on /metrics', () => {
   it.each([
     ['back', -HOUR_MS],
     ['forward', HOUR_MS],
-  ])('keep their age when the wall clock is corrected: %s', async (_, jumpMs) => {
+  ])('keep their age when the wall clock jumps %s by an hour', async (_, jumpMs) => {
     const { clock, metrics } = await setUp();
     clock.jumpWall(jumpMs);
     expect(await ages(metrics, clock)).toEqual([60, 60, 55]);
   });
 
-  it('stand still while the wall clock is adjusted by less than a second', async () => {
+  it('do not change when the wall clock is adjusted by less than a second', async () => {
     const { clock, metrics } = await setUp();
     const before = await readSeries(metrics);
     clock.jumpWall(999);

@@ -5,24 +5,36 @@ const HEALTHY = { busyRatio: 0.3, holds: 100, gaveUpCalls: 0, longestHoldMs: 300
 const FULL = { busyRatio: 0.9, isSaturated: true, gaveUpCalls: 50 };
 
 it.each([
-  ['a healthy key', {}, 'room'],
-  ['four calls that gave up', { gaveUpCalls: 4 }, 'room'],
-  ['five calls that gave up', { gaveUpCalls: 5 }, 'giving_up'],
-  ['five calls in 500 that gave up', { gaveUpCalls: 5, holds: 495 }, 'room'],
-  ['a key that is 70 % busy', { busyRatio: 0.7 }, 'nearly_full'],
+  ['"room" (spare capacity) for a healthy key', {}, 'room'],
+  ['"room" (spare capacity) when only four calls gave up', { gaveUpCalls: 4 }, 'room'],
+  ['"giving_up" when five calls gave up beside 100 holds', { gaveUpCalls: 5 }, 'giving_up'],
+  ['"room" (spare capacity) when five calls in 500 gave up', { gaveUpCalls: 5, holds: 495 }, 'room'],
+  ['"nearly_full" for a key that is 70% busy', { busyRatio: 0.7 }, 'nearly_full'],
   [
-    'a full key whose longest hold took half of the busy time',
+    '"saturated" for a full key whose longest hold took half of the busy time',
     { ...FULL, longestHoldMs: 27_000 },
     'saturated',
   ],
-  ['a full key whose longest hold took more', { ...FULL, longestHoldMs: 28_000 }, 'long_hold'],
-  ["another library's key", { gaveUpCalls: undefined, longestHoldMs: undefined }, 'calls_unknown'],
-  ['a leader', { ...FULL, isHeldByDesign: true }, undefined],
-])('judges the minute of %s', (_, figures, advice) => {
+  [
+    '"long_hold" for a full key whose longest hold took over half of the busy time',
+    { ...FULL, longestHoldMs: 28_000 },
+    'long_hold',
+  ],
+  [
+    '"calls_unknown" for a key whose failed calls are not measured',
+    { gaveUpCalls: undefined, longestHoldMs: undefined },
+    'calls_unknown',
+  ],
+  [
+    'absent for a leader lock, which is held all the time by design',
+    { ...FULL, isHeldByDesign: true },
+    undefined,
+  ],
+])('the hot-lock advice for one minute is %s', (_, figures, advice) => {
   expect(adviceOfMinute({ ...HEALTHY, ...figures })).toBe(advice);
 });
 
-it("one pod's figures can show a problem, but never that a key has room", () => {
+it('hot-lock advice from one pod’s partial figures can report saturation, but never spare capacity', () => {
   const advice = [HEALTHY, { ...HEALTHY, ...FULL }].map((one) => adviceOfMinute(one, { isPartial: true }));
   expect(advice).toEqual([undefined, 'saturated']);
 });

@@ -11,7 +11,7 @@ function bench() {
   return { clock, onInternalError, lines, counted };
 }
 
-it('logs the stack, and no line of the message', () => {
+it('an internal error is logged with its stack, but without its message, which may contain a secret', () => {
   const { onInternalError, lines } = bench();
   onInternalError(new TypeError('secret\n    at another secret'));
   expect(JSON.parse(lines.join())).toMatchObject({
@@ -22,7 +22,7 @@ it('logs the stack, and no line of the message', () => {
   expect(lines.join()).not.toContain('secret');
 });
 
-it('counts each repeat, and logs one a minute', async () => {
+it('a repeated internal error is counted each time, and logged once a minute', async () => {
   const { onInternalError, lines, counted, clock } = bench();
   const error = new Error();
   for (let second = 0; second < 90; second += 1) {
@@ -32,7 +32,7 @@ it('counts each repeat, and logs one a minute', async () => {
   expect([counted.length, lines.length]).toEqual([90, 2]);
 });
 
-it('counts what a part reports, and what its timers throw, under its name', async () => {
+it('errors that a component reports, or that its timers throw, are counted under the component’s name', async () => {
   const context = bench();
   const { clock, onInternalError } = asPart('watch', context);
   onInternalError('not even an Error');
@@ -42,7 +42,7 @@ it('counts what a part reports, and what its timers throw, under its name', asyn
   expect(context.counted).toEqual(['watch', 'watch', 'watch']);
 });
 
-it('tells a bug from a failed connection', () => {
+it('rethrowBug rethrows a programming error, but not a connection or socket error', () => {
   expect(() => rethrowBug(new TypeError('x is not a function'))).toThrow(TypeError);
   expect(rethrowBug(new Error('Connection is closed.'))).toBeUndefined();
   expect(rethrowBug(Object.assign(new RangeError(), { code: 'ERR_SOCKET_BAD_PORT' }))).toBeUndefined();

@@ -17,7 +17,7 @@ const steps = fc.array(
   { maxLength: 100 },
 );
 
-it('keeps the order of additions, with each item in one list', () => {
+it('LinkedList keeps insertion order, and adding an item removes it from its previous list', () => {
   const property = fc.property(steps, (taken) => {
     const items = Array.from({ length: 10 }, () => new Item());
     const lists = [0, 1].map(() => ({ list: new LinkedList<Item>(), plain: [] as Item[] }));
@@ -38,7 +38,7 @@ it('keeps the order of additions, with each item in one list', () => {
   fc.assert(property, { numRuns: 500 });
 });
 
-it('may lose the item that is being visited, and is visited to the end', () => {
+it('iterating a LinkedList visits every item even if the current item is removed', () => {
   const list = new LinkedList<Item>();
   const items = Array.from({ length: 5 }, () => new Item());
   for (const item of items) list.add(item);

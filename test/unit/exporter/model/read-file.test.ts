@@ -13,12 +13,12 @@ afterEach(() => {
   dir.remove();
 });
 
-it('a file is read', () => {
+it('readRegularFile returns the content of a regular file', () => {
   writeFileSync(join(dir.path, 'token'), 'secret\n');
   expect(readRegularFile(join(dir.path, 'token'))).toBe('secret\n');
 });
 
-it('a pipe is refused and not waited for, a folder too', () => {
+it('readRegularFile rejects a named pipe without blocking, and rejects a folder', () => {
   execFileSync('mkfifo', [join(dir.path, 'pipe')]);
   mkdirSync(join(dir.path, 'folder'));
   for (const name of ['pipe', 'folder']) {
@@ -28,7 +28,7 @@ it('a pipe is refused and not waited for, a folder too', () => {
   }
 });
 
-it('a huge file is refused, a missing one said by its code', () => {
+it('readRegularFile rejects a file over 1 MiB, and throws ENOENT for a missing file', () => {
   writeFileSync(join(dir.path, 'huge'), Buffer.alloc(1_048_577));
   expect(() => readRegularFile(join(dir.path, 'huge'))).toThrow(
     expect.objectContaining({ code: 'it is larger than 1 MiB' }),

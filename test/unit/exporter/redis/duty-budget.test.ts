@@ -17,11 +17,11 @@ function usedPercents(costsMs: readonly number[]): readonly number[] {
   return stores.map(({ usedMs }) => usedMs / RUN_S / 10);
 }
 
-it('three large databases get a third each', () => {
+it('three large databases on one server each get a third of the scan time budget', () => {
   for (const percent of usedPercents([500, 500, 500])) expect(percent).toBeCloseTo(1 / 3, 1);
 });
 
-it('a small database is never skipped, and a large one gets the rest', () => {
+it('with a shared scan time budget, a small database is never skipped, and a large one gets the rest', () => {
   const [large, small] = usedPercents([2000, 10]);
   expect(small).toBe(0.1);
   expect(large).toBeCloseTo(0.9, 1);

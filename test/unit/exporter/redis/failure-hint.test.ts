@@ -5,18 +5,18 @@ import { failureHint } from '../../../../exporter/redis/failure-hint.js';
 const redisUrl = readRedisUrl('redis://h/0', expect.fail);
 const settings = { redisUrl, keyPatterns: [], locksOf: [] };
 
-it('a missing right may be one of commands or of keys: both are named, a pattern for each prefix', () => {
+it('the hint for no_permission points to the required commands, and lists an ACL key pattern for each prefix', () => {
   const hint = failureHint('no_permission', { ...settings, keyPrefixes: ['lock:', 'a[b]*:'] });
   expect(hint).toContain('the commands of docs/reference/redis-rights.md');
   expect(hint?.endsWith('~lock:* ~a\\[b\\]\\*:*')).toBe(true);
 });
 
-it('many prefixes do not make the line endless', () => {
+it('the hint for no_permission lists at most 16 key prefixes', () => {
   const keyPrefixes = Array.from({ length: 40 }, (_, n) => `p${n}:`);
   expect(failureHint('no_permission', { ...settings, keyPrefixes })).toMatch(/~p15:\* …$/);
 });
 
-it('a wrong password names its options; most reasons need no hint', () => {
+it('the hint for no_auth names --redis-password-file, and a plain connection failure has no hint', () => {
   expect(failureHint('no_auth', { ...settings, keyPrefixes: ['lock:'] })).toContain('--redis-password-file');
   expect(failureHint('connection', { ...settings, keyPrefixes: ['lock:'] })).toBeUndefined();
   expect(failureHint(undefined, { ...settings, keyPrefixes: ['lock:'] })).toBeUndefined();
@@ -36,18 +36,18 @@ it.each([
     '--redis-server-name',
   ],
   ['certificate has expired', 'ca.pem', 'renew it'],
-])('"%s" with the CA %s says what to set', (error, redisCa, expected) => {
+])('the hint for the TLS error "%s" with --redis-ca %s says what to change', (error, redisCa, expected) => {
   expect(failureHint('connection', { ...settings, keyPrefixes: [], redisCa }, { error })).toContain(expected);
 });
 
-it('a connection that is cut is no sign of TLS once Redis has answered', () => {
+it('the hint for ECONNRESET suggests rediss:// only if Redis has never replied', () => {
   const hint = (hasWorked: boolean) =>
     failureHint('connection', { ...settings, keyPrefixes: [] }, { error: 'read ECONNRESET', hasWorked });
   expect(hint(false)).toContain('rediss://');
   expect(hint(true)).toBeUndefined();
 });
 
-it('a Redis that wants a certificate is said to', () => {
+it('the hint for the TLS alert "certificate required" names --redis-cert, and ECONNREFUSED has no hint', () => {
   const error = 'error:0A00045C:SSL routines:ssl3_read_bytes:tlsv13 alert certificate required:ssl3.c:1601';
   expect(failureHint('connection', { ...settings, keyPrefixes: ['lock:'] }, { error })).toContain(
     '--redis-cert',

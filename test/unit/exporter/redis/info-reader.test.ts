@@ -32,7 +32,7 @@ function bench() {
   return { sent, connect, readAll };
 }
 
-it('serves all connections to a server with one command, once each has read it itself', async () => {
+it('connections to one server share one INFO command, once each has read INFO itself since it connected', async () => {
   const { connect, readAll, sent } = bench();
   const [first, second] = [connect(), connect()];
   expect([await readAll(first, second), await readAll(first, second)]).toEqual([2, 1]);
@@ -42,13 +42,13 @@ it('serves all connections to a server with one command, once each has read it i
   expect(await readAll(first, second)).toBe(2);
 });
 
-it('shares nothing between two servers behind one address, or two addresses with one run id', async () => {
+it('INFO results are not shared between two servers behind one address, or two addresses with one run id', async () => {
   const { connect, readAll } = bench();
   const all = [connect(), connect(joining('b')), connect(joining('a'), 'other')];
   expect([await readAll(...all), await readAll(...all)]).toEqual([3, 3]);
 });
 
-it('does not take over the failure of another connection', async () => {
+it('one connection’s failed INFO does not fail the reading of another connection', async () => {
   const { connect, readAll } = bench();
   const [broken, sound] = [connect(), connect()];
   await readAll(broken, sound);
@@ -60,16 +60,19 @@ it('does not take over the failure of another connection', async () => {
 it.each([
   ['refuses', (names: unknown[]) => (names.length > 1 ? new Error('ERR syntax error') : sectionOf(names[0]))],
   ['ignores', (names: unknown[]) => sectionOf(names[0])],
-])('asks for each section apart where the server %s a second one', async (_, answer) => {
-  const { connect, sent } = bench();
-  const server = connect(answer);
-  await server.read();
-  const { info } = await server.read();
-  expect([info?.runId, info?.calls('set')]).toEqual(['a', 3]);
-  expect(sent.slice(1)).toEqual(['INFO', 'INFO commandstats', 'INFO', 'INFO commandstats']);
-});
+])(
+  'INFO sections are requested one at a time when the server %s a second section argument',
+  async (_, answer) => {
+    const { connect, sent } = bench();
+    const server = connect(answer);
+    await server.read();
+    const { info } = await server.read();
+    expect([info?.runId, info?.calls('set')]).toEqual(['a', 3]);
+    expect(sent.slice(1)).toEqual(['INFO', 'INFO commandstats', 'INFO', 'INFO commandstats']);
+  },
+);
 
-it('does not repeat an INFO that the user may not run', async () => {
+it('INFO is not retried section by section after a NOPERM error', async () => {
   const { connect, readAll } = bench();
   expect(
     await readAll(connect(() => new Error("NOPERM this user has no permissions to run the 'info' command"))),

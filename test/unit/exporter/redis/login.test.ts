@@ -16,13 +16,13 @@ function settings(argv: string[], env: Record<string, string> = {}): Settings {
 const URL = '--redis-url=rediss://u:inurl@h:1/2';
 const noFiles = () => '';
 
-it('user, password and database of the URL are used', () => {
+it('the Redis login takes user, password and database from the URL', () => {
   const { db, user, readPassword, readTls } = redisLogin(settings([URL]), noFiles);
   expect({ db, user, tls: readTls() }).toEqual({ db: 2, user: 'u', tls: {} });
   expect(readPassword()).toBe('inurl');
 });
 
-it('the variable’s password wins over the URL’s, the file’s over both; --redis-user over the URL’s user', () => {
+it('the password file overrides the password variable, which overrides the URL, and --redis-user overrides the URL’s user', () => {
   const env = { REDIS_LOCK_REDIS_PASSWORD: 'invar' };
   expect(redisLogin(settings([URL], env), noFiles).readPassword()).toBe('invar');
   const argv = [URL, '--redis-password-file=f', '--redis-user=other'];
@@ -30,7 +30,7 @@ it('the variable’s password wins over the URL’s, the file’s over both; --r
   expect([user, readPassword()]).toEqual(['other', 'infile']);
 });
 
-it('the file is read at each connect; one line end is no part of the password, other spaces are', () => {
+it('the password file is read on each connect, only one trailing newline is stripped, and a failed read keeps the last value', () => {
   const contents = [' one \r\n', 'two\n\n', undefined];
   const read = () => {
     const next = contents.shift();
@@ -41,7 +41,7 @@ it('the file is read at each connect; one line end is no part of the password, o
   expect([readPassword(), readPassword(), readPassword()]).toEqual([' one ', 'two\n', 'two\n']);
 });
 
-it('TLS only for rediss://, with the CA of the file', () => {
+it('the Redis login uses TLS only for rediss://, with the CA from --redis-ca', () => {
   expect(redisLogin(settings(['--redis-url=redis://h']), noFiles).readTls()).toBeUndefined();
   expect(redisLogin(settings([URL, '--redis-ca=ca']), () => 'PEM').readTls()).toEqual({ ca: 'PEM' });
 });

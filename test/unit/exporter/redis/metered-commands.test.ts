@@ -24,7 +24,7 @@ function startServer(time: (nowUs: number) => unknown) {
   );
 }
 
-it('the cost is what the server took, not the way to it, and adds up', async () => {
+it('the measured cost of Redis commands adds up their server time, and excludes network latency', async () => {
   const commands = startServer((nowUs) => [String(Math.floor(nowUs / 1e6)), String(nowUs % 1e6)]);
   expect(await commands.send([['EVALSHA']])).toMatchObject({ replies: ['EVALSHA'], isServerTime: true });
   expect(commands.costUs).toBe(COMMAND_US);
@@ -32,7 +32,7 @@ it('the cost is what the server took, not the way to it, and adds up', async () 
   expect(commands.costUs).toBe(2 * COMMAND_US);
 });
 
-it('where TIME is not allowed, the round trip is the upper bound', async () => {
+it('the measured cost of Redis commands falls back to the round-trip time when TIME is denied', async () => {
   const commands = startServer(
     () => new Error('NOPERM this user has no permissions to run the time command'),
   );

@@ -13,16 +13,19 @@ it.each([
   [['maxmemory:'], 'volatile-lru', 'same'],
   [['maxmemory:', 'evicted_keys'], 'volatile-lru', 'unknown'],
   [['cmdstat_'], undefined, 'unknown'],
-])('an INFO without %j does not count the field as 0', async (missing, evictionPolicy, continuity) => {
-  const lines = WHOLE.filter((line) => !missing.some((name) => line.startsWith(name)));
-  const text = ['run_id:a', ...lines].join('\r\n');
-  const data = await dataSetReader({ connections: () => 1 }, infoReaderOf(text), 0)();
-  const now = { data, origin: { kind: 'other', uptimeMs: 0 }, monoMs: 0 } as const;
-  expect([data.evictionPolicy, continuityOf({ data, heardMs: 0, isSudden: false }, now)]).toEqual([
-    evictionPolicy,
-    continuity,
-  ]);
-});
+])(
+  'fields %j missing from INFO are treated as unknown, not as 0, when checking whether Redis dropped keys',
+  async (missing, evictionPolicy, continuity) => {
+    const lines = WHOLE.filter((line) => !missing.some((name) => line.startsWith(name)));
+    const text = ['run_id:a', ...lines].join('\r\n');
+    const data = await dataSetReader({ connections: () => 1 }, infoReaderOf(text), 0)();
+    const now = { data, origin: { kind: 'other', uptimeMs: 0 }, monoMs: 0 } as const;
+    expect([data.evictionPolicy, continuityOf({ data, heardMs: 0, isSudden: false }, now)]).toEqual([
+      evictionPolicy,
+      continuity,
+    ]);
+  },
+);
 
 it.each([
   ['role:master', 60_000, 'failover'],
@@ -31,14 +34,17 @@ it.each([
   ['role:slave', 60_000, 'unknown'],
   ['role:master\r\nredis_mode:cluster', 60_000, 'failover'],
   ['role:master\r\nredis_mode:cluster\r\nmaster_replid:b', 60_000, 'unknown'],
-])('another server with only %j and an uptime of %d ms means: %s', async (role, uptimeMs, continuity) => {
-  const read = (...lines: string[]) =>
-    dataSetReader({ connections: () => 1 }, infoReaderOf(lines.join('\r\n')), 0)();
-  const [before, data] = [await read('run_id:a', 'role:master'), await read('run_id:b', role)];
-  const now = { data, origin: { kind: 'other', uptimeMs }, monoMs: 1000 } as const;
-  expect(continuityOf({ data: before, heardMs: 0, isSudden: true }, now)).toBe(continuity);
-  expect(continuityOf({ data: before, heardMs: 0, isSudden: false, isReload: true }, now)).toBe('unknown');
-});
+])(
+  'a new run id with only %j in INFO and an uptime of %d ms is classified as: %s',
+  async (role, uptimeMs, continuity) => {
+    const read = (...lines: string[]) =>
+      dataSetReader({ connections: () => 1 }, infoReaderOf(lines.join('\r\n')), 0)();
+    const [before, data] = [await read('run_id:a', 'role:master'), await read('run_id:b', role)];
+    const now = { data, origin: { kind: 'other', uptimeMs }, monoMs: 1000 } as const;
+    expect(continuityOf({ data: before, heardMs: 0, isSudden: true }, now)).toBe(continuity);
+    expect(continuityOf({ data: before, heardMs: 0, isSudden: false, isReload: true }, now)).toBe('unknown');
+  },
+);
 
 it.each([
   ['bytes_received_per_sec:2000\r\ninstantaneous_ops_per_sec:50', true],
@@ -46,15 +52,18 @@ it.each([
   ['instantaneous_ops_per_sec:50', true],
   ['instantaneous_ops_per_sec:20000', false],
   ['', false],
-])('a server without a total of its input, and with %j, is quiet: %s', async (stats, isQuiet) => {
-  const node = { info: infoReaderOf(`total_commands_processed:9\r\n${stats}`) };
-  const [auto, cost] = [new AutoMode(), new StreamCost()];
-  for (let atMs = 0; atMs < 6000; atMs += 1000) {
-    cost.add((await readTotals(node)) as never, { bytes: 0, openMs: 0, closedMs: 1000 }, atMs);
-    auto.judge(cost, atMs);
-  }
-  expect([auto.isMeasured, auto.isCheap]).toEqual([true, isQuiet]);
-});
+])(
+  'without total_net_input_bytes and with %j in INFO, --trace auto considers the server quiet: %s',
+  async (stats, isQuiet) => {
+    const node = { info: infoReaderOf(`total_commands_processed:9\r\n${stats}`) };
+    const [auto, cost] = [new AutoMode(), new StreamCost()];
+    for (let atMs = 0; atMs < 6000; atMs += 1000) {
+      cost.add((await readTotals(node)) as never, { bytes: 0, openMs: 0, closedMs: 1000 }, atMs);
+      auto.judge(cost, atMs);
+    }
+    expect([auto.isMeasured, auto.isCheap]).toEqual([true, isQuiet]);
+  },
+);
 
 it.each([
   ['valkey_version:9.1.0 io_threads_active:1', 0.01, 'traced'],
@@ -64,7 +73,7 @@ it.each([
   ['valkey_version:8.1.0 io_threads_active:0 io_threaded_reads_processed:0', undefined, 'overloaded'],
   ['redis_version:8.8.0 io_threads_active:1', undefined, 'overloaded'],
 ])(
-  'a main thread at a full core, with %s and an active share of %s, is %s',
+  'with --trace auto, a server whose main thread uses a full core, with %s and an active share of %s, is %s',
   async (fields, active, result) => {
     const [auto, cost] = [new AutoMode(), new StreamCost()];
     for (let second = 0; second < 6; second += 1) {
@@ -88,7 +97,7 @@ it.each([
   },
 );
 
-it('the time for which Valkey waits for a core is no load', async () => {
+it('Valkey’s active time counts as load only up to the CPU time of its main thread', async () => {
   const text = 'used_cpu_sys_main_thread:1\r\nused_cpu_user_main_thread:2\r\nused_active_time_main_thread:9';
   expect((await readTotals({ info: infoReaderOf(text) }))?.cpuMs).toBe(3000);
 });

@@ -35,26 +35,26 @@ function startServer(
   };
 }
 
-it('a step costs what the server took, not what the way to it took', async () => {
+it('the cost of a scan step by plain commands is its server time, without network latency', async () => {
   const { queries } = startServer();
   const reply = await queries.step({ cursor: '0', lockKeys: lockKeys([prefixPattern('lock:')]), count: 10 });
   // Three writes of one, one and two commands, each up to the TIME behind them.
   expect(reply.costUs).toBe(14 + 14 + 21);
 });
 
-it('a query is dated by the clock of the server, which it names', async () => {
+it('a key query by plain commands returns the server’s time and run id', async () => {
   const { queries } = startServer(() => [Buffer.from('1796000000'), Buffer.from('5')]);
   const reply = await queries.query([Buffer.from('lock:a')]);
   expect(reply).toMatchObject({ serverUs: 1_796_000_000_000_005, serverId: 'run1' });
 });
 
-it('where TIME is forbidden a query names no server: its time is this machine’s, and compares with no grant', async () => {
+it('when TIME is denied, a key query returns the local time and no server id', async () => {
   const { queries, clock } = startServer(() => new Error('NOPERM this user has no permissions to run TIME'));
   const reply = await queries.query([Buffer.from('lock:a')]);
   expect(reply).toMatchObject({ serverUs: clock.wallMs() * 1000, serverId: null });
 });
 
-it('a lock that is granted while a query reads it is there, with its owner', async () => {
+it('a lock acquired between the TYPE and PTTL commands of a key query is reported as held, with its owner', async () => {
   // Free when its type is read, and held when its expiry is.
   const { queries } = startServer(undefined, 'none');
   const { readings } = await queries.query([Buffer.from('lock:a')]);

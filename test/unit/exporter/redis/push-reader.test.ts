@@ -19,7 +19,7 @@ const STREAM = Buffer.from(
 const asText = (value: PushValue): unknown =>
   Array.isArray(value) ? value.map(asText) : (value?.toString('latin1') ?? null);
 
-it('reads each push and no reply, however the stream is cut', () => {
+it('the RESP3 push reader emits every push message and skips ordinary replies, for any chunk size', () => {
   for (let size = 1; size <= STREAM.length; size += 1) {
     const pushes: unknown[] = [];
     const reader = new PushReader((push) => pushes.push(asText(push)));

@@ -27,9 +27,11 @@ it.each([
   ['All sentinels are unreachable. Last error: connect ECONNREFUSED 127.0.0.1:1', 'connection'],
   ['ERR DB index is out of range', 'other'],
   ['', 'other'],
-])('%s: %s', (message, reason) => expect(redisReasonOf(new Error(message))).toBe(reason));
+])('the Redis error "%s" is classified as %s', (message, reason) =>
+  expect(redisReasonOf(new Error(message))).toBe(reason),
+);
 
-it('an error of the socket is the connection’s; of the script’s reply, a bad reply; what is no error, other', () => {
+it('socket errors are classified as connection, script errors as bad_reply or script, and non-errors as other', () => {
   expect(redisReasonOf(Object.assign(new Error('x'), { code: 'ECONNREFUSED' }))).toBe('connection');
   expect(redisReasonOf(new RedisLockError('bad_reply', 'x'))).toBe('bad_reply');
   expect(redisReasonOf(new RedisLockError('invalid_option', 'x'))).toBe('script');

@@ -15,6 +15,9 @@ it.each([
   [`ERR undeclared key '${LONG.slice(0, 100)}'...`, "ERR undeclared key '"],
   ["ERR unknown command 'evalsha', with args beginning with: 'f00' '0' ", "ERR unknown command 'evalsha'"],
   ['x'.repeat(1000), 'x'.repeat(200)],
-])('of %s the log gets no key', (message, expected) => {
-  expect(refusalText(new Error(message), [Buffer.from('lock:a:1'), Buffer.from(LONG)])).toBe(expected);
-});
+])(
+  'the Redis error "%s" is logged without lock keys, and with at most 200 characters',
+  (message, expected) => {
+    expect(refusalText(new Error(message), [Buffer.from('lock:a:1'), Buffer.from(LONG)])).toBe(expected);
+  },
+);

@@ -14,11 +14,14 @@ function settle(usPerSlot: (step: number) => number, steps = 60): { size: StepSi
   return { size, worst };
 }
 
-it.each([0.2, 1, 3, 10, 30])('at %d µs a slot a step settles below 1 ms of the server', (usPerSlot) => {
-  expect(settle(() => usPerSlot).worst).toBeLessThan(1000);
-});
+it.each([0.2, 1, 3, 10, 30])(
+  'at %d µs per slot, the adaptive SCAN step settles below 1 ms of server time',
+  (usPerSlot) => {
+    expect(settle(() => usPerSlot).worst).toBeLessThan(1000);
+  },
+);
 
-it('the step shrinks at once when the keys get dear, and recovers from one odd step', () => {
+it('the adaptive SCAN step shrinks quickly when keys become expensive, but only moderately after one outlier', () => {
   const size = settle(() => 0.2).size;
   const before = size.count;
   size.learn(before * 0.2 + 50_000);
@@ -27,14 +30,14 @@ it('the step shrinks at once when the keys get dear, and recovers from one odd s
   expect(size.count * 20).toBeLessThan(1500);
 });
 
-it('a cost that cannot be is not learned from', () => {
+it('the adaptive SCAN step ignores a measured cost that is zero, negative or NaN', () => {
   const size = new StepSize();
   const before = size.count;
   for (const cost of [0, -5, Number.NaN]) size.learn(cost);
   expect(size.count).toBe(before);
 });
 
-it('after a sweep of 150 ms, a share of 1 % is free again 15 s after the start', () => {
+it('with a 1% time budget, a scan that cost 150 ms delays the next one until 15 s after its start', () => {
   const duty = new DutyBudget(0.01);
   expect(duty.waitMs(0)).toBe(0);
   duty.spend(1000, 150_000);

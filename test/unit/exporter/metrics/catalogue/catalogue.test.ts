@@ -30,8 +30,8 @@ const SUFFIX: Record<FamilySpec['unit'], RegExp> = {
   bytes: /_bytes(_total)?$/,
 };
 
-describe('the catalogue', () => {
-  it('names every family once', () => {
+describe('the metric catalogue', () => {
+  it('has no duplicate metric names', () => {
     const names = CATALOGUE.map(({ name }) => name);
     expect(names).toEqual([...new Set(names)]);
   });
@@ -46,14 +46,17 @@ describe('the catalogue', () => {
     expect(new Set(spec.labels).size).toBe(spec.labels.length);
   });
 
-  it.each(OWN)('$name: every seed gives a value to each of the own labels', (spec) => {
-    const own = spec.labels.filter((label) => label !== 'store' && label !== 'resource');
-    for (const seed of spec.seeds ?? []) expect(seed).toHaveLength(own.length);
-    if (own.length === 0) expect(spec.seeds).toBeUndefined();
-  });
+  it.each(OWN)(
+    '$name: each pre-created series has a value for every label other than store and resource',
+    (spec) => {
+      const own = spec.labels.filter((label) => label !== 'store' && label !== 'resource');
+      for (const seed of spec.seeds ?? []) expect(seed).toHaveLength(own.length);
+      if (own.length === 0) expect(spec.seeds).toBeUndefined();
+    },
+  );
 
   it.each(OWN.filter((spec) => spec.type === 'histogram'))(
-    '$name: buckets rise, none of a ratio is 1',
+    '$name: bucket bounds increase strictly, and a ratio has no bound of exactly 1',
     (spec) => {
       if (spec.type !== 'histogram') throw new Error('filtered above');
       expect(spec.buckets).toEqual([...spec.buckets].sort((a, b) => a - b));
@@ -62,14 +65,14 @@ describe('the catalogue', () => {
     },
   );
 
-  it('lets quantiles of the lease ratios pass every threshold: 0.8, 1 and far beyond', () => {
+  it('has hold_lease_ratio buckets at 0.8, several around 1, and up to at least 5', () => {
     const { buckets } = EVENT_FAMILIES.hold_lease_ratio;
     expect(Math.max(...buckets)).toBeGreaterThanOrEqual(5);
     expect(buckets).toContain(0.8);
     expect(buckets.filter((bound) => bound > 0.8 && bound < 1.3).length).toBeGreaterThanOrEqual(4);
   });
 
-  it('seeds only words that the contract knows', () => {
+  it('pre-creates failure series only with modes and reasons that the event contract defines', () => {
     for (const [mode, reason] of EVENT_FAMILIES.acquire_failures_total.seeds) {
       expect(ACQUIRE_MODES).toContain(mode);
       expect(ACQUIRE_FAILURE_REASONS).toContain(reason);
@@ -78,14 +81,14 @@ describe('the catalogue', () => {
       expect(REDIS_REASONS).toContain(reason);
   });
 
-  it('seeds exactly the words of ingest', () => {
+  it('pre-creates a series for exactly each batch result and each event rejection reason', () => {
     expect(EXPORTER_FAMILIES.exporter_batches_total.seeds.flat()).toEqual([...BATCH_RESULTS]);
     expect(EXPORTER_FAMILIES.exporter_events_rejected_total.seeds.flat()).toEqual([...REJECT_REASONS]);
   });
 });
 
-describe('the page and the catalogue agree', () => {
-  it('on families, types, help texts and labels, in both directions', async () => {
+describe('the /metrics response and the metric catalogue', () => {
+  it('have exactly the same metrics, types, help texts and labels', async () => {
     const policy = {
       kind: 'cron',
       page: true,
@@ -162,7 +165,7 @@ describe('the page and the catalogue agree', () => {
     );
   });
 
-  itNeeds('Linux')('on the process defaults, taken from prom-client as it is', () => {
+  itNeeds('Linux')('have the same default process metrics of prom-client', () => {
     const registered = createProcessRegistry().getMetricsAsArray() as unknown as {
       name: string;
       help: string;
