@@ -12,54 +12,57 @@ async function fleet(...flags: string[]) {
   return { ...world, pods, page, answers: world.exporter.answers };
 }
 
-describe.each([[[]], [['--trace', 'auto']]])('the exporter beside Redis with %j', (flags) => {
-  it('shows the holds of sidecars’ clients, and has none of them on /metrics', async () => {
-    const { pods, every, pass, truth, answers, exporter } = await fleet(
-      ...flags,
-      '--publish-hot-keys',
-      'all',
-    );
-    const stop = every(1000, (n) => pods[n % 2]?.('lock:stock:1', 600));
-    pods[0]?.('lock:export:1', 20 * SECOND, { watchdog: true });
-    await pass(4 * MINUTE);
-    const { locks } = answers().hot(10);
-    stop();
-    await pass(5 * SECOND);
-    expect(locks).toMatchObject([{ key: 'lock:stock:1', busyRatio: expect.closeTo(0.6, 1), holds: 60 }]);
-    const figures = Object.fromEntries(
-      answers()
-        .resources()
-        .resources.map((one) => [one.resource, one]),
-    );
-    expect(figures).toMatchObject({
-      stock: { holds: truth.released - 1, renewals: 0, leaseUseP99: { atMost: 0.125 }, calls: null },
-      export: { holds: 1, renewals: expect.toSatisfy((count) => count >= 11 && count <= 12) },
+describe.each([[[]], [['--trace', 'auto']]])(
+  'the central exporter alongside sidecars, with flags %j',
+  (flags) => {
+    it('shows the holds of the sidecars’ clients in its API, but not on /metrics', async () => {
+      const { pods, every, pass, truth, answers, exporter } = await fleet(
+        ...flags,
+        '--publish-hot-keys',
+        'all',
+      );
+      const stop = every(1000, (n) => pods[n % 2]?.('lock:stock:1', 600));
+      pods[0]?.('lock:export:1', 20 * SECOND, { watchdog: true });
+      await pass(4 * MINUTE);
+      const { locks } = answers().hot(10);
+      stop();
+      await pass(5 * SECOND);
+      expect(locks).toMatchObject([{ key: 'lock:stock:1', busyRatio: expect.closeTo(0.6, 1), holds: 60 }]);
+      const figures = Object.fromEntries(
+        answers()
+          .resources()
+          .resources.map((one) => [one.resource, one]),
+      );
+      expect(figures).toMatchObject({
+        stock: { holds: truth.released - 1, renewals: 0, leaseUseP99: { atMost: 0.125 }, calls: null },
+        export: { holds: 1, renewals: expect.toSatisfy((count) => count >= 11 && count <= 12) },
+      });
+      expect(answers().unpublished().samples).toContainEqual({
+        name: 'redis_lock_hold_seconds_count',
+        labels: { store: 'default', resource: 'stock' },
+        value: truth.released - 1,
+      });
+      expect(await exporter.scrape()).not.toMatch(/^redis_lock_(hot_|hold_|renewals_|lease_|release_total)/m);
     });
-    expect(answers().unpublished().samples).toContainEqual({
-      name: 'redis_lock_hold_seconds_count',
-      labels: { store: 'default', resource: 'stock' },
-      value: truth.released - 1,
-    });
-    expect(await exporter.scrape()).not.toMatch(/^redis_lock_(hot_|hold_|renewals_|lease_|release_total)/m);
-  });
 
-  it('counts the released holds, even those too short to measure', async () => {
-    const { pods, every, pass, answers, page } = await fleet(...flags);
-    pods[0]?.('lock:stock:1', 3500);
-    await pass(3 * SECOND);
-    expect(page()).toContain('>0</b> <span>released in time');
-    await pass(2 * SECOND);
-    const stop = every(1000, () => pods[1]?.('lock:stock:2', 1));
-    await pass(30 * SECOND);
-    stop();
-    await pass(5 * SECOND);
-    expect(answers().verdict().answer).toBe('safe');
-    expect(page()).toContain('>31</b> <span>released in time');
-  });
-});
+    it('counts released holds in the web UI, even those too short to measure', async () => {
+      const { pods, every, pass, answers, page } = await fleet(...flags);
+      pods[0]?.('lock:stock:1', 3500);
+      await pass(3 * SECOND);
+      expect(page()).toContain('>0</b> <span>released in time');
+      await pass(2 * SECOND);
+      const stop = every(1000, () => pods[1]?.('lock:stock:2', 1));
+      await pass(30 * SECOND);
+      stop();
+      await pass(5 * SECOND);
+      expect(answers().verdict().answer).toBe('safe');
+      expect(page()).toContain('>31</b> <span>released in time');
+    });
+  },
+);
 
 it.each(['--watch-connections', '--watch-connections=false'])(
-  'with %s has a note about the reports beside other exporters, and a warning without any',
+  'with %s, missing client reports give a hint about sidecars if other exporters are connected, and a warning if not',
   async (flag) => {
     const beside = await fleet(flag);
     const alone = await busyShop(flag);
@@ -75,7 +78,7 @@ it.each(['--watch-connections', '--watch-connections=false'])(
   },
 );
 
-it('counts no hold twice whose client reports here under another name', async () => {
+it('does not count a hold twice when its client reports it to this exporter under another resource name', async () => {
   const { pod, every, pass, exporter } = await busyShop();
   const take = pod('a', 'heard');
   every(1000, () => take('lock:stock:1', 100, { resource: 'warehouse' }));
@@ -98,7 +101,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     return { ...world, stop, order };
   }
 
-  it('reads each healthy hold once instead of twice, and still counts every release', async () => {
+  it('sends under half as many commands per healthy hold as a lone exporter, and still counts every release', async () => {
     const { commandsPerHold, stop, pass, total, truth } = await busyFleet();
     const alone = await busyShop();
     const take = alone.pod('a', 'unheard');
@@ -133,7 +136,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     expect(order()).toMatchObject({ leaseUseP99: { atMost: 0.125 } });
   });
 
-  it('measures how busy a hot key is', async () => {
+  it('still measures the busy ratio of a hot key', async () => {
     const { pods, every, pass, answers } = await busyFleet();
     every(1000, (n) => pods[n % 2]?.('lock:order:7', 600));
     await pass(2 * MINUTE);
@@ -153,7 +156,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     expect(await total('observed_released_total')).toBe(truth.released);
   });
 
-  it('pages for the loss of a client whose reports reach no exporter', async () => {
+  it('counts the lost lock of a client whose reports reach no exporter', async () => {
     const { pod, pass, total } = await busyFleet();
     pod('c', 'unheard')('lock:order:1000000', 8 * SECOND);
     await pass(15 * SECOND);
@@ -161,7 +164,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     expect(await total('lost_total')).toBe(1);
   });
 
-  it('times every hold once another library uses the resource too', async () => {
+  it('times every hold of another library that starts using the same resource', async () => {
     const { hold, every, pass, total } = await busyFleet();
     hold('lock:order:1000000', 2000);
     await pass(5 * SECOND);

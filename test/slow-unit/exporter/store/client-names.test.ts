@@ -42,21 +42,24 @@ function pod({ config = '', mode = 'held', keyPrefixes = undefined as string[] |
   return { exporter, client, nameOf };
 }
 
-it.each(Object.entries(IDS))('999 of 1,000 keys with a %s get the name of their kind', (_, id) => {
-  const count = 100_000;
-  const { nameOf } = pod();
-  const forms = {
-    'invoice:ID': 'invoice',
-    'shop_lock:cart_ID': 'shop_lock:cart',
-    'kyc-run-ID': 'kyc-run',
-    'lock:job_ID:step': 'job',
-    'lock:ID:cart': 'default',
-  };
-  let wrong = 0;
-  for (const [form, name] of Object.entries(forms))
-    for (let n = 0; n < count / 5; n += 1) wrong += Number(nameOf(form.replace('ID', id())) !== name);
-  expect(wrong).toBeLessThanOrEqual(count / 1000);
-});
+it.each(Object.entries(IDS))(
+  'at least 999 of 1,000 keys that contain a %s get a resource name without the id',
+  (_, id) => {
+    const count = 100_000;
+    const { nameOf } = pod();
+    const forms = {
+      'invoice:ID': 'invoice',
+      'shop_lock:cart_ID': 'shop_lock:cart',
+      'kyc-run-ID': 'kyc-run',
+      'lock:job_ID:step': 'job',
+      'lock:ID:cart': 'default',
+    };
+    let wrong = 0;
+    for (const [form, name] of Object.entries(forms))
+      for (let n = 0; n < count / 5; n += 1) wrong += Number(nameOf(form.replace('ID', id())) !== name);
+    expect(wrong).toBeLessThanOrEqual(count / 1000);
+  },
+);
 
 it.each([
   ['Outline', 'validateSSO:ID', 'validateSSO'],
@@ -75,7 +78,7 @@ it.each([
   ['n8n', 'n8n:main_instance_leader', 'n8n:main_instance_leader'],
   ['Medusa', 'medusa_lock:cart_ID', 'medusa_lock:cart'],
   ['Nango', 'lock:cron:deleteOldData', 'cron'],
-])('keys like those of %s, %s, are %s', (_, form, name) => {
+])('keys in the style of %s (%s) get the resource name %s', (_, form, name) => {
   const { nameOf } = pod();
   const keys = Object.values(IDS).flatMap((id) => Array.from({ length: 50 }, () => form.replace('ID', id())));
   expect(keys.filter((key) => nameOf(key) !== name).length).toBeLessThanOrEqual(1);
@@ -90,17 +93,20 @@ it.each([
   ['org_ID:invoice_ID', 'invoice'],
   ['cart_ID:lock', 'cart'],
   ['billing:cus_ID', 'billing:cus'],
-])('with prefixed ids, keys like %s are %s, but for 2 in 100 of each id', (form, name) => {
-  const { nameOf } = pod();
-  for (const id of [IDS.ULID, IDS.KSUID, IDS.nanoid, () => draw(BASE62, 14)]) {
-    const keys = Array.from({ length: 1000 }, () => form.replaceAll('ID', id));
-    expect(keys.filter((key) => nameOf(key) !== name).length, keys[0]).toBeLessThanOrEqual(
-      20 * (form.split('ID').length - 1),
-    );
-  }
-});
+])(
+  'keys with prefixed ids like %s get the resource name %s, with at most 2 in 100 misnamed per id',
+  (form, name) => {
+    const { nameOf } = pod();
+    for (const id of [IDS.ULID, IDS.KSUID, IDS.nanoid, () => draw(BASE62, 14)]) {
+      const keys = Array.from({ length: 1000 }, () => form.replaceAll('ID', id));
+      expect(keys.filter((key) => nameOf(key) !== name).length, keys[0]).toBeLessThanOrEqual(
+        20 * (form.split('ID').length - 1),
+      );
+    }
+  },
+);
 
-describe('a name stays', () => {
+describe('resource naming', () => {
   it.each([
     'SendWelcomeMailToUser',
     'exportPDFToSFTPServer',
@@ -112,16 +118,19 @@ describe('a name stays', () => {
     'k8sNodeDrain',
     'x'.repeat(20),
     'i18n-cdn-sync-v2',
-  ])('if it only looks like an id: %s', (name) => {
+  ])('keeps the word %s, which only looks like an id', (name) => {
     expect(shapeOf(`job:${name}`)).toBe(`job:${name}`);
     expect(pod().nameOf(`lock:${name}:1`)).toBe(name);
   });
 
-  it.each(['2fa', 'EC2ToS3Backup', 'getURLByIDAndETag'])('after lock: %s', (name) => {
-    expect(pod().nameOf(`lock:${name}:1`)).toBe(name);
-  });
+  it.each(['2fa', 'EC2ToS3Backup', 'getURLByIDAndETag'])(
+    'keeps the word %s when it directly follows lock:',
+    (name) => {
+      expect(pod().nameOf(`lock:${name}:1`)).toBe(name);
+    },
+  );
 
-  it.each([`tenant_${ULID}`, NO_DIGITS])('if the call chose it: %s', (name) => {
+  it.each([`tenant_${ULID}`, NO_DIGITS])('keeps the id-like name %s when the caller chose it', (name) => {
     expect(pod().nameOf('lock:a:1', name)).toBe(name);
   });
 
@@ -137,32 +146,32 @@ describe('a name stays', () => {
     ['resources: { shop: { team: a } }', 'order_17:sync', 'order'],
     ['resources: { shop: { team: a } }', 'shop:cart_17', 'shop:cart'],
     ['resources: { shop: { team: a }, "shop:cart": { team: b } }', `shop:cart_${ULID}`, 'shop:cart'],
-  ])('with %s: %s is %s', (config, key, name) => {
+  ])('follows the settings %s, and names the key %s as %s', (config, key, name) => {
     expect(pod({ config }).nameOf(key)).toBe(name);
   });
 });
 
-describe('an id is removed', () => {
-  it('by an exporter that discovers nothing', () => {
+describe('an id is removed from a resource name', () => {
+  it('even by an exporter with --sample-mode off', () => {
     const { nameOf } = pod({ mode: 'off' });
     expect([nameOf(`lock:cart_${ULID}:1`), nameOf('lock:shard-1:1')]).toEqual(['cart', 'shard']);
   });
 
-  it('after a prefix of the user', () => {
+  it('when the key has a custom key-prefix', () => {
     const { nameOf } = pod({ config: 'key-prefix: ["app:"]', keyPrefixes: ['app:'] });
     expect(nameOf(`app:cart_${ULID}:1`)).toBe('cart');
   });
 
-  it('if it is a number after lock:', () => {
+  it('when it is a number directly after lock:', () => {
     expect(pod().nameOf('lock:4711:cart')).toBe('default');
   });
 
-  it('if an older client took it for a word, and sent no key', () => {
+  it('when an older client left it in the name and sent no key', () => {
     const report = { lock: '0123456789abcdef', resource: `cart_${NO_DIGITS}` };
     expect(pod().exporter.ofEvents([report], {})).toMatchObject([{ resource: 'cart' }]);
   });
 
-  it('from the groups by which a client limits its notes', () => {
+  it('before a client groups its loss notes for rate limiting', () => {
     const { client } = pod();
     expect(resourceGroupOf(client.of(`cart_${NO_DIGITS}`))).toBe(resourceGroupOf(client.of(`cart_${ULID}`)));
   });

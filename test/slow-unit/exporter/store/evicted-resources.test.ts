@@ -38,7 +38,7 @@ async function start() {
   return { ...world, discover, hasSeries };
 }
 
-it('evicted resources give their names, series and records to new ones', async () => {
+it('evicting a resource frees its name, series and records for a new resource', async () => {
   const { discover, hasSeries, store, metrics, clock } = await start();
   const queues = ['mail', 'video', 'payout'];
   for (const name of queues) await discover([name]);
@@ -49,7 +49,7 @@ it('evicted resources give their names, series and records to new ones', async (
   expect(store.state.leaseUse.read(clock.wallMs())).toHaveLength(100);
 });
 
-it('the finding of an evicted resource stays, and never asks for its name again', async () => {
+it('the finding of an evicted resource stays listed, and never brings the resource back', async () => {
   const { discover, expire, answers, metrics, store } = await start();
   await discover(['mail']);
   expect(answers.findings().findings).toMatchObject([{ resource: OLDEST }]);
@@ -58,14 +58,14 @@ it('the finding of an evicted resource stays, and never asks for its name again'
   expect([metrics.names.distinct, store.state.coverage.all.has(OLDEST)]).toEqual([100, false]);
 });
 
-it('a resource that comes back counts from zero', async () => {
+it('an evicted resource that is used again counts from zero', async () => {
   const { discover, metrics } = await start();
   await discover(['mail']);
   await discover([OLDEST]);
   expect(metrics.readTotals().get(OLDEST)).toMatchObject({ holds: 1, expired: 0 });
 });
 
-it('a resource with a recent finding keeps its series, so that its alert fires', async () => {
+it('a resource with a recent finding keeps its series at the resource limit, so that its alert fires', async () => {
   const { discover, expire, hasSeries, clock } = await start();
   await clock.advance(5 * DAY_MS);
   await expire(`${OLDEST}:2`);
@@ -73,7 +73,7 @@ it('a resource with a recent finding keeps its series, so that its alert fires',
   expect([await hasSeries(OLDEST), await hasSeries('mail')]).toEqual([true, true]);
 });
 
-it('a resource that a lock client reports keeps its series', async () => {
+it('a resource that a lock client reports keeps its series when discovery evicts it', async () => {
   const { discover, hasSeries, store } = await start();
   store.state.coverage.of(OLDEST).hasClient = true;
   await discover(['mail']);

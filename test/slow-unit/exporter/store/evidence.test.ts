@@ -40,7 +40,7 @@ function busyLock() {
 it.each([
   ['noticed its loss at once', true],
   ['was paused until its grant had left the timeline', false],
-])('each overlap of a busy lock keeps the grant of a holder that %s', (_, isPrompt) => {
+])('each overlap finding on a busy lock keeps the grant entry of a holder that %s', (_, isPrompt) => {
   const { answers, apply, grant, others, endLate } = busyLock();
   const holds = Array.from({ length: 30 }, (_, n) => {
     const hold = grant({ leaseMs: 301, traceId: `trace-${n}` });
@@ -68,7 +68,7 @@ it.each([
   }
 });
 
-it('the id in the log line of a loss leads to the overlap that replaced it, and all show the trace id', () => {
+it('the finding id logged for a loss resolves to the overlap that replaced it, and log and timeline show the trace id', () => {
   const { answers, apply, grant, others, endLate, lines } = busyLock();
   const hold = grant({ traceId: TRACE });
   apply(lost(hold));

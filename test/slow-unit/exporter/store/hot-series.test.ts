@@ -36,17 +36,17 @@ it.each([
   ['one hold that may have stalled other pods', hold('a', 0, 30_000), [1, 0]],
   ['one short hold across two minutes', hold('a', MINUTE - 500, 1000), [0, 0]],
   ['five short holds', times(5, (n) => hold('a', n * 1000, 200)), [0, 0]],
-  ['more passing keys than counters', times(20_000, (n) => hold(`${n}`, n * 5, 20)), [0, 0]],
+  ['more one-off keys than the table can count', times(20_000, (n) => hold(`${n}`, n * 5, 20)), [0, 0]],
   ['six short holds', times(6, (n) => hold('a', n * 1000, 1)), [1, 0]],
   ['three short holds in each minute', times(6, (n) => hold('a', n * 20_000, 1)), [0, 1]],
   ['two long holds', times(2, (n) => hold('a', n * 25_000, 20_000)), [1, 0]],
   ['a hold that was waited for', hold('a', 0, 40, 2), [1, 0]],
-  ['a hold that lasts', hold('a', 0, 90_000), [1, 1]],
-])('series for %s', (_, events, counts) => {
+  ['one hold of 90 s', hold('a', 0, 90_000), [1, 1]],
+])('decides in which of two minutes a lock gets hot-lock series, given %s', (_, events, counts) => {
   expect(play(events, 2).map(({ length }) => length)).toEqual(counts);
 });
 
-it('remembers a refusal for ten minutes', () => {
+it('a rarely used lock keeps its hot-lock series for ten minutes after a refused attempt', () => {
   const events = times(13, (n) => hold('a', n * MINUTE, 40, n === 0 ? 2 : 1));
   expect(play(events, 13).findIndex(({ length }) => length === 0)).toBe(11);
 });
@@ -54,45 +54,48 @@ it('remembers a refusal for ten minutes', () => {
 describe.each([40, 1000])('a key that 100 pods saturate with holds of %i ms', (holdMs) => {
   const PODS = 100;
 
-  it.each(['at random', 'evenly'])('is found within ten points if callers come %s', (arrival) => {
-    // Half of the even callers do not wait, and with long holds a pod has one in two minutes. That is a passing key
-    // until the pod's first refusal. The manual states this limit.
-    const learning = arrival === 'evenly' && holdMs === 1000 ? 5 : 0;
-    const minutes = learning + 3;
-    const random = seededRandom(3);
-    const pods = Array.from({ length: PODS }, (): Timed[] => []);
-    /** Callers of any pod queue for a key. Returns the times of their grants. */
-    const share = (lock: string, busy: number, ms: number) => {
-      const gapMs = () => (ms / busy) * (arrival === 'evenly' ? 0.5 + random() : -Math.log(1 - random()));
-      const grantsMs: number[] = [];
-      for (let atMs = 0, freeMs = 0; freeMs < minutes * MINUTE; atMs += gapMs()) {
-        const grantMs = Math.max(atMs, freeMs);
-        pods[Math.floor(random() * PODS)]?.push(...hold(lock, grantMs, ms, grantMs > atMs ? 2 : 1));
-        freeMs = grantMs + ms;
-        grantsMs.push(grantMs);
-      }
-      return grantsMs;
-    };
-    const sale = share('sale', 0.9, holdMs);
-    for (let n = 0; n < 20; n += 1) share(`warm ${n}`, 0.3, Math.max(200, holdMs));
-    const shown = pods.map((events) => {
-      const cold = times(20 * minutes, (n) => hold(`cold ${n}`, n * 3000, holdMs));
-      // In each pod, these keys are held longer than the saturated one.
-      const own = times(72 * minutes, (n) =>
-        hold(`own ${n % 12}`, (n * MINUTE) / 72, 600, random() < 0.07 ? 2 : 1),
-      );
-      return play([...events, ...cold, ...own], minutes);
-    });
-    const errorOf = (from: number, until: number) => {
-      const locks = shown.flatMap((pod) => pod.slice(from, until).flat());
-      const found = sumBy(locks, ({ lock, busyRatio }) => (lock === 'sale' ? busyRatio : 0));
-      const truth = sumBy(sale, (atMs) =>
-        Math.max(0, Math.min(atMs + holdMs, until * MINUTE) - Math.max(atMs, from * MINUTE)),
-      );
-      return Math.abs(found - truth / MINUTE) / (until - from);
-    };
-    expect(errorOf(learning, minutes)).toBeLessThan(0.1);
-    if (learning > 0) expect(errorOf(0, learning)).toBeLessThan(0.15);
-    expect(shown.flat(2).filter(({ lock }) => lock.startsWith('cold'))).toEqual([]);
-  });
+  it.each(['at random', 'evenly'])(
+    'has a busy ratio, summed over the pods, within 0.1 of the truth when callers arrive %s',
+    (arrival) => {
+      // Half of the even callers do not wait, and with long holds a pod has one in two minutes. That is a passing key
+      // until the pod's first refusal. The manual states this limit.
+      const learning = arrival === 'evenly' && holdMs === 1000 ? 5 : 0;
+      const minutes = learning + 3;
+      const random = seededRandom(3);
+      const pods = Array.from({ length: PODS }, (): Timed[] => []);
+      /** Callers of any pod queue for a key. Returns the times of their grants. */
+      const share = (lock: string, busy: number, ms: number) => {
+        const gapMs = () => (ms / busy) * (arrival === 'evenly' ? 0.5 + random() : -Math.log(1 - random()));
+        const grantsMs: number[] = [];
+        for (let atMs = 0, freeMs = 0; freeMs < minutes * MINUTE; atMs += gapMs()) {
+          const grantMs = Math.max(atMs, freeMs);
+          pods[Math.floor(random() * PODS)]?.push(...hold(lock, grantMs, ms, grantMs > atMs ? 2 : 1));
+          freeMs = grantMs + ms;
+          grantsMs.push(grantMs);
+        }
+        return grantsMs;
+      };
+      const sale = share('sale', 0.9, holdMs);
+      for (let n = 0; n < 20; n += 1) share(`warm ${n}`, 0.3, Math.max(200, holdMs));
+      const shown = pods.map((events) => {
+        const cold = times(20 * minutes, (n) => hold(`cold ${n}`, n * 3000, holdMs));
+        // In each pod, these keys are held longer than the saturated one.
+        const own = times(72 * minutes, (n) =>
+          hold(`own ${n % 12}`, (n * MINUTE) / 72, 600, random() < 0.07 ? 2 : 1),
+        );
+        return play([...events, ...cold, ...own], minutes);
+      });
+      const errorOf = (from: number, until: number) => {
+        const locks = shown.flatMap((pod) => pod.slice(from, until).flat());
+        const found = sumBy(locks, ({ lock, busyRatio }) => (lock === 'sale' ? busyRatio : 0));
+        const truth = sumBy(sale, (atMs) =>
+          Math.max(0, Math.min(atMs + holdMs, until * MINUTE) - Math.max(atMs, from * MINUTE)),
+        );
+        return Math.abs(found - truth / MINUTE) / (until - from);
+      };
+      expect(errorOf(learning, minutes)).toBeLessThan(0.1);
+      if (learning > 0) expect(errorOf(0, learning)).toBeLessThan(0.15);
+      expect(shown.flat(2).filter(({ lock }) => lock.startsWith('cold'))).toEqual([]);
+    },
+  );
 });

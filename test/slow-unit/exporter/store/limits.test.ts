@@ -21,13 +21,13 @@ it.each([
     [90, 90, 90],
     [30, 30, 30],
   ],
-])('stores that use %j of 90 may keep %j', (used, limits) => {
+])('stores that use %j of a shared quota of 90 get the limits %j', (used, limits) => {
   const quota = new Quota();
   const shares = used.map((amount) => quota.join(() => amount, 90));
   expect(shares.map((share) => share.limit())).toEqual(limits);
 });
 
-it('a storm in one store yields its findings to another, down to an equal share', async () => {
+it('a store flooded with findings gives up capacity to another store, down to an equal share', async () => {
   const memory = new MemoryLimits();
   const [stormy, other] = [makeStore({ memory }), makeStore({ memory })];
   const kept = () => {
@@ -41,7 +41,7 @@ it('a storm in one store yields its findings to another, down to an equal share'
   expect(kept()).toEqual([250, 250]);
 });
 
-it('resources are bounded for the process, and a late store still gets some', () => {
+it('caps resource names across all stores of the process, and still gives a late store ten', () => {
   const metrics = makeMetrics();
   const admitted = Array.from({ length: 7 }, (_, store) => {
     const { names } = metrics.addStore(`s${store}`, { byResource: new Map(), byDefault: DEFAULT_POLICY });

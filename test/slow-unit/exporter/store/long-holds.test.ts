@@ -41,8 +41,8 @@ async function start(config = '', earlier?: Parameters<typeof simulatedStore>[1]
   };
 }
 
-describe('a running hold', () => {
-  it('is trouble after a minute where others take a moment, whatever its lease', async () => {
+describe('a long-running hold', () => {
+  it('is reported as overdue after a minute when other holds are short, even with a lease of an hour', async () => {
     const { usual, hang, clock, kinds, answers } = await start();
     await usual();
     await hang(59_000);
@@ -59,7 +59,7 @@ describe('a running hold', () => {
     ]);
   });
 
-  it('is judged alone when only its key is asked for', async () => {
+  it('is the only lock evaluated when the locks API is queried for its key', async () => {
     const { usual, hang, server, answers } = await start();
     await usual();
     for (let n = 0; n < 5; n += 1) server.take(`lock:cart:${n}`, TOKEN, HOUR_MS);
@@ -72,7 +72,7 @@ describe('a running hold', () => {
     expect(judged).toEqual(new Set([KEY]));
   });
 
-  it('is shown with the command that frees it', async () => {
+  it('is shown in the web UI and the CLI with the command that releases it', async () => {
     const { usual, hang, answers, clock } = await start();
     await usual();
     await hang(61_000);
@@ -87,7 +87,7 @@ describe('a running hold', () => {
     expect(troubleLines(answers().verdict().troubles, commands).join('\n')).toContain(`RELEASE ${KEY}`);
   });
 
-  it('is a stuck holder if it is renewed, long before 30 leases', async () => {
+  it('is reported as stuck after about a minute if it keeps being renewed', async () => {
     const { usual, hang, server, clock, kinds } = await start();
     await usual();
     await hang(0, 30_000);
@@ -98,14 +98,14 @@ describe('a running hold', () => {
     expect(kinds()).toEqual(['stuck']);
   });
 
-  it('is only named, without an alert, before enough holds have ended', async () => {
+  it('is reported only as blocking, not overdue, until enough holds have ended to learn a limit', async () => {
     const { usual, hang, kinds } = await start();
     await usual(10);
     await hang(600_000);
     expect(kinds()).toEqual(['blocking']);
   });
 
-  it('has ten times the longest released hold, also after a restart', async () => {
+  it('becomes overdue at ten times the longest released hold, even after a restart', async () => {
     const first = await start();
     await first.usual();
     await first.hold(50_000);
@@ -117,7 +117,7 @@ describe('a running hold', () => {
   });
 
   it.each(['before', 'after'])(
-    'does not raise the limit if a person frees it, and says so %s it is read',
+    'does not raise the learned limit when an operator releases it, and announces that %s the release is read',
     async (when) => {
       const { usual, hang, server, store, clock, kinds } = await start();
       await usual();
@@ -135,14 +135,14 @@ describe('a running hold', () => {
     ['leader', []],
     ['cron', []],
     ['unknown', ['blocking']],
-  ])('of the kind %s raises no alert', async (kind, expected) => {
+  ])('is not reported as overdue or stuck for a resource of kind %s', async (kind, expected) => {
     const { usual, hang, kinds } = await start(`resources: { stock: { kind: ${kind} } }`);
     await usual();
     await hang(600_000);
     expect(kinds()).toEqual(expected);
   });
 
-  it('stays quiet where many keys are left to expire', async () => {
+  it('is not reported as overdue or blocking when many keys of its resource are left to expire', async () => {
     const { usual, hold, hang, kinds } = await start();
     await usual();
     for (let n = 0; n < 5; n += 1) await hold(2000, 1000);
@@ -150,7 +150,7 @@ describe('a running hold', () => {
     expect(kinds().filter((kind) => kind === 'overdue' || kind === 'blocking')).toEqual([]);
   });
 
-  it('follows the limit of a policy from the first hold', async () => {
+  it('becomes overdue at the configured hold-limit, without any earlier holds', async () => {
     const { hang, clock, kinds } = await start('resources: { stock: { hold-limit: 20s } }');
     await hang(19_000);
     expect(kinds()).toEqual([]);
@@ -158,7 +158,7 @@ describe('a running hold', () => {
     expect(kinds()).toEqual(['overdue']);
   });
 
-  it('refuses a limit for a leader', () => {
+  it('cannot be given a hold-limit when its resource is of kind leader', () => {
     expect(() => simulatedStore('resources: { stock: { kind: leader, hold-limit: 1m } }')).toThrow(
       /not allowed/,
     );
@@ -172,7 +172,7 @@ describe('the advice for an expired lock', () => {
       .findings.map((finding) => judgeFinding(finding).advice)
       .join();
 
-  it('begins with the missing unlock where others are far below the lease', async () => {
+  it('begins with the missing unlock when other holds are far shorter than the lease', async () => {
     const world = await start();
     await world.usual(20, 500, 20_000);
     await world.hang(22_000, 20_000);
@@ -182,7 +182,7 @@ describe('the advice for an expired lock', () => {
     expect(adviceOf(world)).not.toContain('lengthen the lease');
   });
 
-  it('is a longer lease where holds creep towards it', async () => {
+  it('suggests a longer lease when other holds come close to the lease', async () => {
     const world = await start();
     await world.usual(20, 12_000, 20_000);
     await world.hang(22_000, 20_000);

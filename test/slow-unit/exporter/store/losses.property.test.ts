@@ -16,7 +16,7 @@ function ordersOf(steps: string[]): string[][] {
 }
 
 it.each(EVIDENCE)(
-  'a hold has one count and one finding after each proof, in every order that begins with its %s',
+  'a lost lock is counted and listed once in every order of evidence that begins with the %s',
   async (first) => {
     for (const order of ordersOf(EVIDENCE).filter(([step]) => step === first)) {
       const { play, metrics, findings } = await bench({ argv: ['--resource-rule', 'stock:*=stock'] });
@@ -41,7 +41,7 @@ it.each(EVIDENCE)(
   },
 );
 
-it('an overlap joins the finding of its hold in every order, and adds no count', async () => {
+it('an overlap is merged into the finding of its lost hold in every order of evidence, without a second count', async () => {
   for (const order of ordersOf(['overlap', 'post', 'note', 'report', 'trace'])) {
     // The ledger, which this test goes around, drops what the trace shows of a hold after its overlap.
     if (order.indexOf('trace') > order.indexOf('overlap')) continue;
@@ -68,7 +68,7 @@ async function restart(first: Awaited<ReturnType<typeof bench>>, minutes: number
 }
 
 describe.each(PROOFS)('a loss that was proven by its %s', (proof) => {
-  it('pages with its old time after a restart, and no other evidence counts or lists it again', async () => {
+  it('keeps its original event time after a restart, and is not counted or listed again for other evidence', async () => {
     const first = await bench(SETTINGS);
     await first.play(proof);
     for (const later of ['post', 'note', 'sample', 'report']) {
@@ -97,7 +97,7 @@ describe.each(PROOFS)('a loss that was proven by its %s', (proof) => {
 });
 
 it.each(['trace', 'report'])(
-  "a loss that the %s has named after its key also pages, once, under the application's name",
+  'a loss that the %s counted under its key’s resource also pages, once, under the resource in its loss note',
   async (proof) => {
     const first = await bench(SETTINGS);
     await first.play(proof);

@@ -18,7 +18,7 @@ async function keysAfterThreeMinutes(flags: string[], keys: string[]) {
   return keysOf(exporter);
 }
 
-it('publishes a key from its third minute in a row, until it is no longer hot', async () => {
+it('publishes a hot key on /metrics from its third consecutive hot minute, until it is no longer hot', async () => {
   const { every, hold, pass, exporter } = await busyShop('--publish-hot-keys', 'all');
   const busy = () => every(1000, () => hold('lock:stock:1', 400));
   const rest = async (stop: () => void) => {
@@ -42,11 +42,11 @@ it.each([
   [['--reveal-keys'], []],
   [['--publish-hot-keys', 'stock'], ['lock:stock:1']],
   [['--publish-hot-keys', 'us*,order'], ['lock:user:1']],
-])('with %j publishes %j', async (flags, published) => {
+])('with flags %j, the hot keys published on /metrics are %j', async (flags, published) => {
   expect(await keysAfterThreeMinutes(flags, ['lock:stock:1', 'lock:user:1'])).toEqual(published);
 });
 
-it('masks session ids even with --reveal-keys, cuts long keys, and keeps any key on its line', async () => {
+it('hot key labels mask session ids even with --reveal-keys, truncate long keys, and escape special characters', async () => {
   const keys = [`lock:cart:${'a:'.repeat(100)}session:${SESSION}`, 'lock:cart:"a"\n\\', 'lock:cart:\xff'];
   expect(await keysAfterThreeMinutes(['--publish-hot-keys', 'all', '--reveal-keys'], keys)).toEqual([
     String.raw`lock:cart:\"a\"\\u{a}\\`,
@@ -55,7 +55,7 @@ it('masks session ids even with --reveal-keys, cuts long keys, and keeps any key
   ]);
 });
 
-it('leaves out a leader, and cold keys that come in the same order each minute', async () => {
+it('does not publish a leader lock, or cold keys that recur in the same order each minute, as hot keys', async () => {
   const { every, hold, pod, pass, exporter } = await busyShop('--publish-hot-keys', 'all');
   pod('a', 'heard')('lock:leader', 60 * MINUTE, { watchdog: true, maxHoldMs: 60 * MINUTE });
   every(1000, () => hold('lock:stock:hot', 400));
@@ -64,7 +64,7 @@ it('leaves out a leader, and cold keys that come in the same order each minute',
   expect(await keysOf(exporter)).toEqual(['lock:stock:hot']);
 });
 
-it('gets the key of a lock whose holds a client reports without it', async () => {
+it('a sidecar publishes a hot key even when the client’s events normally omit the key', async () => {
   const { every, pod, sidecar, pass } = await busyShop();
   const exporter = await sidecar('sidecar', '--publish-hot-keys', 'all');
   const take = pod('a', 'heard', exporter);

@@ -22,7 +22,7 @@ async function podWithSidecar(...flags: string[]) {
   return { ...shop, take, answers, wishes };
 }
 
-describe('the key of a hot lock', () => {
+describe('the key of a hot lock in a sidecar’s API', () => {
   it.each([
     ['lock:sale:1', {}],
     ['stock:1', {}],
@@ -45,7 +45,7 @@ describe('the key of a hot lock', () => {
     expect(answers().hot(1).locks).toMatchObject([{ key: 'lock:sale:1' }]);
   });
 
-  it('is neither shown nor asked for unless keys are revealed', async () => {
+  it('is neither shown nor requested from the client unless keys are revealed', async () => {
     const { every, take, pass, answers, wishes } = await podWithSidecar('--reveal-keys=false');
     for (const key of ['lock:sale:1', 'stock:1']) every(1000, () => take(key, 2));
     await pass(2 * MINUTE);
@@ -53,7 +53,7 @@ describe('the key of a hot lock', () => {
     expect(wishes).not.toContain(false);
   });
 
-  it('must match its lock id, and is remembered after its last use', async () => {
+  it('is kept only if it matches its lock id, and is remembered for minutes after its last use', async () => {
     const { store, clock } = makeStore();
     const { hotKeys, lockOf } = store.state;
     const locks = [lockOf('lock:a:1'), lockOf('lock:b:1')];
@@ -68,7 +68,7 @@ describe('the key of a hot lock', () => {
     expect(locks.map((lock) => hotKeys.keyOf(lock))).toEqual(['lock:a:1', undefined]);
   });
 
-  it('is asked for in few batches of a busy client, even if it never comes', () => {
+  it('is requested in only a few batches of a busy client, even if the client never sends it', () => {
     const requests = new KeyRequests(() => true);
     const batch = Array(1000).fill(acquired());
     const asked = Array.from({ length: 600 }, (_, n) => requests.shouldAsk(batch, n * 100));
@@ -76,7 +76,7 @@ describe('the key of a hot lock', () => {
   });
 });
 
-it('a sidecar lists the fixed names that share a resource, with rules that separate them', async () => {
+it('a sidecar lists fixed-name keys that share a resource, with rules that give each its own resource', async () => {
   const list = async (...flags: string[]) => {
     const { take, pass, answers } = await podWithSidecar('--reveal-keys', ...flags);
     const users = [...'abcdefghijklmnopqrstuvwxyz'].map((name) => `user:${name}`);

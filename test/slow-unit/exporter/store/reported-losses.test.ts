@@ -49,15 +49,18 @@ const lostBy = (name: string) => ({ ...JOINED, holder: { ownerInfo: { name } } }
 describe.each([
   ['only a key', {}],
   ['all fields', FULL],
-])('a report with %s', (_, fields) => {
-  it.each([1500, 2000, 3000, 40_000])('joins its expiry when it comes %d ms after the grant', async (ms) => {
-    const { hold, report, result } = await start();
-    await hold(ms);
-    report(fields);
-    expect(await result()).toMatchObject({ lost: 1, findings: [JOINED] });
-  });
+])('a loss report posted with %s', (_, fields) => {
+  it.each([1500, 2000, 3000, 40_000])(
+    'is merged with the lock’s expiry into one loss when it arrives %d ms after the grant',
+    async (ms) => {
+      const { hold, report, result } = await start();
+      await hold(ms);
+      report(fields);
+      expect(await result()).toMatchObject({ lost: 1, findings: [JOINED] });
+    },
+  );
 
-  it('counts once however often it comes, and again after the next expiry', async () => {
+  it('counts once however often it is repeated, and again after the next expiry', async () => {
     const { hold, report, result } = await start();
     for (const lost of [1, 2]) {
       await hold();
@@ -69,7 +72,7 @@ describe.each([
     }
   });
 
-  it('counts without an expiry, and again after 15 minutes', async () => {
+  it('counts without an observed expiry, and counts again only when repeated after 15 minutes', async () => {
     const { store, clock } = makeStore();
     store.reportedLosses.stopWaiting();
     for (const total of [1, 1, 2]) {
@@ -79,7 +82,7 @@ describe.each([
     }
   });
 
-  it('joins an expiry from before a restart, and is a repeat after the next', async () => {
+  it('is merged with an expiry from before a restart, and is not counted again after another restart', async () => {
     const restart = ({ end }: Awaited<ReturnType<typeof start>>) => {
       const earlier = end();
       return start('{}', { ...earlier, findings: withoutNames(earlier.findings) });
@@ -107,7 +110,7 @@ describe.each([
   });
 });
 
-it('gives each of two late holders its own hold, and leaves a killed one alone', async () => {
+it('matches two loss reports to their own holds by hold time, and leaves a killed holder’s expiry unchanged', async () => {
   const { hold, report, result } = await start();
   for (const _holder of ['ann', 'killed', 'bob']) await hold();
   report({ holder: 'ann', holdMs: 9000 });
@@ -118,7 +121,7 @@ it('gives each of two late holders its own hold, and leaves a killed one alone',
   expect(await result()).toMatchObject(expected);
 });
 
-it('takes a failed renewal and the failed unlock for one loss', async () => {
+it('counts one loss when a holder reports both its failed renewal and its failed unlock', async () => {
   const { hold, report, result } = await start();
   for (const holdMs of [3000, 6000]) {
     await hold();
@@ -127,7 +130,7 @@ it('takes a failed renewal and the failed unlock for one loss', async () => {
   expect(await result()).toMatchObject({ lost: 1, findings: [lostBy('ann'), { kind: 'expired' }] });
 });
 
-it('tells two losses without an expiry apart by their hold times', async () => {
+it('counts two loss reports without an observed expiry separately when their hold times differ', async () => {
   const { report, result } = await start();
   for (const lost of [1, 2]) {
     report({ holder: 'ann', holdMs: 3000 + lost / 10 });
@@ -139,7 +142,7 @@ it.each([
   ['Java has serialized the key', asJavaString(KEY), 0],
   ['Redis’s clock is ahead', KEY, 3_600_000],
   ['Redis’s clock is behind', KEY, -3_600_000],
-])('joins an expiry that is read later, where %s', async (_, key, aheadMs) => {
+])('merges a loss report with an expiry that is read later, even when %s', async (_, key, aheadMs) => {
   const { store, clock } = makeStore();
   const sinceUs = (clock.wallMs() + aheadMs) * 1000;
   const hold = {
@@ -168,20 +171,20 @@ it.each([
   expect(store.state.findings.shown()).toMatchObject([{ kind: 'lost', source: 'watch', hold: { sinceUs } }]);
 });
 
-it('does not doubt the name of a resource that is known only from a report', async () => {
+it('the verdict for a resource known only from a loss report is unsafe, with the loss as its only reason', async () => {
   const { report, result, answers } = await start();
   report({ key: 'lock:pay:1' });
   await result();
   expect(answers().verdict('pay').reasons).toMatchObject([{ answer: 'unsafe', code: 'lost' }]);
 });
 
-it('does not blame the lease for a loss within it', async () => {
+it('gives a reported loss the cause deleted when its hold time is shorter than the lease', async () => {
   const { report, result } = await start();
   report({ holdMs: 500, leaseMs: 2000 });
   expect(await result()).toMatchObject({ lost: 1, findings: [{ source: 'report', cause: 'deleted' }] });
 });
 
-it('counts an expiry after a stall once its holder reports', async () => {
+it('counts an expiry that follows a stall as a loss with unknown cause once its holder reports it', async () => {
   const { hold, server, clock, report, result } = await start();
   await hold(300);
   server.stall(1500);
@@ -190,7 +193,7 @@ it('counts an expiry after a stall once its holder reports', async () => {
   expect(await result()).toMatchObject({ lost: 1, findings: [{ ...JOINED, cause: 'unknown' }] });
 });
 
-it('adds a loss in a failover to the page of the failover', async () => {
+it('counts a loss reported after a failover with detected_by="failover"', async () => {
   const { hold, server, clock, report, result, metrics } = await start();
   await hold(300);
   server.replace('replica', 200);
@@ -200,7 +203,7 @@ it('adds a loss in a failover to the page of the failover', async () => {
   expect(await readPage(metrics)).toContain('resource="stock",detected_by="failover"} 1');
 });
 
-it('changes no other number, and makes the verdict unsafe', async () => {
+it('a loss report changes only lost_total and the last-event timestamp, and makes the verdict unsafe', async () => {
   const { hold, report, store, metrics, answers } = await start();
   await hold();
   report(FULL);
@@ -215,7 +218,7 @@ it('changes no other number, and makes the verdict unsafe', async () => {
   ]);
 });
 
-it('shows a new series as 0 first, so that Prometheus sees it rise', async () => {
+it('starts the series of a reported loss at 0, so that Prometheus sees the increase', async () => {
   const { store, clock, metrics } = makeStore({ firstIncrementHoldMs: 30_000 });
   post({ key: KEY }, store);
   store.freeze();
@@ -225,7 +228,7 @@ it('shows a new series as 0 first, so that Prometheus sees it rise', async () =>
   expect((await readSeries(metrics)).get(series)).toBe(1);
 });
 
-it('counts a flood of invented keys in a few series, and still names known resources', async () => {
+it('counts a flood of loss reports for unknown resources mostly as __other__, and still names known resources', async () => {
   const { report, result, metrics } = await start();
   for (let id = 0; id < 1200; id += 1) report({ key: `lock:name${id}:1` });
   report();
@@ -235,7 +238,7 @@ it('counts a flood of invented keys in a few series, and still names known resou
   expect(new Set(names).size).toBe(22);
 });
 
-it('keeps the ids of keys and the holder out of metrics, log and answers', async () => {
+it('keeps the ids in a loss report’s key and holder out of metrics, logs and API responses', async () => {
   const { store, metrics, lines, answers } = makeStore({ argv: ['--discover'] });
   const secret = '9f86d081884c7d659a2feaa0c55ad015';
   const keys = [secret, `lock:${secret}:1`, `PHPREDIS_SESSION:${secret}_LOCK`, 'mail:ann@example.org'];
@@ -246,7 +249,7 @@ it('keeps the ids of keys and the holder out of metrics, log and answers', async
   expect(JSON.stringify([accepted, lines, findings, await readPage(metrics)])).not.toMatch(/9f86d081|ann@/);
 });
 
-it('chooses the store that knows the key, and asks where that is not clear', async () => {
+it('routes a loss report to the store that knows its key, and refuses it when the store is ambiguous', async () => {
   const [home, added, other] = [await start(), await start('store: db1'), await start('store: other')];
   expect(post({ key: KEY }, home.store, added.store).store).toBe('default');
   expect(() => post({ key: KEY }, home.store, other.store)).toThrow('one of default, other');
@@ -275,12 +278,12 @@ it.each([
   [{ key: KEY, Store: 3 }, 'it has orders'],
   [{ key: KEY, store: 'order' }, 'it has orders'],
   [{ key: 'lock:test:1' }, '--ignore'],
-])('refuses bad report %#, and names the cause', (body, message) => {
+])('refuses invalid loss report %#, and names the cause', (body, message) => {
   const { store } = makeStore({ argv: ['--ignore', 'lock:test:*'] });
   expect(() => post(body, store)).toThrow(message);
 });
 
-it('accepts empty optional fields, a pid and a long name', async () => {
+it('accepts a loss report with empty optional fields or a pid as holder, and truncates a long holder name', async () => {
   const { report, result } = await start();
   report({ store: '', holder: 4711, holdMs: null, leaseMs: 0 });
   report({ store: null, holder: 'x'.repeat(5000) });
@@ -304,7 +307,7 @@ it.each([
   { lockKey: 'other', key: KEY, ...FULL, hold_ms: 'long' },
   { key: null, Key: KEY, ...FULL },
   JSON.stringify({ key: KEY, ...FULL }),
-])('reads every field of %j', (body) => {
+])('reads every field of a loss report despite its spelling or encoding: %j', (body) => {
   expect(findingOf(body)).toEqual({ key: KEY, ...FULL });
 });
 
@@ -319,14 +322,14 @@ it.each([
   [{ holdMs: '', store: false, holder: false }, {}],
   [{ holder: { pid: 7 }, service: 'shop', tags: [1], leaseSeconds: 30 }, {}],
   [{ key: 4711 }, { key: '4711' }],
-])('accepts %j, as the schema says', (fields, read) => {
+])('both the parser and the JSON schema accept a loss report with %j', (fields, read) => {
   const body = { key: KEY, ...fields };
   expect(findingOf(body)).toEqual({ key: KEY, ...read });
   expect(fitsSchema(body)).toBe(true);
 });
 
 it.each([{ key: '' }, { key: null }, { holdMs: '6s' }, { holdMs: true }, { leaseMs: 1e300 }, { store: [] }])(
-  'refuses %j, as the schema says',
+  'both the parser and the JSON schema refuse a loss report with %j',
   (fields) => {
     const body = { key: KEY, ...fields };
     expect(() => findingOf(body)).toThrow(`field ${Object.keys(fields)}`);

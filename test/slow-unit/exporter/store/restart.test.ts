@@ -38,32 +38,46 @@ it.each<[string, Restart, string, (boolean | null)[]]>([
   ['is released within its lease', { heldMs: 2000, leaseMs: 30_000, meanwhile: 'release' }, 'safe', []],
   ['is flushed', { heldMs: 2000, leaseMs: 30_000, meanwhile: 'flush' }, 'unknown', []],
   ['expires afterwards', { heldMs: 2000, leaseMs: 15_000 }, 'unknown', [null]],
-  ['was overdue, and whose lease ends meanwhile', { heldMs: 2000, leaseMs: 4000 }, 'unknown', [false]],
   [
-    'was young, and whose lease ends meanwhile',
+    'was already overdue, and whose lease ends during the downtime',
+    { heldMs: 2000, leaseMs: 4000 },
+    'unknown',
+    [false],
+  ],
+  [
+    'had just begun, and whose lease ends during the downtime',
     { heldMs: 300, leaseMs: 4000, meanwhile: 'release' },
     'unknown',
     [],
   ],
-])('judges a hold across a restart that %s', async (_, story, answer, certainties) => {
-  const { answers, store } = await restart(story);
-  const { findings } = answers().findings();
-  expect([answers().verdict().answer, findings.map(({ certain }) => certain)]).toEqual([answer, certainties]);
-  for (const { id, key } of findings)
-    expect([key, answers().finding(id)?.paging.pages]).toEqual([KEY, false]);
-  void store.close();
-});
+])(
+  'after an exporter restart, gives the right verdict and findings, without paging, for a hold that %s',
+  async (_, story, answer, certainties) => {
+    const { answers, store } = await restart(story);
+    const { findings } = answers().findings();
+    expect([answers().verdict().answer, findings.map(({ certain }) => certain)]).toEqual([
+      answer,
+      certainties,
+    ]);
+    for (const { id, key } of findings)
+      expect([key, answers().finding(id)?.paging.pages]).toEqual([KEY, false]);
+    void store.close();
+  },
+);
 
 it.each([
   [CONFIG, true],
   ['{}', false],
-])('with the settings %s saves no token, and the key: %s', async (config, hasKey) => {
-  const { earlier, store } = await restart({ heldMs: 2000, leaseMs: 4000, config });
-  expect([earlier.watch.includes(TOKEN), earlier.watch.includes(KEY)]).toEqual([false, hasKey]);
-  void store.close();
-});
+])(
+  'the saved watch state never contains a token, and the key only if keys are revealed (settings %s: %s)',
+  async (config, hasKey) => {
+    const { earlier, store } = await restart({ heldMs: 2000, leaseMs: 4000, config });
+    expect([earlier.watch.includes(TOKEN), earlier.watch.includes(KEY)]).toEqual([false, hasKey]);
+    void store.close();
+  },
+);
 
-it('keeps the history of releases, and for their time the counts that have no finding', async () => {
+it('keeps the release history across restarts, and a loss without a finding keeps the verdict unsafe for 15 minutes', async () => {
   const first = simulatedStore(CONFIG);
   const { clock } = first;
   await clock.advance(500);
@@ -82,7 +96,7 @@ it('keeps the history of releases, and for their time the counts that have no fi
   void last.store.close();
 });
 
-it('takes nothing from the file of another Redis, or from a damaged one', async () => {
+it('restores nothing from watch state that was saved for another Redis or is damaged', async () => {
   const first = simulatedStore(CONFIG);
   await first.clock.advance(500);
   await first.healthy();
@@ -93,7 +107,7 @@ it('takes nothing from the file of another Redis, or from a damaged one', async 
   void store.close();
 });
 
-it('opens a watch of format 1', async () => {
+it('restores discovered locks and running holds from saved watch state of format 1', async () => {
   const first = simulatedStore();
   const { redis } = JSON.parse(first.end().watch);
   const atMs = first.clock.wallMs();

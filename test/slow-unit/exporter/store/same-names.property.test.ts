@@ -27,7 +27,7 @@ const settings = fc.record({
   ),
 });
 
-it('each layout gives a key the same name, in its events and in its loss note', () => {
+it('every deployment layout gives a key the same resource name, in its events and in its loss note', () => {
   fc.assert(
     fc.property(fc.array(key, { minLength: 20, maxLength: 60 }), settings, (keys, given) => {
       const expected = keys.map(namingSite(LAYOUTS.sidecar, given).nameOf);

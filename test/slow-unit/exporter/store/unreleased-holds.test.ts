@@ -191,7 +191,7 @@ function totalOf(series: Readonly<Record<string, number>>, family: string): numb
 }
 
 it.each(['after-expiry', 'always'] as const)(
-  'a report counts once in every order with the watch and --trace %s',
+  'a posted loss report counts once in every order with the events of the watch and of --trace %s',
   async (mode) => {
     const seen = interleavings<ObservedEvent | Conclusion>(EXPIRY.slice(1), [LAPSED, ...lateRelease()]);
     for (const steps of seen.flatMap((events) =>
@@ -218,29 +218,35 @@ it.each(['after-expiry', 'always'] as const)(
   },
 );
 
-describe.each(['after-expiry', 'always'] as const)('in every order of watch and --trace %s', (mode) => {
-  it.each(Object.entries(STORIES))('%s counts once, and reads the same', async (_, story) => {
-    const traced = [granted(HOLD), ...story.trace].filter(
-      ({ kind }) => mode === 'always' || kind !== 'granted',
+describe.each(['after-expiry', 'always'] as const)(
+  'in every order of the events from the watch and from --trace %s',
+  (mode) => {
+    it.each(Object.entries(STORIES))(
+      '%s is counted once, with the same metrics and finding',
+      async (_, story) => {
+        const traced = [granted(HOLD), ...story.trace].filter(
+          ({ kind }) => mode === 'always' || kind !== 'granted',
+        );
+        const [first = [], ...others] = interleavings<ObservedEvent | Conclusion>(story.watch, traced);
+        const result = await play(first, mode, story.config);
+
+        const totals = { ...ONE_EXPIRY, ...story.totals };
+        const counted = Object.keys(totals).map((family) => [family, totalOf(result.series, family)]);
+        expect(Object.fromEntries(counted)).toEqual(totals);
+        expect(result).toMatchObject({ findings: [story.finding], found: 1, expiryEntries: 1 });
+        expect(result.findings[0]?.holderSeenAlive).toBe(story.isSeenAlive);
+
+        expect(others.length).toBeGreaterThan(1);
+        for (const events of others) {
+          const order = events
+            .map((event) => `${'source' in event ? 'watch' : 'trace'} ${event.kind}`)
+            .join(', ');
+          expect(await play(events, mode, story.config), order).toEqual(result);
+        }
+      },
     );
-    const [first = [], ...others] = interleavings<ObservedEvent | Conclusion>(story.watch, traced);
-    const result = await play(first, mode, story.config);
-
-    const totals = { ...ONE_EXPIRY, ...story.totals };
-    const counted = Object.keys(totals).map((family) => [family, totalOf(result.series, family)]);
-    expect(Object.fromEntries(counted)).toEqual(totals);
-    expect(result).toMatchObject({ findings: [story.finding], found: 1, expiryEntries: 1 });
-    expect(result.findings[0]?.holderSeenAlive).toBe(story.isSeenAlive);
-
-    expect(others.length).toBeGreaterThan(1);
-    for (const events of others) {
-      const order = events
-        .map((event) => `${'source' in event ? 'watch' : 'trace'} ${event.kind}`)
-        .join(', ');
-      expect(await play(events, mode, story.config), order).toEqual(result);
-    }
-  });
-});
+  },
+);
 
 const dropped = (fields: object) => watched(900, { ...EXPIRED, kind: 'dropped', holdMs: 900, ...fields });
 const inFailover = (failover: string, outageMs?: number) =>

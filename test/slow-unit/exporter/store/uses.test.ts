@@ -55,11 +55,11 @@ async function start(config = '', earlier?: Parameters<typeof simulatedStore>[1]
   };
 }
 
-describe('keys with fixed names', () => {
+describe('lock keys with fixed names (no id part)', () => {
   const KEYS = ['lock:payroll', 'lock:stock', 'lock:default', 'lock:a="$b&', 'mutex:payroll'];
   const CONFIG = 'key-prefix: ["lock:"]\nlocks-of: [redis-semaphore]\n';
 
-  it('are listed with a setting that gives each its own resource', async () => {
+  it('are listed with a suggested setting that gives each its own resource', async () => {
     const { hold, answers, clock, reload } = await start(CONFIG);
     const useAll = async () => {
       for (const key of [...KEYS, KEY, 'lock:4711']) await hold(key, 1000);
@@ -76,7 +76,7 @@ describe('keys with fixed names', () => {
     expect(after.resources.length - before.resources.length).toBe(KEYS.length);
   });
 
-  it('stay out of the state file, and out of the answers unless keys are revealed', async () => {
+  it('stay out of the state file, and out of the API and web UI unless keys are revealed', async () => {
     const { hold, answers, clock, reload, end } = await start();
     for (const key of ['lock:payroll', 'lock:backup']) await hold(key, 1000);
     reload('{}');
@@ -88,11 +88,11 @@ describe('keys with fixed names', () => {
   });
 });
 
-describe('a leader', () => {
+describe('a leader lock that is renewed continuously', () => {
   const RENEWING = { leaseMs: 6000, renewMs: 2000 };
 
   it.each(['', 'resources: { default: { kind: mutex } }'])(
-    'is no stuck holder after a kill and a deploy, with the settings "%s"',
+    'is not reported as stuck after a kill and a deploy, with the settings "%s"',
     async (config) => {
       const { keep, hold, clock, troubles, answers } = await start(config);
       await keep(LEADER, MINUTE_MS, RENEWING);
@@ -106,7 +106,7 @@ describe('a leader', () => {
     },
   );
 
-  it('is not the busiest lock of a resource that it shares', async () => {
+  it('ranks below a mutex of the same resource among hot locks, and is left off /metrics', async () => {
     const { usual, keep, answers, metrics } = await start();
     await usual('lock:payroll');
     await keep(LEADER, MINUTE_MS, RENEWING);
@@ -116,7 +116,7 @@ describe('a leader', () => {
     expect(locks.map(({ lock }) => page.includes(lock))).toEqual([true, false]);
   });
 
-  it('is judged apart from a mutex in the same resource', async () => {
+  it('is evaluated separately from a mutex in the same resource, so only the mutex is reported as stuck', async () => {
     const { usual, keep, troubles, uses, metrics } = await start();
     const oldestS = async () =>
       (await readSeries(metrics)).get(
@@ -131,7 +131,7 @@ describe('a leader', () => {
     expect(troubles()).toEqual(['stuck']);
   });
 
-  it('is a stuck holder by a hold-limit', async () => {
+  it('is reported as stuck when it exceeds a configured hold-limit', async () => {
     const { keep, troubles } = await start('resources: { default: { hold-limit: 1m } }');
     await keep(LEADER, 70_000, RENEWING);
     expect(troubles()).toEqual(['stuck']);
@@ -141,18 +141,21 @@ describe('a leader', () => {
     { leaseMs: 25 * MINUTE_MS, renewMs: 5000, expected: ['left_over'] },
     { leaseMs: 25 * MINUTE_MS, renewMs: 5 * MINUTE_MS, expected: [] },
     { leaseMs: 3 * MINUTE_MS, renewMs: 5000, expected: [] },
-  ])('is left over only if its silence is unusual and its lease long: %j', async ({ expected, ...how }) => {
-    const { keep, clock, troubles } = await start();
-    await keep(LEADER, 10 * how.renewMs, how);
-    await clock.advance(2 * MINUTE_MS);
-    expect(troubles()).toEqual(expected);
-  });
+  ])(
+    'is reported as left over only if renewals stop for unusually long and its lease is long: %j',
+    async ({ expected, ...how }) => {
+      const { keep, clock, troubles } = await start();
+      await keep(LEADER, 10 * how.renewMs, how);
+      await clock.advance(2 * MINUTE_MS);
+      expect(troubles()).toEqual(expected);
+    },
+  );
 });
 
 describe('a lock without expiry', () => {
   const ENDLESS = { leaseMs: Infinity };
 
-  it('gives one steady warning while its holds are short, and is a hang when it is old', async () => {
+  it('gives one constant warning while its holds are short, and is reported as overdue when held for long', async () => {
     const { usual, keep, clock, troubles, warnings } = await start();
     await usual(KEY, { ...ENDLESS, times: 5 });
     const steady = [[], [expect.stringContaining('without an expiry')]];
@@ -163,7 +166,7 @@ describe('a lock without expiry', () => {
     expect(troubles()).toEqual(['overdue']);
   });
 
-  it('is only a warning if it is an old marker', async () => {
+  it('gives only a warning when it is an unusually old marker of a queued job', async () => {
     const { usual, keep, troubles, warnings, uses } = await start('locks-of: [laravel]');
     await usual(MARKER, ENDLESS);
     await keep(MARKER, 10 * MINUTE_MS, ENDLESS);
@@ -172,7 +175,7 @@ describe('a lock without expiry', () => {
   });
 });
 
-it('names a lock with a long lease that is older than the exporter', async () => {
+it('reports a lock with a long lease that was taken before the exporter started as blocking', async () => {
   const first = await start();
   const blank = first.end();
   await first.keep(KEY, MINUTE_MS);
@@ -182,7 +185,7 @@ it('names a lock with a long lease that is older than the exporter', async () =>
   expect(answers().verdict().troubles).toMatchObject([{ kind: 'blocking', held: { key: KEY } }]);
 });
 
-it('names a further hang beside the oldest', async () => {
+it('lists a second overdue lock of a resource alongside the oldest', async () => {
   const { usual, keep, answers } = await start();
   await usual();
   for (const key of [KEY, 'lock:stock:2']) await keep(key, 70_000);
@@ -191,8 +194,8 @@ it('names a further hang beside the oldest', async () => {
   ]);
 });
 
-describe('what is learned', () => {
-  it('accepts a hold that was reported only once it keeps ending well', async () => {
+describe('the learned usage pattern of a resource', () => {
+  it('stops reporting a long hold as overdue after three such holds were released normally', async () => {
     const { usual, keep, troubles } = await start();
     const seen = [];
     for (let n = 0; n < 4; n += 1) {
@@ -244,7 +247,7 @@ describe('what is learned', () => {
     };
   }
 
-  it('is the same after one odd hold and healthy hours', async () => {
+  it('flags the same problems after one unusual hold followed by two healthy hours as without that hold', async () => {
     const expected = await judgementsAfter();
     expect(expected.troubles).toEqual(['stuck', 'overdue', 'no_expiry']);
     await fc.assert(

@@ -29,7 +29,7 @@ const totalOf = async (bench: Bench, family: string, resource: string) => {
   return series.length === 0 ? undefined : series.reduce((sum, [, value]) => sum + value, 0);
 };
 
-it('lists a release before the next grant, also if the first grant was read later than it was heard', async () => {
+it('the timeline lists a release before the next grant, even if the first grant was read with a longer delay', async () => {
   const { view, clock, answers } = makeStore();
   const part = new KeyspacePart();
   part.beginRound();
@@ -44,7 +44,7 @@ it('lists a release before the next grant, also if the first grant was read late
   expect(text.match(/acquired|released/g)).toEqual(['acquired', 'released', 'acquired']);
 });
 
-describe('an expiry is a finding', () => {
+describe('the finding for an expired lock of another library', () => {
   it.each([
     ['{ kind: mutex, page-on: overruns }', true, { pages: true, text: 'RedisLockOverrun' }],
     [
@@ -55,15 +55,18 @@ describe('an expiry is a finding', () => {
     ['{ kind: mutex }', false, { pages: false, text: expect.stringContaining('three expiries') }],
     ['{ kind: mutex, page: false }', true, { pages: false, text: expect.stringContaining('page: false') }],
     ['{ kind: leader }', true, { pages: false, text: expect.stringContaining('kind: mutex') }],
-  ])('that says whether it pages: %s, holder alive: %s', async (policy, isAlive, paging) => {
-    const { answers, clock, expire, watch } = makeStore({ config: `resources: { order: ${policy} }` });
-    await expire('order:1', `${PROCESS}:52`);
-    await clock.advance(700);
-    if (isAlive) watch('order:2', redisson(`${PROCESS}:7`, 1000));
-    const finding = answers.finding(answers.findings().findings[0]?.id ?? '');
-    expect(finding?.paging).toEqual(paging);
-    expect(finding?.holderAliveUs).toBe(isAlive ? clock.wallMs() * 1000 : undefined);
-  });
+  ])(
+    'says whether it pages, with the policy %s and holder seen alive: %s',
+    async (policy, isAlive, paging) => {
+      const { answers, clock, expire, watch } = makeStore({ config: `resources: { order: ${policy} }` });
+      await expire('order:1', `${PROCESS}:52`);
+      await clock.advance(700);
+      if (isAlive) watch('order:2', redisson(`${PROCESS}:7`, 1000));
+      const finding = answers.finding(answers.findings().findings[0]?.id ?? '');
+      expect(finding?.paging).toEqual(paging);
+      expect(finding?.holderAliveUs).toBe(isAlive ? clock.wallMs() * 1000 : undefined);
+    },
+  );
 
   async function renewedAndExpired(...argv: string[]) {
     const bench = makeStore({ argv });
@@ -78,7 +81,7 @@ describe('an expiry is a finding', () => {
     return bench;
   }
 
-  it('with its hold, its key, its holder and the next one', async () => {
+  it('includes the hold, the key, the holder and the next holder', async () => {
     const { answers } = await renewedAndExpired('--reveal-keys');
     const [finding] = answers.findings().findings;
     expect(finding).toMatchObject({
@@ -100,7 +103,7 @@ describe('an expiry is a finding', () => {
     );
   });
 
-  it('without --reveal-keys no answer has key or holder, and logs and metrics never do', async () => {
+  it('hides key and holder in API responses without --reveal-keys, and always in logs and metrics', async () => {
     const [hidden, revealed] = [await renewedAndExpired(), await renewedAndExpired('--reveal-keys')];
     const { answers, clock } = hidden;
     const [finding] = answers.findings().findings;
@@ -120,7 +123,7 @@ describe('an expiry is a finding', () => {
   });
 
   it.each(['watch', 'sweep'])(
-    'of a lock older than the exporter, seen by the %s, with lower bounds and no lease',
+    'has a minimum hold time and no lease when the lock predates the exporter and the %s sees it expire',
     async (source) => {
       const { answers, sweep, watch, clock } = makeStore({ argv: ['--reveal-keys'] });
       sweep({ 'order:ä': redisson(`${PROCESS}:52`, 9000) });
@@ -150,7 +153,7 @@ describe('an expiry is a finding', () => {
     ['resources: { "*": { kind: leader } }', 1],
     ['resources: { "*": { kind: unknown } }', 1],
     ['resources: { "*": { kind: cron }, order: { kind: mutex } }', 1],
-  ])('unless its resource expires by design: %s', async (config, findings) => {
+  ])('is created unless the resource is of kind cron, with the settings %s', async (config, findings) => {
     const bench = makeStore({ config });
     await bench.expire('order:1');
     expect([bench.answers.findings().total, await totalOf(bench, 'observed_expired_total', 'order')]).toEqual(
@@ -158,7 +161,7 @@ describe('an expiry is a finding', () => {
     );
   });
 
-  it('a storm of them evicts neither a graver finding, nor its timeline, nor the expiry of another resource', async () => {
+  it('survives a flood of another resource’s expiries, as do a more severe finding and its timeline', async () => {
     const bench = makeStore();
     const { store, answers, watch, clock } = bench;
     store.clientEvents.applyEvents([acquired(), lost()], BATCH);
@@ -175,11 +178,11 @@ describe('an expiry is a finding', () => {
   });
 });
 
-describe('a hold counts once, by its best source', () => {
+describe('a hold seen by both a lock client and the watch counts once', () => {
   it.each([
-    ['its token is marked', `${REPORTING_MARK}abc`, false],
+    ['its token marks a reporting client', `${REPORTING_MARK}abc`, false],
     ['its owner was reported', 'an older client', true],
-  ])('the client, if %s', async (_, text, isReported) => {
+  ])('the watch leaves an expired hold to the client’s reports if %s', async (_, text, isReported) => {
     const bench = makeStore();
     if (isReported) bench.store.clientEvents.applyEvents([acquired({ owner: ownerDigest(text) })], BATCH);
     bench.watch('stock:1', token(text, 1000));
@@ -191,7 +194,7 @@ describe('a hold counts once, by its best source', () => {
     expect(bench.answers.findings().findings).toEqual([]);
   });
 
-  it('a lock whose token was not read is left to the clients that report its resource', async () => {
+  it('the watch records no hold time for a lock with an unread token if clients report its resource', async () => {
     const bench = makeStore();
     bench.store.clientEvents.applyEvents([acquired()], BATCH);
     for (const key of ['stock:1', 'order:1']) {
@@ -204,7 +207,7 @@ describe('a hold counts once, by its best source', () => {
     ]).toEqual([0, 1]);
   });
 
-  it('a key that expires after its client released the lock was released', async () => {
+  it('a key that expires after its client reported the release counts as released, not expired', async () => {
     const bench = makeStore();
     const owner = ownerDigest('kept');
     bench.watch('stock:1', token('kept', 1000));
@@ -221,8 +224,8 @@ describe('a hold counts once, by its best source', () => {
   });
 });
 
-describe('what no source knows is absent', () => {
-  it('no metric that needs a client has a series, until a client reports the resource', async () => {
+describe('metrics that no source can measure are absent', () => {
+  it('client-only metrics have no series until a lock client reports the resource', async () => {
     const reading = {
       resource: 'order',
       reports: 'no',
@@ -256,7 +259,7 @@ describe('what no source knows is absent', () => {
       expect(await totalOf(bench, family, 'order'), family).toBe(0);
   });
 
-  it('a lock without an expiry has a hold time, but no lease and no wait', async () => {
+  it('a lock without an expiry has a hold time, but no lease ratios and no wait time', async () => {
     const bench = makeStore();
     bench.watch('report:1', token('a', null));
     await bench.clock.advance(2000);
@@ -278,7 +281,7 @@ describe('what no source knows is absent', () => {
     expect(text).not.toMatch(/waited|lease \d|fence|unknown/);
   });
 
-  it('each resource shows the sources that it has now', async () => {
+  it('resource_source_info lists only the sources that currently cover each resource', async () => {
     const bench = makeStore();
     const sourcesOf = async (resource: string) => {
       bench.store.tick();
@@ -296,8 +299,8 @@ describe('what no source knows is absent', () => {
   });
 });
 
-describe('hot locks', () => {
-  it('count watched holds and their busy share, but no attempts', async () => {
+describe('hot locks seen only by the watch', () => {
+  it('have a hold count and a busy ratio, but no attempts or contention', async () => {
     const bench = makeStore({ argv: ['--reveal-keys'] });
     for (let hold = 0; hold < 20; hold += 1) {
       bench.watch('order:1', token(`t${hold}`, 30_000));
@@ -320,7 +323,7 @@ describe('hot locks', () => {
     ]);
   });
 
-  it('a lock without an expiry is busy only as long as it is watched', async () => {
+  it('count a lock without an expiry as busy only while it is watched', async () => {
     const { watch, clock, view, answers } = makeStore();
     watch('report:1', token('a', null));
     await clock.advance(15_000);

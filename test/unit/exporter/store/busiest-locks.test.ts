@@ -9,7 +9,7 @@ const hold = (n: number) => ({
   owner: n.toString(16).padStart(16, '0'),
 });
 
-it('chooses the leaders by held time, by use and by refusals, and lists the busiest first', () => {
+it('picks the top hot locks by busy time, hold count and refusals, skips leader locks, and lists the busiest first', () => {
   const lock = (name: string, busyRatio: number, holds: number, more = {}) => ({
     name,
     busyRatio,
@@ -26,7 +26,7 @@ it('chooses the leaders by held time, by use and by refusals, and lists the busi
   expect(chooseHot(locks, 3).map(({ name }) => name)).toEqual(['export', 'order 0', 'refused']);
 });
 
-it('keeps a lock with few long holds among far more short ones than it can count', () => {
+it('ranks a lock with a few long holds hottest, even when short-lived keys overflow the hot lock table', () => {
   const hot = new HotKeys(0, { windowMs: 60_000, capacity: 64, shown: 2 });
   for (let nowMs = 0; nowMs < 60_000; nowMs += 10) {
     if (nowMs % 20_000 === 0) hot.applyEvent(acquired({ ...hold(0), leaseMs: 60_000 }), nowMs);
@@ -38,7 +38,7 @@ it('keeps a lock with few long holds among far more short ones than it can count
   expect(hot.hottest()[0]).toMatchObject({ lock: hold(0).lock, busyRatio: 0.95, isSaturated: false });
 });
 
-it('calls a busy lock saturated once the trace shows refused attempts, or a sample shows waiters', () => {
+it('marks a busy lock as saturated once the trace shows refused attempts, or a sample shows waiters', () => {
   const hot = new HotKeys(0);
   for (const n of [1, 2, 3]) hot.applyEvent(acquired({ ...hold(n), leaseMs: 60_000 }), 0);
   for (const atMs of [100, 200, 300]) hot.applyRefused(hold(1).lock, 'stock', atMs);
@@ -51,7 +51,7 @@ it('calls a busy lock saturated once the trace shows refused attempts, or a samp
   ]);
 });
 
-it('counts a running hold that began before the exporter, unless it is a leader’s', async () => {
+it('counts a hold that began before the exporter started as busy time, unless it is a leader lock', async () => {
   const { server, clock, end } = simulatedStore();
   for (const resource of ['export', 'scheduler'])
     server.take(`lock:${resource}:1`, 'a'.repeat(32), 3_600_000);

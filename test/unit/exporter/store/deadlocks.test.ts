@@ -15,7 +15,7 @@ const lock = (key: string, holder: string, ...waiters: ReturnType<typeof waiter>
 const cycles = (...locks: ReturnType<typeof lock>[]) =>
   findDeadlocks(locks).map((cycle) => cycle.map(({ key }) => key).join(' '));
 
-it('names a cycle in the order of its waits, without the locks that only hang behind it', () => {
+it('reports a deadlock cycle in wait order, leaving out locks that only wait behind the cycle', () => {
   expect(
     cycles(
       lock('behind', 'D', waiter('E')),
@@ -26,23 +26,23 @@ it('names a cycle in the order of its waits, without the locks that only hang be
   ).toEqual(['a b c']);
 });
 
-it('names a thread that waits for its own lock, beside another cycle', () => {
+it('reports a thread that waits for its own lock as a deadlock, alongside another cycle', () => {
   expect(
     cycles(lock('rw', 'A', waiter('A')), lock('b', 'B', waiter('C')), lock('c', 'C', waiter('B'))),
   ).toEqual(['rw', 'b c']);
 });
 
-it('is silent for a chain, and for a thread that works between its attempts', () => {
+it('reports no deadlock for a wait chain without a cycle, or for a thread that is not blocked between attempts', () => {
   expect(cycles(lock('a', 'A', waiter('B')), lock('b', 'B', waiter('C')))).toEqual([]);
   expect(cycles(lock('a', 'A', waiter('B')), lock('b', 'B', waiter('A', 0, false)))).toEqual([]);
 });
 
-it('follows the lock that a thread has asked for last', () => {
+it('considers only the lock that a thread requested last when searching for deadlocks', () => {
   const [a, b] = [lock('a', 'A', waiter('B')), lock('b', 'B', waiter('A', 9000))];
   expect(cycles(a, b, lock('c', 'C', waiter('A', 100)))).toEqual([]);
 });
 
-it('does not take a process for a thread', () => {
+it('reports no deadlock between processes whose threads are unknown', () => {
   const [one, two] = [{ process: 'one' }, { process: 'two' }];
   const waits = (ownerInfo: object) => [{ ownerInfo, askedMs: 0, isBlocked: true }];
   expect(

@@ -4,7 +4,7 @@ import { simulatedStore } from './simulated-store.js';
 it.each([
   [10_000, 'lost'],
   [400_000, 'likely_lost'],
-])('a lock without expiry that is flushed after %i ms is %s', async (ageMs, kind) => {
+])('a lock without expiry that a flush removes after %i ms is listed as %s', async (ageMs, kind) => {
   const { clock, server, healthy, answers } = simulatedStore();
   await clock.advance(2000);
   await healthy();

@@ -52,7 +52,7 @@ function createBench() {
   return { release, figuresAt };
 }
 
-it('shows counts at once, although /metrics holds them back, and null for those without a source', () => {
+it('resource figures show counts at once while /metrics still holds them at 0, and null where no source knows them', () => {
   const { release, figuresAt } = createBench();
   for (const peakUse of [0.05, 0.05, 0.6]) release(peakUse);
   expect(figuresAt(1000)).toMatchObject({
@@ -65,7 +65,7 @@ it('shows counts at once, although /metrics holds them back, and null for those 
   });
 });
 
-it('forgets holds after 15 minutes, also across a long pause', () => {
+it('resource figures drop holds after 15 minutes, and keep a bounded history after a long pause', () => {
   const { release, figuresAt } = createBench();
   release(0.9);
   expect(figuresAt(RECENT_MS - 1000)?.holds).toBe(1);
@@ -73,7 +73,7 @@ it('forgets holds after 15 minutes, also across a long pause', () => {
   expect(figuresAt(100 * RECENT_MS)?.steps).toHaveLength(STEPS);
 });
 
-it('does not count the time in which a resource was only swept as followed', () => {
+it('a resource’s followed time excludes the period in which it was only swept, not watched', () => {
   const { figuresAt } = createBench();
   expect(figuresAt(50_000, 'sweep')).toMatchObject({ followedMs: 0, holds: null, renewals: null });
   figuresAt(51_000);
@@ -82,8 +82,8 @@ it('does not count the time in which a resource was only swept as followed', () 
 
 it.each([
   ['that the settings select', 2000, 58_000],
-  ['that was found late', null, 10_000],
-])('a resource %s is followed since its keys are watched', (_, sinceMs, followedMs) => {
+  ['that was discovered late', null, 10_000],
+])('the followed time of a resource %s starts when watching of its keys began', (_, sinceMs, followedMs) => {
   const { figuresAt } = createBench();
   figuresAt(50_000, 'watch', sinceMs);
   expect(figuresAt(60_000, 'watch', sinceMs)?.followedMs).toBe(followedMs);

@@ -15,7 +15,7 @@ async function withOverruns(pauseMs: number) {
   return { first, second, answers };
 }
 
-it('a finding says that it joins the open page of an earlier one', async () => {
+it('a finding says that it joins the page still open for an earlier finding of its resource', async () => {
   const { first, second } = await withOverruns(500);
   expect(first.paging).toEqual({ pages: true, text: 'RedisLockOverrun' });
   expect(Object.fromEntries(findingFacts(second, 0)).Alert).toContain(
@@ -23,18 +23,18 @@ it('a finding says that it joins the open page of an earlier one', async () => {
   );
 });
 
-it('a finding after that page has ended joins none', async () => {
+it('a finding joins no earlier page when the previous finding is 36 minutes old', async () => {
   expect((await withOverruns(36 * 60_000)).second.paging).toEqual({ pages: true, text: 'RedisLockOverrun' });
 });
 
-it('the timeline marks a hold as its finding does', async () => {
+it('a lock’s timeline draws a hold with the same bar as the finding for that hold', async () => {
   const { first, answers } = await withOverruns(500);
   const bar = (text: string) => /\|.*\|/.exec(text)?.[0];
   expect(bar(timelineText(answers.timeline(first.lock)))).toBe(bar(barsText(first.entries, first)));
   expect(bar(barsText(first.entries, first))).toContain('#!');
 });
 
-it('a silent holder’s finding does not rule out the page of its note', async () => {
+it('the alert text of an abandoned hold says that it sends no page itself, and points to the central exporter', async () => {
   const { first } = await withOverruns(500);
   const silent = {
     ...first,

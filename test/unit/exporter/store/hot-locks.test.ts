@@ -13,7 +13,7 @@ function createCounts(capacity: number): SpaceSaving<object> {
   return new SpaceSaving(capacity, () => ({}));
 }
 
-describe('Space-Saving', () => {
+describe('the Space-Saving top-k counter', () => {
   const countAll = (keys: Iterable<number>) => {
     const [counts, truth] = [createCounts(1024), new Map<number, number>()];
     for (const key of keys) {
@@ -23,7 +23,7 @@ describe('Space-Saving', () => {
     return { counts, truth };
   };
 
-  it('finds the true ten of 200,000 keys under a Zipf load', () => {
+  it('finds the true top ten of 200,000 keys under a Zipf load', () => {
     const random = seededRandom(7);
     // Inverse of the continuous Zipf distribution with exponent 1.
     const draws = Array.from({ length: 600_000 }, () => Math.floor(200_000 ** random()));
@@ -33,7 +33,7 @@ describe('Space-Saving', () => {
     expect(found.sort()).toEqual(ten.map(([key]) => key).sort());
   });
 
-  it('errs by no more than its bound under a uniform load', () => {
+  it('stays within its error bound under a uniform load', () => {
     const random = seededRandom(8);
     const { counts, truth } = countAll(Array.from({ length: 200_000 }, () => Math.floor(random() * 200_000)));
     expect(counts.top(1024)).toHaveLength(1024);
@@ -45,7 +45,7 @@ describe('Space-Saving', () => {
     }
   });
 
-  it('never counts too low, and has every key above its bound, for any stream of weights', () => {
+  it('never undercounts, and keeps every key whose count exceeds the error bound, for any weighted stream', () => {
     const stream = fc.array(fc.tuple(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 1, max: 9 })), {
       maxLength: 300,
     });
@@ -70,8 +70,8 @@ describe('Space-Saving', () => {
   });
 });
 
-describe('hot locks', () => {
-  it('are counted by commands, with the share that met a holder', () => {
+describe('hot lock tracking', () => {
+  it('counts the acquire attempts of a lock, and the share that found it held', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(acquired({ ...hold(1), attempts: 3 }), 1000);
     hot.applyEvent({ ...acquired(hold(1)), outcome: 'contended' } as never, 2000);
@@ -82,7 +82,7 @@ describe('hot locks', () => {
     ]);
   });
 
-  it('are busy for as long as they were held, running holds clipped to the window', () => {
+  it('computes the busy ratio from held time, clipping running holds to the window', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(acquired({ ...hold(1), leaseMs: 60_000 }), 0);
     hot.applyEvent(release({ ...hold(1), holdMs: 15_000 }), 15_000);
@@ -94,7 +94,7 @@ describe('hot locks', () => {
     expect(hot.report().locks).toMatchObject([{ busyRatio: 0.5, meanHoldMs: 45_000 }]);
   });
 
-  it('are busy no longer than the lease of a holder that never reports again, renewed or not', () => {
+  it('stops counting busy time when the last lease of a silent holder ends', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(acquired({ ...hold(1), leaseMs: 6000 }), 0);
     hot.applyEvent(acquired({ ...hold(2), leaseMs: 6000 }), 0);
@@ -108,7 +108,7 @@ describe('hot locks', () => {
     expect(ratios()).toEqual({});
   });
 
-  it('are not busy with work that goes on after its lock was lost', () => {
+  it('stops counting busy time when the lock is lost, even if the work continues', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(acquired({ ...hold(1), leaseMs: 60_000 }), 0);
     hot.applyEvent(lost(hold(1)), 6000);
@@ -117,7 +117,7 @@ describe('hot locks', () => {
     expect(hot.report().locks).toMatchObject([{ busyRatio: 0.1, meanHoldMs: 30_000 }]);
   });
 
-  it('bring nothing of the locks that were removed before them but their count, as the error', () => {
+  it('gives a lock that replaces an evicted one only the old count, as its error, and no other statistics', () => {
     const hot = new HotKeys(0, { ...OPTIONS, capacity: 1 });
     hot.applyEvent(acquired({ ...hold(1), attempts: 20 }), 0);
     hot.applyEvent(acquired({ ...hold(2), attempts: 10, resource: 'cart' }), 0);
@@ -129,7 +129,7 @@ describe('hot locks', () => {
     expect(hottest).toMatchObject({ contendedRatio: 29 / 30, busyRatio: 0.5, meanHoldMs: null });
   });
 
-  it('count a hold whose both reports came in one batch', () => {
+  it('counts the busy time of a hold whose acquire and release arrive in the same batch', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(acquired(hold(1)), 30_000);
     hot.applyEvent(release({ ...hold(1), holdMs: 6000 }), 30_000);
@@ -137,7 +137,7 @@ describe('hot locks', () => {
     expect(hot.report().locks).toMatchObject([{ busyRatio: 0.1 }]);
   });
 
-  it('are busy for as long as their clients measured, though reports wait for the next batch', () => {
+  it('takes busy time from the hold times that clients measured, not from when their batches arrive', () => {
     const hot = new HotKeys(0, OPTIONS);
     // Held for 92 of each 230 ms; a batch every 250 ms brings what happened since the one before.
     const reports = Array.from({ length: 250 }, (_, at) => [
@@ -149,7 +149,7 @@ describe('hot locks', () => {
     expect(hot.report().locks[0]?.busyRatio).toBeCloseTo((250 * 92) / 60_000, 2);
   });
 
-  it('go on being busy in the next window while they are held, each of them, and with whole numbers of attempts', () => {
+  it('carries every held lock into the next window as fully busy, with zero attempts', () => {
     const hot = new HotKeys(0, OPTIONS);
     for (let lock = 1; lock <= 20; lock += 1)
       hot.applyEvent(acquired({ ...hold(lock), attempts: lock, leaseMs: 600_000 }), 0);
@@ -161,7 +161,7 @@ describe('hot locks', () => {
     expect(attempts).toBe(0);
   });
 
-  it('have series in the very window in which they are hottest', () => {
+  it('selects the hottest locks for series in the same window in which they are hottest', () => {
     const hot = new HotKeys(0, OPTIONS);
     const shown = [[1, 2], [3, 4], [5], [1, 2]].map((hottest, window) => {
       for (const n of [...hottest, ...hottest, ...hottest, 1, 1, 2, 6]) {
@@ -180,14 +180,14 @@ describe('hot locks', () => {
   });
 });
 
-it('the end of the present window is known, also after a silence of several', () => {
+it('computes the end of the current hot-lock window, even after several idle windows', () => {
   const hot = new HotKeys(1_000, { windowMs: 60_000, capacity: 4, shown: 2 });
   expect(hot.endsMonoMs).toBe(61_000);
   hot.tick(200_000);
   expect(hot.endsMonoMs).toBe(241_000);
 });
 
-it('a lock counts as busy no longer than until a look finds its key gone, though its holder never said so', () => {
+it('stops counting a hot lock as busy once a sample finds its key gone, even without a reported release', () => {
   const hotKeys = new HotKeys(0, OPTIONS);
   const look = (at: number, owner: string | undefined) => {
     const common = { lock: lockOf(1), resource: 'stock', serverUs: at * 1000, serverId: 's1' };
@@ -205,7 +205,7 @@ it('a lock counts as busy no longer than until a look finds its key gone, though
   expect(hotKeys.report().locks).toEqual([]);
 });
 
-describe('the batches of two clients that share a key', () => {
+describe('hot lock tracking with out-of-order reports from two holders of one key', () => {
   const grant = (owner: number, atMs: number) =>
     acquired({ owner: lockOf(owner), serverUs: atMs * 1000, leaseMs: 100_000 });
   const end = (owner: number, holdMs: number) =>
@@ -213,19 +213,23 @@ describe('the batches of two clients that share a key', () => {
 
   it.each([
     [
-      'a grant overtakes the release before it',
+      'a grant arrives before the previous holder’s release',
       [grant(1, 400), grant(2, 700), end(2, 300), end(1, 300)],
       600,
     ],
-    ['a running hold overtakes a whole one', [grant(2, 1000), grant(1, 400), end(1, 600)], 59_600],
-  ])('give the true busy time when %s', (_, events, heldMs) => {
+    [
+      'a running hold is reported before an earlier, completed one',
+      [grant(2, 1000), grant(1, 400), end(1, 600)],
+      59_600,
+    ],
+  ])('computes the true busy time when %s', (_, events, heldMs) => {
     const hot = new HotKeys(0, OPTIONS);
     for (const event of events) hot.applyEvent(event, 1000);
     hot.tick(60_000);
     expect(hot.report().locks[0]?.busyRatio).toBeCloseTo(heldMs / 60_000, 6);
   });
 
-  it('count a hold once whose release comes long after the next grant', () => {
+  it('counts a hold once when its release arrives long after the next grant', () => {
     const hot = new HotKeys(0, OPTIONS);
     hot.applyEvent(grant(1, 0), 0);
     hot.applyEvent(grant(2, 6000), 6200);

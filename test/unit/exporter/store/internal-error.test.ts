@@ -5,7 +5,7 @@ import { MINUTE, SECOND, VirtualClock } from '../../../simulation/clock.js';
 import { SimulatedExporter } from '../../../simulation/exporter.js';
 import { StagedRedis } from './staged-redis.js';
 
-it('a bug in a source makes the verdict unknown for 15 minutes', async () => {
+it('an internal error in a source makes the verdict unknown for 15 minutes', async () => {
   const clock = new VirtualClock();
   const server = new StagedRedis(clock);
   const errors: unknown[] = [];

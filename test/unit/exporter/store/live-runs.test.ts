@@ -42,9 +42,9 @@ function makeOverruns(limits: LiveHolderLimits = {}) {
   return { overruns, seen, expire };
 }
 
-describe('proof of life', () => {
+describe('evidence that the holder of an expired lock was still alive (an overrun)', () => {
   it.each(['acquire', 'renew', 'release'] as const)(
-    'is a later %s, read before or after the expiry',
+    'accepts a later %s by the same process, whether it is read before or after the expiry',
     (kind) => {
       const { overruns, seen, expire } = makeOverruns();
       expire('first');
@@ -58,7 +58,7 @@ describe('proof of life', () => {
     },
   );
 
-  it('is not enough for a grant that was never seen, while the trace awaits the token', () => {
+  it('is ignored for a hold whose grant was not observed, while the trace still waits for its token', () => {
     const { overruns, seen, expire } = makeOverruns();
     expire('left over by a failover', { holdMs: undefined }, { awaitsToken: true });
     expire('granted in sight', { holdMs: 1 }, { awaitsToken: true });
@@ -67,18 +67,33 @@ describe('proof of life', () => {
   });
 
   it.each<[string, ObservedEvent['kind'], object, object?]>([
-    ['a change that was only read after the expiry', 'acquire', { notBeforeUs: EXPIRED_US }],
+    ['a change that was read after the expiry but may predate it', 'acquire', { notBeforeUs: EXPIRED_US }],
     ['a change of unknown time', 'renew', { notBeforeUs: undefined }],
-    ['a sweep', 'acquire', { source: 'sweep' }],
-    ['enough where a sweep guessed the expiry', 'acquire', {}, { source: 'sweep' }],
-    ['another process', 'acquire', { ownerInfo: { process: 'q' } }],
-    ['the clock of another server', 'acquire', { serverId: 's2' }],
-    ['the clock of an unknown server', 'acquire', { serverId: undefined }, { serverId: undefined }],
-    ['a pid', 'acquire', { library: 'rq-scheduler' }, { library: 'rq-scheduler' }],
-    ['a host name', 'acquire', { ownerInfo: { host: 'h' } }, { ownerInfo: { host: 'h' } }],
-    ['another expiry', 'expired', {}],
-    ['the end of watching', 'unwatched', {}],
-  ])('is not %s', (_, kind, proof, expiry) => {
+    ['a change seen only by a sweep', 'acquire', { source: 'sweep' }],
+    ['an expiry that a sweep only inferred', 'acquire', {}, { source: 'sweep' }],
+    ['a change by another process', 'acquire', { ownerInfo: { process: 'q' } }],
+    ['a change timed by another server’s clock', 'acquire', { serverId: 's2' }],
+    [
+      'a change timed by an unknown server’s clock',
+      'acquire',
+      { serverId: undefined },
+      { serverId: undefined },
+    ],
+    [
+      'a holder identified only by a pid',
+      'acquire',
+      { library: 'rq-scheduler' },
+      { library: 'rq-scheduler' },
+    ],
+    [
+      'a holder identified only by a host name',
+      'acquire',
+      { ownerInfo: { host: 'h' } },
+      { ownerInfo: { host: 'h' } },
+    ],
+    ['a second expiry of the same holder', 'expired', {}],
+    ['a key that is no longer watched', 'unwatched', {}],
+  ])('reports no overrun for %s', (_, kind, proof, expiry) => {
     const { overruns, seen, expire } = makeOverruns();
     expire('first', expiry);
     overruns.observed(event(kind, 2 * EXPIRED_US, proof), 0);
@@ -87,7 +102,7 @@ describe('proof of life', () => {
     expect(seen).toEqual([]);
   });
 
-  it('is not a release that is read after the notice of the person who made it', () => {
+  it('ignores a release that an operator has already announced as manual', () => {
     const { overruns, seen, expire } = makeOverruns();
     expire('first');
     overruns.freedByPerson('a', 0);
@@ -97,7 +112,7 @@ describe('proof of life', () => {
     expect(seen).toEqual([]);
   });
 
-  it('may come long after the expiry', () => {
+  it('still marks an overrun when it arrives long after the expiry', () => {
     const { overruns, seen, expire } = makeOverruns();
     expire('first');
     overruns.tick(100 * MEMORY_MS);
@@ -120,7 +135,7 @@ describe('proof of life', () => {
   });
 });
 
-describe('a store', () => {
+describe('overruns (expiries whose holder was still alive)', () => {
   const ALIVE = '285475da-9152-4c83-822a-67ee2f116a79';
   const KILLED = '11111111-9152-4c83-822a-67ee2f116a79';
   const COUNTER = 'redis_lock_overruns_total{store="orders",resource="order"}';
@@ -133,7 +148,7 @@ describe('a store', () => {
     return bench;
   }
 
-  it('marks, counts and logs the expiry of a live holder, and claims nothing of the other', async () => {
+  it('are marked, counted and logged for a live holder, but not for a holder that was never seen again', async () => {
     const { answers, metrics, lines, clock } = await overrun();
     const [killed, alive] = answers.findings().findings;
     expect(killed).not.toHaveProperty('holderSeenAlive');
@@ -146,7 +161,7 @@ describe('a store', () => {
     expect(JSON.stringify(lines)).not.toContain(ALIVE);
   });
 
-  it('saves the mark', async () => {
+  it('keep their holderSeenAlive flag when the finding is saved and read back', async () => {
     const { store } = await overrun();
     const lines = store.state.findings.list
       .all()
@@ -154,12 +169,12 @@ describe('a store', () => {
     expect(lines.map((line) => readFinding(line)?.holderSeenAlive)).toEqual([true, undefined]);
   });
 
-  it('finds no overrun of a lock that expires by design', async () => {
+  it('are not counted for a cron lock, which expires by design', async () => {
     const { metrics } = await overrun('resources: { order: { kind: cron } }');
     expect((await readSeries(metrics)).get(COUNTER)).toBe(0);
   });
 
-  it('counts and logs an overrun whose finding was evicted by a storm', async () => {
+  it('are counted and logged even if a flood of expiries has evicted the finding', async () => {
     const { expire, watch, metrics, lines } = makeStore();
     await expire('order:0', `${ALIVE}:1`);
     for (let n = 1; n <= 500; n += 1)
@@ -172,34 +187,37 @@ describe('a store', () => {
   it.each([
     ['its holder', 1],
     ['a person', 0],
-  ])('after a release by %s counts %i', async (who, count) => {
-    const { store, expire, watch, metrics, clock } = makeStore();
-    watch('order:2', redisson(`${ALIVE}:2`, 60_000));
-    await expire('order:1', `${ALIVE}:1`);
-    applySeen(
-      store,
-      event('release', clock.wallMs() * 1000, {
-        resource: 'order',
-        key: 'order:2',
-        outcome: 'released',
-        owner: ownerDigest(`${ALIVE}:2`),
-        ownerInfo: { process: ALIVE },
-      }),
-    );
-    store.tick();
-    if (who === 'a person') freedByPerson(store.state, ownerDigest(`${ALIVE}:2`));
-    await clock.advance(RELEASE_DELAY_MS);
-    store.tick();
-    expect((await readSeries(metrics)).get(COUNTER)).toBe(count);
-  });
+  ])(
+    'are inferred from the holder’s later release, not from a manual one (released by %s: counts %i)',
+    async (who, count) => {
+      const { store, expire, watch, metrics, clock } = makeStore();
+      watch('order:2', redisson(`${ALIVE}:2`, 60_000));
+      await expire('order:1', `${ALIVE}:1`);
+      applySeen(
+        store,
+        event('release', clock.wallMs() * 1000, {
+          resource: 'order',
+          key: 'order:2',
+          outcome: 'released',
+          owner: ownerDigest(`${ALIVE}:2`),
+          ownerInfo: { process: ALIVE },
+        }),
+      );
+      store.tick();
+      if (who === 'a person') freedByPerson(store.state, ownerDigest(`${ALIVE}:2`));
+      await clock.advance(RELEASE_DELAY_MS);
+      store.tick();
+      expect((await readSeries(metrics)).get(COUNTER)).toBe(count);
+    },
+  );
 
-  it('has no counter for locks that name no process', async () => {
+  it('have no counter for locks whose token identifies no process', async () => {
     const { watch, metrics } = makeStore();
     watch('order:1', { state: 'there', type: 'string', leftMs: 1000, owner: 'a', reply: Buffer.from('x') });
     expect((await readSeries(metrics)).has(COUNTER)).toBe(false);
   });
 
-  it('shows 0 first, so that Prometheus sees the first overrun as an increase', async () => {
+  it('start their counter at 0, so that Prometheus sees the first overrun as an increase', async () => {
     const { clock } = makeStore();
     const metrics = makeMetrics({ clock, store: 'orders', firstIncrementHoldMs: 1000 });
     metrics.recordEvent(event('unwatched', 0, { resource: 'order' }));

@@ -36,7 +36,7 @@ function shownOf(change: Partial<Lock>, revealKeys = false) {
   return answerLocks({ limit: 1 }, 'orders', source, options).locks[0];
 }
 
-it('a lock names who reported its owner, and nobody else', () => {
+it('the locks API names a lock’s holder only if a client reported that owner', () => {
   expect(shownOf({})?.holder).toEqual({ app: 'shop', instance: 'shop-1', fence: 7 });
   expect([shownOf({ owner: 'bbbbbbbbbbbbbbbb' })?.holder, shownOf({ owner: null })?.holder]).toEqual([
     null,
@@ -44,16 +44,16 @@ it('a lock names who reported its owner, and nobody else', () => {
   ]);
 });
 
-it('a lease that is over since the look is told apart from one that is on, and from none', () => {
+it('the locks API marks a lock as expired only if no lease is left, not if it has time left or no expiry', () => {
   expect([1200, 0, null].map((leftMs) => shownOf({ leftMs })?.expired)).toEqual([false, true, false]);
 });
 
-it('a key is shown on demand only', () => {
+it('the locks API includes the key only when keys are revealed', () => {
   expect(JSON.stringify(shownOf({}))).not.toContain('lock:stock:1');
   expect(shownOf({}, true)).toMatchObject({ key: 'lock:stock:1', expired: false });
 });
 
-it('host, process and job are digests until keys are revealed; the time of the grant is no secret', () => {
+it('the locks API hashes a holder’s host and process unless keys are revealed, but always shows the grant time', () => {
   const owner = { host: 'büro-1', process: '4711', startedAtMs: 5 };
   const facts = { ...UNREAD, library: 'shedlock', holders: 1, owner };
   const hidden = shownOf({ facts });
@@ -63,7 +63,7 @@ it('host, process and job are digests until keys are revealed; the time of the g
   expect(shownOf({ facts }, true)?.ownerInfo).toEqual({ host: 'büro-1', process: '4711', startedAtMs: 5 });
 });
 
-it('a digest stands for one text, and for another one in the next run', () => {
+it('a text digest is stable within one run, and differs between texts and between runs', () => {
   const [digestOf, ofNextRun] = [createTextDigest(), createTextDigest()];
   const [first, again, other, next] = [digestOf('a'), digestOf('a'), digestOf('b'), ofNextRun('a')];
   expect([again === first, other === first, next === first]).toEqual([true, false, false]);

@@ -9,7 +9,7 @@ import { type makeStore, START_MS } from './make-store.js';
 import { HOLD, KEY } from './marked-hold.js';
 
 it.each(['note note', 'grant note', 'trace note', 'report note', 'expiry trace post', 'report post'])(
-  'one hold has one count and one finding in the order: %s',
+  'counts and lists a lost lock once when its evidence arrives in the order: %s',
   async (order) => {
     const { play, counts, findings } = await bench();
     await play(order);
@@ -21,21 +21,24 @@ it.each(['note note', 'grant note', 'trace note', 'report note', 'expiry trace p
 it.each([
   [[], undefined],
   [['--reveal-keys'], KEY],
-])('with %j, a note alone pages and shows the key as %s', async (argv, key) => {
-  const { play, counts, findings, lines, values, answers } = await bench({ argv });
-  await play('note');
-  expect(await counts()).toEqual({ note: 1 });
-  expect(findings()[0]?.key).toBe(key);
-  expect(answers.finding(findings()[0]?.id ?? '')).toMatchObject({
-    cause: 'slow_work',
-    paging: { pages: true },
-  });
-  expect(lines).toMatchObject([{ level: 'warn', holderInstance: 'shop-1' }]);
-  expect(JSON.stringify(lines)).not.toContain(KEY);
-  expect(await values('resource_source_info', 'source')).not.toHaveProperty('client');
-});
+])(
+  'a loss note alone creates a finding that pages, and with flags %j shows the key as %s',
+  async (argv, key) => {
+    const { play, counts, findings, lines, values, answers } = await bench({ argv });
+    await play('note');
+    expect(await counts()).toEqual({ note: 1 });
+    expect(findings()[0]?.key).toBe(key);
+    expect(answers.finding(findings()[0]?.id ?? '')).toMatchObject({
+      cause: 'slow_work',
+      paging: { pages: true },
+    });
+    expect(lines).toMatchObject([{ level: 'warn', holderInstance: 'shop-1' }]);
+    expect(JSON.stringify(lines)).not.toContain(KEY);
+    expect(await values('resource_source_info', 'source')).not.toHaveProperty('client');
+  },
+);
 
-it('a post that follows its note soon keeps its label', async () => {
+it('labels a loss by the client’s event, not by its loss note, when the event arrives shortly after the note', async () => {
   const { play, steps, wait, counts } = await bench();
   await play('grant');
   steps.note?.();
@@ -44,7 +47,7 @@ it('a post that follows its note soon keeps its label', async () => {
   expect(await counts()).toEqual({ deadline: 1 });
 });
 
-it('the trace waits for the note, which has the resource that the client chose', async () => {
+it('counts a traced loss under the resource that the client chose, by waiting for its loss note', async () => {
   const { steps, write, wait, values } = await bench();
   await wait(15);
   steps.trace?.();
@@ -53,14 +56,14 @@ it('the trace waits for the note, which has the resource that the client chose',
   expect(await values('lost_total', 'resource')).toEqual({ chosen: 1 });
 });
 
-describe('work that outlives its key after maxHoldMs', () => {
+describe('work that continues after maxHoldMs until its key expires', () => {
   it.each([
     'maxHold outlivedPost trace',
     'maxHold outlivedPost outlivedNote',
     'maxHold outlivedNote expiry trace outlivedPost',
     'outlivedNote maxHold outlivedPost',
     'outlivedNote expiry trace',
-  ])('pages without a second count: %s', async (order) => {
+  ])('pages without being counted twice when the evidence arrives in the order: %s', async (order) => {
     const { play, counts, times, findings, answers } = await bench();
     await play(order);
     expect(await counts()).toEqual(order.includes('maxHold') ? { max_hold: 1 } : {});
@@ -68,15 +71,15 @@ describe('work that outlives its key after maxHoldMs', () => {
     expect(findings().map(({ id }) => answers.finding(id)?.paging.pages)).toEqual([true]);
   });
 
-  it('is no warning while it may still stop in time', async () => {
+  it('is logged only as info, and does not page, while its key has not yet expired', async () => {
     const { play, times, lines } = await bench();
     await play('maxHold');
     expect([await times(), lines.map(({ level }) => level)]).toEqual([{}, ['info']]);
   });
 });
 
-describe('a note from before the start', () => {
-  it('gives a finding and its time, and leaves the count to a post', async () => {
+describe('a loss note written before the exporter started', () => {
+  it('creates a finding with its original time, but is counted only when the client’s event arrives', async () => {
     const { write, wait, play, counts, times, findings } = await bench();
     write(noteOf(), 61_050);
     await wait();
@@ -85,7 +88,7 @@ describe('a note from before the start', () => {
     expect([await counts(), findings().length]).toEqual([{ deadline: 1 }, 1]);
   });
 
-  it('joins its saved finding, also that of a failover', async () => {
+  it('is merged into its restored finding without a new log line, and still counts as part of its failover', async () => {
     const [first, next] = [await bench(), await bench({ seed: 2 })];
     first.redis.failoverMs = first.clock.monoMs();
     await first.play('note');
@@ -104,14 +107,17 @@ describe('a note from before the start', () => {
 it.each([
   [500, 'failover'],
   [5000, 'note'],
-])('a loss %i ms after a failover, in a hold of a second, counts as %s', async (afterMs, label) => {
-  const { redis, clock, play, counts } = await bench();
-  redis.failoverMs = clock.monoMs() - afterMs;
-  await play('note');
-  expect(await counts()).toEqual({ [label]: 1 });
-});
+])(
+  'a noted loss of a 1 s hold, %i ms after a failover, is counted as detected by %s',
+  async (afterMs, label) => {
+    const { redis, clock, play, counts } = await bench();
+    redis.failoverMs = clock.monoMs() - afterMs;
+    await play('note');
+    expect(await counts()).toEqual({ [label]: 1 });
+  },
+);
 
-it('the note of a lock that a person freed does not page, also after a restart', async () => {
+it('ignores the loss note of a lock that an operator released manually, even after a restart', async () => {
   const [first, next] = [await bench(), await bench()];
   freedByPerson(first.store.state, HOLD.owner);
   new SavedWatch(next.store.state).restore(new SavedWatch(first.store.state).save(), {
@@ -129,7 +135,7 @@ it.each([
   [['--discover'], 'note', 1, 0],
   [['--discover', '--ignore', 'stock:*'], 'note', 0, 0],
 ])(
-  'with %j and "%s", an unselected key has %i findings and %i warnings',
+  'with flags %j and evidence "%s", a loss note for an unselected key gives %i findings and %i warnings',
   async (argv, order, found, warned) => {
     const { play, findings, lines, store } = await bench({ argv, selects: () => false });
     await play(order);
@@ -138,7 +144,7 @@ it.each([
   },
 );
 
-it('bad notes are counted once, and do not hide the next', async () => {
+it('counts each malformed loss note once as rejected, and still processes the next valid note', async () => {
   const { write, play, counts, values } = await bench();
   for (const json of [
     '{',
@@ -160,7 +166,7 @@ it('bad notes are counted once, and do not hide the next', async () => {
   expect(await counts()).toEqual({ note: 1 });
 });
 
-it('notes name a bounded number of new resources, and all count', async () => {
+it('caps the new resource names that loss notes can create, and still counts every loss', async () => {
   const { write, wait, values } = await bench();
   for (let id = 0; id < 100; id += 1) write(noteOf({ owner: ownerDigest(`${id}`), resource: `r${id}` }));
   await wait();
@@ -174,7 +180,7 @@ it.each([
   ['refused', 'some', '', 'at_times', '+xrevrange'],
   ['refused', 'none', '', 'no', '+xrevrange'],
 ] as const)(
-  'with notes %s and %s other exporters, after "%s" a loss would page: %s',
+  'says whether a loss would page (access to loss notes: %s, other exporters: %s, evidence: "%s"): %s',
   async (state, others, order, pages, text) => {
     const { notes, connections, play, answers } = await bench();
     notes.state = state;
@@ -184,11 +190,11 @@ it.each([
   },
 );
 
-describe('the counter of noted losses', () => {
+describe('the lost_total series for loss notes', () => {
   const noted = async ({ metrics }: Pick<ReturnType<typeof makeStore>, 'metrics'>) =>
     [...(await readSeries(metrics))].flatMap(([name, value]) => (name.includes('by="note"') ? [value] : []));
 
-  it('is 0 before the first loss, which raises the same series', async () => {
+  it('is 0 before the first loss, and 1 after it', async () => {
     const made = await bench();
     await made.wait();
     expect(await noted(made)).toEqual([0]);

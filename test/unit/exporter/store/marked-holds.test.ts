@@ -39,7 +39,7 @@ function bench(others = 'some') {
   return { clock, watch, trace, report, wait, steps, total, kinds, answers };
 }
 
-describe('a late release of our client is one loss and one finding', () => {
+describe('a late release by our lock client, seen by several sources', () => {
   it.each([
     'expiry proof',
     'proof expiry',
@@ -50,7 +50,7 @@ describe('a late release of our client is one loss and one finding', () => {
     'expiry wait grant loss proof',
     'grant maxHold expiry proof',
     'expiry proof wait grant maxHold',
-  ])('in the order: %s', async (order) => {
+  ])('counts as one loss and one finding when the evidence arrives in the order: %s', async (order) => {
     const { watch, wait, steps, total, kinds } = bench();
     watch(KEY, held(1000));
     await wait(1050);
@@ -68,10 +68,10 @@ describe('a late release of our client is one loss and one finding', () => {
 });
 
 it.each([
-  ['is a finding', [], ['expired']],
-  ['is none after holdAtLeastMs has shortened the lease', [300], []],
-  ['is none after holdAtLeastMs has kept the whole lease', [1000], []],
-])('the expiry of a client that is not heard %s', async (_, rewrites, findings) => {
+  ['creates a finding', [], ['expired']],
+  ['creates no finding if a holdAtLeastMs release shortened the lease', [300], []],
+  ['creates no finding if a holdAtLeastMs release kept the whole lease', [1000], []],
+])('an expired lock of a client whose reports do not arrive %s', async (_, rewrites, findings) => {
   const { watch, wait, kinds } = bench();
   for (const leftMs of [1000, ...rewrites]) watch(KEY, held(leftMs));
   await wait(1050);
@@ -84,7 +84,7 @@ it.each([
   ['none', 1],
   ['some', undefined],
 ])(
-  'with %s other exporters, the holds of a client that is not heard are shown, and published as %s',
+  'shows holds of a client whose reports do not arrive in the API; with other exporters: %s, /metrics counts %s',
   async (others, count) => {
     const { clock, watch, wait, total, trace, report, answers } = bench(others);
     Object.assign(trace, { mode: 'off', sinceUs: undefined });
@@ -104,7 +104,7 @@ it.each([
 it.each([
   { outcome: 'unknown', reason: 'command_timeout' },
   { outcome: 'timeout', reason: 'slow_reply', owner: undefined },
-])('the late clean-up of a call that failed with $reason is no loss', async (failure) => {
+])('counts no loss for the late clean-up release of an acquire that failed with $reason', async (failure) => {
   const { watch, wait, steps, report, total, kinds } = bench();
   watch(KEY, held(1000));
   await wait(1500);
@@ -117,26 +117,29 @@ it.each([
 it.each([
   [0, []],
   [120_000, ['expired']],
-])('an unreported expiry %i ms after an eviction from the ledger gives %j', async (afterMs, found) => {
-  const { store, clock, answers } = makeStore();
-  const { ledger, coverage } = store.state;
-  const size = ledger.size();
-  coverage.of(HOLD.resource).hasClient = true;
-  ledger.size = () => ({ ...size, evicted: { ...size.evicted, ended: 1 } });
-  store.tick();
-  await clock.advance(afterMs);
-  const seen = {
-    ...HOLD,
-    source: 'watch',
-    reports: 'yes',
-    key: KEY,
-    leaseMs: 1000,
-    sinceUs: at(0),
-    serverUs: at(1000),
-  };
-  for (const end of [{ kind: 'release', outcome: 'released' }, { kind: 'expired' }])
-    store.redisEvents.apply({ ...seen, ...end } as unknown as ObservedEvent);
-  await clock.advance(3000);
-  store.tick();
-  expect(answers.findings().findings.map(({ kind }) => kind)).toEqual(found);
-});
+])(
+  'an expiry that no client reported, %i ms after the ledger evicted a hold, creates the findings %j',
+  async (afterMs, found) => {
+    const { store, clock, answers } = makeStore();
+    const { ledger, coverage } = store.state;
+    const size = ledger.size();
+    coverage.of(HOLD.resource).hasClient = true;
+    ledger.size = () => ({ ...size, evicted: { ...size.evicted, ended: 1 } });
+    store.tick();
+    await clock.advance(afterMs);
+    const seen = {
+      ...HOLD,
+      source: 'watch',
+      reports: 'yes',
+      key: KEY,
+      leaseMs: 1000,
+      sinceUs: at(0),
+      serverUs: at(1000),
+    };
+    for (const end of [{ kind: 'release', outcome: 'released' }, { kind: 'expired' }])
+      store.redisEvents.apply({ ...seen, ...end } as unknown as ObservedEvent);
+    await clock.advance(3000);
+    store.tick();
+    expect(answers.findings().findings.map(({ kind }) => kind)).toEqual(found);
+  },
+);

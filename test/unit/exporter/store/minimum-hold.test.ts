@@ -7,8 +7,8 @@ const KEY = 'stock:1';
 const at = (ms: number) => (START_MS + ms) * 1000;
 
 describe.each([
-  ['reports elsewhere', REPORTING_MARK],
-  ['has no emitter', ''],
+  ['reports to another exporter', REPORTING_MARK],
+  ['sends no events', ''],
 ])('a lock with holdAtLeastMs whose client %s', (_, mark) => {
   const token = `${mark}${MINIMUM_HOLD_MARK}abcdefghijklmnopqrst`;
   const owner = ownerDigest(token);
@@ -59,18 +59,18 @@ describe.each([
     ['shortens the lease', 100],
     ['keeps the whole lease', 600],
     ['comes from a busy process, and moves the expiry', 800],
-  ])('is no finding after a release that %s', async (_, leftMs) => {
+  ])('creates no finding when it expires after a release that %s', async (_, leftMs) => {
     expect(await (await expire(leftMs)).findings()).toEqual([]);
   });
 
   it.each([
     ['its grant', undefined],
     ['a renewal', 1000],
-  ])('is a finding if it expires after %s', async (_, leftMs) => {
+  ])('creates an expired finding if it expires unreleased after %s', async (_, leftMs) => {
     expect(await (await expire(leftMs)).findings()).toEqual(['expired']);
   });
 
-  it('is lost if its holder comes back, even after a write that looked like a release', async () => {
+  it('is listed as lost if its holder releases it late, even after a write that looked like a release', async () => {
     const { conclude, findings } = await expire(600);
     const late = { proof: 'token', next: undefined, isTaken: false, atUs: at(1450) } as const;
     conclude({ kind: 'lost', by: 'release', ...traced, ...late }, 'always');

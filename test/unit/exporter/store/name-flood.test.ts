@@ -28,7 +28,7 @@ function flood(site: ReturnType<typeof namingSite>, forms: string[], tenants = T
 describe.each([
   ['one word', TENANTS],
   ['two words', cross(HEADS, TAILS, '-')],
-])('tenants of %s', (_, tenants) => {
+])('a flood of resource names from keys that contain tenant names of %s', (_, tenants) => {
   it.each([
     [['checkout:TENANT:ID'], ['checkout']],
     [['checkout:{TENANT}:ID'], ['checkout']],
@@ -49,35 +49,38 @@ describe.each([
     [['lock:TENANT:cart'], ['cart']],
     [['lock:cart-TENANT:ID'], ['cart']],
     [['lock:TENANT:ID'], ['tenant']],
-  ])('in %j: one warning, whose rules leave %j in both exporters', (forms, expected) => {
-    const site = namingSite(LAYOUTS.sidecar, { config: TEAMS });
-    const kinds = KINDS.map((kind) => site.nameOf(`shop:${kind}:1`));
-    const { names, warnings } = flood(site, forms, tenants);
-    expect(new Set(kinds).size).toBe(30);
-    expect(names.length).toBeLessThanOrEqual(forms[0]?.startsWith('lock:') ? 171 : 91);
-    expect(['payout:17', 'lock:payout:17'].map(site.nameOf)).toEqual(['payout', 'payout']);
-    expect(warnings).toHaveLength(1);
+  ])(
+    'logs one warning for keys %j, whose suggested rules reduce the names to %j in sidecar and central exporter',
+    (forms, expected) => {
+      const site = namingSite(LAYOUTS.sidecar, { config: TEAMS });
+      const kinds = KINDS.map((kind) => site.nameOf(`shop:${kind}:1`));
+      const { names, warnings } = flood(site, forms, tenants);
+      expect(new Set(kinds).size).toBe(30);
+      expect(names.length).toBeLessThanOrEqual(forms[0]?.startsWith('lock:') ? 171 : 91);
+      expect(['payout:17', 'lock:payout:17'].map(site.nameOf)).toEqual(['payout', 'payout']);
+      expect(warnings).toHaveLength(1);
 
-    const advice = `${warnings[0]?.advice}`;
-    const rules = [...advice.matchAll(/--resource-rule '(.*?)'/g)].map(([, rule]) => `${rule}`);
-    const clientRules = advice.includes('resourceRules') ? rules : [];
-    for (const layout of [LAYOUTS.sidecar, LAYOUTS.central]) {
-      const cured = namingSite(layout, { config: TEAMS, rules, clientRules });
-      expect(flood(cured, forms, tenants), advice).toEqual({ names: expected, warnings: [] });
-      expect(KINDS.map((kind) => cured.nameOf(`shop:${kind}:1`))).toEqual(kinds);
-      expect(cured.nameOf('lock:payout:17')).toBe('payout');
-    }
-  });
+      const advice = `${warnings[0]?.advice}`;
+      const rules = [...advice.matchAll(/--resource-rule '(.*?)'/g)].map(([, rule]) => `${rule}`);
+      const clientRules = advice.includes('resourceRules') ? rules : [];
+      for (const layout of [LAYOUTS.sidecar, LAYOUTS.central]) {
+        const cured = namingSite(layout, { config: TEAMS, rules, clientRules });
+        expect(flood(cured, forms, tenants), advice).toEqual({ names: expected, warnings: [] });
+        expect(KINDS.map((kind) => cured.nameOf(`shop:${kind}:1`))).toEqual(kinds);
+        expect(cured.nameOf('lock:payout:17')).toBe('payout');
+      }
+    },
+  );
 });
 
-it('beyond the limit, a key takes its first segment, and at last __other__', () => {
+it('beyond the limit of resource names, names a key by its first segment, and finally __other__', () => {
   const site = namingSite(LAYOUTS.sidecar);
   expect(flood(site, ['checkout:TENANT:ID']).names.slice(100)).toEqual(['checkout']);
   expect(site.nameOf('payout:17')).toBe('payout');
   expect(flood(site, ['TENANT:import:ID']).names.slice(18)).toEqual(['__other__']);
 });
 
-it('many real kinds below the limits cause no warning', () => {
+it('logs no warning for 190 resource names, which is below the limit', () => {
   const { names, warnings } = flood(namingSite(LAYOUTS.sidecar), ['lock:TENANT:ID'], TENANTS.slice(0, 190));
   expect([names.length, warnings]).toEqual([190, []]);
 });

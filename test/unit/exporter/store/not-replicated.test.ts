@@ -17,17 +17,37 @@ const SHORT = [500, 1000, 2000];
 const LONG = [50_000, 60_000, 70_000];
 
 it.each<[string, string, Case]>([
-  ['likely_lost', 'usual holds end in the outage', { releasedMs: SHORT, ageMs: 300, outageMs: 6000 }],
-  ['likely_lost', 'some holds end in it', { releasedMs: [...SHORT, ...LONG], ageMs: 300, outageMs: 6000 }],
-  ['likely_lost', 'it was near its usual end', { releasedMs: LONG, ageMs: 45_000, outageMs: 6000 }],
+  [
+    'likely_lost',
+    'typical holds would have ended during the outage',
+    { releasedMs: SHORT, ageMs: 300, outageMs: 6000 },
+  ],
+  [
+    'likely_lost',
+    'some earlier holds would have ended during the outage',
+    { releasedMs: [...SHORT, ...LONG], ageMs: 300, outageMs: 6000 },
+  ],
+  [
+    'likely_lost',
+    'the hold was close to its typical length',
+    { releasedMs: LONG, ageMs: 45_000, outageMs: 6000 },
+  ],
   [
     'likely_lost',
     'no hold was measured',
     { releasedMs: Array(3).fill(undefined), ageMs: 300, outageMs: 6000 },
   ],
-  ['likely_lost', 'the trace can tell', { releasedMs: LONG, ageMs: 300, outageMs: 6000, isTraced: true }],
+  [
+    'likely_lost',
+    'the trace can still prove the outcome',
+    { releasedMs: LONG, ageMs: 300, outageMs: 6000, isTraced: true },
+  ],
   ['lost', 'every hold outlasts the outage', { releasedMs: LONG, ageMs: 300, outageMs: 6000 }],
-  ['lost', 'it had outlasted every hold', { releasedMs: SHORT, ageMs: 2500, outageMs: 6000 }],
+  [
+    'lost',
+    'it was already held longer than every earlier hold',
+    { releasedMs: SHORT, ageMs: 2500, outageMs: 6000 },
+  ],
   [
     'lost',
     'it had outlasted every hold but one, whose length is estimated across the outage',
@@ -36,11 +56,11 @@ it.each<[string, string, Case]>([
   ['lost', 'there was no outage', { releasedMs: SHORT, ageMs: 300, outageMs: undefined }],
   [
     'lost',
-    'the trace has no outage to judge',
+    'it is traced and there was no outage',
     { releasedMs: SHORT, ageMs: 300, outageMs: undefined, isTraced: true },
   ],
 ])(
-  'a lock that the new master never got is %s if %s',
+  'a lock that was not replicated before a failover is listed as %s if %s',
   (kind, _, { releasedMs, ageMs, outageMs, isTraced = false }) => {
     const { store, trace, answers } = makeStore({ config: CONFIG });
     const end = (owner: string, holdMs: number | undefined, fields: object) =>

@@ -6,7 +6,7 @@ import { readPage } from '../metrics/page-reader.js';
 import { makeStore } from './make-store.js';
 
 it.each(PAGING_EVENTS)(
-  'the time of "%s" alone makes its resource unsafe for as long as it pages',
+  'a "%s" event timestamp alone, without any counter, makes the resource’s verdict unsafe for 15 minutes',
   async (kind) => {
     const { store, metrics, clock, answers } = makeStore({ argv: ['--sample-mode=off'] });
     const verdict = () =>

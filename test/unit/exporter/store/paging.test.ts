@@ -43,24 +43,34 @@ const unselected = (mayPage: boolean): Case => ({
 });
 
 it.each<[string, Case, string, RegExp]>([
-  ['calm connections', {}, 'yes ok', /stay open, as they did 100% of the time$/],
-  ['one address', connected({ hasOneAddress: true }), 'yes ok', /may be a proxy/],
-  ['churn', connected({ stableShare: () => 0.4 }), 'at_times churn', /40% .*--trace auto/],
-  ['constant churn', connected({ stableShare: () => 0 }), 'no churn', /0% .*--trace auto/],
-  ['no permission', connected({ state: 'refused' }), 'no refused', /\+client\|list/],
+  ['stable connections', {}, 'yes ok', /stay open, as they did 100% of the time$/],
+  ['all connections from one address', connected({ hasOneAddress: true }), 'yes ok', /may be a proxy/],
+  ['connection churn', connected({ stableShare: () => 0.4 }), 'at_times churn', /40% .*--trace auto/],
+  ['constant connection churn', connected({ stableShare: () => 0 }), 'no churn', /0% .*--trace auto/],
+  ['no ACL permission for CLIENT LIST', connected({ state: 'refused' }), 'no refused', /\+client\|list/],
   ['a replica', connected({ state: 'replica' }), 'no replica', /master/],
-  ['a short list', connected({ state: 'incomplete_list' }), 'no incomplete_list', /only some/],
+  ['an incomplete CLIENT LIST', connected({ state: 'incomplete_list' }), 'no incomplete_list', /only some/],
   ['a short idle timeout', connected({ idleTimeoutMs: 5000 }), 'no idle_timeout', /idle for 5 ?s/],
   ['a long idle timeout', connected({ idleTimeoutMs: 300_000 }), 'yes ok', /stay open/],
-  ['a host that cannot show life', connected({ hasSilentHost: () => true }), 'no silent_host', /a host/],
   [
-    'churn, with a trace that is off',
+    'a host whose connections cannot prove that it is alive',
+    connected({ hasSilentHost: () => true }),
+    'no silent_host',
+    /a host/,
+  ],
+  [
+    'connection churn, and a requested trace that is off',
     { ...connected({ stableShare: () => 0.4 }), isTraceAsked: true },
     'at_times churn',
     /40% of the time$/,
   ],
-  ['no setting', { connections: undefined }, 'no needs_trace', /^add --watch-connections, or add --trace/],
-  ['a marker', { connections: undefined, isMarker: true }, 'no settings', /queued job/],
+  [
+    'neither --watch-connections nor --trace',
+    { connections: undefined },
+    'no needs_trace',
+    /^add --watch-connections, or add --trace/,
+  ],
+  ['a key that marks a queued job', { connections: undefined, isMarker: true }, 'no settings', /queued job/],
   ['too few releases', { isNormallyReleased: false }, 'no few_releases', /three releases/],
   ['a resource that is not listed', { isListed: false }, 'no settings', /name it/],
   ['keys that are only swept', { record: { sources: ['sweep'] } }, 'no not_watched', /are not followed/],
@@ -71,7 +81,7 @@ it.each<[string, Case, string, RegExp]>([
     /are not followed/,
   ],
   ['locks that no pattern selects', unselected(true), 'no not_selected', /--key-pattern/],
-  ['such locks of no known library', unselected(false), 'no settings', /--key-pattern/],
+  ['unselected locks of no known library', unselected(false), 'no settings', /--key-pattern/],
   ['page: false', { ...traced(), policy: { ...POLICY, page: false } }, 'no settings', /page: false/],
   ['a cron job', { policy: { ...POLICY, kind: 'cron' } }, 'no settings', /kind: mutex/],
   [
@@ -88,57 +98,88 @@ it.each<[string, Case, string, RegExp]>([
     'yes ok',
     /its process .* again$/,
   ],
-  ['Redisson and calm connections', { record: { library: 'redisson' } }, 'yes ok', /again, or if all/],
+  ['Redisson and stable connections', { record: { library: 'redisson' } }, 'yes ok', /again, or if all/],
   ['PHP', { record: { library: 'laravel' } }, 'no needs_trace', /^add --trace auto$/],
-  ['a sidecar', { record: { library: 'dapr' } }, 'no needs_trace', /^add --trace auto$/],
+  [
+    'a lock taken through a Dapr sidecar',
+    { record: { library: 'dapr' } },
+    'no needs_trace',
+    /^add --trace auto$/,
+  ],
   ['the trace', traced(), 'yes ok', /token/],
   ['the trace of a replica', { ...traced(), isReplica: true }, 'no replica', /master/],
-  ['a spent budget', { ...traced(), windowReach: 'no_cpu' }, 'no budget_spent', /CPU time/],
   [
-    'a spent share, and churn',
+    'an exhausted CPU budget for tracing',
+    { ...traced(), windowReach: 'no_cpu' },
+    'no budget_spent',
+    /CPU time/,
+  ],
+  [
+    'an exhausted --trace-share, and connection churn',
     { ...traced(), ...connected({ stableShare: () => 0.4 }), windowReach: 'no_time' },
     'no budget_spent',
     /--trace-share/,
   ],
-  ['a budget for first waits', { ...traced(), windowReach: 'first' }, 'yes ok', /within 30 s/],
   [
-    'a throttle with few windows',
+    'a trace budget that covers only the first 30 s after an expiry',
+    { ...traced(), windowReach: 'first' },
+    'yes ok',
+    /within 30 s/,
+  ],
+  [
+    'a throttle key that is rarely traced',
     { ...traced(), hasUnfollowed: true, isGuessedToExpire: true },
     'no settings',
     /kind: mutex/,
   ],
-  ['a trace that gave up', { ...traced(), hasUnfollowed: true }, 'at_times unfollowed', /did not wait/],
+  [
+    'a trace that did not wait for a holder',
+    { ...traced(), hasUnfollowed: true },
+    'at_times unfollowed',
+    /did not wait/,
+  ],
   ['a traced plain DEL', traced('shedlock'), 'no needs_trace', /^add --watch-connections$/],
-])('says whether a lost lock would page, with %s', (_, { record, ...facts }, answer, words) => {
-  const { pages, reason, text } = judge(recordOf(record), { ...AS_DISCOVERED, ...facts });
-  expect([`${pages} ${reason}`, text]).toEqual([answer, expect.stringMatching(words)]);
-});
+])(
+  'explains whether a lost lock of a resource would page, given %s',
+  (_, { record, ...facts }, answer, words) => {
+    const { pages, reason, text } = judge(recordOf(record), { ...AS_DISCOVERED, ...facts });
+    expect([`${pages} ${reason}`, text]).toEqual([answer, expect.stringMatching(words)]);
+  },
+);
 
 it.each([
   ['mutex', false, /not seen alive/],
   ['unknown', true, /not seen alive/],
   ['unknown', false, /not been seen released.*kind: mutex/],
-] as const)('says why an expiry of the kind %s does not page (was a mutex: %s)', (kind, wasMutex, text) => {
-  const facts = { ...AS_DISCOVERED, policy: { ...POLICY, kind }, isFound: true, wasMutex };
-  expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, recordOf(), facts)).toEqual({
-    pages: false,
-    text: expect.stringMatching(text),
-  });
-});
+] as const)(
+  'explains why an expiry does not page for a resource of kind %s (previously a mutex: %s)',
+  (kind, wasMutex, text) => {
+    const facts = { ...AS_DISCOVERED, policy: { ...POLICY, kind }, isFound: true, wasMutex };
+    expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, recordOf(), facts)).toEqual({
+      pages: false,
+      text: expect.stringMatching(text),
+    });
+  },
+);
 
 it.each([
   [{ kind: 'lost', loss: null }, false],
   [{ kind: 'overlap' }, false],
   [{ kind: 'expired', holderSeenAlive: true }, false],
   [{ kind: 'split_brain', certain: true }, true],
-])('with page: false, the finding %j pages: %s', (finding, pages) => {
-  const pagesWith = (page: boolean) =>
-    judgeFindingPaging(finding as ShownFinding, recordOf(), { ...AS_DISCOVERED, policy: { ...POLICY, page } })
-      .pages;
-  expect([pagesWith(true), pagesWith(false)]).toEqual([true, pages]);
-});
+])(
+  'page: false silences every finding except a split brain (finding %j still pages: %s)',
+  (finding, pages) => {
+    const pagesWith = (page: boolean) =>
+      judgeFindingPaging(finding as ShownFinding, recordOf(), {
+        ...AS_DISCOVERED,
+        policy: { ...POLICY, page },
+      }).pages;
+    expect([pagesWith(true), pagesWith(false)]).toEqual([true, pages]);
+  },
+);
 
-it('gives keys that seem meant to expire a window every ten minutes', () => {
+it('opens at most one trace window every ten minutes for keys that seem meant to expire', () => {
   const record = new ResourceRecord();
   expect([0, 9, 10, 11].map((minute) => record.claimRareWindow(minute * 60_000))).toEqual([
     true,

@@ -27,7 +27,7 @@ function play({
 }
 
 it.each([
-  ['the losers of a scheduled job', {}, false],
+  ['instances that lose the race for a scheduled job', {}, false],
   ['the standbys of a leader', { use: 'leader', releasesUntilS: 20 }, false],
   ['the callers of a throttle', { use: 'expiring', releasesUntilS: 20 }, false],
   ['a lock that was never released', { releasesUntilS: 0 }, false],
@@ -37,11 +37,11 @@ it.each([
   ['a long hold beyond its hold-limit', { releasesUntilS: 100, holdLimitMs: 150_000 }, true],
   ['usual releases under a tight hold-limit', { holdLimitMs: 5000 }, false],
   ['a mutex that is nearly always busy', { holdMs: 9900 }, true],
-])('decides whether work suffers for %s', (_, how, suffers) => {
+])('decides whether refused acquires are holding up work, given %s', (_, how, suffers) => {
   expect(play(how).suffers('jobs', 300_000)).toBe(suffers);
 });
 
-it('forgets callers that have stopped', () => {
+it('stops flagging a resource once its refused acquires stop, and later forgets it', () => {
   const refused = play({ holdMs: 9900 });
   expect([refused.suffers('jobs', 500_000), refused.resources(500_000)]).toEqual([false, ['jobs']]);
   expect(refused.resources(2_000_000)).toEqual([]);

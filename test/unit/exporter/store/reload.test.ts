@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulatedStore } from './simulated-store.js';
 
-it('a replaced sampler leaves no timer that would keep it in memory', async () => {
+it('repeated reloads of the settings leak no timers of the replaced samplers', async () => {
   const settingsOf = (round: number) => `key-pattern: ['unused-${round}:*']`;
   const { clock, reload } = simulatedStore(settingsOf(0));
   const timers = [];

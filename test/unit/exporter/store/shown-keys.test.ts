@@ -18,7 +18,7 @@ it.each([
   ['Java', asJavaString],
   ['JSON', (text: string) => `"${text}"`],
   ['PHP', (text: string) => `s:${text.length}:"${text}";`],
-])('a string that %s has serialized is read as the string itself', (_, wrap) => {
+])('unwraps keys and tokens that were serialized as %s strings', (_, wrap) => {
   expect(revealedKeyText(keepKey(wrap('order:1')))).toBe('order:1');
   expect(holderOf(wrap('web-7'))).toEqual({ token: wrap('web-7'), name: 'web-7' });
   expect([UUID, 'xK3v9Qm1c7E2t5Rb', 'locked', 'web-1|5880'].map(wrap).map(isRandom)).toEqual([
@@ -39,7 +39,7 @@ it.each([
   ['spring:session:lock:#', UUID],
   ['lock:sess:#', 'Zq8Lr2-xT0aYb7NcK4m_d9HsE1uPf6Gj'],
   ['{shop_#}_Write_Lock', 'kavxqbmrcyeztwrlbpnudosh'],
-])('the session id in %s is masked, and is in no pattern', (form, id) => {
+])('masks the session id in a key like %s, and keeps it out of the derived key pattern', (form, id) => {
   const key = form.replace('#', id);
   expect(maskedKeyOf(key)?.replace(MASK, '#')).toBe(form);
   expect(shapeOf(key)).not.toContain(id.slice(-8));
@@ -50,24 +50,24 @@ it.each([
   'lock:session:4711',
   'lock:session-cleanup-2-of-16-shards',
   'job:SyncCRMSessionsToS3',
-])('%s is not masked', (key) => {
+])('does not mask the key %s, which has no session id', (key) => {
   expect(maskedKeyOf(key)).toBeUndefined();
 });
 
-it('only a typed --reveal-keys shows session ids', () => {
+it('shows session ids only when reveal-keys is set explicitly, not when keys are revealed by default', () => {
   expect(settingsOf('', '--reveal-keys').showsSessionIds).toBe(true);
   expect(settingsOf('', 'redis://redis')).toMatchObject({ revealKeys: true, showsSessionIds: false });
   const { stores } = settingsOf('stores: [{ store: a, reveal-keys: true }, { store: b, database: 1 }]');
   expect(stores.map(({ showsSessionIds }) => showsSessionIds)).toEqual([true, false]);
 });
 
-it('the file of discover shows no session ids', () => {
+it('the settings file that discover writes replaces session ids with a wildcard, and does not reveal them', () => {
   const story = new Story();
   story.use([`PHPREDIS_SESSION:${ID}_LOCK`]);
   expect(story.file()).toMatchObject({ keyPatterns: ['PHPREDIS_SESSION:*_LOCK'], showsSessionIds: false });
 });
 
-it('no page has a session id, and the masked key finds its lock', async () => {
+it('the web UI never shows a session id, and a search for the masked key finds its lock', async () => {
   const { clock, server, store, answers, healthy } = simulatedStore(
     '{ resources: { session: { hold-limit: 5s } } }',
   );

@@ -55,7 +55,7 @@ function makeBench(sampledKeys: () => SweptKey[] = () => [], onInternalError = r
   return { clock, batchOf, store, acquire, lose, loseMany, shown, warnings, metrics, answers, sampled };
 }
 
-it('a window of hot locks that an event closed before the tick came is shown', async () => {
+it('publishes a hot-lock window at the next tick when an incoming event has already closed it', async () => {
   const { clock, store, acquire, shown } = makeBench();
   acquire(7);
   await clock.advance(WINDOW_MS + 500);
@@ -65,7 +65,7 @@ it('a window of hot locks that an event closed before the tick came is shown', a
   expect(await shown()).toBe(7);
 });
 
-it('a window of hot locks that a question closed before the tick came is shown', async () => {
+it('publishes a hot-lock window at once when an API query closes it before the next tick', async () => {
   const { answers, clock, acquire, shown } = makeBench();
   acquire(7);
   await clock.advance(WINDOW_MS + 500);
@@ -73,7 +73,7 @@ it('a window of hot locks that a question closed before the tick came is shown',
   expect(await shown()).toBe(7);
 });
 
-it('when the heat moves to other locks, series and answer name the same ones at once', async () => {
+it('/metrics and the API list the same hot locks as soon as the load moves to other locks', async () => {
   const { answers, clock, acquire, metrics } = makeBench();
   const lockOf = (n: number) => String(n).padStart(16, '0');
   for (const first of [0, 20]) {
@@ -90,7 +90,7 @@ it('when the heat moves to other locks, series and answer name the same ones at 
   }
 });
 
-it('a window that nobody else closed is shown by the tick, until the next is over', async () => {
+it('the tick publishes a finished hot-lock window, and keeps it until the next window ends', async () => {
   const { clock, store, acquire, shown } = makeBench();
   acquire(7);
   await clock.advance(WINDOW_MS);
@@ -139,16 +139,16 @@ async function findOfLeftKey(riseMs: number, betweenSamples: (clock: FakeClock) 
   return answers.findings().findings.map(({ kind }) => kind);
 }
 
-it('a key that was left behind is no zombie’s though this machine’s wall clock was set twice', async () => {
+it('reports no zombie renewal for a key left by a closed client when only the exporter’s wall clock jumps', async () => {
   expect(await findOfLeftKey(0, (clock) => clock.jumpWall(60_000))).toEqual([]);
 });
 
-it('it is when its expiry rises by Redis’s clock for the second time after a look that counts, though the wall clock was set back by as much', async () => {
+it('reports a zombie renewal when a closed client’s key keeps being extended, even if the wall clock is set back', async () => {
   const found = await findOfLeftKey(20_000, (clock) => clock.jumpWall(-20_000));
   expect(found).toEqual(['zombie_renewal']);
 });
 
-it('how many findings were not logged is told by the tick after their minute', async () => {
+it('warns that findings were left out of the log at the first tick after their minute ends', async () => {
   const { clock, store, loseMany, warnings } = makeBench();
   loseMany(21);
   await clock.advance(59_000);
@@ -159,14 +159,14 @@ it('how many findings were not logged is told by the tick after their minute', a
   expect(warnings().slice(20)).toEqual(['further findings were not logged; /api/v1/findings has them']);
 });
 
-it('how many findings were not logged is told when the exporter stops', () => {
+it('warns that findings were left out of the log when the exporter stops', () => {
   const { store, loseMany, warnings } = makeBench();
   loseMany(21);
   store.freeze();
   expect(warnings().slice(20)).toEqual(['further findings were not logged, and are forgotten']);
 });
 
-it('the loss of a lock that a person freed is on the timeline, and is counted and reported nowhere', async () => {
+it('shows the loss of a manually released lock in its timeline, but does not count, list or log it', async () => {
   const { answers, store, acquire, lose, loseMany, metrics, warnings } = makeBench();
   acquire(1);
   expect([freedByPerson(store.state, HOLD.owner), freedByPerson(store.state, 'ffffffffffffffff')]).toEqual([
@@ -186,7 +186,7 @@ it('the loss of a lock that a person freed is on the timeline, and is counted an
   expect(await losses()).not.toEqual([]);
 });
 
-it('a finding follows its event in the timeline, before the rest of the batch', () => {
+it('places a finding in the timeline right after the event that caused it, before the rest of the batch', () => {
   const { answers, store, batchOf } = makeBench();
   const grant = (n: number, fence: number) =>
     acquired({ owner: String(n).repeat(16), serverUs: n * 1000, fence });
@@ -195,7 +195,7 @@ it('a finding follows its event in the timeline, before the rest of the batch', 
   expect(kinds).toEqual(['acquire', 'acquire', 'fence_regression', 'acquire']);
 });
 
-it('an event that triggers a bug does not lose the rest of its batch', () => {
+it('still applies the rest of a batch when one event throws an internal error', () => {
   const faults: unknown[] = [];
   const { store, batchOf, metrics } = makeBench(
     () => [],
@@ -209,7 +209,7 @@ it('an event that triggers a bug does not lose the rest of its batch', () => {
   expect(store.state.ledger.size().holds).toBe(2);
 });
 
-it('a rule for one key also names the events that a lock client reports as default', async () => {
+it('applies a --resource-rule for an exact key to client events that carry the resource default', async () => {
   const { acquire, metrics } = makeBench(undefined, rethrow, ['--resource-rule', 'lock:payroll=salaries']);
   acquire(1, { resource: 'default', lock: lockId('orders', 'lock:payroll') });
   const calls = [...(await readSeries(metrics))].filter(

@@ -69,94 +69,102 @@ function traced(mode: 'after-expiry' | 'always', ...argv: string[]) {
   };
 }
 
-describe.each(['after-expiry', 'always'] as const)('with --trace %s', (mode) => {
-  it('a next holder whose grant was not seen gets no time, and no hold in the timeline', async () => {
-    const { watch, clock, see, listed, facts, answers } = traced(mode);
-    watch('order:1', redisson(TOKEN, 1000));
-    await clock.advance(1050);
-    see(LAPSED, ...lateRelease({ next: { ...NEXT, grantedUs: undefined } }));
-    expect(listed()).toMatchObject([{ other: { owner: NEXT.owner, grantUs: undefined } }]);
-    expect(facts()['Next holder']).not.toContain('later');
-    const owners = answers.finding(listed()[0]?.id ?? '')?.entries.map(({ owner }) => owner);
-    expect(new Set(owners)).toEqual(new Set([HOLD.owner]));
-  });
+describe.each(['after-expiry', 'always'] as const)(
+  'expired locks of other libraries, with --trace %s',
+  (mode) => {
+    it('shows no grant time and no timeline entry for a next holder whose grant was not observed', async () => {
+      const { watch, clock, see, listed, facts, answers } = traced(mode);
+      watch('order:1', redisson(TOKEN, 1000));
+      await clock.advance(1050);
+      see(LAPSED, ...lateRelease({ next: { ...NEXT, grantedUs: undefined } }));
+      expect(listed()).toMatchObject([{ other: { owner: NEXT.owner, grantUs: undefined } }]);
+      expect(facts()['Next holder']).not.toContain('later');
+      const owners = answers.finding(listed()[0]?.id ?? '')?.entries.map(({ owner }) => owner);
+      expect(new Set(owners)).toEqual(new Set([HOLD.owner]));
+    });
 
-  it.each(['watch', 'trace'])('a late release is one lost lock, when the %s reports first', async (first) => {
-    const { watch, clock, see, total, listed, facts, answers, lines } = traced(mode, '--reveal-keys');
-    watch('order:1', redisson(TOKEN, 1000));
-    await clock.advance(1050);
-    if (first === 'watch') watch('order:1');
-    const expiryId = listed()[0]?.id;
-    see(LAPSED, ...lateRelease());
-    if (first === 'trace') watch('order:1');
+    it.each(['watch', 'trace'])(
+      'counts a release after the expiry as one lost lock when the %s reports first',
+      async (first) => {
+        const { watch, clock, see, total, listed, facts, answers, lines } = traced(mode, '--reveal-keys');
+        watch('order:1', redisson(TOKEN, 1000));
+        await clock.advance(1050);
+        if (first === 'watch') watch('order:1');
+        const expiryId = listed()[0]?.id;
+        see(LAPSED, ...lateRelease());
+        if (first === 'trace') watch('order:1');
 
-    expect(listed()).toMatchObject([
-      {
-        kind: 'lost',
-        source: 'trace',
-        key: 'order:1',
-        certain: true,
-        cause: 'slow_work',
-        id: expiryId ?? expect.any(String),
-        suspectFromUs: at(1000),
-        suspectUntilUs: at(1500),
-        holder: { address: '10.0.0.7:5100', ownerInfo: { process: PROCESS } },
-        other: { address: '10.0.0.8:5200', grantUs: at(1100) },
+        expect(listed()).toMatchObject([
+          {
+            kind: 'lost',
+            source: 'trace',
+            key: 'order:1',
+            certain: true,
+            cause: 'slow_work',
+            id: expiryId ?? expect.any(String),
+            suspectFromUs: at(1000),
+            suspectUntilUs: at(1500),
+            holder: { address: '10.0.0.7:5100', ownerInfo: { process: PROCESS } },
+            other: { address: '10.0.0.8:5200', grantUs: at(1100) },
+          },
+        ]);
+        expect(facts()).toMatchObject({
+          'Came back': '500ms too late, to release it: unlock returned 0',
+          Meaning: expect.stringContaining('granted to another before the release'),
+        });
+        const entries = answers.finding(listed()[0]?.id ?? '')?.entries ?? [];
+        expect(entries.filter(({ kind }) => kind === 'expired')).toHaveLength(1);
+        expect(entriesText(entries)).toMatch(/release stolen .* at 10\.0\.0\.7:5100[\s\S]*#+!+/);
+        expect(lines.at(-1)).toMatchObject({
+          msg: expect.stringMatching(/^lost/),
+          holderAddress: '10.0.0.7:5100',
+        });
+        expect(JSON.stringify(lines)).not.toContain(PROCESS);
+        for (const family of ['lost_total', 'release_not_owned_total', 'observed_unreported_expired_total'])
+          expect([family, await total(family)]).toEqual([family, 1]);
+        expect([await total('hold_lease_ratio_count'), await total('hold_lease_ratio_sum')]).toEqual([
+          1, 1.5,
+        ]);
+        expect(await total('overlaps_total')).toBeUndefined();
       },
-    ]);
-    expect(facts()).toMatchObject({
-      'Came back': '500ms too late, to release it: unlock returned 0',
-      Meaning: expect.stringContaining('granted to another before the release'),
+    );
+
+    it('lists a holder that never returns as expired, not lost, and does not count its lease as hold time', async () => {
+      const { expire, see, total, listed, facts, sources } = traced(mode);
+      await expire('order:1', TOKEN);
+      expect(facts().Meaning).toContain('not been seen again yet');
+      see(LAPSED, { kind: 'silent', hold: HOLD, lapse: LAPSE, atUs: at(31_000) });
+      expect(listed()).toMatchObject([{ kind: 'expired', trace: { holder: 'not_seen' } }]);
+      expect(facts().Meaning).toContain('was not seen again within 30s');
+      expect(await sources()).toContain('trace');
+      expect([await total('lost_total'), await total('hold_seconds_sum')]).toEqual([0, 0]);
+      expect(await total('observed_unreported_expired_total')).toBe(1);
     });
-    const entries = answers.finding(listed()[0]?.id ?? '')?.entries ?? [];
-    expect(entries.filter(({ kind }) => kind === 'expired')).toHaveLength(1);
-    expect(entriesText(entries)).toMatch(/release stolen .* at 10\.0\.0\.7:5100[\s\S]*#+!+/);
-    expect(lines.at(-1)).toMatchObject({
-      msg: expect.stringMatching(/^lost/),
-      holderAddress: '10.0.0.7:5100',
+
+    it('lists a late holder identified only by its connection as likely lost, and omits lost_total', async () => {
+      const { expire, see, total, listed, sources } = traced(mode);
+      await expire('order:1', TOKEN);
+      await sources();
+      see(LAPSED, ...lateRelease({ proof: 'connection' }));
+      expect(listed()).toMatchObject([{ kind: 'likely_lost', certain: false }]);
+      expect(await sources()).not.toContain('trace');
+      expect([await total('lost_total'), await total('release_not_owned_total')]).toEqual([
+        undefined,
+        undefined,
+      ]);
+      expect([await total('likely_lost_total'), await total('hold_lease_ratio_sum')]).toEqual([1, 1]);
     });
-    expect(JSON.stringify(lines)).not.toContain(PROCESS);
-    for (const family of ['lost_total', 'release_not_owned_total', 'observed_unreported_expired_total'])
-      expect([family, await total(family)]).toEqual([family, 1]);
-    expect([await total('hold_lease_ratio_count'), await total('hold_lease_ratio_sum')]).toEqual([1, 1.5]);
-    expect(await total('overlaps_total')).toBeUndefined();
-  });
 
-  it('a holder that is not seen again is not lost, and its lease is no hold time', async () => {
-    const { expire, see, total, listed, facts, sources } = traced(mode);
-    await expire('order:1', TOKEN);
-    expect(facts().Meaning).toContain('not been seen again yet');
-    see(LAPSED, { kind: 'silent', hold: HOLD, lapse: LAPSE, atUs: at(31_000) });
-    expect(listed()).toMatchObject([{ kind: 'expired', trace: { holder: 'not_seen' } }]);
-    expect(facts().Meaning).toContain('was not seen again within 30s');
-    expect(await sources()).toContain('trace');
-    expect([await total('lost_total'), await total('hold_seconds_sum')]).toEqual([0, 0]);
-    expect(await total('observed_unreported_expired_total')).toBe(1);
-  });
-
-  it('a holder that is known only by its connection is likely lost, and losses are unknown', async () => {
-    const { expire, see, total, listed, sources } = traced(mode);
-    await expire('order:1', TOKEN);
-    await sources();
-    see(LAPSED, ...lateRelease({ proof: 'connection' }));
-    expect(listed()).toMatchObject([{ kind: 'likely_lost', certain: false }]);
-    expect(await sources()).not.toContain('trace');
-    expect([await total('lost_total'), await total('release_not_owned_total')]).toEqual([
-      undefined,
-      undefined,
-    ]);
-    expect([await total('likely_lost_total'), await total('hold_lease_ratio_sum')]).toEqual([1, 1]);
-  });
-
-  it('two late holds with one token are two losses', async () => {
-    const { see, listed } = traced(mode);
-    see(...lateRelease(), ...lateRelease({ lapse: { by: 'expired', atUs: at(2600) }, atUs: at(3000) }));
-    expect(listed().map(({ kind }) => kind)).toEqual(['lost', 'lost']);
-  });
-});
+    it('lists two losses when two holds with the same token are both released late', async () => {
+      const { see, listed } = traced(mode);
+      see(...lateRelease(), ...lateRelease({ lapse: { by: 'expired', atUs: at(2600) }, atUs: at(3000) }));
+      expect(listed().map(({ kind }) => kind)).toEqual(['lost', 'lost']);
+    });
+  },
+);
 
 it.each(['never', 'seconds later'])(
-  'an expiry that the trace saw counts once, when a reading of the key shows it %s',
+  'counts a traced expiry once, whether or not the watch also reads it (read by the watch: %s)',
   async (when) => {
     const { store, watch, clock, see, total, listed } = traced('always');
     watch('order:1', redisson(TOKEN, 1000));
@@ -173,7 +181,7 @@ it.each(['never', 'seconds later'])(
 );
 
 describe('with --trace after-expiry', () => {
-  it('a next holder that watch and trace have both seen is one hold, and its lock may be free again', async () => {
+  it('shows a next holder seen by both watch and trace once in the timeline, with cause expired if the lock is free again', async () => {
     const { expire, watch, clock, see, answers, listed, metrics } = traced('after-expiry');
     await expire('order:1', TOKEN);
     await clock.advance(58);
@@ -185,7 +193,7 @@ describe('with --trace after-expiry', () => {
     expect((await readSeries(metrics)).get(name)).toBe(1);
   });
 
-  it('calls stay unknown, and so does the time of an expired hold without a window', async () => {
+  it('omits acquire and release counters, and records no hold time for an expiry that no trace window followed', async () => {
     const { expire, trace, total, listed, sources } = traced('after-expiry');
     trace.follows = false;
     await expire('order:1', TOKEN);
@@ -211,7 +219,7 @@ describe('with --trace always', () => {
     atUs: at(5),
   };
 
-  it('a hold that the watch sees too counts once, also when the stream has ended meanwhile', async () => {
+  it('counts a hold seen by both trace and watch once, even if the MONITOR stream ends before the watch sees the release', async () => {
     const { watch, clock, trace, see, total, sources } = traced('always');
     watch('order:1', redisson(TOKEN, 1000));
     await clock.advance(300);
@@ -226,7 +234,7 @@ describe('with --trace always', () => {
     expect([await total('hold_seconds_count'), await total('release_total')]).toEqual([1, 1]);
   });
 
-  it('a burst after a pause, which the watch reads first, is left to the trace', async () => {
+  it('does not count holds from the watch when it reads a burst after an idle period before the trace does', async () => {
     const { watch, clock, see, total } = traced('always');
     see(granted);
     watch('order:1', redisson(TOKEN, 60_000));
@@ -238,7 +246,7 @@ describe('with --trace always', () => {
     expect(await total('hold_seconds_count')).toBe(0);
   });
 
-  it('calls and releases are absent while only windows open, and return with the stream', async () => {
+  it('omits acquire and release counters while tracing falls back to windows, and restores them with the full stream', async () => {
     const { see, total, trace, sources, store } = traced('always');
     const released: Conclusion = { kind: 'released', hold: HOLD, atUs: at(500) };
     const totals = () => Promise.all(['acquire_total', 'release_total', 'hold_seconds_count'].map(total));
@@ -256,7 +264,7 @@ describe('with --trace always', () => {
     expect(await totals()).toEqual([1, 1, 3]);
   });
 
-  it('calls and losses outlast a short gap, and are absent while the trace stays off', async () => {
+  it('keeps acquire and loss counters through a short trace outage, and removes them after 5 s', async () => {
     const { see, total, trace, sources, clock } = traced('always');
     const totals = () => sources().then(() => Promise.all(['acquire_total', 'lost_total'].map(total)));
     see(granted);
@@ -267,7 +275,7 @@ describe('with --trace always', () => {
     expect(await totals()).toEqual([undefined, undefined]);
   });
 
-  it('calls are 0 for one scrape only, so that a short stream shows no rate of 0', async () => {
+  it('holds a new acquire counter at 0 for one scrape only, even with a longer first-increment hold', async () => {
     const { trace, conclude, metrics, clock } = makeStore({ firstIncrementHoldMs: 60_000 });
     const scrape = async () => {
       await clock.advance(15_000);
@@ -280,7 +288,7 @@ describe('with --trace always', () => {
   });
 
   it.each([{ mode: 'off' }, { reach: 'no_cpu' }])(
-    'losses are absent with %o, once their page has closed',
+    'removes lost_total in trace state %o, but only after the alert for the last loss has ended',
     async (state) => {
       const { see, total, trace, sources, clock } = traced('always');
       const lost = () => sources().then(() => total('lost_total'));
@@ -294,14 +302,14 @@ describe('with --trace always', () => {
     },
   );
 
-  it('calls that cannot be told from retries have no series', async () => {
+  it('omits the acquire series when the trace cannot distinguish new calls from retries', async () => {
     const { see, total } = traced('always');
     see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) }, failed, granted);
     for (const family of ['acquire_total', 'acquire_failures_total', 'acquire_wait_seconds_count'])
       expect([family, await total(family)]).toEqual([family, undefined]);
   });
 
-  it('calls are counted again once the trace stops reporting them as unknown', async () => {
+  it('counts acquire failures again 15 minutes after the trace last reported the calls as unknown', async () => {
     const { see, total, clock } = traced('always');
     see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) });
     clock.jumpMono(15 * 60_000);
@@ -309,7 +317,7 @@ describe('with --trace always', () => {
     expect(await total('acquire_failures_total')).toBe(1);
   });
 
-  it('calls are withdrawn where the trace sees refusals, and only the watch sees grants', async () => {
+  it('omits the acquire counters when the trace sees refused attempts but only the watch sees grants', async () => {
     const { watch, see, clock, total, sources } = traced('always');
     for (let hold = 0; hold < 20; hold += 1) {
       watch('order:1', redisson(TOKEN, 1000));
@@ -325,7 +333,7 @@ describe('with --trace always', () => {
     ]);
   });
 
-  it('after an unknown write, the watch counts the holds once, and calls and losses are withdrawn', async () => {
+  it('counts holds from the watch only, and omits acquire and loss counters, after an unknown write command', async () => {
     const { watch, see, clock, total, sources } = traced('always');
     see(granted, { kind: 'blind_spot', cause: 'unknown_command', command: 'delex', ...KEY, atUs: at(1) });
     expect(await sources()).not.toContain('trace');
@@ -337,7 +345,7 @@ describe('with --trace always', () => {
     expect([await total('acquire_total'), await total('lost_total')]).toEqual([undefined, undefined]);
   });
 
-  it('the watch counts a resource whose grants the trace does not recognise', async () => {
+  it('falls back to the watch to count holds of a resource whose grants the trace does not recognise', async () => {
     const { watch, clock, total, sources } = traced('always');
     for (let hold = 0; hold < 20; hold += 1) {
       watch('order:1', redisson(TOKEN, 1000));
@@ -351,13 +359,13 @@ describe('with --trace always', () => {
   });
 });
 
-describe('a release that only its holder can have sent, without a token', () => {
+describe('a late release without a token, which only the holder can have sent', () => {
   const BY_CONNECTION = { proof: 'connection', isOnlySender: true, isPlainDelete: true };
 
   it.each([
     ['a mutex', 0, 1],
     ['a leader', 40, undefined],
-  ])('is a loss only for a mutex: %s', async (_, renewals, lost) => {
+  ])('is a proven loss for a mutex, but only a likely loss for a leader (%s)', async (_, renewals, lost) => {
     const { see, total, listed } = traced('always');
     const hold = { ...HOLD, renewals };
     see({ ...LAPSED, hold }, ...lateRelease({ ...BY_CONNECTION, hold }));
@@ -365,7 +373,7 @@ describe('a release that only its holder can have sent, without a token', () => 
     expect(listed()).toMatchObject([{ kind: lost ? 'lost' : 'likely_lost', trace: { isPlainDelete: true } }]);
   });
 
-  it('proves a loss that an earlier command had made likely', async () => {
+  it('upgrades the likely loss from an earlier late renewal to a proven loss', async () => {
     const { see, total, listed } = traced('always');
     see(
       LAPSED,
@@ -376,7 +384,7 @@ describe('a release that only its holder can have sent, without a token', () => 
   });
 });
 
-it('an expiry after a release with a wrong token is in no counter that pages', async () => {
+it('counts a release with a wrong token as unmatched, and the following expiry in no counter that pages', async () => {
   const { see, total, listed, expire, watch } = traced('always');
   see({ kind: 'unmatched_release', ...KEY, cause: 'wrong_token', owner: HOLD.owner, atUs: at(0) });
   await expire('order:1', TOKEN);
@@ -386,7 +394,7 @@ it('an expiry after a release with a wrong token is in no counter that pages', a
     expect([family, (await total(`${family}_total`)) ?? 0]).toEqual([family, 0]);
 });
 
-it('a plain DEL too many is an unknown end, because the first may have freed a held lock', async () => {
+it('counts an unmatched plain DEL as a hold with an unknown end', async () => {
   const { see, total } = traced('always');
   see({
     kind: 'unmatched_release',
@@ -399,7 +407,7 @@ it('a plain DEL too many is an unknown end, because the first may have freed a h
   expect(await total('observed_unknown_ends_total')).toBe(1);
 });
 
-it('a holder that comes back after its own release is likely lost, and its hold counts once', async () => {
+it('lists a holder that renews after its own release as likely lost, and counts its hold once', async () => {
   const { see, total, listed, facts, sources } = traced('always');
   see({ kind: 'released', hold: HOLD, atUs: at(500) });
   see({

@@ -10,7 +10,7 @@ it.each([
   ['of an earlier hold of its owner', hold('a', 500), 1],
   ['of another owner', hold('b', 2000), 1],
 ])(
-  'judges an unexplained end after the stream has shown the release %s, and broken',
+  'counts a hold’s end as unknown unless the trace saw its release before the stream broke (traced release %s)',
   (_, release, unknown) => {
     const counted: string[] = [];
     const ends = new UnknownEnds({
