@@ -129,56 +129,59 @@ async function connections(): Promise<string[]> {
     .map((line) => /flags=(\w+)/.exec(line)?.[1] ?? '');
 }
 
-describe.each(['redirect', 'push', 'notifications'] as const)('by %s', (way) => {
-  const untilOneSubscription = () =>
-    waitFor(
-      async () => {
-        const count = async (flag: string) =>
-          (await connections()).filter((one) => one.includes(flag)).length;
-        return (await count('P')) === 1 && (await count('t')) === (way === 'notifications' ? 0 : 1);
-      },
-      { what: 'one subscription' },
-    );
+describe.each(['redirect', 'push', 'notifications'] as const)(
+  'stores on one Redis server, with changes delivered by %s',
+  (way) => {
+    const untilOneSubscription = () =>
+      waitFor(
+        async () => {
+          const count = async (flag: string) =>
+            (await connections()).filter((one) => one.includes(flag)).length;
+          return (await count('P')) === 1 && (await count('t')) === (way === 'notifications' ? 0 : 1);
+        },
+        { what: 'one subscription' },
+      );
 
-  it('three databases have one subscription, and each counts its own lock of one name', async () => {
-    await allow(way);
-    const stores = await Promise.all([open(0), open(1), open(2)]);
-    await untilOneSubscription();
-    for (const [db, { grant, release }] of stores.entries()) {
-      for (let hold = 0; hold < db; hold += 1) await grant('lock:a').then(() => release('lock:a'));
-      await grant('lock:a');
-    }
-    await stores[0].redis.pexpire('lock:a', 2 * LONG_MS);
-    for (const { grant } of stores) await grant('lock:last');
-    expect(
-      stores.map(({ seen, watched }) => [watched().length, seen.renewals.length, seen.ends.length]),
-    ).toEqual([
-      [2, 1, 0],
-      [3, 0, 1],
-      [4, 0, 2],
-    ]);
-  });
+    it('three databases share one subscription, and each counts only its own lock of the same name', async () => {
+      await allow(way);
+      const stores = await Promise.all([open(0), open(1), open(2)]);
+      await untilOneSubscription();
+      for (const [db, { grant, release }] of stores.entries()) {
+        for (let hold = 0; hold < db; hold += 1) await grant('lock:a').then(() => release('lock:a'));
+        await grant('lock:a');
+      }
+      await stores[0].redis.pexpire('lock:a', 2 * LONG_MS);
+      for (const { grant } of stores) await grant('lock:last');
+      expect(
+        stores.map(({ seen, watched }) => [watched().length, seen.renewals.length, seen.ends.length]),
+      ).toEqual([
+        [2, 1, 0],
+        [3, 0, 1],
+        [4, 0, 2],
+      ]);
+    });
 
-  it('a store follows its holds while the first store leaves and one with a wider prefix joins', async () => {
-    await allow(way);
-    const flags = ['--key-prefix=lock:order:'];
-    const first = await open(0, { flags });
-    const staying = await open(1, { flags });
-    await staying.grant('lock:order:1');
-    await first.stop();
-    await staying.grant('lock:order:2');
-    const last = await open(2);
-    await untilOneSubscription();
-    await last.grant('lock:mail:1');
-    await staying.release('lock:order:1');
-    expect(staying.seen.reasons).toEqual(['starting', 'ok']);
-    expect([staying.seen.events.of('unwatched'), staying.watched().length]).toEqual([[], 2]);
-    await Promise.all([staying.stop(), last.stop()]);
-    await waitFor(async () => (await connections()).length === 0, { what: 'all connections to close' });
-  });
-});
+    it('a store keeps watching its holds while the first store stops and one with a wider prefix starts', async () => {
+      await allow(way);
+      const flags = ['--key-prefix=lock:order:'];
+      const first = await open(0, { flags });
+      const staying = await open(1, { flags });
+      await staying.grant('lock:order:1');
+      await first.stop();
+      await staying.grant('lock:order:2');
+      const last = await open(2);
+      await untilOneSubscription();
+      await last.grant('lock:mail:1');
+      await staying.release('lock:order:1');
+      expect(staying.seen.reasons).toEqual(['starting', 'ok']);
+      expect([staying.seen.events.of('unwatched'), staying.watched().length]).toEqual([[], 2]);
+      await Promise.all([staying.stop(), last.stop()]);
+      await waitFor(async () => (await connections()).length === 0, { what: 'all connections to close' });
+    });
+  },
+);
 
-it('a ShedLock of the same name in another database releases nothing', async () => {
+it('releasing a ShedLock key does not release the lock of the same name in another database', async () => {
   const [one, two] = await Promise.all([open(1), open(2)]);
   for (const { grant } of [one, two]) await grant('lock:job', SHEDLOCK);
   await two.redis.set('lock:job', SHEDLOCK, 'PX', LONG_MS / 2, 'XX');
@@ -186,7 +189,7 @@ it('a ShedLock of the same name in another database releases nothing', async () 
   expect([one.seen.ends.length, two.seen.ends.length]).toEqual([0, 1]);
 });
 
-it('a store beyond its --watch-limit, and one whose database does not exist, stop alone', async () => {
+it('a store that exceeds its --watch-limit, or whose database does not exist, does not affect another store’s watch', async () => {
   const missing = await open(99, { until: 'starting' });
   const flooded = await open(1, { flags: ['--key-prefix=batch:', '--watch-limit=1'] });
   const calm = await open(2);
@@ -197,7 +200,7 @@ it('a store beyond its --watch-limit, and one whose database does not exist, sto
   expect([calm.seen.reasons, missing.seen.reasons]).toEqual([['starting', 'ok'], ['starting']]);
 });
 
-it('a store without the right to its channels is refused alone', async () => {
+it('a store without ACL permission for its channels is refused, while another store keeps watching', async () => {
   await allow('notifications', ['resetchannels', '&__keyspace@1__:lock:*']);
   await open(0, { until: 'refused' });
   const allowed = await open(1);
@@ -206,7 +209,7 @@ it('a store without the right to its channels is refused alone', async () => {
   expect(allowed.seen.reasons).toEqual(['starting', 'ok']);
 });
 
-it('--sample-max-keys holds for all stores together', async () => {
+it('--sample-max-keys limits the keys of all stores together', async () => {
   const fill = "redis.call('SELECT', ARGV[1]) for at = 1, 3000 do redis.call('SET', 'lock:' .. at, 'x') end";
   for (const db of [1, 2]) await admin.eval(fill, 0, db);
   const options = { flags: ['--key-prefix=lock:', '--sample-max-keys=3100'] };

@@ -64,23 +64,26 @@ const BREAK: Record<string, (started: Started) => Promise<unknown>> = {
   },
 };
 
-describe('a Redis that refuses locks', () => {
-  it.each(Object.keys(BREAK))('is named for %s, with the time since it last granted one', async (cause) => {
-    const started = await start();
-    const { node, clock, redis, readFor } = started;
-    const server = new ServerRefusals(node, clock);
-    await readFor(0, server);
-    expect(server.refusals).toEqual([]);
-    await BREAK[cause]?.(started);
-    const take = () => expect(redis.eval(TAKE, 1, 'lock:1')).rejects.toThrow();
-    await readFor(130, server, take);
-    expect(server.refusals).toEqual([{ cause, risingMs: 120_000 }]);
-    server.granted();
-    await readFor(10, server, take);
-    expect(server.refusals).toEqual([{ cause, risingMs: 10_000 }]);
-  });
+describe('detecting a Redis that refuses lock writes', () => {
+  it.each(Object.keys(BREAK))(
+    'reports the cause %s, and for how long refusals have risen since the last grant',
+    async (cause) => {
+      const started = await start();
+      const { node, clock, redis, readFor } = started;
+      const server = new ServerRefusals(node, clock);
+      await readFor(0, server);
+      expect(server.refusals).toEqual([]);
+      await BREAK[cause]?.(started);
+      const take = () => expect(redis.eval(TAKE, 1, 'lock:1')).rejects.toThrow();
+      await readFor(130, server, take);
+      expect(server.refusals).toEqual([{ cause, risingMs: 120_000 }]);
+      server.granted();
+      await readFor(10, server, take);
+      expect(server.refusals).toEqual([{ cause, risingMs: 10_000 }]);
+    },
+  );
 
-  it('has no rising refusals from pings', async () => {
+  it('does not count refused PINGs as refused locks', async () => {
     const started = await start();
     const server = new ServerRefusals(started.node, started.clock);
     await BREAK.cannot_save?.(started);
@@ -88,7 +91,7 @@ describe('a Redis that refuses locks', () => {
     expect(server.refusals).toEqual([]);
   });
 
-  it('is no replica that nobody writes to, and no cache that evicts', async () => {
+  it('reports nothing for a cache that evicts keys, or for a replica that nobody writes to', async () => {
     const started = await start();
     const { node, clock, redis, readFor } = started;
     const server = new ServerRefusals(node, clock);
@@ -104,7 +107,7 @@ describe('a Redis that refuses locks', () => {
   });
 });
 
-describe('the queue of a fair lock', () => {
+describe('the wait queue of a Redisson fair lock', () => {
   async function withQueue(endsInMs: number) {
     const started = await start();
     await started.redis.rpush('redisson_lock_queue:{pay:1}', 'dead:1');
@@ -117,7 +120,7 @@ describe('the queue of a fair lock', () => {
     return { ...started, queues: new DeadQueues(started.node, context) };
   }
 
-  it('is dead when its lock stays free, until somebody is granted it', async () => {
+  it('is reported as dead when its lock stays free for 30 s, until the lock is granted', async () => {
     const { queues, readFor } = await withQueue(3_600_000);
     await readFor(20, queues);
     expect(queues.dead).toEqual([]);
@@ -127,21 +130,21 @@ describe('the queue of a fair lock', () => {
     expect(queues.dead).toEqual([]);
   });
 
-  it('is not dead while its lock is held', async () => {
+  it('is not reported as dead while its lock is held', async () => {
     const { queues, readFor, redis } = await withQueue(3_600_000);
     await redis.hset('pay:1', 'holder:1', 1);
     await readFor(60, queues);
     expect(queues.dead).toEqual([]);
   });
 
-  it('blocks nobody once its waiters have timed out', async () => {
+  it('is not reported as dead once its waiters have timed out', async () => {
     const { queues, readFor } = await withQueue(-5000);
     await readFor(60, queues);
     expect(queues.dead).toEqual([]);
   });
 });
 
-it('counts the listeners of each lock', async () => {
+it('counts the subscribers on the pub/sub channel of each Redisson lock', async () => {
   const { server, node } = await start();
   for (const channel of ['redisson_lock__channel:{a}', 'redisson_lock__channel:{a}', 'redisson_rwlock:{c}'])
     await server.client().subscribe(channel);

@@ -30,7 +30,7 @@ afterEach(async () => {
   for (const step of undo.splice(0).reverse()) await step();
 });
 
-it('a killed Redis withdraws the sample, and its restart brings it back without a restart of the exporter', async () => {
+it('the sampler withdraws its sample when Redis is killed, and recovers when Redis restarts', async () => {
   const server = await start();
   const client = server.client();
   await client.set('lock:a', 'v');
@@ -46,7 +46,7 @@ it('a killed Redis withdraws the sample, and its restart brings it back without 
   expect([keys(), records.last.resources.size]).toEqual([[], 0]);
 });
 
-describe('another server behind the same address, in the middle of a cut round', () => {
+describe('a server that is replaced behind the same address during a truncated scan', () => {
   const names = Array.from({ length: 3000 }, (_, at) => `lock:n:${at}`);
 
   async function cutRound(options: TestSamplerOptions) {
@@ -72,7 +72,7 @@ describe('another server behind the same address, in the middle of a cut round',
       'the connection, where INFO is not allowed',
       { connection: { user: 'exporter', readPassword: () => 'secret' } },
     ],
-  ])('is known by %s, whether or not a look met the gap', async (_, options) => {
+  ])('has its old keys dropped, after the change is detected by %s', async (_, options) => {
     const { server, sampler, keys, records } = await cutRound(options as TestSamplerOptions);
     await replace(server);
     await waitFor(() => sampler.tick().then(() => records.up === 'ok' && keys().length > 0), {
@@ -83,7 +83,7 @@ describe('another server behind the same address, in the middle of a cut round',
   });
 });
 
-it('an exporter that is there before its Redis needs no tick to see it come', async () => {
+it('a sampler that starts before Redis takes a sample as soon as Redis is up, without waiting for a tick', async () => {
   const port = await freePort();
   const { sampler, records } = make(port);
   sampler.start();
@@ -93,7 +93,7 @@ it('an exporter that is there before its Redis needs no tick to see it come', as
   await waitFor(() => records.up === 'ok', { what: 'a good sample' });
 });
 
-it('a Redis that loads its data is said to load, and then sampled', async () => {
+it('the sampler reports loading only while Redis is loading its data', async () => {
   let loading = true;
   const lying = await stub((_args, { command }) => {
     if (command === 'TIME') return ['1700000000', '0'];
@@ -108,7 +108,7 @@ it('a Redis that loads its data is said to load, and then sampled', async () => 
   expect(records.up).not.toBe('loading');
 });
 
-it('a Redis that stands still costs one command’s time limit, and is seen again when it goes on', async () => {
+it('the sampler reports command_timeout while Redis is frozen, and recovers when it resumes', async () => {
   const server = await start();
   await server.client().set('lock:a', 'v');
   const { sampler, records, keys } = make(server.port, { connection: { commandTimeoutMs: 200 } });
@@ -125,10 +125,10 @@ it('a Redis that stands still costs one command’s time limit, and is seen agai
   expect(keys()).toEqual(['lock:a']);
 });
 
-describe('passwords', () => {
+describe('the sampler’s login to Redis', () => {
   const SECRET = 'p@ss:w/o#r%d,"$}';
 
-  it('a wrong one is no_auth, the right one is read again at the next connect', async () => {
+  it('reports no_auth for a wrong password, and rereads the password on the next connect', async () => {
     const server = await start({ password: SECRET });
     let password = 'wrong';
     const { sampler, records } = make(server.port, { connection: { readPassword: () => password } });
@@ -138,7 +138,7 @@ describe('passwords', () => {
     await waitFor(() => sampler.tick().then(() => records.up === 'ok'), { what: 'a good sample' });
   });
 
-  it('a user without a password logs in as that user, not as the default one', async () => {
+  it('uses the configured user, not the default user, even without a password', async () => {
     const acl = ['exporter on nopass resetchannels -@all ~lock:* +@read +@scripting +select +time'];
     const server = await start({ acl });
     await server.client().set('lock:a', 'v');
@@ -148,14 +148,14 @@ describe('passwords', () => {
     expect([records.up, keys()]).toEqual(['ok', ['lock:a']]);
   });
 
-  it('a user that wants a password and gets none is no_auth, not the default user', async () => {
+  it('reports no_auth instead of using the default user when the configured user’s password is missing', async () => {
     const server = await start({ acl: ['exporter on >secret ~* +@all'] });
     const { sampler, records } = make(server.port, { connection: { user: 'exporter' } });
     await sampler.tick();
     expect(records.up).toBe('no_auth');
   });
 
-  it('none where one is wanted is no_auth', async () => {
+  it('reports no_auth when Redis requires a password and none is configured', async () => {
     const server = await start({ password: SECRET });
     const { sampler, records } = make(server.port);
     await sampler.tick();
@@ -163,7 +163,7 @@ describe('passwords', () => {
   });
 });
 
-it('a database that does not exist is a failure, not database 0', async () => {
+it('the sampler fails for a database that does not exist, instead of falling back to database 0', async () => {
   const server = await start();
   await server.client().set('lock:zero', 'v');
   const { sampler, records, keys } = make(server.port, { connection: { db: 999 } });
@@ -172,7 +172,7 @@ it('a database that does not exist is a failure, not database 0', async () => {
   expect([records.up, records.samples.length, keys()]).toEqual(['other', 0, []]);
 });
 
-it('keys of another node’s slots are skipped and counted as moved', async () => {
+it('a sweep skips keys that return MOVED, and counts them as errors with reason moved', async () => {
   const lying = await stub((args, { command }) => {
     const key = String(args[1]);
     if (command === 'TIME') return ['1700000000', '0'];
@@ -187,7 +187,7 @@ it('keys of another node’s slots are skipped and counted as moved', async () =
   expect([records.up, records.errors, keys()]).toEqual(['ok', ['moved'], ['lock:here']]);
 });
 
-it('a script that answers nonsense fails the sample, not the process', async () => {
+it('a malformed script reply fails the sample with bad_reply, without crashing the process', async () => {
   const lying = await stub((_args, { command }) => {
     if (command === 'TIME') return ['1700000000', '0'];
     return command === 'EVALSHA' ? ['whatever', 'this', 'is'] : undefined;
@@ -198,7 +198,7 @@ it('a script that answers nonsense fails the sample, not the process', async () 
 });
 
 it.each(['x', undefined])(
-  'too many clients is said as such, by each look, with password %s',
+  'every sample reports max_clients while Redis has too many clients, with password %s',
   async (password) => {
     const server = await start(password === undefined ? {} : { password });
     const admin = server.client();

@@ -40,9 +40,9 @@ function withSmallSteps(by: (typeof MODES)[number], before: (step: number) => Pr
   return sampler;
 }
 
-describe.each(MODES)('by %s', (by) => {
+describe.each(MODES)('a sweep that reads keys by %s', (by) => {
   // volcano-sh/kthena#1431, redis/redis#12302: SCAN returns keys again when its table shrinks.
-  it('60,000 locks of which 59,000 go after three pages of ten: no lock counts twice', async () => {
+  it('counts no lock twice when 59,000 of 60,000 are deleted mid-scan and Redis’s hash table shrinks', async () => {
     const names = Array.from({ length: 60_000 }, (_, at) => `lock:n:${at}`);
     await redis.mset(names.flatMap((name) => [name, 'v']));
     const { sampler, records, keys } = withSmallSteps(by, async (step) => {
@@ -64,7 +64,7 @@ describe.each(MODES)('by %s', (by) => {
     expect(records.last.resources.get('n')?.keys).toBe(seen.length);
   });
 
-  it('a page that comes twice counts once', async () => {
+  it('counts keys once when SCAN returns them repeatedly', async () => {
     const page = ['lock:n:1', 'lock:n:2', 'lock:n:1'];
     const stub = await startRespStub({
       handler: (args, { command }) => {
@@ -89,7 +89,7 @@ describe.each(MODES)('by %s', (by) => {
   });
 
   // redis/redis#2673, #11991: an empty page with a cursor is no end.
-  it('one lock among 5000 other keys is found by steps of ten, most of them empty', async () => {
+  it('finds one lock among 5,000 other keys, although most SCAN replies are empty', async () => {
     const others = Array.from({ length: 5000 }, (_, at) => `other:${at}`);
     await redis.mset(['lock:n:1', 'v', ...others.flatMap((name) => [name, 'v'])]);
     const { sampler, keys } = withSmallSteps(by, async () => {});
@@ -98,7 +98,7 @@ describe.each(MODES)('by %s', (by) => {
     expect(sampler.state().last?.steps).toBeGreaterThan(300);
   });
 
-  it('a cursor beyond 2^53 is handed back digit by digit', async () => {
+  it('passes a SCAN cursor beyond 2^53 back without losing precision', async () => {
     const cursor = '18446744073709551557';
     const stub = await startRespStub({
       handler: (args, { command }) => {
@@ -119,7 +119,7 @@ describe.each(MODES)('by %s', (by) => {
   });
 
   // mvisonneau/gitlab-ci-pipelines-exporter#1087: -2 published as a lifetime.
-  it('locks that live for 20 to 200 ms: no life below 0, and nothing fails', async () => {
+  it('reports no negative TTL and no error for locks that expire within 20 to 200 ms', async () => {
     const { sampler, records } = withSmallSteps(by, async () => {});
     for (let round = 0; round < 15; round += 1) {
       const batch = redis.pipeline();
@@ -139,7 +139,7 @@ describe.each(MODES)('by %s', (by) => {
     }
   });
 
-  it('a server for which every key is gone: nothing is shown, all are counted as vanished', async () => {
+  it('shows no lock, and counts all as vanished, when every scanned key is gone before it is read', async () => {
     const names = ['lock:n:1', 'lock:n:2', 'lock:n:3'];
     const stub = await startRespStub({
       handler: (_args, { command }) => {
@@ -165,7 +165,7 @@ describe.each(MODES)('by %s', (by) => {
 });
 
 // valkey-io/valkey#2651, redis/redis#416: the server's clock is set back, and locks would live for a day.
-it('a lock whose life is a day though its lease was seconds is seen by its latest expiry', async () => {
+it('a lock whose TTL jumps from seconds to a day shows in its resource’s latest expiry, but not in the earliest', async () => {
   await redis.set('lock:n:1', 'v', 'PX', 5000);
   await redis.set('lock:n:2', 'v', 'PX', 5000);
   const made = makeSampler(server.port);

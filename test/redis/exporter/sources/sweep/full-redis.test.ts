@@ -30,7 +30,7 @@ async function start(acl: readonly string[] = []): Promise<RedisServer> {
   return server;
 }
 
-it('a Redis with too many clients is tried in growing pauses, and used as soon as it has room', async () => {
+it('reconnects with exponential backoff while Redis is at maxclients, and succeeds once a slot is free', async () => {
   const pauses = vi.spyOn(ReconnectPauses.prototype, 'nextMs');
   cleanUps.push(() => pauses.mockRestore());
   const server = await start();
@@ -49,21 +49,21 @@ it('a Redis with too many clients is tried in growing pauses, and used as soon a
   expect(await redis.batch([['PING']])).toEqual([Buffer.from('PONG')]);
 });
 
-it('CLIENT LIST says whose connection it is', async () => {
+it('the exporter’s connection is named redis-lock-exporter in CLIENT LIST', async () => {
   const server = await start();
   const redis = connect(server.port);
   await new Promise<void>((resolve) => redis.onReady(resolve));
   expect(await server.client().client('LIST')).toContain('name=redis-lock-exporter');
 });
 
-it('where an ACL refuses the name, the connection works without', async () => {
+it('the connection still works when the ACL denies CLIENT SETNAME', async () => {
   const server = await start(['exporter on >pw resetchannels -@all ~lock:* +time']);
   const redis = connect(server.port, 'exporter', 'pw');
   await new Promise<void>((resolve) => redis.onReady(resolve));
   expect(await redis.batch([['TIME']])).toEqual([[expect.any(Buffer), expect.any(Buffer)]]);
 });
 
-it('a batch that Redis answers only in part leaves its timeout as the cause of the next failure', async () => {
+it('explains a connection failure as command_timeout after Redis replied to only part of a pipeline', async () => {
   const redis = connect((await start()).port);
   await new Promise<void>((resolve) => redis.onReady(resolve));
   const answers = await redis.batch([['PING'], ['BLPOP', 'empty', 0]]);

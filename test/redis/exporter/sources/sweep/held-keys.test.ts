@@ -30,8 +30,8 @@ afterEach(async () => {
 });
 afterAll(() => server.stop());
 
-describe('mode held', () => {
-  it('looks at the keys that clients hold, at no other, and never scans', async () => {
+describe('sampling with --sample-mode held', () => {
+  it('reads only the keys that clients hold, and never scans', async () => {
     await redis.set('app:pay:1', 'mine', 'PX', 60_000);
     await redis.set('lock:other', 'theirs', 'PX', 60_000);
     const { sampler, ledger, records, keys } = make({ mode: 'held' });
@@ -47,13 +47,13 @@ describe('mode held', () => {
     expect(/cmdstat_pttl:calls=(\d+)/.exec(stats)?.[1]).toBe('1');
   });
 
-  it('with nothing held it is a good sample of nothing, as long as Redis answers', async () => {
+  it('gives a successful empty sample when no lock is held', async () => {
     const { sampler, records } = make({ mode: 'held' });
     await sampler.tick();
     expect([records.up, records.last.resources.size]).toEqual(['ok', 0]);
   });
 
-  it('tells of each look which keys are gone or another’s, by the server’s clock and run id', async () => {
+  it('reports each held key’s owner or absence, with the server’s time and run id', async () => {
     await redis.set('lock:mine', 'me', 'PX', 60_000);
     await redis.set('lock:stolen', 'thief', 'PX', 60_000);
     const { sampler, ledger, records } = make({ mode: 'held' });
@@ -81,7 +81,7 @@ describe('mode held', () => {
     ]);
   });
 
-  it('a released key is looked at no more; one that stays gone is forgotten after a minute', async () => {
+  it('stops reading a released key at once, and a missing key after twelve samples', async () => {
     const { sampler, ledger } = make({ mode: 'held' });
     for (const key of ['lock:a', 'lock:b']) holdKey(ledger, key, key);
     releaseKey(ledger, 'lock:a', 'lock:a');
@@ -90,7 +90,7 @@ describe('mode held', () => {
     expect(ledger.heldKeys.list().length).toBe(0);
   });
 
-  it('a key of another type is there, without an owner', async () => {
+  it('reports a key of an unexpected type as present, without an owner', async () => {
     await redis.hset('lock:h', 'f', 'v');
     const { sampler, ledger, records } = make({ mode: 'held' });
     holdKey(ledger, 'lock:h', 'me');
@@ -99,7 +99,7 @@ describe('mode held', () => {
     expect(sampler.find(undefined, 10_000).locks).toMatchObject([{ type: 'hash' }]);
   });
 
-  it('a key that its lock id does not name is never looked at, and counted as refused', async () => {
+  it('never reads a reported key that does not match its lock id', async () => {
     await redis.set('secret', 'x');
     const { sampler, ledger, records } = make({ mode: 'held' });
     ledger.applyHolds(
@@ -126,7 +126,7 @@ describe('mode held', () => {
     expect(await redis.info('commandstats')).not.toMatch(/cmdstat_(pttl|getrange)/);
   });
 
-  it('many keys are looked at in writes of bounded size', async () => {
+  it('reads all of 1,234 held keys in one sample', async () => {
     const names = Array.from({ length: 1234 }, (_, at) => `lock:${at}`);
     await redis.mset(names.flatMap((name) => [name, 'me']));
     const { sampler, ledger, records, keys } = make({ mode: 'held' });
@@ -135,7 +135,7 @@ describe('mode held', () => {
     expect([keys().length, records.heldSamples.at(-1)?.length]).toEqual([1234, 1234]);
   });
 
-  it('a Redis that is away withdraws the sample, and comes back', async () => {
+  it('withdraws the sample while Redis is down, and recovers after its restart', async () => {
     const { sampler, records } = make({ mode: 'held' });
     await sampler.tick();
     await server.kill();
@@ -147,8 +147,8 @@ describe('mode held', () => {
   });
 });
 
-describe('beside the sweeps', () => {
-  it('a held key is seen to be gone, and its renewal too, before the next sweep', async () => {
+describe('reading held keys between sweeps', () => {
+  it('detects the removal and the renewal of held keys before the next sweep', async () => {
     await redis.set('lock:pay:1', 'me', 'PX', 20_000);
     await redis.set('lock:pay:2', 'me', 'PX', 20_000);
     const { sampler, watch, ledger, records, keys } = make();
@@ -162,7 +162,7 @@ describe('beside the sweeps', () => {
     expect(records.changes.get('pay')).toMatchObject({ renewals: 1, handovers: 0, released: 1, expired: 0 });
   });
 
-  it('the resource that the client gave wins over the rule of the sweep', async () => {
+  it('uses the resource name that the client gave instead of the one derived from the key', async () => {
     await redis.set('lock:pay:1', 'me', 'PX', 20_000);
     const { sampler, watch, ledger, records } = make();
     holdKey(ledger, 'lock:pay:1', 'me', 'payments');
@@ -171,7 +171,7 @@ describe('beside the sweeps', () => {
     expect([...records.last.resources.keys()]).toEqual(['payments']);
   });
 
-  it('a look that fails withdraws nothing, and is counted', async () => {
+  it('counts a failed read as an error, without withdrawing the last sample', async () => {
     await redis.set('lock:a', 'me');
     const { sampler, watch, ledger, records } = make();
     await sampler.tick();

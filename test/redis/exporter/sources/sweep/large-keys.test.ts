@@ -45,7 +45,7 @@ async function takeCalls(...commands: string[]): Promise<number> {
   return [...calls].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-describe.each(['script', 'commands'] as const)('by %s', (by) => {
+describe.each(['script', 'commands'] as const)('reading large keys by %s', (by) => {
   async function connect(connection = {}) {
     const refused: CommandGroup[] = [];
     const node = connectNode(server.port, {
@@ -66,23 +66,23 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     ['a huge field name', () => redis.hset('k', HUGE, 1)],
     ['a huge member of a set', () => redis.sadd('k', HUGE)],
     ['a huge member of a sorted set', () => redis.zadd('k', 1, HUGE)],
-    ['a huge field that a sample misses', () => redis.hset('k', ...fields(900), 'data', HUGE)],
+    ['one huge field among 900 small ones', () => redis.hset('k', ...fields(900), 'data', HUGE)],
     ['a huge last member', () => redis.zadd('k', ...names(200).flatMap((name) => [1, name]), 2, HUGE)],
-  ])('does not read %s', async (_what, write) => {
+  ])('reports a key with %s as too large, without reading its items', async (_what, write) => {
     await write();
     const { read } = await connect();
     expect(await read('k')).toMatchObject({ state: 'there', unread: 'too_large' });
     expect(await takeCalls('hscan', 'sscan', 'zrange')).toBe(0);
   });
 
-  it('does not measure every item of a collection with very many', async () => {
+  it('reports a set with too many items as too large after a single size check', async () => {
     await redis.sadd('k', names(MAX_ITEMS + 1));
     const { read } = await connect();
     expect((await read('k')).unread).toBe('too_large');
     expect(await takeCalls('memory', 'sscan')).toBe(1);
   });
 
-  it('measures no string, and a small hash with one command', async () => {
+  it('checks no size for a string, and uses one command to check that of a small hash', async () => {
     await redis.set('string', HUGE);
     await redis.hset('hash', '285475da-9152-4c83-822a-67ee2f116a79:52', 1);
     const { read } = await connect();
@@ -92,7 +92,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect(await takeCalls('memory', 'hlen', 'hpttl')).toBe(1);
   });
 
-  it('reads many medium keys in several requests, each key once', async () => {
+  it('splits many medium-sized keys over several requests, and reads each key once', async () => {
     const keys = names(12);
     for (const key of keys) await redis.hset(key, key, 1, 'data', 'x'.repeat(MAX_BYTES / 2));
     const { node } = await connect();
@@ -114,7 +114,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect([live.unread, factsOf('lock:a', live)?.isTooLarge]).toEqual(['part', true]);
   });
 
-  it('finds a lock of huey beside hundreds of results, and none among results alone', async () => {
+  it('finds a huey lock in a hash with hundreds of task results, and none in a hash with only results', async () => {
     await redis.hset(HUEY, ...fields(800));
     const { read } = await connect();
     expect(factsOf(HUEY, await read(HUEY))).toBeUndefined();
@@ -122,7 +122,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect(factsOf(HUEY, await read(HUEY))).toMatchObject({ library: 'huey', owner: { job: 'backup' } });
   });
 
-  it('reads unmeasured when the user may not ask for sizes, and asks only once', async () => {
+  it('reads without a size check when the ACL denies MEMORY USAGE, and tries that command only once', async () => {
     await redis.hset('k', 'holder', 1, 'data', 'x'.repeat(SMALL_BYTES));
     await redis.call('ACL', 'LOG', 'RESET');
     const { read, refused } = await connect(OLD_USER);
@@ -132,7 +132,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect([refused, counts]).toEqual([['sizes'], [1]]);
   });
 
-  it('gives huey’s hash the expiry of its last lock, or asks only once where fields cannot expire', async () => {
+  it('gives huey’s hash the latest expiry of its lock fields, or tries only once if Redis has no field TTLs', async () => {
     await redis.hset(HUEY, 'shop.lock.a', 1, 'shop.lock.b', 1, 'result', 'pickled');
     const { read, refused } = await connect();
     if (!hasFieldTtls) {

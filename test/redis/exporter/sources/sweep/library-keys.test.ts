@@ -31,14 +31,14 @@ async function sample(...keyPrefixes: string[]) {
     .sort();
 }
 
-it('redlock-universal: a string with its token', async () => {
+it('a sweep reads a redlock-universal lock as a string with its token as owner', async () => {
   const lock = createLock({ adapter: new IoredisAdapter(redis), key: 'lock:stock:1', ttl: 30_000 });
   const handle = await lock.acquire();
   expect(await sample('lock:')).toEqual([['lock:stock:1', 'string', true, ownerDigest(handle.value)]]);
   await lock.release(handle);
 });
 
-it('Redisson: a hash with the count of each holder’s entries; neither the queue nor the times of waiters of a fair lock', async () => {
+it('a sweep reads a Redisson lock as a hash with its holder, and ignores a fair lock’s queue and timeout keys', async () => {
   const name = 'lock:order:1';
   const holder = '285475da-9152-4c83-822a-67ee2f116a79:52';
   await redis.eval(
@@ -53,7 +53,7 @@ it('Redisson: a hash with the count of each holder’s entries; neither the queu
   expect(await sample('lock:')).toEqual([[name, 'hash', true, ownerDigest(holder)]]);
 });
 
-it('python-redis-lock: lock:<name> in seconds; not the list that wakes waiters', async () => {
+it('a sweep reads a python-redis-lock key, and ignores the list that signals waiters', async () => {
   await redis.set('lock:report', 'f2a1', 'EX', 60, 'NX');
   await redis.lpush('lock-signal:report', '1');
   await redis.pexpire('lock-signal:report', 1000);
@@ -63,14 +63,14 @@ it('python-redis-lock: lock:<name> in seconds; not the list that wakes waiters',
   expect(made?.records.last.ignoredKeys).toBe(1);
 });
 
-it('redsync: a string of base64 by SET NX PX', async () => {
+it('a sweep reads a redsync lock as a string with its base64 token as owner', async () => {
   await redis.set('lock:sync', 'qVZb0Fk1WJm4CJq0hF5L3w==', 'PX', 8000, 'NX');
   expect(await sample('lock:')).toEqual([
     ['lock:sync', 'string', true, ownerDigest('qVZb0Fk1WJm4CJq0hF5L3w==')],
   ]);
 });
 
-it('ShedLock: job-lock:<environment>:<name> with when and where it was locked', async () => {
+it('a sweep reads a ShedLock key job-lock:<environment>:<name>, with the environment as its resource', async () => {
   const value = 'ADDED:2026-11-30T16:00:00.000Z@host-1';
   await redis.set('job-lock:default:nightly', value, 'PX', 600_000, 'NX');
   expect(await sample('job-lock:')).toEqual([
@@ -79,14 +79,14 @@ it('ShedLock: job-lock:<environment>:<name> with when and where it was locked', 
   expect([...(made?.records.last.resources.keys() ?? [])]).toEqual(['default']);
 });
 
-it('fence keys of this client are no locks, whatever the prefix', async () => {
+it('a sweep ignores our lock client’s fencing token keys, whatever the prefix', async () => {
   await redis.set('app:1', 'token', 'PX', 1000);
   await redis.hset('app:redis-lock-fence:{app:1}', 'f', 'v');
   await redis.set('redis-lock-fence:{app:1}', '1');
   expect(await sample('app:', 're')).toEqual([['app:1', 'string', true, ownerDigest('token')]]);
 });
 
-it('what happens to foreign locks is seen without any client: renewed, taken over, released', async () => {
+it('sweeps alone detect renewals, handovers and releases of locks that no client reports', async () => {
   const names = ['lock:job:1', 'lock:job:2', 'lock:job:3'];
   for (const name of names) await redis.set(name, 'a', 'PX', 30_000);
   made = makeSampler(server.port);
@@ -103,7 +103,7 @@ it('what happens to foreign locks is seen without any client: renewed, taken ove
   });
 });
 
-it('keys that go with a restart of Redis were not released', async () => {
+it('keys that disappear in a Redis restart are not counted as released', async () => {
   await redis.set('lock:job:1', 'a', 'PX', 30_000);
   made = makeSampler(server.port, { connection: { commandTimeoutMs: 1000 } });
   await made.sampler.tick();

@@ -26,7 +26,7 @@ async function sample(): Promise<TestSampler> {
   return made;
 }
 
-it('a lock of redlock is seen with its owner, and gone after its release', async () => {
+it('a sweep shows a redlock lock with its owner, and drops it after its release', async () => {
   const lock = await (await makeRedlock([redis])).acquire(['lock:stock:1'], 30_000);
   const { sampler, records } = await sample();
   expect(sampler.find(undefined, 10_000).locks).toMatchObject([
@@ -38,7 +38,7 @@ it('a lock of redlock is seen with its owner, and gone after its release', async
   expect(sampler.find(undefined, 10_000).locks).toEqual([]);
 });
 
-it('mutex and semaphore of redis-semaphore are seen under their own keys', async () => {
+it('a sweep finds the mutex and the semaphore of redis-semaphore under their own key prefixes', async () => {
   // Its keys begin with "mutex:" and "semaphore:", so the prefix of the locks comes after.
   const mutex = new Mutex(redis, 'pay:1', { lockTimeout: 30_000, refreshInterval: 0 });
   const semaphore = new Semaphore(redis, 'pay:2', 2, { lockTimeout: 30_000, refreshInterval: 0 });
@@ -57,7 +57,7 @@ it('mutex and semaphore of redis-semaphore are seen under their own keys', async
   await semaphore.release();
 });
 
-it('SETNX that never got its expiry is a key without expiry', async () => {
+it('a sweep counts a SETNX lock that never got its TTL as a key without expiry', async () => {
   await redis.setnx('lock:stock:7', 'some-token');
   await redis.set('lock:stock:8', 'other-token', 'PX', 5000, 'NX');
   const { records } = await sample();

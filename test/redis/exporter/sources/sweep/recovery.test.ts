@@ -20,20 +20,25 @@ const isUp = ({ sampler, records }: TestSampler, up: string) => sampler.tick().t
 // For every state that a Redis can be in and come back from: nothing needs a restart of the exporter.
 it.each<[what: string, reason: string, spoil: (admin: Redis) => unknown, mend: (admin: Redis) => unknown]>([
   [
-    'its user is switched off',
+    'its Redis user is disabled',
     'no_auth',
     (admin) => acl(admin, 'off').then(() => hangUp(admin)),
     (admin) => acl(admin, 'on'),
   ],
   [
-    'its user is deleted, and made again',
+    'its Redis user is deleted and recreated',
     'no_auth',
     (admin) => admin.call('ACL', 'DELUSER', 'exporter'),
     (admin) => acl(admin, ...USER.split(' ').slice(1)),
   ],
-  ['a right is taken away', 'no_permission', (admin) => acl(admin, '-scan'), (admin) => acl(admin, '+scan')],
   [
-    'it is a replica that has lost its master',
+    'an ACL permission is revoked',
+    'no_permission',
+    (admin) => acl(admin, '-scan'),
+    (admin) => acl(admin, '+scan'),
+  ],
+  [
+    'Redis is a replica that has lost its master',
     'master_down',
     async (admin) => {
       await admin.config('SET', 'replica-serve-stale-data', 'no');
@@ -42,25 +47,28 @@ it.each<[what: string, reason: string, spoil: (admin: Redis) => unknown, mend: (
     (admin) => admin.call('REPLICAOF', 'NO', 'ONE'),
   ],
   ['the scripts are flushed', 'ok', (admin) => admin.script('FLUSH'), () => {}],
-])('when %s the page says %s, and all is well again after it', async (_, reason, spoil, mend) => {
-  const server = await startRedis({ acl: [USER] });
-  undo.push(() => server.stop());
-  const admin = server.client();
-  await admin.set('lock:a', 'v');
-  const connection = { user: 'exporter', readPassword: () => 'secret' };
-  const made = makeSampler(server.port, { by: 'fallback', connection });
-  undo.push(() => made.stop());
-  await made.sampler.tick();
-  expect(made.records.up).toBe('ok');
-  await spoil(admin);
-  await waitFor(() => isUp(made, reason), { what: reason });
-  await mend(admin);
-  await waitFor(() => isUp(made, 'ok').then((up) => up && made.keys().length === 1), {
-    what: 'a good sample',
-  });
-});
+])(
+  'when %s, the sampler’s status is %s, and it recovers without a restart',
+  async (_, reason, spoil, mend) => {
+    const server = await startRedis({ acl: [USER] });
+    undo.push(() => server.stop());
+    const admin = server.client();
+    await admin.set('lock:a', 'v');
+    const connection = { user: 'exporter', readPassword: () => 'secret' };
+    const made = makeSampler(server.port, { by: 'fallback', connection });
+    undo.push(() => made.stop());
+    await made.sampler.tick();
+    expect(made.records.up).toBe('ok');
+    await spoil(admin);
+    await waitFor(() => isUp(made, reason), { what: reason });
+    await mend(admin);
+    await waitFor(() => isUp(made, 'ok').then((up) => up && made.keys().length === 1), {
+      what: 'a good sample',
+    });
+  },
+);
 
-it('a script of others that holds Redis up is told as busy, and all is well again after it', async () => {
+it('the sampler reports busy while another client’s script blocks Redis, and recovers afterwards', async () => {
   const server = await startRedis({ args: ['--busy-reply-threshold', '50'] });
   undo.push(() => server.stop());
   const [admin, other] = [server.client(), server.client()];
@@ -74,7 +82,7 @@ it('a script of others that holds Redis up is told as busy, and all is well agai
   await waitFor(() => isUp(made, 'ok'), { what: 'a good sample' });
 });
 
-it('a cluster of which every node is killed and started again is sampled whole again', async () => {
+it('the sampler takes a complete sample again after every node of a cluster is killed and restarted', async () => {
   const cluster = await startCluster({ masters: 3 });
   undo.push(() => cluster.stop());
   const made = sampleDeployment(
@@ -95,7 +103,7 @@ it('a cluster of which every node is killed and started again is sampled whole a
   await waitFor(isWhole, { what: 'a whole sample' });
 });
 
-it('a Redis on a unix socket is sampled, and again after it was away', async () => {
+it('samples a Redis on a unix socket, and recovers after it restarts', async () => {
   const server = await startRedis({ unixSocket: true });
   undo.push(() => server.stop());
   const path = server.unixSocket ?? '';

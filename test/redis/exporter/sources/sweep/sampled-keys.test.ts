@@ -25,8 +25,8 @@ afterEach(async () => {
 });
 afterAll(() => server.stop());
 
-describe.each(['script', 'commands'] as const)('by %s', (by) => {
-  it('a lock shows its id, resource, life left and owner', async () => {
+describe.each(['script', 'commands'] as const)('a sweep that reads keys by %s', (by) => {
+  it('shows a lock’s id, resource, remaining TTL and owner', async () => {
     await redis.set('lock:stock:1', 'token', 'PX', 60_000, 'NX');
     const { sampler, records } = make({ by });
     await sampler.tick();
@@ -47,7 +47,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect(leftMs).toBeLessThanOrEqual(60_000);
   });
 
-  it('strings, hashes and sorted sets are locks, with and without expiry; lists, sets and streams are not', async () => {
+  it('treats strings, hashes and sorted sets as locks, with or without expiry, and ignores lists, sets and streams', async () => {
     await redis.set('lock:s:1', 'a');
     await redis.hset('lock:h:1', 'field', '1');
     await redis.pexpire('lock:h:1', 60_000);
@@ -75,7 +75,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect(records.errors).toEqual([]);
   });
 
-  it('names are bytes: a key that is no UTF-8 keeps its own id', async () => {
+  it('keeps the exact bytes and lock id of a key that is not valid UTF-8', async () => {
     const key = Buffer.concat([Buffer.from('lock:bin:'), Buffer.from([0xff, 0x00, 0xfe, 0x0a])]);
     await redis.set(key, 'a', 'PX', 60_000);
     const { sampler } = make({ by });
@@ -84,7 +84,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect([lock?.key, lock?.lock]).toEqual([key, lockId('test', key)]);
   });
 
-  it('a value beyond 1 KiB has no owner and is not read whole', async () => {
+  it('reports no owner for a value larger than 1 KiB', async () => {
     await redis.set('lock:big', 'x'.repeat(1025));
     await redis.set('lock:fit', 'x'.repeat(1024));
     const { sampler } = make({ by });
@@ -103,21 +103,21 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     ['lock\\:', ['lock\\:a'], ['lock:a']],
     ['l[^a]-z:', ['l[^a]-z:1'], ['lb-z:1']],
     ['schloß:', ['schloß:a'], ['schlos:a']],
-  ])('the prefix %s stands for itself', async (prefix, wanted, others) => {
+  ])('matches the key prefix %s literally, not as a glob', async (prefix, wanted, others) => {
     for (const key of [...wanted, ...others]) await redis.set(key, 'v');
     const { sampler, keys } = make({ by, keyPrefixes: [prefix] });
     await sampler.tick();
     expect(keys()).toEqual(wanted);
   });
 
-  it('several prefixes are found in one pass, and nothing between them', async () => {
+  it('finds the keys of several prefixes in one pass, and no other keys', async () => {
     for (const key of ['lock:a', 'lease:b', 'lxx:c', 'other:d']) await redis.set(key, 'v');
     const { sampler, keys } = make({ by, keyPrefixes: ['lock:', 'lease:'] });
     await sampler.tick();
     expect(keys()).toEqual(['lease:b', 'lock:a']);
   });
 
-  it('released locks are gone after the next sweep', async () => {
+  it('drops locks that were released since the previous sweep', async () => {
     const names = Array.from({ length: 50 }, (_, at) => `lock:r${at}:1`);
     await redis.mset(names.flatMap((name) => [name, 'v']));
     const { sampler, records, keys } = make({ by });
@@ -129,13 +129,13 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
     expect([...records.last.resources.keys()]).toEqual(['r0']);
   });
 
-  it('an empty Redis is a good sample of nothing, not a missing one', async () => {
+  it('gives a successful empty sample for an empty Redis', async () => {
     const { sampler, records } = make({ by });
     await sampler.tick();
     expect([records.up, records.last.resources.size]).toEqual(['ok', 0]);
   });
 
-  it('the database of the URL is looked at, also after a reconnect', async () => {
+  it('reads the configured database, even after a reconnect', async () => {
     const third = server.client({ db: 3 });
     await third.set('lock:three', 'v');
     await redis.set('lock:zero', 'v');
@@ -158,7 +158,7 @@ describe.each(['script', 'commands'] as const)('by %s', (by) => {
   });
 });
 
-it('the age of a hold counts from its first sight, and anew for the next owner', async () => {
+it('a hold’s age counts from the first sweep that saw it, and restarts for the next owner', async () => {
   await redis.set('lock:a', 'one');
   const { sampler } = make();
   const firstSeen = async () => {
@@ -171,7 +171,7 @@ it('the age of a hold counts from its first sight, and anew for the next owner',
   expect(await firstSeen()).toBeGreaterThan(first);
 });
 
-it('a sweep looks at every key, whatever the size of the steps, and counts none twice', async () => {
+it('a sweep of many steps finds every lock among 20,000 keys, and counts none twice', async () => {
   const names = Array.from({ length: 20_000 }, (_, at) => (at % 4 === 0 ? `lock:n:${at}` : `other:${at}`));
   await redis.mset(names.flatMap((name) => [name, 'v']));
   const { sampler, records } = make();
@@ -181,7 +181,7 @@ it('a sweep looks at every key, whatever the size of the steps, and counts none 
   expect(sampler.state().last?.steps).toBeGreaterThan(5);
 });
 
-it('a table that shrinks during a sweep makes no key count twice', async () => {
+it('a sweep counts no key twice when most keys are deleted while it runs', async () => {
   const names = Array.from({ length: 30_000 }, (_, at) => `lock:n:${at}`);
   await redis.mset(names.flatMap((name) => [name, 'v']));
   const { sampler, records } = make();
@@ -195,7 +195,7 @@ it('a table that shrinks during a sweep makes no key count twice', async () => {
   expect(records.last.resources.get('n')?.keys).toBe(500);
 });
 
-it('a cut sweep says truncated, and the next one goes on where it was cut', async () => {
+it('a sweep that hits the key limit is marked truncated, and later sweeps resume until all keys are seen', async () => {
   const names = Array.from({ length: 2000 }, (_, at) => `lock:n:${at}`);
   await redis.mset(names.flatMap((name) => [name, 'v']));
   const { sampler, records } = make({ limits: { maxKeys: 900 } });
@@ -213,24 +213,27 @@ it('a cut sweep says truncated, and the next one goes on where it was cut', asyn
   expect(records.samples.every(({ truncated }) => truncated)).toBe(true);
 });
 
-describe('other data in the middle of a cut round', () => {
+describe('changes to the data set between the sweeps of a truncated scan', () => {
   const names = Array.from({ length: 3000 }, (_, at) => `lock:n:${at}`);
   const fill = () => redis.mset(names.flatMap((name) => [name, 'v']));
 
-  it.each(['FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1'])('%s: nothing that it took away is shown', async (text) => {
-    await fill();
-    const { sampler, keys } = make({ limits: { maxKeys: 900 } });
-    await sampler.tick();
-    await sampler.tick();
-    expect(keys().length).toBeGreaterThanOrEqual(900);
-    const [command = '', ...args] = text.split(' ');
-    await redis.call(command, ...args);
-    await redis.set('lock:new', 'v');
-    await sampler.tick();
-    expect([keys(), sampler.state().last?.truncated]).toEqual([['lock:new'], false]);
-  });
+  it.each(['FLUSHALL', 'FLUSHDB', 'SWAPDB 0 1'])(
+    'after %s, none of the removed keys is shown',
+    async (text) => {
+      await fill();
+      const { sampler, keys } = make({ limits: { maxKeys: 900 } });
+      await sampler.tick();
+      await sampler.tick();
+      expect(keys().length).toBeGreaterThanOrEqual(900);
+      const [command = '', ...args] = text.split(' ');
+      await redis.call(command, ...args);
+      await redis.set('lock:new', 'v');
+      await sampler.tick();
+      expect([keys(), sampler.state().last?.truncated]).toEqual([['lock:new'], false]);
+    },
+  );
 
-  it('FLUSHDB of another database is not: the round goes on', async () => {
+  it('FLUSHDB of another database does not restart the scan', async () => {
     await fill();
     const { sampler, records, keys } = make({ limits: { maxKeys: 1500 } });
     await sampler.tick();
@@ -242,7 +245,7 @@ describe('other data in the middle of a cut round', () => {
     expect(keys().filter((name) => !before.includes(name)).length).toBeGreaterThan(1000);
   });
 
-  it('is no ending that was seen', async () => {
+  it('FLUSHALL is not counted as releases or expiries', async () => {
     await fill();
     const { sampler, records } = make({ limits: { maxKeys: 900 } });
     await sampler.tick();
@@ -252,7 +255,7 @@ describe('other data in the middle of a cut round', () => {
     expect(records.changes.get('n')).toBeUndefined();
   });
 
-  it('many deletions are not other data: a round may show them until its end, and says truncated', async () => {
+  it('keys removed by DEL may stay listed, in a sample marked truncated, until the scan completes', async () => {
     await fill();
     const { sampler, records, keys } = make({ limits: { maxKeys: 900 } });
     await sampler.tick();
@@ -264,7 +267,7 @@ describe('other data in the middle of a cut round', () => {
   });
 });
 
-it('a tick is skipped while the share of the server’s time is spent', async () => {
+it('the sampler skips a tick while its budget of Redis time is used up', async () => {
   await redis.set('lock:a', 'v');
   const { sampler, records } = make({ dutyShare: 0.000_001 });
   await sampler.tick();
@@ -272,13 +275,13 @@ it('a tick is skipped while the share of the server’s time is spent', async ()
   expect([records.samples.length, sampler.state().skippedTicks, records.skipped]).toEqual([1, 1, ['duty']]);
 });
 
-it('ticks that come together are one sweep', async () => {
+it('concurrent ticks run one sweep, and the others are skipped as busy', async () => {
   const { sampler, records } = make();
   await Promise.all([sampler.tick(), sampler.tick(), sampler.tick()]);
   expect([records.samples.length, records.skipped]).toEqual([1, ['busy', 'busy']]);
 });
 
-it('keys that expired but are still stored are not counted', async () => {
+it('a sweep does not count keys that have expired but are still stored', async () => {
   await redis.call('DEBUG', 'SET-ACTIVE-EXPIRE', '0');
   try {
     await redis.set('lock:gone', 'v', 'PX', 1);

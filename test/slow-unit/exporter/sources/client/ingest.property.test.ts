@@ -111,8 +111,8 @@ function expectLaw({ totals, events }: IngestBench): void {
   expect(events).toHaveLength(totals.accepted);
 }
 
-describe('whatever is lost, doubled or late on the way', () => {
-  it('events, resends, gaps and drops are counted as the plain rules say', async () => {
+describe('ingest with randomly lost, duplicated or delayed batches', () => {
+  it('counts events, duplicates, gaps and drops exactly as a simple reference model does', async () => {
     const property = fc.asyncProperty(run, async ({ batches, delivered }) => {
       const bench = makeIngest();
       const model = new Model();
@@ -140,7 +140,7 @@ describe('whatever is lost, doubled or late on the way', () => {
     await fc.assert(property, { numRuns: 60 });
   });
 
-  it('a client that has each of its events answered can settle its account', () => {
+  it('reports every event of a delivered batch to the client as either accepted or rejected', () => {
     const property = fc.property(run, ({ batches, delivered }) => {
       const { ingest, totals } = makeIngest();
       const bodies = batches.map((what, n) => bodyOf(n + 1, what, 0));
@@ -165,7 +165,7 @@ describe('whatever is lost, doubled or late on the way', () => {
   }
 });
 
-describe('whatever is posted', () => {
+describe('ingest of arbitrary request bodies', () => {
   /** Any JSON, with names that an object has by its prototype. */
   const anyJson = fc.oneof(
     fc.jsonValue({ noUnicodeString: false }),
@@ -184,31 +184,28 @@ describe('whatever is posted', () => {
   it.each([
     ['any JSON', anyJson],
     [
-      'a batch with anything in it',
+      'a batch with one arbitrary field',
       fc
         .tuple(fc.constantFrom('events', 'holds', 'dropped', 'v'), anyJson)
         .map(([name, value]) => ({ ...exampleBody(), [name]: value })),
     ],
-    ['a batch of anything', fc.array(anyJson).map((events) => ({ ...exampleBody(), events }))],
-    ['a spoilt batch', spoilt],
-  ])(
-    '%s is answered or refused in the words of the contract, and every event is accounted for',
-    (_, bodies) => {
-      const property = fc.property(fc.array(bodies, { minLength: 1, maxLength: 5 }), (posted) => {
-        const bench = makeIngest();
-        for (const body of posted) {
-          const result = bench.ingest.receive(body);
-          const schema = result.status === 200 ? answerSchema : refusalSchema;
-          schema.parse(result.status === 200 ? result.answer : result.refusal);
-        }
-        expectLaw(bench);
-        expect(bench.faults).toEqual([]);
-        for (const { event } of bench.events) expect(JSON.stringify(event)).not.toContain('null');
-        expect(Reflect.get({}, 'polluted')).toBeUndefined();
-      });
-      fc.assert(property, { numRuns: 300 });
-    },
-  );
+    ['a batch of arbitrary events', fc.array(anyJson).map((events) => ({ ...exampleBody(), events }))],
+    ['a batch with corrupted values', spoilt],
+  ])('gives %s a response that matches the contract’s schema, and accounts for every event', (_, bodies) => {
+    const property = fc.property(fc.array(bodies, { minLength: 1, maxLength: 5 }), (posted) => {
+      const bench = makeIngest();
+      for (const body of posted) {
+        const result = bench.ingest.receive(body);
+        const schema = result.status === 200 ? answerSchema : refusalSchema;
+        schema.parse(result.status === 200 ? result.answer : result.refusal);
+      }
+      expectLaw(bench);
+      expect(bench.faults).toEqual([]);
+      for (const { event } of bench.events) expect(JSON.stringify(event)).not.toContain('null');
+      expect(Reflect.get({}, 'polluted')).toBeUndefined();
+    });
+    fc.assert(property, { numRuns: 300 });
+  });
 
   function exampleBody(): object {
     const { events, ...rest } = exampleBatch();

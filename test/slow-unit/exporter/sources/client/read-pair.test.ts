@@ -68,8 +68,8 @@ function judge(entry: unknown) {
   return rejected[0] && { ...rejected[0], reasons };
 }
 
-describe('a pair', () => {
-  it('is read as its acquire and its release', () => {
+describe('a compact acquire-release pair', () => {
+  it('is expanded into an acquire event and a release event', () => {
     const { accepted, rejected } = readEvents([examplePair()]);
     expect(rejected).toEqual([]);
     expect(accepted).toEqual([
@@ -108,22 +108,22 @@ describe('a pair', () => {
     ]);
   });
 
-  it('without a fence makes events without the field', () => {
+  it('gives events without a fence field when it has no fencing token', () => {
     const pair = examplePair({ fenceOffset: null });
     const { accepted } = readEvents([pair]);
     expect(accepted).toStrictEqual(eventsOfPair(pair));
     for (const event of accepted) expect(event).not.toHaveProperty('fence');
   });
 
-  it('stays in its place among events', () => {
+  it('keeps its position among the other events of the batch', () => {
     const { accepted } = readEvents([commit(), examplePair(), commit(), examplePair()]);
     const kinds = ['commit', 'acquire', 'release', 'commit', 'acquire', 'release'];
     expect(accepted.map(({ kind }) => kind)).toEqual(kinds);
   });
 });
 
-describe('pairs and the same events sent apart', () => {
-  it('are the same to all that comes after', () => {
+describe('acquire-release pairs and the same events sent separately', () => {
+  it('give the same ingest response, events and totals', () => {
     const property = fc.property(entries, (list) => {
       const [together, apart] = [makeIngest(), makeIngest()];
       const first = answerOf(together.ingest.receive(batch({ serverId: 's1', events: list })));
@@ -137,7 +137,7 @@ describe('pairs and the same events sent apart', () => {
     fc.assert(property, { numRuns: 500 });
   });
 
-  it('give the same page and the same findings', async () => {
+  it('give the same /metrics response and the same findings', async () => {
     const property = fc.asyncProperty(fc.array(entries, { maxLength: 3 }), async (lists) => {
       const [together, apart] = [makeExporter(), makeExporter()];
       lists.forEach((list, n) => {
@@ -150,7 +150,7 @@ describe('pairs and the same events sent apart', () => {
     await fc.assert(property, { numRuns: 60 });
   });
 
-  it('of holds that overlap are found out alike', async () => {
+  it('give the same overlap finding and metrics when holds overlap', async () => {
     const [together, apart] = [makeExporter(), makeExporter()];
     const next = { owner: '00000000000000bb', grantUs: SOME_US + 5000 };
     const late = sentApart([examplePair()]).map((event) =>
@@ -165,8 +165,8 @@ describe('pairs and the same events sent apart', () => {
   });
 });
 
-describe('a bad pair', () => {
-  it.each(PAIR_COLUMNS)('is refused as a whole, naming the column: %s', (column) => {
+describe('an invalid acquire-release pair', () => {
+  it.each(PAIR_COLUMNS)('is rejected as a whole, naming the invalid column %s', (column) => {
     for (const value of [-1e13, 'tok-3f9c', {}, [[[]]], undefined]) {
       const pair = examplePair({ [column]: value });
       const isFine = column === 'resource' && value === 'tok-3f9c';
@@ -183,27 +183,27 @@ describe('a bad pair', () => {
     ['null where a value must be', { waitUs: null }, 'waitUs', 'wrong_type', 'must be a number, not null'],
     ['milliseconds for a grant', { grantUs: 1_796_000_000_000 }, 'grantUs', 'out_of_range', 'microseconds'],
     ['a time for an offset', { settledOffsetUs: SOME_US }, 'settledOffsetUs', 'out_of_range', 'at most'],
-    ['another word', { mode: 'later' }, 'mode', 'unknown_word', 'must be one of try, wait'],
+    ['an unknown mode', { mode: 'later' }, 'mode', 'unknown_word', 'must be one of try, wait'],
     ['a fraction for a fence', { fenceOffset: 1.5 }, 'fenceOffset', 'wrong_type', 'must be a whole number'],
     ['a lock id in capitals', { lock: 'ABCDEF0123456789' }, 'lock', 'bad_format', 'hex digits'],
-  ])('says what is wrong: %s', (_, change, path, reason, words) => {
+  ])('is rejected with the matching reason and message for %s', (_, change, path, reason, words) => {
     const message = expect.stringContaining(words);
     expect(judge(examplePair(change))).toEqual({ index: 1, path, message, reasons: [reason, reason] });
   });
 
   it.each([
     ['nothing in it', []],
-    ['a value too few', examplePair().slice(1)],
-    ['a value too many', [...examplePair(), 1]],
+    ['one value too few', examplePair().slice(1)],
+    ['one value too many', [...examplePair(), 1]],
     ['an event in it', [commit()]],
     ['pairs in it', [examplePair(), examplePair()]],
     ['a great many values', new Array(100_000).fill('x')],
-  ])('with %s is no pair', (_, entry) => {
+  ])('is rejected for its length when it has %s', (_, entry) => {
     const message = 'must hold 17 values, as a pair does';
     expect(judge(entry)).toEqual({ index: 1, path: '', message, reasons: ['bad_format', 'bad_format'] });
   });
 
-  it('costs only itself, and counts as two events', () => {
+  it('counts as two rejected events, while the rest of the batch is accepted', () => {
     const { ingest, totals, events } = makeIngest();
     const bad = examplePair({ holdUs: -1 });
     const answer = answerOf(ingest.receive(batch({ events: [examplePair(), bad, commit()] })));
@@ -214,10 +214,10 @@ describe('a bad pair', () => {
   });
 });
 
-describe('a resend with pairs', () => {
+describe('a resent batch with acquire-release pairs', () => {
   const body = batch({ events: [examplePair(), examplePair({ attempts: -1 }), commit()] });
 
-  it('repeats the first answer, and its events are duplicates', () => {
+  it('gets the original response, and its events count as duplicates', () => {
     const { ingest, totals, events } = makeIngest();
     const first = answerOf(ingest.receive(body));
     expect(answerOf(ingest.receive(body))).toEqual({ ...first, duplicate: true });
@@ -226,7 +226,7 @@ describe('a resend with pairs', () => {
   });
 });
 
-it('a batch of pairs alone may stand for twice as many events as it has entries', () => {
+it('accepts a full batch of 1,000 acquire-release pairs as 2,000 events', () => {
   const { ingest, totals, events } = makeIngest();
   const answer = answerOf(ingest.receive(batch({ events: new Array(1000).fill(examplePair()) })));
   expect(answer).toMatchObject({ accepted: 1000 * EVENTS_PER_PAIR, rejected: [], pairs: true });

@@ -64,29 +64,29 @@ function compareWithZod(schema: z.ZodType) {
   };
 }
 
-describe('a compiled schema reads as the ordinary one does', () => {
+describe('the compiled schema reader gives the same result as zod’s parser', () => {
   it.each([
     ['events', eventSchema, events],
     ['holds', holdSchema, hold ? [hold] : []],
-  ] as const)('%s with changed fields', (_, schema, valid) => {
+  ] as const)('for %s with randomly changed fields', (_, schema, valid) => {
     fc.assert(fc.property(changed(fc.constantFrom<object>(...valid)), compareWithZod(schema)), {
       numRuns: runs(2000),
     });
   });
 
-  it('every bound of every field of an event', () => {
+  it('for boundary values in every field of an event', () => {
     const compare = compareWithZod(eventSchema);
     for (const event of events)
       for (const name of Object.keys(event)) for (const value of BOUNDS) compare({ ...event, [name]: value });
   });
 
-  it('every bound of every column of a pair', () => {
+  it('for boundary values in every column of an acquire-release pair', () => {
     const compare = compareWithZod(pairSchema);
     for (const column of PAIR_COLUMNS) for (const value of BOUNDS) compare(examplePair({ [column]: value }));
     for (const other of [examplePair().slice(1), [...examplePair(), 1], {}, null]) compare(other);
   });
 
-  it('every bound of the facts of a batch', () => {
+  it('for boundary values in every envelope field of a batch', () => {
     const compare = compareWithZod(factsSchema);
     const dropped = BOUNDS.flatMap((value) => [{ queue_full: value }, { [String(value)]: 1 }]);
     for (const name of [...Object.keys(facts), 'unknownField'])
@@ -95,14 +95,14 @@ describe('a compiled schema reads as the ordinary one does', () => {
   });
 });
 
-describe('the holds of a batch', () => {
-  it('leaves out the unknown field of a hold, and of the holds beside it nothing', () => {
+describe('reading the holds of a batch', () => {
+  it('strips an unknown field from a hold, and keeps the other holds unchanged', () => {
     const read = readEnvelope(batch({ holds: [hold, { ...hold, secret: 'x' }] as never }));
     expect(read).toMatchObject({ envelope: { holds: [hold, hold] } });
     expect(JSON.stringify(read)).not.toContain('secret');
   });
 
-  it('names the problem of one hold among many', () => {
+  it('names the index and field of the one invalid hold among many', () => {
     const holds = Array.from({ length: MAX_BATCH_HOLDS }, () => ({ ...hold }));
     const read = readEnvelope(batch({ holds: [...holds.slice(1), { ...hold, leaseMs: 0 }] as never }));
     expect(read).toEqual({ message: 'The batch cannot be read: holds.1999.leaseMs must be at least 1' });

@@ -47,8 +47,8 @@ function findingsOf(reports: readonly LockEvent[]): Finding[] {
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('a ledger that', () => {
-  it('compares every hold finds nothing that one does not find which leaves out the needless comparisons', () => {
+describe('the ledger’s shortcut that skips needless comparisons of holds', () => {
+  it('gives the same findings as comparing every hold, for random reports', () => {
     let found = 0;
     let spared = 0;
     const isFront = LockHistory.prototype.isFront;

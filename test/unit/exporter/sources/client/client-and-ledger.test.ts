@@ -135,8 +135,8 @@ function namesOf(number: number) {
   return number === 0 ? { lock: HOLD.lock, owner: HOLD.owner } : { lock: name, owner: name };
 }
 
-describe('a client and the ledger', () => {
-  it('a nightly job whose client was forgotten meanwhile is known as before, and found when it dies', async () => {
+describe('a real client channel reporting to the ledger', () => {
+  it('tracks a client again after an idle hour, and reports its hold as abandoned when it dies', async () => {
     const client = new ReportingClient();
     client.acquire(1);
     await client.wait(2);
@@ -150,7 +150,7 @@ describe('a client and the ledger', () => {
     expect(client.found).toMatchObject([{ kind: 'abandoned', holder: { owner: namesOf(2).owner } }]);
   });
 
-  it('a lock that Redis lost is found in some seconds, though its long lease asks for few heartbeats', async () => {
+  it('reports a ghost holder within seconds of its key disappearing, although a long lease means rare heartbeats', async () => {
     const client = new ReportingClient();
     client.acquire();
     await client.wait(2);
@@ -161,7 +161,7 @@ describe('a client and the ledger', () => {
     expect(client.found).toMatchObject([{ kind: 'ghost_holder', holder: { owner: HOLD.owner } }]);
   });
 
-  it('a release with a fault is rejected, and its hold is no ghost', async () => {
+  it('reports no ghost holder for a hold whose release event was rejected as invalid', async () => {
     const client = new ReportingClient();
     client.acquire();
     await client.wait(2);
@@ -176,7 +176,7 @@ describe('a client and the ledger', () => {
     expect(client.holders).toEqual({ holders: 1, unsure: 0 });
   });
 
-  it('a release that was dropped while the exporter was away is no ghost, though the connection changed as well', async () => {
+  it('reports no ghost holder when a release was dropped during an exporter outage and the client reconnected to Redis', async () => {
     const client = new ReportingClient(50);
     client.acquire();
     await client.wait(2);
@@ -198,7 +198,7 @@ describe('a client and the ledger', () => {
     expect(client.holders).toEqual({ holders: 90, unsure: 0 });
   });
 
-  it('a lock that is released while a big set is sent stays released, and all others are held', async () => {
+  it('does not count locks released while a multi-batch set of holds is being sent, but counts all others', async () => {
     const client = new ReportingClient(10_000);
     const holds = MAX_BATCH_HOLDS + 500;
     for (let number = 1; number <= holds; number += 1) client.acquire(number);
@@ -215,7 +215,7 @@ describe('a client and the ledger', () => {
     expect(client.found).toEqual([]);
   });
 
-  it('a set whose beginning was refused is not taken for the whole', async () => {
+  it('keeps the holders marked unsure when the first part of a set of holds was refused, until it is resent', async () => {
     const client = new ReportingClient(10_000);
     client.spoil = (batch) => (batch.holdsMore ? { ...batch, app: 7 } : batch);
     const holds = MAX_BATCH_HOLDS + 500;

@@ -16,15 +16,15 @@ it.each([
   ['the first of two releases', ['one'], ['lock:a']],
   ['the second releases', ['two'], ['lock:a']],
   ['both release', ['two', 'one'], []],
-  ['a stranger releases', ['three', 'three'], ['lock:a']],
-])('a key is read until all its holders have released it: %s', (_, releasing, left) => {
+  ['a non-holder releases', ['three', 'three'], ['lock:a']],
+])('a held key is sampled until all its holders have released it: %s', (_, releasing, left) => {
   const { ledger, keys } = held();
   for (const owner of ['one', 'two', 'one']) holdKey(ledger, 'lock:a', owner);
   for (const owner of releasing) releaseKey(ledger, 'lock:a', owner);
   expect(keys()).toEqual(left);
 });
 
-it('the key of a released lock stays known, and that of a client that shut down is still read', () => {
+it('remembers the key of a released lock without sampling it, and keeps sampling that of a client that shut down', () => {
   const { ledger, heldKeys, keys } = held();
   holdKey(ledger, 'lock:a', 'one');
   holdKey(ledger, 'lock:ä', 'two');
@@ -33,7 +33,7 @@ it('the key of a released lock stays known, and that of a client that shut down 
   expect([heldKeys.keyOf(LOCK), keys()]).toEqual(['lock:a', [Buffer.from('lock:ä').toString('latin1')]]);
 });
 
-it('a key that stays gone is no longer read, until its lock is taken again', () => {
+it('stops sampling a held key that stays missing, until its lock is acquired again', () => {
   const { ledger, heldKeys, keys } = held();
   holdKey(ledger, 'lock:a', 'one', 'first');
   for (let samples = 0; samples < 12; samples += 1) {
@@ -45,13 +45,13 @@ it('a key that stays gone is no longer read, until its lock is taken again', () 
   expect([keys(), heldKeys.resourceOf(Buffer.from('lock:a'))]).toEqual([['lock:a'], 'second']);
 });
 
-it('a key that does not match its lock id is neither read nor shown', () => {
+it('neither samples nor shows a reported key that does not match its lock id', () => {
   const { ledger, heldKeys, keys } = held();
   ledger.applyEvent(acquired({ lock: LOCK, keyBase64: btoa('session:1') }), BATCH);
   expect([heldKeys.keyOf(LOCK), keys(), heldKeys.list()]).toEqual([undefined, [], []]);
 });
 
-it('keys are evicted with their holds', () => {
+it('evicts a held key when the ledger evicts its hold', () => {
   const { ledger, heldKeys, keys } = held({ maxHolds: 2 });
   for (const key of ['lock:a', 'lock:b', 'lock:c']) holdKey(ledger, key, key);
   expect([keys(), heldKeys.evicted]).toEqual([['lock:b', 'lock:c'], 1]);

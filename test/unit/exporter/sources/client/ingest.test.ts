@@ -5,8 +5,8 @@ import { answerOf, batch, commit, makeIngest, refusalOf } from './ingest-bench.j
 
 const bad = commit(false);
 
-describe('a batch that is taken', () => {
-  it('is answered with the epoch and its counts', () => {
+describe('an accepted event batch', () => {
+  it('gets a response with the exporter’s epoch and the accepted and rejected events', () => {
     const { ingest } = makeIngest();
     const result = ingest.receive(batch({ events: [commit(), commit()] }));
     expect(result).toEqual({
@@ -15,7 +15,7 @@ describe('a batch that is taken', () => {
     });
   });
 
-  it('hands on events in their order, then holds, then the heartbeat', () => {
+  it('is applied in order: events, then holds, then the heartbeat', () => {
     const { ingest, calls, holds } = makeIngest();
     const { holds: some, events } = exampleBatch();
     ingest.receive(batch({ holds: some, events: events.slice(0, 2), holdsMore: true }));
@@ -23,19 +23,19 @@ describe('a batch that is taken', () => {
     expect(holds).toEqual([{ holds: some, isContinued: false, isLast: false }]);
   });
 
-  it('says of a full set of holds that it is complete, also when it is empty', () => {
+  it('passes on an empty list of holds as a complete set', () => {
     const { ingest, holds } = makeIngest();
     ingest.receive(batch({ holds: [] }));
     expect(holds).toEqual([{ holds: [], isContinued: false, isLast: true }]);
   });
 
-  it('without holds leaves the holds alone', () => {
+  it('does not update the known holds if it has no holds field', () => {
     const { ingest, calls } = makeIngest();
     ingest.receive(batch());
     expect(calls).toEqual(['heartbeat']);
   });
 
-  it('tells the ports where it came from, and when', () => {
+  it('passes its sender’s identity and its timestamps along with each event', () => {
     const { ingest, events, heartbeats, clock } = makeIngest();
     ingest.receive(batch({ serverId: 'abc', events: [commit()] }));
     ingest.receive(batch({ seq: 2, commandTimeoutMs: 5000, events: [commit()] }));
@@ -57,13 +57,13 @@ describe('a batch that is taken', () => {
     expect(heartbeats).toHaveLength(2);
   });
 
-  it('is answered with the wish for the full set of holds, when there is one', () => {
+  it('gets wantsHolds in its response only when the exporter needs the client’s full set of holds', () => {
     const wishes = () => ({ wantsHolds: true });
     expect(answerOf(makeIngest({}, { wishes }).ingest.receive(batch())).wantsHolds).toBe(true);
     expect(answerOf(makeIngest().ingest.receive(batch()))).not.toHaveProperty('wantsHolds');
   });
 
-  it('tells the ports when events were lost: rejected here, or dropped there since the batch before', () => {
+  it('is flagged eventsLost if the exporter rejected an event, or the client dropped one since the previous batch', () => {
     const { ingest, heartbeats } = makeIngest();
     for (const change of [
       {},
@@ -84,8 +84,8 @@ describe('a batch that is taken', () => {
   });
 });
 
-describe('a bad event', () => {
-  it('costs only itself', () => {
+describe('an invalid event in a batch', () => {
+  it('is rejected while the other events are accepted', () => {
     const { ingest, totals, events } = makeIngest();
     const answer = answerOf(ingest.receive(batch({ events: [commit(), bad, commit()] })));
     const rejected = [{ index: 1, path: 'sinceGrantMs', message: 'must be at least 0' }];
@@ -94,15 +94,15 @@ describe('a bad event', () => {
     expect(totals).toMatchObject({ received: 3, accepted: 2, rejected: 1, reasons: { out_of_range: 1 } });
   });
 
-  it('does not spoil a batch that holds nothing else', () => {
+  it('does not cause the batch to be refused, even if it is the only event', () => {
     const { ingest, totals } = makeIngest();
     expect(answerOf(ingest.receive(batch({ events: [bad] }))).rejected).toHaveLength(1);
     expect(totals.results).toEqual({ accepted: 1 });
   });
 });
 
-describe('a resend', () => {
-  it('repeats the first answer and changes nothing', () => {
+describe('a resent batch', () => {
+  it('gets the original response marked as duplicate, and is not applied again', () => {
     const { ingest, totals, events, heartbeats } = makeIngest();
     const body = batch({ events: [commit(), bad], dropped: { queue_full: 3 } });
     const first = answerOf(ingest.receive(body));
@@ -114,14 +114,14 @@ describe('a resend', () => {
     expect(totals.results).toEqual({ accepted: 1, duplicate: 1 });
   });
 
-  it('is recognised when others came in between', () => {
+  it('is recognised as a duplicate when other batches arrived in between', () => {
     const { ingest } = makeIngest();
     const seqs = [1, 2, 3, 2, 1, 4, 3];
     const duplicates = seqs.map((seq) => answerOf(ingest.receive(batch({ seq }))).duplicate);
     expect(duplicates).toEqual([false, false, false, true, true, false, true]);
   });
 
-  it('so old that it cannot be told from a late batch is not counted again', () => {
+  it('is treated as a duplicate when its sequence number is older than the deduplication window', () => {
     const { ingest, totals } = makeIngest();
     for (let seq = 1; seq <= SEQ_WINDOW + 1; seq += 1) ingest.receive(batch({ seq }));
     const answer = answerOf(ingest.receive(batch({ seq: 1, events: [commit(), bad] })));
@@ -129,22 +129,22 @@ describe('a resend', () => {
     expect(totals).toMatchObject({ received: 2, accepted: 0, duplicate: 2 });
   });
 
-  it('another producer may use the same number', () => {
+  it('is not confused with another producer’s batch that has the same sequence number', () => {
     const { ingest } = makeIngest();
     ingest.receive(batch({ producer: 'producer-1' }));
     expect(answerOf(ingest.receive(batch({ producer: 'producer-2' }))).duplicate).toBe(false);
   });
 });
 
-describe('gaps in the numbers', () => {
-  it('reordered batches within the window make none', () => {
+describe('gaps in batch sequence numbers', () => {
+  it('are not counted for batches that are reordered within the window', () => {
     const { ingest, totals } = makeIngest();
     for (const seq of [1, 5, 3, 2, 4, 6]) ingest.receive(batch({ seq, events: [commit()] }));
     for (let seq = 7; seq < 200; seq += 1) ingest.receive(batch({ seq }));
     expect(totals).toMatchObject({ gaps: 0, accepted: 6 });
   });
 
-  it('a hole counts when it leaves the window, not before', () => {
+  it('are counted when the missing number leaves the window, not before', () => {
     const { ingest, totals } = makeIngest();
     ingest.receive(batch({ seq: 1 }));
     for (let seq = 3; seq <= 1 + SEQ_WINDOW; seq += 1) ingest.receive(batch({ seq }));
@@ -153,7 +153,7 @@ describe('gaps in the numbers', () => {
     expect(totals.gaps).toBe(1);
   });
 
-  it('a hole counts when its producer is forgotten', async () => {
+  it('are counted when their idle producer is forgotten', async () => {
     const { ingest, totals, clock } = makeIngest();
     for (const seq of [1, 4]) ingest.receive(batch({ seq }));
     await clock.advance(3_600_001);
@@ -161,21 +161,21 @@ describe('gaps in the numbers', () => {
     expect(totals).toMatchObject({ gaps: 2, forgotten: 1, producers: 0 });
   });
 
-  it('what came before the first number seen is none: this exporter started later', () => {
+  it('are not counted before the first number that this exporter received', () => {
     const { ingest, totals } = makeIngest();
     for (let seq = 50; seq < 200; seq += 1) ingest.receive(batch({ seq }));
     expect(totals.gaps).toBe(0);
   });
 
-  it('a leap to an absurd number begins a new numbering instead of a huge count', () => {
+  it('do not include the numbers skipped by an implausibly large jump, which restarts the sequence', () => {
     const { ingest, totals } = makeIngest();
     for (const seq of [1, 3, Number.MAX_SAFE_INTEGER]) ingest.receive(batch({ seq, events: [commit()] }));
     expect(totals).toMatchObject({ gaps: 1, accepted: 3 });
   });
 });
 
-describe('what a producer dropped', () => {
-  it('is counted by its growth', () => {
+describe('the count of events that a producer dropped', () => {
+  it('rises by the increase of the producer’s cumulative totals', () => {
     const { ingest, totals } = makeIngest();
     [{ queue_full: 2 }, { queue_full: 2 }, { queue_full: 7, shutdown: 1 }].forEach((dropped, n) => {
       ingest.receive(batch({ seq: n + 1, dropped }));
@@ -183,14 +183,14 @@ describe('what a producer dropped', () => {
     expect(totals.dropped).toEqual({ queue_full: 7, shutdown: 1 });
   });
 
-  it('before this exporter first heard of it is where counting starts', () => {
+  it('excludes drops from before this exporter first saw the producer', () => {
     const { ingest, totals } = makeIngest();
     ingest.receive(batch({ seq: 9, dropped: { queue_full: 500 } }));
     ingest.receive(batch({ seq: 10, dropped: { queue_full: 501, refused: 1 } }));
     expect(totals.dropped).toEqual({ queue_full: 1, refused: 1 });
   });
 
-  it('never counts down: late batches and bad clients report less than before', () => {
+  it('never decreases when a batch reports a lower total than before', () => {
     const { ingest, totals } = makeIngest();
     [5, 3, 0, 6].forEach((queue_full, n) => {
       ingest.receive(batch({ seq: n + 1, dropped: { queue_full } }));
@@ -198,7 +198,7 @@ describe('what a producer dropped', () => {
     expect(totals.dropped).toEqual({ queue_full: 6 });
   });
 
-  it('for reasons of a newer client is counted as other, all together', () => {
+  it('groups unknown drop reasons under other', () => {
     const { ingest, totals } = makeIngest();
     ingest.receive(batch({ seq: 1, dropped: { constructor: 1, brand_new: 2 } as never }));
     ingest.receive(batch({ seq: 2, dropped: { constructor: 2, brand_new: 2 } as never }));
@@ -206,8 +206,8 @@ describe('what a producer dropped', () => {
   });
 });
 
-describe('producers are bounded', () => {
-  it('the least recently heard of is forgotten for a new one, and counted', () => {
+describe('the bounded table of producers', () => {
+  it('evicts the least recently seen producer for a new one, and counts the eviction', () => {
     const { ingest, totals } = makeIngest({ maxProducers: 2 });
     for (const name of ['aaaaaaaa', 'bbbbbbbb']) ingest.receive(batch({ producer: name }));
     ingest.receive(batch({ producer: 'aaaaaaaa', seq: 2 }));
@@ -217,7 +217,7 @@ describe('producers are bounded', () => {
     expect(answerOf(ingest.receive(batch({ producer: 'bbbbbbbb', seq: 1 }))).duplicate).toBe(false);
   });
 
-  it('one that was silent for an hour is forgotten with the next batch of any', async () => {
+  it('forgets a producer that was silent for an hour when any other batch arrives', async () => {
     const { ingest, totals, clock } = makeIngest();
     ingest.receive(batch({ producer: 'aaaaaaaa' }));
     await clock.advance(3_600_001);
@@ -225,7 +225,7 @@ describe('producers are bounded', () => {
     expect(totals).toMatchObject({ producers: 1, forgotten: 1 });
   });
 
-  it('a jump of the wall clock forgets none', () => {
+  it('forgets no producer when the wall clock jumps', () => {
     const { ingest, totals, clock } = makeIngest();
     ingest.receive(batch({ producer: 'aaaaaaaa' }));
     clock.jumpWall(86_400_000);
@@ -234,10 +234,10 @@ describe('producers are bounded', () => {
   });
 });
 
-describe('an emitter that keeps its name over a restart', () => {
+describe('a producer that keeps its id across a restart', () => {
   const restarted = { startedAtMs: 1_796_000_060_000 };
 
-  it('begins a new numbering: its batches are not taken for resends', () => {
+  it('starts a new sequence, so its batches are not treated as duplicates', () => {
     const { ingest, totals } = makeIngest();
     for (const seq of [1, 2, 3]) ingest.receive(batch({ seq, dropped: { queue_full: 4 } }));
     const again = batch({ ...restarted, seq: 1, dropped: { queue_full: 1 }, events: [commit()] });
@@ -245,7 +245,7 @@ describe('an emitter that keeps its name over a restart', () => {
     expect(totals.dropped).toEqual({ queue_full: 5 });
   });
 
-  it('has a late batch of its earlier run counted as duplicate', () => {
+  it('has a late batch from before the restart counted as a duplicate', () => {
     const { ingest, totals } = makeIngest();
     ingest.receive(batch({ ...restarted, seq: 1 }));
     const late = answerOf(ingest.receive(batch({ seq: 400, events: [commit()] })));
@@ -253,7 +253,7 @@ describe('an emitter that keeps its name over a restart', () => {
     expect(totals).toMatchObject({ accepted: 0, duplicate: 1, gaps: 0 });
   });
 
-  it('a start that moves with the clock of its emitter is not another run, nor to the ports', () => {
+  it('is not treated as restarted when its start time shifts but its sequence continues', () => {
     const { ingest, heartbeats } = makeIngest();
     const moves = [0, 1500, -1500, -60_000, 60_000];
     const duplicates = moves.map((ms, at) => {
@@ -264,15 +264,15 @@ describe('an emitter that keeps its name over a restart', () => {
     expect(new Set(heartbeats.map(({ startedAtMs }) => startedAtMs)).size).toBe(1);
   });
 
-  it('an inexact start is not another run', () => {
+  it('is not treated as restarted when its start time differs by a few milliseconds', () => {
     const { ingest } = makeIngest();
     ingest.receive(batch({ seq: 1 }));
     expect(answerOf(ingest.receive(batch({ seq: 1, startedAtMs: 1_796_000_000_004 }))).duplicate).toBe(true);
   });
 });
 
-describe('a batch that is refused as a whole', () => {
-  it('of another store: names both stores and both options', () => {
+describe('refusing a whole event batch', () => {
+  it('names both stores and both options to change when the batch is for another store', () => {
     const { ingest, totals, calls } = makeIngest();
     const refusal = refusalOf(ingest.receive(batch({ store: 'carts', events: [commit()] })));
     expect(refusal.id).toBe('wrong_store');
@@ -282,7 +282,7 @@ describe('a batch that is refused as a whole', () => {
     expect(calls).toEqual([]);
   });
 
-  it('leaves its number free, so that a mended batch can still come', () => {
+  it('does not use up the sequence number, so a corrected batch is still accepted', () => {
     const { ingest } = makeIngest();
     ingest.receive(batch({ store: 'carts' }));
     ingest.receive({ ...batch(), app: '' });
@@ -311,7 +311,7 @@ describe('a batch that is refused as a whole', () => {
       { ...batch(), dropped: { queue_full: -1 } },
       'dropped.queue_full must be at least 0',
     ],
-  ])('%s', (_, body, words) => {
+  ])('returns bad_envelope and explains the problem for %s', (_, body, words) => {
     const { ingest, totals } = makeIngest();
     const refusal = refusalOf(ingest.receive(body));
     expect(refusal.id).toBe('bad_envelope');
@@ -319,19 +319,19 @@ describe('a batch that is refused as a whole', () => {
     expect(totals.results).toEqual({ bad_envelope: 1 });
   });
 
-  it('tells the first faults and how many more there are', () => {
+  it('lists the first three validation errors, and how many more there are', () => {
     const message = refusalOf(makeIngest().ingest.receive({ v: 1 })).message;
     expect(message).toMatch(/producer is missing; .* is missing; .* is missing; and \d more$/);
   });
 });
 
-describe('a port that throws', () => {
+describe('an exception while a batch is applied', () => {
   const boom = new Error('boom');
   const fail = () => {
     throw boom;
   };
 
-  it('loses what it was handed and nothing else', () => {
+  it('is reported as an internal error, and the batch is still accepted', () => {
     const { ingest, totals, faults } = makeIngest({}, { applyHolds: fail, applyEvents: fail });
     const answer = answerOf(ingest.receive(batch({ events: [commit(), commit()], holds: [] })));
     expect(answer.accepted).toBe(2);

@@ -45,18 +45,18 @@ const reported = (change: Partial<ReportedHold> = {}): ReportedHold => {
 };
 const grant = (serverUs = 1_000_000, change = {}) => acquired({ serverUs, ...change });
 
-describe('an overlap is proven by a not-owned answer with a later fence', () => {
+describe('an overlap, when Redis replies that the lock is no longer owned and has a later fencing token', () => {
   it.each([
     ['a renewal that found the key gone', renewal({ latestFence: 101 }), 'renew'],
-    ['a check that found the key another’s', check({ latestFence: 101 }), 'check'],
+    ['a check that found another owner', check({ latestFence: 101 }), 'check'],
     ['a loss', lost({ latestFence: 101 }), 'lost'],
     ['a loss at maxHoldMs', lost({ by: 'max_hold', latestFence: 101 }), 'lost'],
-    ['a release without times', release({ latestFence: 101 }), 'release'],
-  ])('%s', (_, event, provenBy) => {
+    ['a release without timestamps', release({ latestFence: 101 }), 'release'],
+  ])('is proven by %s', (_, event, provenBy) => {
     expect(findAll([event])).toEqual([expect.objectContaining({ kind: 'overlap', provenBy })]);
   });
 
-  it('the finding names both sides, the suspect window and its server', () => {
+  it('is reported with both holders, the suspect time window and the server', () => {
     const bench = new LedgerBench();
     bench.send('producer-b', { events: [acquired({ ...B, serverUs: 5_000 })] });
     const late = release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 9_000 });
@@ -82,67 +82,89 @@ describe('an overlap is proven by a not-owned answer with a later fence', () => 
   });
 });
 
-describe('nothing is proven by', () => {
+describe('overlap detection from a single event', () => {
   it.each([
-    ['the same fence: lost, but nobody entered', renewal({ latestFence: 100 })],
-    ['an earlier fence: a server whose counter was lost', renewal({ latestFence: 99 })],
-    ['an answer without the latest fence', renewal()],
+    [
+      'a lost lock whose fencing token is unchanged, so nobody else acquired it',
+      renewal({ latestFence: 100 }),
+    ],
+    ['a lower fencing token, as from a server that lost its counter', renewal({ latestFence: 99 })],
+    ['a reply without the latest fencing token', renewal()],
     ['a renewal that was confirmed', renewal({ outcome: 'renewed', latestFence: 101 })],
-    ['an error', renewal({ outcome: 'error', reason: 'readonly', latestFence: 101 })],
+    [
+      'a renewal that failed with an error',
+      renewal({ outcome: 'error', reason: 'readonly', latestFence: 101 }),
+    ],
     ['a check that found the lock held', check({ outcome: 'held', latestFence: 101 })],
-    ['an unknown release', release({ outcome: 'unknown', reason: 'connection', latestFence: 101 })],
-    ['a loss found by the release, whose work had settled', lost({ by: 'release', latestFence: 101 })],
+    [
+      'a release with an unknown outcome',
+      release({ outcome: 'unknown', reason: 'connection', latestFence: 101 }),
+    ],
+    ['a loss found by the release, after the work had finished', lost({ by: 'release', latestFence: 101 })],
     ['a loss found by the local deadline', lost({ by: 'deadline' })],
     [
-      'a release after which the lock was granted',
+      'a release whose work had finished by the next grant',
       release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 5_000 }),
     ],
-    ['a release with the time of the grant alone', release({ latestFence: 101, latestGrantUs: 9_000 })],
-    ['a release with the time of the settling alone', release({ latestFence: 101, settledUs: 5_000 })],
-  ])('%s', (_, event) => {
+    [
+      'a release with the next grant’s time but no end time of the work',
+      release({ latestFence: 101, latestGrantUs: 9_000 }),
+    ],
+    [
+      'a release with the work’s end time but no time of the next grant',
+      release({ latestFence: 101, settledUs: 5_000 }),
+    ],
+  ])('reports nothing for %s', (_, event) => {
     expect(findAll([event])).toEqual([]);
   });
 });
 
-describe('an overlap is proven by two reports', () => {
+describe('overlap detection from the reports of two holders', () => {
   const first = [grant(1_000), release({ settledUs: 9_000, fence: undefined })];
   const second = (grantUs: number, change = {}) => acquired({ ...B, serverUs: grantUs, ...change });
 
   it.each([
-    ['granted one µs before the work settled', 8_999, 1],
-    ['granted when the work settled', 9_000, 0],
-    ['granted after', 9_001, 0],
-    ['granted before the first', 500, 0],
-  ])('the other was %s', (_, grantUs, count) => {
-    const fence = grantUs < 1_000 ? 99 : 101;
-    const inOrder = [...first, second(grantUs, { fence })];
-    for (const events of [
-      inOrder,
-      inOrder.toReversed(),
-      [...first.toReversed(), second(grantUs, { fence })],
-    ]) {
-      const found = findAll(events).filter(({ kind }) => kind === 'overlap');
-      expect(found).toHaveLength(count);
-      if (count > 0)
-        expect(found[0]).toMatchObject({ provenBy: 'reports', holder: { owner: HOLD.owner }, fromUs: 8_999 });
-    }
-  });
+    ['granted 1 µs before the work ended', 8_999, 1],
+    ['granted as the work ended', 9_000, 0],
+    ['granted after the work ended', 9_001, 0],
+    ['granted before the first holder', 500, 0],
+  ])(
+    'finds an overlap, in any report order, only if the second grant falls within the first one’s work: %s',
+    (_, grantUs, count) => {
+      const fence = grantUs < 1_000 ? 99 : 101;
+      const inOrder = [...first, second(grantUs, { fence })];
+      for (const events of [
+        inOrder,
+        inOrder.toReversed(),
+        [...first.toReversed(), second(grantUs, { fence })],
+      ]) {
+        const found = findAll(events).filter(({ kind }) => kind === 'overlap');
+        expect(found).toHaveLength(count);
+        if (count > 0)
+          expect(found[0]).toMatchObject({
+            provenBy: 'reports',
+            holder: { owner: HOLD.owner },
+            fromUs: 8_999,
+          });
+      }
+    },
+  );
 
   it.each([
-    ['of another server', { serverId: 's2' }],
-    ['whose fence says that the clock was set', { fence: 99 }],
-  ])('nothing by a grant %s', (_, change) => {
+    ['by another server', { serverId: 's2' }],
+    ['whose lower fencing token shows that the clock was changed', { fence: 99 }],
+  ])('finds no overlap with a grant %s', (_, change) => {
     expect(kindsOf(findAll([...first, second(5_000, change)])).filter((kind) => kind === 'overlap')).toEqual(
       [],
     );
   });
 
-  it('nothing when Redis took the lock back from its holder, though its clock was set back before the next grant', () => {
+  it('finds no overlap after a successful release, even if Redis’s clock was set back before the next grant', () => {
     const returned = release({ ...RELEASED, serverUs: 9_100, settledUs: 9_000 });
     expect(findAll([grant(1_000), returned, second(5_000)])).toEqual([]);
   });
 
-  it('also when more later holds than are kept of a lock were told before the work settled', () => {
+  it('finds the overlap even if more later holds were reported than the ledger keeps per lock', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000)] });
     const hold = (at: number) => {
@@ -160,12 +182,12 @@ describe('an overlap is proven by two reports', () => {
     expect(found).toHaveProperty('0.others.length', 8);
   });
 
-  it('nothing where the server is not known, whose clock would be compared with any other', () => {
+  it('finds no overlap when the server is unknown, because the timestamps may come from different clocks', () => {
     const bench = new LedgerBench();
     expect(bench.send('producer-a', { events: [...first, second(5_000)], serverId: undefined })).toEqual([]);
   });
 
-  it('across a failover by the fences, when the new server was first heard of after the first grant', () => {
+  it('finds an overlap across a failover when the new server was first seen after the first grant', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000)] });
     bench.wait(1000);
@@ -179,7 +201,7 @@ describe('an overlap is proven by two reports', () => {
     });
   });
 
-  it('and not by a release that a new master answered: it may tell of a grant by the clock of the old one', () => {
+  it('finds no overlap from a release that a new master handled, because its grant time may be by the old one’s clock', () => {
     const answered = release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 9_000, serverId: 's2' });
     expect(findAll([grant(1_000), answered])).toEqual([]);
     expect(findAll([grant(1_000), { ...answered, serverId: 's1' }])).toHaveLength(1);
@@ -195,7 +217,7 @@ describe('the length of an overlap', () => {
   };
   const endOfA = release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 9_000 });
 
-  it('is that of the window, told once the others’ reports had time to come', () => {
+  it('equals the suspect window, and is reported after a delay for the other holders’ reports', () => {
     const bench = overlap();
     expect(kindsOf(bench.send('producer-a', { events: [endOfA] }))).toEqual(['overlap']);
     expect(bench.wait(1000)).toEqual([]);
@@ -205,7 +227,7 @@ describe('the length of an overlap', () => {
     expect(kindsOf(bench.wait(60_000))).toEqual(['abandoned']);
   });
 
-  it('is the same when the other settled first, in whatever order the two reports come: the late work went on', () => {
+  it('runs until the late holder’s work ends, even if the other holder finished first, in either report order', () => {
     const endOfB = release({ ...B, ...RELEASED, settledUs: 7_000 });
     for (const events of [
       [endOfA, endOfB],
@@ -218,14 +240,14 @@ describe('the length of an overlap', () => {
     }
   });
 
-  it('is approximate when the other never reports here', () => {
+  it('is approximate when the other holder never reports to this exporter', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000), endOfA] });
     expect(bench.wait(29_000)).toEqual([]);
     expect(bench.wait(2_000)).toMatchObject([{ kind: 'overlap_end', lengthMs: 4, approximate: true }]);
   });
 
-  it('is approximate where no server is named: what one answer told of the latest other and of the end', () => {
+  it('is approximate, and taken from the two timestamps of one reply, when the server is unknown', () => {
     const bench = new LedgerBench();
     const renewed = renewal({ latestFence: 101, latestGrantUs: 50_000_000, serverUs: 50_500_000 });
     bench.send('producer-a', { events: [grant(1_000), renewed], serverId: undefined });
@@ -245,7 +267,7 @@ describe('the length of an overlap', () => {
     ]);
   });
 
-  it('is not told where no server is named and no answer told both ends', () => {
+  it('is not reported when the server is unknown and no single reply has both its start and its end', () => {
     const bench = new LedgerBench();
     const renewed = renewal({ latestFence: 101, latestGrantUs: 5_000 });
     const last = release({ latestFence: 101 });
@@ -253,20 +275,20 @@ describe('the length of an overlap', () => {
     expect(bench.wait(4_000_000)).toEqual([]);
   });
 
-  it('is not told when no end is known', () => {
+  it('is not reported when the end of the late holder’s work is unknown', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000), renewal({ latestFence: 101 })] });
     expect(bench.wait(4_000_000).filter(({ kind }) => kind === 'overlap_end')).toEqual([]);
   });
 });
 
-describe('a reported loss', () => {
+describe('a loss that a lock client reports', () => {
   const lossOf = (event: LostEvent, bench = new LedgerBench()) => {
     bench.send('producer-a', { events: [event] });
     return bench.ledger.describeLoss(event, bench.batch('producer-a'));
   };
 
-  it('is told with its holder, also when nothing was heard of it before', () => {
+  it('is described with its holder, even if its grant was never reported', () => {
     expect(lossOf(lost({ by: 'deadline', sinceGrantMs: 3001, loopDelayMs: 7 }))).toEqual({
       kind: 'lost',
       resource: 'stock',
@@ -278,16 +300,16 @@ describe('a reported loss', () => {
   });
 
   it.each([
-    ['the event loop stood still', { by: 'deadline', loopDelayMs: 2000 }, 'pause'],
+    ['the event loop was blocked', { by: 'deadline', loopDelayMs: 2000 }, 'pause'],
     ['the key was gone before its lease was over', { by: 'renew', serverUs: 1_500_000 }, 'deleted'],
-    ['another server answered', { by: 'check', serverUs: 9_000_000, serverId: 's2' }, 'server_changed'],
-  ] as const)('has a cause: %s', (_, change, cause) => {
+    ['another server replied', { by: 'check', serverUs: 9_000_000, serverId: 's2' }, 'server_changed'],
+  ] as const)('is given the matching cause when %s', (_, change, cause) => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect(lossOf(lost(change), bench)).toMatchObject({ cause });
   });
 
-  it('was deleted, when a look had found the lock gone before the lease ended, though the client’s deadline told it', () => {
+  it('has the cause deleted if a sample found the key gone before the lease ended, although the client hit its deadline', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     bench.sample(gone);
@@ -298,17 +320,20 @@ describe('a reported loss', () => {
   });
 
   it.each([
-    ['a check found another type of value, which tells no time of Redis', { by: 'check' }],
-    ['a release found it', { by: 'release' }],
-    ['the event loop had stood still as well', { by: 'check', loopDelayMs: 2000 }],
+    ['a check found a value of another type', { by: 'check' }],
+    ['a release detected the loss', { by: 'release' }],
+    ['the event loop had also been blocked', { by: 'check', loopDelayMs: 2000 }],
     ['the lease was shorter than any margin', { by: 'renew', sinceGrantMs: 1, leaseMs: 4 }],
-  ] as const)('is neither slow work nor a pause while the lease had time left: %s', (_, change) => {
-    const bench = new LedgerBench();
-    bench.send('producer-a', { events: [grant(1_000, { leaseMs: 3000 })] });
-    expect(lossOf(lost({ sinceGrantMs: 5, ...change }), bench)).toMatchObject({ cause: 'deleted' });
-  });
+  ] as const)(
+    'has the cause deleted, not slow work or pause, while the lease had time left and %s',
+    (_, change) => {
+      const bench = new LedgerBench();
+      bench.send('producer-a', { events: [grant(1_000, { leaseMs: 3000 })] });
+      expect(lossOf(lost({ sinceGrantMs: 5, ...change }), bench)).toMatchObject({ cause: 'deleted' });
+    },
+  );
 
-  it('is neither slow work nor a pause while a renewed lease had time left', () => {
+  it('has the cause deleted while a renewed lease had time left, and pause only after it ended', () => {
     const bench = new LedgerBench();
     const renewed = renewal({ outcome: 'renewed', serverUs: 2_900_000 });
     bench.send('producer-a', { events: [grant(1_000), renewed] });
@@ -317,7 +342,7 @@ describe('a reported loss', () => {
     expect(lossOf(lost({ ...loss, sinceGrantMs: 6000 }), bench)).toMatchObject({ cause: 'pause' });
   });
 
-  it('is by another server, too, when that found another type of value', () => {
+  it('has the cause server_changed when its batch names another server than the grant did', () => {
     const bench = new LedgerBench();
     const loss = lost({ by: 'check', sinceGrantMs: 5 });
     bench.send('producer-a', { events: [grant()] });
@@ -327,7 +352,7 @@ describe('a reported loss', () => {
   });
 });
 
-describe('the suspect window of an overlap with several others', () => {
+describe('an overlap between a late holder and several later holders', () => {
   const other = (n: number) => ({ owner: n.toString(16).padStart(16, 'b'), fence: 100 + n });
   const hold = (n: number, grantUs: number) => [
     acquired({ ...other(n), serverUs: grantUs }),
@@ -344,7 +369,7 @@ describe('the suspect window of an overlap with several others', () => {
   const fences = (others: readonly { readonly fence: number | undefined }[]) =>
     others.map(({ fence }) => fence);
 
-  it('begins with the first of them though the answer names the last, and lists each', () => {
+  it('starts at the first later grant although Redis’s reply names the last, and lists every later holder', () => {
     const bench = overlapped(3);
     const [found] = bench.send('producer-a', { events: [endOfA(4)] });
     expect(found).toMatchObject({
@@ -360,7 +385,7 @@ describe('the suspect window of an overlap with several others', () => {
     ]);
   });
 
-  it('is as early when a hot lock has forgotten the first of them meanwhile, and counts those it does not list', () => {
+  it('still starts at the first later grant after a hot lock’s history dropped it, and counts the unlisted holders', () => {
     const bench = overlapped(30);
     const [found] = bench.send('producer-a', { events: [endOfA(31)] });
     expect(found).toMatchObject({ kind: 'overlap', other: other(2), fromUs: 2_000_000, moreOthers: 22 });
@@ -369,14 +394,14 @@ describe('the suspect window of an overlap with several others', () => {
     ]);
   });
 
-  it('does not reach back to holds before the late one, or to those granted after its end', () => {
+  it('excludes holds granted before the late hold, or after its work ended', () => {
     const bench = overlapped(3, [...hold(1, 500), grant(1_000)]);
     const end = release({ latestFence: 103, latestGrantUs: 3_000_000, settledUs: 3_500_000 });
     const [found] = bench.send('producer-a', { events: [end] });
     expect(found?.kind === 'overlap' && fences(found.others)).toEqual([102, 103]);
   });
 
-  it('widens when the first other is heard of only later, before and after its length was told', () => {
+  it('starts earlier when an earlier holder reports late, even after the length was reported', () => {
     for (const waitMs of [1000, 5000]) {
       const bench = overlapped(0);
       bench.send('producer-b', { events: hold(4, 4_000_000) });
@@ -392,7 +417,7 @@ describe('the suspect window of an overlap with several others', () => {
     }
   });
 
-  it('ends as soon as the work is known to have settled', () => {
+  it('gets its end time as soon as the late holder reports the end of its work', () => {
     const bench = overlapped(0);
     bench.send('producer-b', { events: hold(2, 2_000_000) });
     const renewed = renewal({ latestFence: 102, latestGrantUs: 2_000_000, serverUs: 3_000_000 });
@@ -403,7 +428,7 @@ describe('the suspect window of an overlap with several others', () => {
     expect(bench.wait(3000)).toMatchObject([{ kind: 'overlap_end', lengthMs: 88_000 }]);
   });
 
-  it('names one whom an answer knew by the fence as soon as he reports, also after a hold with the same fence', () => {
+  it('names a holder known only by fencing token once it reports, even if an older hold had the same token', () => {
     const bench = new LedgerBench();
     bench.send('producer-b', { events: [grant(500, { ...other(2), owner: 'cccccccccccccccc' })] });
     const late = renewal({ latestFence: 102, latestGrantUs: 5_000, serverUs: 7_000 });
@@ -420,17 +445,20 @@ describe('the suspect window of an overlap with several others', () => {
   });
 
   it.each([
-    ['one whose grant is not known, by a fence of the clock, which is his alone', 5_001, other(2).owner],
-    ['nobody whose grant is not known by a counted fence, which others may have had', 102, undefined],
-  ])('names %s', (_, fence, owner) => {
-    const bench = new LedgerBench();
-    bench.send('producer-b', { events: [lost({ ...other(2), fence, by: 'deadline' })] });
-    const late = renewal({ latestFence: fence, latestGrantUs: 5_000, serverUs: 7_000 });
-    const found = bench.send('producer-a', { events: [grant(1_000), late] });
-    expect(found.find(({ kind }) => kind === 'overlap')).toMatchObject({ other: { owner, fence } });
-  });
+    ['a clock-based token matches', 5_001, other(2).owner],
+    ['a counter-based token does not match', 102, undefined],
+  ])(
+    'matches a holder with no known grant by its fencing token only if the token is unique: %s',
+    (_, fence, owner) => {
+      const bench = new LedgerBench();
+      bench.send('producer-b', { events: [lost({ ...other(2), fence, by: 'deadline' })] });
+      const late = renewal({ latestFence: fence, latestGrantUs: 5_000, serverUs: 7_000 });
+      const found = bench.send('producer-a', { events: [grant(1_000), late] });
+      expect(found.find(({ kind }) => kind === 'overlap')).toMatchObject({ other: { owner, fence } });
+    },
+  );
 
-  it('is called approximate where the grant of the late one is not known: an earlier other may be missing', () => {
+  it('has an approximate length when the late holder’s grant time is unknown', () => {
     const bench = overlapped(3, []);
     const end = { latestFence: 104, latestGrantUs: 4_000_000, settledUs: 90_000_000 };
     bench.send('producer-a', { events: [release(end)] });
@@ -439,7 +467,7 @@ describe('the suspect window of an overlap with several others', () => {
     });
   });
 
-  it('names one whom a later answer of Redis tells of, and its own report in the place of that', () => {
+  it('adds a holder that a later Redis reply reveals, and fills in its owner from that holder’s own report', () => {
     const bench = overlapped(0);
     const [told] = bench.send('producer-a', {
       events: [renewal({ latestFence: 102, latestGrantUs: 5_000 })],
@@ -455,30 +483,30 @@ describe('the suspect window of an overlap with several others', () => {
   });
 });
 
-describe('an overlap is found once per hold', () => {
-  it('renew, lost, check and release of one hold', () => {
+describe('an overlap is reported once per hold', () => {
+  it('when its renew, lost, check and release events all prove it', () => {
     const later = { latestFence: 101 };
     const found = findAll([acquired(), renewal(later), lost(later), check(later), release(later)]);
     expect(found).toMatchObject([{ provenBy: 'renew' }]);
   });
 
-  it('two holds of one lock are two', () => {
+  it('so two late holds of one lock give two overlaps', () => {
     const other = { owner: B.owner, fence: 101, latestFence: 102 };
     expect(findAll([renewal({ latestFence: 101 }), renewal(other)])).toHaveLength(2);
   });
 
-  it('also when a loss arrives after the release, in a batch that was late', () => {
+  it('when the lost event arrives after the release', () => {
     expect(findAll([release({ latestFence: 101 }), lost({ latestFence: 101 })])).toHaveLength(1);
   });
 
-  it('an emitter that tells the fence only with the grant has it remembered', () => {
+  it('when the client sends its fencing token only with the grant, and never if it sends none', () => {
     const unfenced = renewal({ latestFence: 101, fence: undefined });
     expect(findAll([acquired(), unfenced])).toHaveLength(1);
     expect(findAll([unfenced])).toEqual([]);
   });
 });
 
-describe('the cause', () => {
+describe('the cause of an overlap or loss', () => {
   const causeOf = (change: object, lease = {}) =>
     findAll([
       grant(1_000, lease),
@@ -487,34 +515,42 @@ describe('the cause', () => {
 
   it.each([
     [
-      'a pause, when the event loop stood still for much of the lease',
+      'pause when the event loop was blocked for much of the lease',
       { loopDelayMs: 2000, latestGrantUs: 4_000_000 },
       'pause',
     ],
-    ['slow work, when it ran', { loopDelayMs: 20, latestGrantUs: 4_000_000 }, 'slow_work'],
     [
-      'deleted, when the other was granted before the lease was over',
+      'slow_work when the event loop was not blocked',
+      { loopDelayMs: 20, latestGrantUs: 4_000_000 },
+      'slow_work',
+    ],
+    [
+      'deleted when the next holder got the lock before the lease ended',
       { latestGrantUs: 1_500_000 },
       'deleted',
     ],
-    ['deleted, also when little of the lease was left', { latestGrantUs: 2_980_000 }, 'deleted'],
-  ])('%s', (_, change, cause) => {
+    [
+      'deleted even when the next holder got the lock just before the lease ended',
+      { latestGrantUs: 2_980_000 },
+      'deleted',
+    ],
+  ])('is %s', (_, change, cause) => {
     expect(causeOf(change)).toMatchObject({ kind: 'overlap', cause });
   });
 
   it.each([
-    ['renewals that failed, when a watchdog was to renew', { loopDelayMs: 20 }, 'renewal_failed'],
-    ['a pause all the same, when the event loop stood still', { loopDelayMs: 2000 }, 'pause'],
-  ])('of a hold with a watchdog: %s', (_, change, cause) => {
+    ['renewal_failed when the event loop was not blocked', { loopDelayMs: 20 }, 'renewal_failed'],
+    ['still pause when the event loop was blocked', { loopDelayMs: 2000 }, 'pause'],
+  ])('for a hold with a watchdog is %s', (_, change, cause) => {
     expect(causeOf({ latestGrantUs: 4_000_000, ...change }, { watchdog: true })).toMatchObject({ cause });
   });
 
-  it('another server, when it answered', () => {
+  it('is server_changed when another server replied to the renewal', () => {
     const answer = renewal({ latestFence: 101, latestGrantUs: 4_000_000, serverId: 's2' });
     expect(findAll([grant(1_000), answer])[0]).toMatchObject({ kind: 'overlap', cause: 'server_changed' });
   });
 
-  it('is known by a planned renewal, too, whose grant was reported to an earlier run', () => {
+  it('is renewal_failed when a scheduled renewal shows that there was a watchdog, although the grant was not seen', () => {
     const lossOf = (change: object) => {
       const bench = new LedgerBench();
       const loss = lost({ by: 'deadline' });
@@ -525,14 +561,14 @@ describe('the cause', () => {
     expect(lossOf({ lateMs: undefined })).toBe('slow_work');
   });
 
-  it('is slow work when the watchdog had renewed for as long as it may', () => {
+  it('is slow_work when the watchdog stopped renewing at maxHoldMs', () => {
     const loss = lost({ by: 'max_hold', sinceGrantMs: 30_000 });
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000, { watchdog: true }), loss] });
     expect(bench.ledger.describeLoss(loss, bench.batch('producer-a'))).toMatchObject({ cause: 'slow_work' });
   });
 
-  it('is not that of the hold that was remembered in its place before', () => {
+  it('is not affected by the watchdog flag of an evicted hold whose slot was reused', () => {
     const bench = new LedgerBench({ maxEnded: 0 });
     const first = { ...B, lock: 'fedcba9876543210' };
     bench.send('producer-a', {
@@ -544,8 +580,8 @@ describe('the cause', () => {
   });
 });
 
-describe('who holds', () => {
-  it('a grant begins a hold, a release ends it', () => {
+describe('the ledger’s count of current holders', () => {
+  it('rises with a grant and falls with its release', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect(bench.holders()).toEqual({ holders: 1, unsure: 0 });
@@ -553,19 +589,19 @@ describe('who holds', () => {
     expect(bench.holders()).toEqual({ holders: 0, unsure: 0 });
   });
 
-  it('a release that comes before its grant leaves nothing held', () => {
+  it('stays 0 when a release arrives before its grant', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [release(RELEASED), grant()] });
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('a lost hold is none', () => {
+  it('excludes a lost hold', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(), lost({ by: 'deadline' })] });
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('a full set replaces what was known, in parts as a whole', () => {
+  it('is replaced by a client’s full set of holds only once the set’s last part arrives', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     bench.send('producer-a', { holds: [reported({ owner: B.owner })], more: true });
@@ -574,14 +610,14 @@ describe('who holds', () => {
     expect(bench.holders().holders).toBe(2);
   });
 
-  it('a grant that came while a set was on its way is not in it, and stays', () => {
+  it('keeps a grant that arrives while a multi-part set of holds is being received', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { holds: [reported({ owner: B.owner })], more: true });
     bench.send('producer-a', { events: [grant()], holds: [] });
     expect(bench.holders().holders).toBe(2);
   });
 
-  it('an evicted hold is no holder any more', () => {
+  it('excludes evicted holds', () => {
     const bench = new LedgerBench({ maxHolds: 16 });
     const events = Array.from({ length: 18 }, (_, n) => {
       const id = n.toString(16).padStart(16, '0');
@@ -592,7 +628,7 @@ describe('who holds', () => {
     expect(bench.holders()).toEqual({ holders: 16, unsure: 0 });
   });
 
-  it('a client first heard of late is unsure until its full set', () => {
+  it('is marked unsure for a client first seen mid-sequence, until it sends its full set of holds', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { gap: 7, events: [grant()] });
     expect(bench.holders()).toEqual({ holders: 1, unsure: 1 });
@@ -600,7 +636,7 @@ describe('who holds', () => {
     expect(bench.holders()).toEqual({ holders: 1, unsure: 0 });
   });
 
-  it('a gap makes unsure, until the next full set', () => {
+  it('is marked unsure after a missed batch, until the next full set of holds', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     bench.send('producer-a', { gap: 1 });
@@ -609,7 +645,7 @@ describe('who holds', () => {
     expect(bench.holders()).toEqual({ holders: 0, unsure: 0 });
   });
 
-  it('a goodbye ends all, and is no abandonment, though a renewal is reported after it', () => {
+  it('drops the holds of a closing client without reporting them as abandoned, even if a renewal follows', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()], closing: true });
     bench.send('producer-a', { events: [renewal({ outcome: 'renewed', serverUs: 2_000_000 })] });
@@ -618,7 +654,7 @@ describe('who holds', () => {
   });
 });
 
-describe('a ghost holder', () => {
+describe('a ghost holder (a client that still claims a lock it no longer has in Redis)', () => {
   const suspect = (look: HeldKeyReading = gone, sent = {}) => {
     const bench = new LedgerBench();
     bench.send('producer-a', { ...sent, events: [grant()] });
@@ -632,7 +668,7 @@ describe('a ghost holder', () => {
       return bench.send('producer-a', sent);
     }).flat();
 
-  it('is told when two batches that were surely built later still report it', () => {
+  it('is reported once, when two batches certainly built after the sample still show no release', () => {
     const bench = suspect();
     expect(hear(bench, 3)).toEqual([]);
     expect(hear(bench, 1)).toMatchObject([
@@ -643,7 +679,7 @@ describe('a ghost holder', () => {
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('is what its client’s next batch is wanted for, until it is told', () => {
+  it('makes the exporter request heartbeats from its client until it is reported', () => {
     const bench = suspect();
     const wishes = Array.from({ length: 5 }, () => {
       hear(bench, 1);
@@ -655,24 +691,24 @@ describe('a ghost holder', () => {
     expect(elsewhere.wishes).toEqual({});
   });
 
-  it('is told with the one who has the key', () => {
+  it('is reported with the owner that now has the key', () => {
     expect(hear(suspect(there(B.owner)), 4)).toMatchObject([{ kind: 'ghost_holder', found: B.owner }]);
   });
 
   it.each([
-    ['the key is its own', there(HOLD.owner)],
+    ['the key still has its token', there(HOLD.owner)],
     ['the value could not be read', there(null)],
-    ['the look came before the grant', { ...gone, serverUs: 999_999 }],
-    ['the server that was looked at is not known', { ...gone, serverId: null }],
-  ])('is none when %s', (_, look) => {
+    ['the sample was taken before the grant', { ...gone, serverUs: 999_999 }],
+    ['the sampled server is unknown', { ...gone, serverId: null }],
+  ])('is not reported when %s', (_, look) => {
     expect(hear(suspect(look), 9)).toEqual([]);
   });
 
-  it('is none when its client talks to another server than the one looked at', () => {
+  it('is not reported when its client uses another server than the sampled one', () => {
     expect(hear(suspect(), 9, { serverId: 's2' })).toEqual([]);
   });
 
-  it('is none when the release was under way while the look was taken', () => {
+  it('is not reported when its release was in flight during the sample', () => {
     const bench = suspect();
     expect([
       ...hear(bench, 1),
@@ -681,7 +717,7 @@ describe('a ghost holder', () => {
     ]).toEqual([]);
   });
 
-  it('is none when the release was under way for as long as its client waits for an answer', () => {
+  it('is not reported when its release was in flight for as long as the client’s command timeout', () => {
     const patient = { commandTimeoutMs: 5000 };
     const bench = suspect(gone, patient);
     expect([
@@ -691,7 +727,7 @@ describe('a ghost holder', () => {
     ]).toEqual([]);
   });
 
-  it('is none when the client stood still with its release under way, and sends a batch before it reads the answer', () => {
+  it('is not reported when a paused client sends a batch before it reads the reply to its release', () => {
     const bench = suspect();
     expect([
       ...hear(bench, 3),
@@ -700,7 +736,7 @@ describe('a ghost holder', () => {
     ]).toEqual([]);
   });
 
-  it('is doubted from the beginning when the key was its own in between', () => {
+  it('must be confirmed from scratch when a sample in between finds its token in the key', () => {
     const bench = suspect();
     expect(hear(bench, 3)).toEqual([]);
     bench.sample(there(HOLD.owner));
@@ -709,7 +745,7 @@ describe('a ghost holder', () => {
     expect(kindsOf(hear(bench, 1))).toEqual(['ghost_holder']);
   });
 
-  it('is doubted from the beginning when another server is looked at, as after a failover', () => {
+  it('must be confirmed from scratch when the sampled server changes, as after a failover', () => {
     const bench = suspect();
     expect(hear(bench, 3)).toEqual([]);
     bench.sample({ ...gone, serverId: 's2' });
@@ -717,7 +753,7 @@ describe('a ghost holder', () => {
     expect(kindsOf(hear(bench, 1, { serverId: 's2' }))).toEqual(['ghost_holder']);
   });
 
-  it('is looked for in the batches of its own client only: a Redis that lost all its data makes every hold a suspect', () => {
+  it('is checked only on batches from its own client, not on those of other clients', () => {
     const bench = suspect();
     bench.send('producer-b');
     const judged = vi.spyOn(EmittedUntil.prototype, 'isAfter');
@@ -727,42 +763,42 @@ describe('a ghost holder', () => {
     expect(kindsOf(hear(bench, 4))).toEqual(['ghost_holder']);
   });
 
-  it('is none when the client told the loss first', () => {
+  it('is not reported when the client reported the loss first', () => {
     expect(hear(suspect(), 1, { events: [lost({ by: 'deadline' })] })).toEqual([]);
   });
 
   it.each([
     ['a renewal', renewal({ outcome: 'renewed', serverUs: 2_000_001 })],
     ['a check', check({ outcome: 'held', serverUs: 2_000_001 })],
-  ])('is none when %s after the look found the lock its own', (_, event) => {
+  ])('is not reported when %s after the sample confirms that it owns the lock', (_, event) => {
     const bench = suspect();
     bench.send('producer-a', { events: [event] });
     expect(hear(bench, 9)).toEqual([]);
   });
 
   it.each([
-    ['events that are older than the look: its release may wait behind them', { serverUs: 1_900_000 }],
-    ['events without a time', { serverUs: undefined }],
-  ])('is none while batches are full of %s', (_, change) => {
+    ['events older than the sample, behind which its release may be queued', { serverUs: 1_900_000 }],
+    ['events without a timestamp', { serverUs: undefined }],
+  ])('is not reported while its client’s batches contain %s', (_, change) => {
     const other = { lock: 'fedcba9876543210', ...B };
     const bench = suspect();
     expect(hear(bench, 9, { events: [grant(0, { ...other, ...change })] })).toEqual([]);
   });
 
-  it('is told by a batch with events when they are younger than the look', () => {
+  it('is reported on the first batch whose events are newer than the sample', () => {
     const other = { lock: 'fedcba9876543210', ...B };
     const bench = suspect();
     const found = bench.send('producer-a', { events: [grant(3_600_000, other)] });
     expect(kindsOf(found)).toEqual(['ghost_holder']);
   });
 
-  it('is none while a set comes in parts: events wait behind it', () => {
+  it('is not reported while a set of holds arrives in parts, because events queue behind it', () => {
     const bench = suspect();
     const part = { holds: [reported()], more: true };
     expect(hear(bench, 9, part)).toEqual([]);
   });
 
-  it('is none of a hold that is first heard of by a late batch: its release went to an earlier run', () => {
+  it('is not reported for a hold first seen in an out-of-order batch older than the client’s full set of holds', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { seq: 8, holds: [] });
     bench.send('producer-a', { seq: 5, events: [grant()] });
@@ -775,13 +811,13 @@ describe('a ghost holder', () => {
     expect(later).toEqual([]);
   });
 
-  it('is none while the client is unsure', () => {
+  it('is not reported after a missed batch, which may have contained its release', () => {
     const bench = suspect();
     bench.send('producer-a', { gap: 1 });
     expect(hear(bench, 9)).toEqual([]);
   });
 
-  it('after a failover is told only if the hold was reported before the look began', () => {
+  it('is reported after a failover only if its hold was known before the sample began', () => {
     const other = { ...gone, serverId: 's2' };
     const bench = suspect(other);
     expect(hear(bench, 9, { serverId: 's2' })).toEqual([]);
@@ -799,8 +835,8 @@ function deadHolder(): LedgerBench {
   return bench;
 }
 
-describe('a silent client', () => {
-  it('has abandoned its hold when it stays silent beyond the lease', () => {
+describe('a lock client that stops sending batches', () => {
+  it('has its hold reported once as abandoned when it stays silent beyond the lease', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect(bench.wait(3000)).toEqual([]);
@@ -811,7 +847,7 @@ describe('a silent client', () => {
     expect(bench.wait(60_000)).toEqual([]);
   });
 
-  it('is taken over when another was granted the lock before it was missed', () => {
+  it('has its hold reported once, as taken over, when another client got the lock before the silence was noticed', () => {
     const bench = deadHolder();
     bench.wait(500);
     bench.send('producer-b', { events: [acquired({ ...B, serverUs: 4_100_000, leaseMs: 60_000 })] });
@@ -819,7 +855,7 @@ describe('a silent client', () => {
     expect(bench.wait(10_000)).toEqual([]);
   });
 
-  it('is not taken over by a hold before its own, though the server’s clock was set back between the two', () => {
+  it('does not have its hold taken over by an earlier hold, even if Redis’s clock was set back between the two', () => {
     const bench = new LedgerBench();
     bench.send('producer-b', {
       events: [acquired({ ...B, serverUs: 1_500_000 }), release({ ...B, ...RELEASED })],
@@ -828,7 +864,7 @@ describe('a silent client', () => {
     expect(bench.wait(10_000)).toMatchObject([{ kind: 'abandoned', takenOver: false }]);
   });
 
-  it('one of thousands that fall silent at once is told a few ticks later: no tick may take long', () => {
+  it('has at most 1,000 of its holds reported as abandoned per tick', () => {
     const bench = new LedgerBench();
     const owners = Array.from({ length: 2500 }, (_, at) => at.toString(16).padStart(16, '0'));
     bench.send('producer-a', { events: owners.map((owner) => acquired({ lock: owner, owner })) });
@@ -836,7 +872,7 @@ describe('a silent client', () => {
     expect(told.filter((count) => count > 0)).toEqual([1000, 1000, 500]);
   });
 
-  it('is told once more, as taken over, when another is granted the lock only later', () => {
+  it('has its abandoned hold reported again, as taken over, when another client gets the lock later', () => {
     const bench = deadHolder();
     expect(bench.wait(60_000)).toMatchObject([{ kind: 'abandoned', takenOver: false }]);
     bench.send('producer-b', { events: [acquired({ ...B, serverUs: 61_000_000, leaseMs: 60_000 })] });
@@ -845,7 +881,7 @@ describe('a silent client', () => {
     ]);
   });
 
-  it('is taken over by a stranger whom a look on the master finds', () => {
+  it('has its hold reported as taken over when a sample finds an unknown owner in the key', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect(bench.wait(10_000)).toMatchObject([{ takenOver: false }]);
@@ -857,7 +893,7 @@ describe('a silent client', () => {
     expect(abandoned.wait(5000)).toMatchObject([{ kind: 'abandoned', takenOver: true }]);
   });
 
-  describe('has abandoned nothing when its lock was free before the lease ended: only the report of its release is missing', () => {
+  describe('whose lock may have been released without a report', () => {
     const silent = (act: (bench: LedgerBench) => void) => {
       const bench = new LedgerBench();
       bench.send('producer-a', { events: [grant()] });
@@ -869,25 +905,28 @@ describe('a silent client', () => {
     };
 
     it.each([
-      ['a look found the key gone', (bench: LedgerBench) => void bench.sample(gone)],
-      ['a look found another there', (bench: LedgerBench) => void bench.sample(there('cccccccccccccccc'))],
+      ['a read of the held key found it gone', (bench: LedgerBench) => void bench.sample(gone)],
+      [
+        'a read of the held key found another owner',
+        (bench: LedgerBench) => void bench.sample(there('cccccccccccccccc')),
+      ],
       ['a sample found the key gone', ({ ledger }: LedgerBench) => ledger.freed(HOLD.owner)],
       [
-        'another was granted it by the same server',
+        'the same server granted the lock to another client',
         (bench: LedgerBench) => {
           const next = { owner: 'cccccccccccccccc', fence: 101, serverUs: 2_000_000 };
           bench.send('producer-c', { events: [acquired(next), release({ ...next, ...RELEASED })] });
         },
       ],
-    ])('%s', (_, act) => expect(silent(act)).toEqual([]));
+    ])('has no abandoned hold if, before the lease ended, %s', (_, act) => expect(silent(act)).toEqual([]));
 
-    it('but a key that was gone only when the lease was over may have expired', () => {
+    it('has an uncertain abandoned hold if the key was found gone only after the lease ended', () => {
       const found = silent((bench) => void bench.sample({ ...gone, serverUs: 4_000_000 }));
       expect(found).toMatchObject([{ kind: 'abandoned', certain: false }]);
     });
   });
 
-  it('does not count as a holder once its key is gone, however long its lease; it does again when it comes back', () => {
+  it('stops counting as a holder once its key is gone, even with a long lease, and counts again when it reports', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000_000, { leaseMs: 3_600_000 })] });
     bench.wait(1000);
@@ -903,8 +942,8 @@ describe('a silent client', () => {
   it.each([
     ['an acquire whose outcome is not known', { outcome: 'unknown', reason: 'command_timeout' }, 5_000_000],
     ['an earlier holder whose grant is reported late', {}, 500_000],
-    ['a holder by another server, whose grant may be earlier', { serverId: 's2', fence: 102 }, 9_000_000],
-  ])('is not taken over by %s', (_, change, serverUs) => {
+    ['a holder on another server, whose grant may be earlier', { serverId: 's2', fence: 102 }, 9_000_000],
+  ])('does not have its hold reported as taken over by %s', (_, change, serverUs) => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     const other = { ...acquired({ ...B, fence: 99, serverUs }), ...change } as LockEvent;
@@ -912,7 +951,7 @@ describe('a silent client', () => {
     expect(bench.wait(20_000)).toMatchObject([{ kind: 'abandoned', takenOver: false }]);
   });
 
-  it('is not called abandoned while it is unsure: a batch that was missed may have had its release', () => {
+  it('has no abandoned hold after a missed batch, which may have contained its release', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     bench.send('producer-a', { gap: 1 });
@@ -920,7 +959,7 @@ describe('a silent client', () => {
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('has not while it is heard of, or while this process itself stood still', () => {
+  it('has no abandoned hold if the silence is only a pause of the exporter itself', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     for (let at = 0; at < 9; at += 1) {
@@ -932,7 +971,7 @@ describe('a silent client', () => {
     expect(bench.holders().holders).toBe(1);
   });
 
-  it('that comes back with work that intersects makes an overlap', () => {
+  it('causes an overlap if it returns and reports work that continued past another client’s grant', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000)] });
     bench.send('producer-b', { events: [acquired({ ...B, serverUs: 5_000 })] });
@@ -946,7 +985,7 @@ describe('a silent client', () => {
     ).toEqual(['overlap']);
   });
 
-  it('that only comes back holds again', () => {
+  it('counts as a holder again when it resumes sending', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     bench.wait(10_000);
@@ -955,7 +994,7 @@ describe('a silent client', () => {
   });
 });
 
-describe('a sampled key', () => {
+describe('the ledger’s classification of a sampled key', () => {
   const key = (owner: string | null, seenUs = 2_000_000, expiresUs: number | null = 3_000_000) => ({
     owner,
     leftMs: 1000,
@@ -965,7 +1004,7 @@ describe('a sampled key', () => {
   const standing = (bench: LedgerBench, owner: string | null) =>
     bench.ledger.judgeKey(key(owner), bench.nowMs).standing;
 
-  it('is foreign when its owner was never reported, held when it was, orphan when its client is silent', () => {
+  it('is foreign if no client reported its owner, held if one did, and orphan once that client is silent', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect([standing(bench, B.owner), standing(bench, null), standing(bench, HOLD.owner)]).toEqual([
@@ -979,7 +1018,7 @@ describe('a sampled key', () => {
     expect(standing(bench, HOLD.owner)).toBe('orphan');
   });
 
-  it('has a client that may be silent for three heartbeats of its lease, also when only a late batch told of it', () => {
+  it('turns orphan after three missed heartbeats for its lease, even if only a late batch reported the hold', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { seq: 6 });
     bench.send('producer-a', { seq: 5, events: [renewal({ outcome: 'renewed', leaseMs: 10_000 })] });
@@ -989,7 +1028,7 @@ describe('a sampled key', () => {
     expect(standing(bench, HOLD.owner)).toBe('orphan');
   });
 
-  it('that outlives its release is kept for a minimum time: no orphan, though the client has ended', () => {
+  it('stays held, not orphan, when the key outlives its release for a minimum hold time and the client has closed', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(), release({ ...RELEASED, serverUs: 1_500_000 })] });
     bench.send('producer-a', { closing: true });
@@ -998,7 +1037,7 @@ describe('a sampled key', () => {
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('of an acquire with an unknown outcome is an orphan too', () => {
+  it('turns orphan for an acquire with an unknown outcome once its client is silent', () => {
     const bench = new LedgerBench();
     const unknown = { ...acquired(), outcome: 'unknown', reason: 'connection' } as LockEvent;
     bench.send('producer-a', { events: [unknown] });
@@ -1008,7 +1047,7 @@ describe('a sampled key', () => {
     expect(bench.holders().holders).toBe(0);
   });
 
-  it('whose expiry rises again and again after the release is renewed by a zombie; the first rise is not told', () => {
+  it('is zombie_renewal when the expiry keeps rising after a failed release, but not on the first rise', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', {
       events: [grant(), release({ ...RELEASED, outcome: 'error', reason: 'readonly', serverUs: 500_000 })],
@@ -1023,13 +1062,13 @@ describe('a sampled key', () => {
     expect(rises.slice(4)).toEqual(['zombie_renewal', 'zombie_renewal']);
   });
 
-  it('whose owner has not given it up may be renewed', () => {
+  it('gives no finding for renewals while the owner still holds the lock', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     for (const us of [2, 3, 4, 5]) expect(bench.sample(there(HOLD.owner, us * 1_000_000))).toEqual([]);
   });
 
-  it('is watched after a goodbye without a release, too', () => {
+  it('is zombie_renewal when the key keeps being renewed after its client closed without a release', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()], closing: true });
     const found = [2, 4, 6, 8, 10].flatMap((us) => {
@@ -1040,14 +1079,10 @@ describe('a sampled key', () => {
   });
 
   it.each([
-    [
-      'whose server’s clock alone moves: it was set, or it is another server',
-      [0, 0, 0, 0],
-      [0, 60, 120, 180],
-    ],
-    ['whose looks alone are later and later: this process or Redis was slow', [0, 1, 3, 6], [0, 0, 0, 0]],
+    ['whose expiry moves only because the server’s clock changed', [0, 0, 0, 0], [0, 60, 120, 180]],
+    ['whose samples only arrive later and later, with the same expiry', [0, 1, 3, 6], [0, 0, 0, 0]],
     ['whose expiry moves by less than a twentieth of the lease', [0, 0.1, 0.2, 0.3], [0, 0.1, 0.2, 0.3]],
-  ])('is no zombie’s %s', (_, waitS, aheadS) => {
+  ])('is not zombie_renewal for a key %s', (_, waitS, aheadS) => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()], closing: true });
     const found = waitS.map((waitedS, at) => {
@@ -1059,24 +1094,27 @@ describe('a sampled key', () => {
   });
 
   it.each([
-    ['it is', 0, 'zombie_renewal'],
-    ['two seconds ago it may not have been', 2000, undefined],
-  ])('is watched from the look on that was surely taken after the giving up: %s', (_, ageMs, expected) => {
-    const bench = new LedgerBench();
-    bench.send('producer-a', { events: [grant()], closing: true });
-    const startMs = bench.nowMs;
-    const found = [0, 2, 4, 5, 6].map((s) => {
-      const expiresUs = (s + 6) * 1_000_000;
-      const seen = { owner: HOLD.owner, seenUs: s * 1_000_000, expiresUs, leftMs: 6000 - ageMs };
-      bench.nowMs = startMs + s * 1000;
-      return bench.ledger.judgeKey(seen, bench.nowMs).finding?.kind;
-    });
-    expect(found.slice(0, 4)).toEqual([undefined, undefined, undefined, undefined]);
-    expect(found.at(-1)).toBe(expected);
-  });
+    ['fresh samples', 0, 'zombie_renewal'],
+    ['samples that are two seconds old', 2000, undefined],
+  ])(
+    'counts toward zombie_renewal only samples certainly taken after the client closed: %s',
+    (_, ageMs, expected) => {
+      const bench = new LedgerBench();
+      bench.send('producer-a', { events: [grant()], closing: true });
+      const startMs = bench.nowMs;
+      const found = [0, 2, 4, 5, 6].map((s) => {
+        const expiresUs = (s + 6) * 1_000_000;
+        const seen = { owner: HOLD.owner, seenUs: s * 1_000_000, expiresUs, leftMs: 6000 - ageMs };
+        bench.nowMs = startMs + s * 1000;
+        return bench.ledger.judgeKey(seen, bench.nowMs).finding?.kind;
+      });
+      expect(found.slice(0, 4)).toEqual([undefined, undefined, undefined, undefined]);
+      expect(found.at(-1)).toBe(expected);
+    },
+  );
 });
 
-describe('more keys of owners that gave up than are watched', () => {
+describe('zombie renewal detection with more abandoned keys than its table can track', () => {
   const owners = Array.from({ length: 10_010 }, (_, n) => n.toString(16).padStart(16, '0'));
   const given = owners.map((owner) => grant(1_000_000, { lock: owner, owner, leaseMs: 60_000 }));
   const lookAt = (bench: LedgerBench, some: readonly string[], leftMs: number) => {
@@ -1085,7 +1123,7 @@ describe('more keys of owners that gave up than are watched', () => {
   };
   const last = owners.slice(-1);
 
-  it('are looked through for room once, not for each of them', () => {
+  it('scans the full table for free slots once per sample, not once per key', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: given, closing: true });
     lookAt(bench, owners.slice(0, 10_000), 60_000);
@@ -1096,7 +1134,7 @@ describe('more keys of owners that gave up than are watched', () => {
     expect(count).toBe(1);
   });
 
-  it('are watched once the keys of others have gone', () => {
+  it('tracks a key that did not fit once the other keys have expired', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: given, closing: true });
     lookAt(bench, owners, 100);
@@ -1109,7 +1147,7 @@ describe('more keys of owners that gave up than are watched', () => {
   });
 });
 
-describe('a fence regression', () => {
+describe('a fencing token regression', () => {
   const pair = (earlier: object, later: object) => [
     grant(1_000, earlier),
     acquired({ ...B, serverUs: 2_000, ...later }),
@@ -1121,31 +1159,34 @@ describe('a fence regression', () => {
     ['a higher fence', { fence: 100 }, { fence: 101 }, 0],
     ['no fence', { fence: 100 }, { fence: undefined }, 0],
     ['another server', { fence: 100 }, { fence: 99, serverId: 's2' }, 0],
-  ])('a later grant with %s: %o %o', (_, earlier, later, count) => {
-    for (const events of [pair(earlier, later), pair(earlier, later).toReversed()]) {
-      expect(kindsOf(findAll(events)).filter((kind) => kind === 'fence_regression')).toHaveLength(count);
-    }
-  });
+  ])(
+    'is reported only if a later grant on the same server has no higher token (%s: %o then %o)',
+    (_, earlier, later, count) => {
+      for (const events of [pair(earlier, later), pair(earlier, later).toReversed()]) {
+        expect(kindsOf(findAll(events)).filter((kind) => kind === 'fence_regression')).toHaveLength(count);
+      }
+    },
+  );
 
-  it('is none when the fences show that the clock was set back', () => {
+  it('is not reported when the tokens show that Redis’s clock was set back', () => {
     const before = grant(2_000_000, { fence: 2_000_000 });
     const after = acquired({ ...B, serverUs: 1_000_000, fence: 2_000_001 });
     expect(findAll([before, after])).toEqual([]);
   });
 });
 
-describe('memory is bounded', () => {
+describe('the ledger’s memory limits', () => {
   const owners = Array.from({ length: 5 }, (_, n) => n.toString(16).padStart(16, '0'));
   const each = (make: (owner: string) => LockEvent[]) => owners.flatMap(make);
   const lockOf = (owner: string) => ({ lock: owner, owner, resource: 'stock' });
 
-  it('the oldest holds are forgotten first, and counted', () => {
+  it('evict running holds beyond maxHolds, and count the evictions', () => {
     const bench = new LedgerBench({ maxHolds: 3 });
     bench.send('producer-a', { events: each((owner) => [acquired(lockOf(owner))]) });
     expect(bench.ledger.size()).toMatchObject({ holds: 3, locks: 3, evicted: { holds: 2 } });
   });
 
-  it('so are ended holds', () => {
+  it('evict ended holds beyond maxEnded, and count the evictions', () => {
     const bench = new LedgerBench({ maxEnded: 3 });
     bench.send('producer-a', {
       events: each((owner) => [acquired(lockOf(owner)), release({ ...lockOf(owner), ...RELEASED })]),
@@ -1153,13 +1194,13 @@ describe('memory is bounded', () => {
     expect(bench.ledger.size()).toMatchObject({ holds: 0, ended: 3, evicted: { holds: 0, ended: 2 } });
   });
 
-  it('and clients, with what they held', () => {
+  it('evict clients beyond maxProducers, together with their holds', () => {
     const bench = new LedgerBench({ maxProducers: 2 });
     for (const owner of owners) bench.send(`producer-${owner}`, { events: [acquired(lockOf(owner))] });
     expect(bench.ledger.size()).toMatchObject({ producers: 2, holds: 2, evicted: { producers: 3 } });
   });
 
-  it('a busy lock remembers its last holds', () => {
+  it('keep a fixed number of ended holds per lock, without counting the rest as evictions', () => {
     const bench = new LedgerBench();
     for (let n = 0; n < 50; n += 1) {
       const owner = n.toString(16).padStart(16, '0');
@@ -1172,14 +1213,14 @@ describe('memory is bounded', () => {
     });
   });
 
-  it('what ended long ago is forgotten without being counted', () => {
+  it('remove holds that ended over ten minutes ago, without counting them as evictions', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(), release(RELEASED)] });
     bench.wait(620_000);
     expect(bench.ledger.size()).toMatchObject({ ended: 0, locks: 0, evicted: { ended: 0 } });
   });
 
-  it('so is what ended behind holds with a long lease, however many these are', () => {
+  it('remove old ended holds even when thousands of holds with a long lease ended before them', () => {
     const bench = new LedgerBench();
     const hold = (n: number, leaseMs: number) => {
       const names = { ...lockOf(n.toString(16).padStart(16, '0')), leaseMs };
@@ -1193,7 +1234,7 @@ describe('memory is bounded', () => {
   });
 });
 
-it('a lost hold that its living client never releases ends after an hour', () => {
+it('the ledger ends a lost hold after an hour if its client stays alive but never releases it', () => {
   const bench = new LedgerBench();
   bench.send('producer-a', { events: [acquired(), lost()] });
   const holdsAfter = (minutes: number) => {

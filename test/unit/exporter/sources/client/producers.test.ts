@@ -15,7 +15,7 @@ const BATCH = {
   receivedMonoMs: 0,
 };
 
-it('a set that never comes to its end takes no more room than there were holds when it began', () => {
+it('a client’s unfinished set of holds never tracks more holds than existed when the set began', () => {
   const producer = new Producer(BATCH);
   producer.beginSet(3);
   for (let order = 1; order <= 10_000; order += 1) producer.nameInSet({ order });

@@ -21,7 +21,7 @@ function follow() {
   return { events, part, view: new KeyspaceView(() => 'order', events.emit) };
 }
 
-it('a hold that began before the watch has renewals, but no length', () => {
+it('reports renewals but no hold time for a hold that began before the watch', () => {
   const { view, part, events } = follow();
   view.see(part, 'k', held(), at(0));
   view.follow(part, 'k', held(), at(300));
@@ -33,13 +33,21 @@ it('a hold that began before the watch has renewals, but no length', () => {
 });
 
 it.each([
-  ['heard before its expiry, and read after it', { ...between(980, 1005), heardUs: 995_000 }, 'release'],
+  [
+    'notified as changed before its expiry, and read after it',
+    { ...between(980, 1005), heardUs: 995_000 },
+    'release',
+  ],
   ['unchanged until shortly before its expiry', between(960, 1020), 'expired'],
   ['unchanged until its expiry, and read much later', between(1010, 30_000), 'expired'],
   ['gone at some time around its expiry', between(890, 1020), 'unwatched'],
   ['gone after a pause of the exporter', between(500, 30_000), 'unwatched'],
-  ['heard in time, and read after a pause', { ...between(500, 30_000), heardUs: 510_000 }, 'unwatched'],
-])('the end of a lock that was %s', (_, time, kind) => {
+  [
+    'notified as changed in time, but read after a pause',
+    { ...between(500, 30_000), heardUs: 510_000 },
+    'unwatched',
+  ],
+])('classifies a watched lock’s end as release, expiry or unknown when it was %s', (_, time, kind) => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   view.follow(part, 'k', GONE, time);
@@ -49,21 +57,21 @@ it.each([
 it.each([
   ['grant', between(-600, 0), at(900)],
   ['release', at(0), between(100, 900)],
-])('a hold whose %s was read late has no length', (_, grant, release) => {
+])('reports no hold time for a watched hold whose %s was read late', (_, grant, release) => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), grant);
   view.follow(part, 'k', GONE, release);
   expect(events.of('release')).toMatchObject([{ holdMs: undefined, peakUse: undefined }]);
 });
 
-it('the same token after the expiry is a new hold, not a renewal', () => {
+it('treats the same token seen after the expiry as a new hold, not a renewal', () => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   view.follow(part, 'k', held(), at(1040));
   expect(events.all.map(({ kind }) => kind)).toEqual(['acquire', 'expired', 'acquire']);
 });
 
-it('an expiry is counted although a sweep finds the key gone first', () => {
+it('the watch reports an expiry even when a sweep finds the key gone first', () => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   part.beginRound();
@@ -73,12 +81,12 @@ it('an expiry is counted although a sweep finds the key gone first', () => {
   expect(events.of('expired')).toMatchObject([{ source: 'watch', serverUs: 1_000_000, mayBeRelease: false }]);
 });
 
-describe('ShedLock', () => {
+describe('a watched ShedLock key', () => {
   it.each([
-    ['was watched from its grant and never written again has overrun', at(0), false],
+    ['was watched from its grant and never rewritten has certainly expired', at(0), false],
     ['had two writes before its first reading may have been released', { ...at(0), writes: 2 }, true],
     ['was read late may have been released', between(-600, 0), true],
-  ])('a hold that %s', (_, grant, mayBeRelease) => {
+  ])('is judged at its expiry: a hold that %s', (_, grant, mayBeRelease) => {
     const { view, part, events } = follow();
     view.follow(part, 'k', shedLock(1000), grant);
     view.follow(part, 'k', GONE, at(1020));
@@ -86,10 +94,10 @@ describe('ShedLock', () => {
   });
 
   it.each([
-    ['a shorter time', shedLock(300)],
-    ['the time that was left', shedLock(830)],
+    ['a shorter TTL', shedLock(300)],
+    ['its remaining TTL', shedLock(830)],
     ['a new value, as older versions do', shedLock(800, '01')],
-  ])('releases by writing its key again with %s', (_, rewritten) => {
+  ])('counts as released when it is rewritten with %s', (_, rewritten) => {
     const { view, part, events } = follow();
     view.follow(part, 'k', shedLock(1000), at(0));
     view.follow(part, 'k', rewritten, at(200));
@@ -101,14 +109,17 @@ describe('ShedLock', () => {
 it.each([
   ['released', 400, 400],
   ['expired', 1100, 1000],
-] as const)('a lock that is %s is dated by its end, not by its last reading', (_, heardMs, endMs) => {
-  const { view, part, events } = follow();
-  view.follow(part, 'k', held(), at(0));
-  view.follow(part, 'k', GONE, at(heardMs));
-  expect(events.of('release', 'expired')).toMatchObject([{ serverUs: endMs * 1000 }]);
-});
+] as const)(
+  'timestamps a lock that is %s with the time at which it ended, not with its last reading',
+  (_, heardMs, endMs) => {
+    const { view, part, events } = follow();
+    view.follow(part, 'k', held(), at(0));
+    view.follow(part, 'k', GONE, at(heardMs));
+    expect(events.of('release', 'expired')).toMatchObject([{ serverUs: endMs * 1000 }]);
+  },
+);
 
-it('a lock that was free between two owners changed hands', () => {
+it('counts a handover when the owner changes, even if the lock was free in between', () => {
   const { view, part, events } = follow();
   for (const [turn, token] of ['one', 'two', 'two', 'three'].entries()) {
     view.follow(part, 'k', held(token), at(turn * 200));
@@ -117,7 +128,7 @@ it('a lock that was free between two owners changed hands', () => {
   expect(events.take()).toMatchObject([{ released: 4, handovers: 2 }]);
 });
 
-it('a renewal that a sweep reads before the watch does still belongs to the watched hold', () => {
+it('attributes a renewal to the watched hold even when a sweep reads it first', () => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   view.see(part, 'k', held(), at(600));
@@ -129,7 +140,7 @@ it('a renewal that a sweep reads before the watch does still belongs to the watc
 describe('a grant that a sweep reads before the watch does', () => {
   const grant = { ...between(-50, 8), span: { fromMs: -50, untilMs: 8 } };
 
-  it('is measured like any other', () => {
+  it('still gets its hold time measured by the watch', () => {
     const { view, part, events } = follow();
     view.see(part, 'k', held(), at(0));
     view.follow(part, 'k', { ...held(), leftMs: 992 }, grant);
@@ -141,7 +152,7 @@ describe('a grant that a sweep reads before the watch does', () => {
     ]);
   });
 
-  it('has an expiry with a sign of its holder, although the next sweep comes first again', () => {
+  it('keeps the time of its write for the expiry event, even if the next sweep finds the key gone first', () => {
     const { view, part, events } = follow();
     view.see(part, 'k', held(), at(0));
     view.follow(part, 'k', { ...held(), leftMs: 992 }, grant);
@@ -152,7 +163,7 @@ describe('a grant that a sweep reads before the watch does', () => {
     expect(events.of('expired', 'unwatched')).toMatchObject([{ kind: 'expired', lastWrite: grant.span }]);
   });
 
-  it('is one handover', () => {
+  it('counts as one handover, not two', () => {
     const { view, part, events } = follow();
     view.follow(part, 'k', shedLock(1000), at(-2000));
     view.follow(part, 'k', shedLock(300), at(-1800));
@@ -161,7 +172,7 @@ describe('a grant that a sweep reads before the watch does', () => {
     expect(events.counts().handovers).toBe(1);
   });
 
-  it('may be the release of ShedLock, which can keep the expiry', () => {
+  it('marks a ShedLock key’s expiry as a possible release, because that write may have been the unlock', () => {
     const { view, part, events } = follow();
     view.see(part, 'k', shedLock(1000), at(0));
     view.follow(part, 'k', shedLock(992), grant);
@@ -173,16 +184,19 @@ describe('a grant that a sweep reads before the watch does', () => {
     ['a write long after the sweep', { ...held(), leftMs: 700 }, between(250, 300)],
     ['a renewal right after the sweep', { ...held(), leftMs: 2000 }, grant],
     ['a reading without a write', { ...held(), leftMs: 992 }, { ...grant, writes: 0 }],
-  ])('is not seen in %s', (_, reading, time) => {
-    const { view, part, events } = follow();
-    view.see(part, 'k', held(), at(0));
-    view.follow(part, 'k', reading, time);
-    view.follow(part, 'k', GONE, at(400));
-    expect(events.of('acquire', 'release')).toMatchObject([{ source: 'sweep' }, { holdMs: undefined }]);
-  });
+  ])(
+    'is not reported again by the watch, and gets no hold time, when the watch sees %s',
+    (_, reading, time) => {
+      const { view, part, events } = follow();
+      view.see(part, 'k', held(), at(0));
+      view.follow(part, 'k', reading, time);
+      view.follow(part, 'k', GONE, at(400));
+      expect(events.of('acquire', 'release')).toMatchObject([{ source: 'sweep' }, { holdMs: undefined }]);
+    },
+  );
 });
 
-it('a hash that grows too large to read has an unknown end', () => {
+it('reports an unknown end for a watched hash lock that grows too large to read', () => {
   const { view, part, events } = follow();
   const hash = { ...held(), type: 'hash', reply: ['holder', '1'].map((text) => Buffer.from(text)) };
   view.follow(part, 'k', hash, at(0));
@@ -199,7 +213,7 @@ it('a sweep of a replica that lags behind does not undo a renewal', () => {
   expect(events.counts()).toMatchObject({ released: 1, expired: 0 });
 });
 
-it('an expiry that a sweep causes a moment early by its own clock is still counted', () => {
+it('counts an expiry when a sweep finds the key gone just before its expiry by the exporter’s clock', () => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   part.beginRound();
@@ -209,7 +223,7 @@ it('an expiry that a sweep causes a moment early by its own clock is still count
   expect(events.counts().expired).toBe(1);
 });
 
-it('a change of a shared lock does not show when one of its holders acted', () => {
+it('attributes no activity time to a holder when a reader joins or leaves a shared lock', () => {
   const { view, part, events } = follow();
   const readers = (...names: string[]) => ({
     ...held(),

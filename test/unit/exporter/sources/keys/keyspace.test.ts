@@ -64,8 +64,8 @@ function view() {
   return { made, at, names, keyspace, part };
 }
 
-describe('what is known after a sweep', () => {
-  it('after a whole round: what the round saw', () => {
+describe('the known keys after a sweep', () => {
+  it('are exactly the keys that the scan saw, after a complete round', () => {
     const { made, at, names } = view();
     made.begin(true);
     made.see(key('lock:a'), at(0));
@@ -77,7 +77,7 @@ describe('what is known after a sweep', () => {
     expect(names()).toEqual(['lock:b']);
   });
 
-  it('after a cut sweep: also what the last round saw further on, until this round has passed it', () => {
+  it('include the previous round’s keys after a truncated sweep, until the current round completes', () => {
     const { made, at, names } = view();
     made.begin(true);
     for (const name of ['lock:a', 'lock:y', 'lock:z']) made.see(key(name), at(0));
@@ -92,7 +92,7 @@ describe('what is known after a sweep', () => {
     expect(names()).toEqual(['lock:b', 'lock:z']);
   });
 
-  it('what was not looked at goes with its expiry, and for want of room', () => {
+  it('drop keys that a truncated sweep did not reach when they expire or exceed the key limit', () => {
     const { made, at, names } = view();
     made.begin(true);
     made.see(key('lock:short', 5), at(0));
@@ -110,7 +110,7 @@ describe('what is known after a sweep', () => {
   it.each([
     [2, ['lock:a', 'lock:b', 'found:2', 'found:3']],
     [1, ['found:2', 'found:3']],
-  ])('with room for %d, finds take none from the keys that the user selected', (maxKeys, kept) => {
+  ])('limit discovered keys and user-selected keys separately, to %d each', (maxKeys, kept) => {
     const { made, at, names, part, keyspace } = view();
     made.begin(true);
     for (const name of ['lock:a', 'lock:b', 'found:1']) made.see(key(name), at(0));
@@ -122,7 +122,7 @@ describe('what is known after a sweep', () => {
     expect(names()).toEqual([...kept].sort());
   });
 
-  it('of a part that has other data than before: only what was seen since, and no ending of what went', () => {
+  it('are reset without release or expiry events when a node’s data set is replaced', () => {
     const { made, at, names, part } = view();
     made.begin(true);
     for (const name of ['lock:a', 'lock:b']) made.see(key(name, 500), at(0));
@@ -138,7 +138,7 @@ describe('what is known after a sweep', () => {
     expect([names(), made.changes()]).toEqual([['lock:b'], []]);
   });
 
-  it('a key that comes twice in a sweep counts once, with the later look', () => {
+  it('count a key that one sweep returns twice only once, with the later expiry', () => {
     const { made, at } = view();
     made.begin(true);
     expect(made.see(key('lock:a', 10), at(0))).toBe(true);
@@ -146,7 +146,7 @@ describe('what is known after a sweep', () => {
     expect(made.values()).toMatchObject([{ expiresMonoMs: 91, firstSeenMonoMs: 0 }]);
   });
 
-  it('the age belongs to the owner: a new one begins anew', () => {
+  it('keep a hold’s first-seen time across sweeps, and reset it when the owner changes', () => {
     const { made, at } = view();
     made.begin(true);
     made.see(key('lock:a', null, ONE), at(5));
@@ -158,8 +158,8 @@ describe('what is known after a sweep', () => {
   });
 });
 
-describe('parts of the keyspace', () => {
-  it('a key that moves to another part is one key, with its age', () => {
+describe('the keyspace view over several nodes', () => {
+  it('keeps one entry, with its age, for a key that moves to another node', () => {
     const { made, at, names, keyspace, part } = view();
     const other = new KeyspacePart();
     made.begin(true);
@@ -175,7 +175,7 @@ describe('parts of the keyspace', () => {
     expect(made.changes()).toEqual([]);
   });
 
-  it('of a part that could not be looked at nothing is shown, and it comes back with its ages', () => {
+  it('hides the keys of a node that could not be sampled, and restores them with their ages', () => {
     const { made, at, names, part, keyspace } = view();
     made.begin(true);
     made.see(key('lock:a'), at(5));
@@ -190,7 +190,7 @@ describe('parts of the keyspace', () => {
     expect(made.values()).toMatchObject([{ firstSeenUs: 5000 }]);
   });
 
-  it('of a part that left all is forgotten, without an explanation', () => {
+  it('forgets the keys of a removed node without release or expiry events', () => {
     const { made, at, names, part, keyspace } = view();
     made.begin(true);
     made.see(key('lock:a', 500), at(5));
@@ -200,7 +200,7 @@ describe('parts of the keyspace', () => {
   });
 });
 
-describe('what is seen to happen without any client', () => {
+describe('lock events inferred from sweeps alone', () => {
   const NOTHING = {
     resource: 'default',
     renewals: 0,
@@ -224,7 +224,7 @@ describe('what is seen to happen without any client', () => {
 
   it.each<[string, Sighting[], Partial<typeof NOTHING> | undefined]>([
     [
-      'an expiry that moved up is a renewal',
+      'a later expiry time as a renewal',
       [
         { at: 0, leftMs: 9000 },
         { at: 5000, leftMs: 9000 },
@@ -232,7 +232,7 @@ describe('what is seen to happen without any client', () => {
       { renewals: 1 },
     ],
     [
-      'one that stays is none',
+      'nothing for an unchanged expiry time',
       [
         { at: 0, leftMs: 9000 },
         { at: 5000, leftMs: 4003 },
@@ -240,7 +240,7 @@ describe('what is seen to happen without any client', () => {
       undefined,
     ],
     [
-      'another owner is a handover',
+      'a new owner before the expiry as a release and a handover',
       [
         { at: 0, leftMs: 9000 },
         { at: 5000, leftMs: 9000, owner: TWO },
@@ -248,7 +248,7 @@ describe('what is seen to happen without any client', () => {
       { handovers: 1, released: 1 },
     ],
     [
-      'another owner after the expiry, last seen near it: expired, and taken over',
+      'an expiry and a handover when a key seen just before its expiry has a new owner after it',
       [
         { at: 0, leftMs: 9000 },
         { at: 8500, leftMs: 500 },
@@ -256,33 +256,45 @@ describe('what is seen to happen without any client', () => {
       ],
       { handovers: 1, expired: 1 },
     ],
-    ['gone before its expiry: released', [{ at: 0, leftMs: 9000 }, { at: 5000 }], { released: 1 }],
-    ['gone without an expiry: released', [{ at: 0, leftMs: null }, { at: 5000 }], { released: 1 }],
     [
-      'seen near its end and gone after it: expired',
+      'a key that is gone before its expiry as released',
+      [{ at: 0, leftMs: 9000 }, { at: 5000 }],
+      { released: 1 },
+    ],
+    [
+      'a vanished key that had no expiry as released',
+      [{ at: 0, leftMs: null }, { at: 5000 }],
+      { released: 1 },
+    ],
+    [
+      'a key seen just before its expiry and gone after it as expired',
       [{ at: 0, leftMs: 9000 }, { at: 8500, leftMs: 500 }, { at: 13_500 }],
       { expired: 1 },
     ],
     [
-      'seen with half its lease left and gone after its end: perhaps released',
+      'nothing for a key last seen with half its lease left and gone after its expiry',
       [{ at: 0, leftMs: 9000 }, { at: 5000, leftMs: 4000 }, { at: 10_000 }],
       undefined,
     ],
-    ['a short lease, seen once: perhaps released', [{ at: 0, leftMs: 300 }, { at: 5000 }], undefined],
     [
-      'the lease of the owner before does not count',
+      'nothing for a key with a short lease that was seen only once',
+      [{ at: 0, leftMs: 300 }, { at: 5000 }],
+      undefined,
+    ],
+    [
+      'no expiry for a new owner’s short lease, whatever the previous owner’s lease was',
       [{ at: 0, leftMs: 9000 }, { at: 5000, leftMs: 500, owner: TWO }, { at: 10_000 }],
       { handovers: 1, released: 1 },
     ],
-  ])('%s', (_what, sightings, change) => {
+  ])('count %s', (_what, sightings, change) => {
     expect(changesOf(sightings)).toEqual(change === undefined ? [] : [{ ...NOTHING, ...change }]);
   });
 
-  it('a key that went away with its server has no explanation', () => {
+  it('count no release or expiry for a key that disappeared with its server', () => {
     expect(changesOf([{ at: 0, leftMs: 9000 }, { at: 5000 }], false)).toEqual([]);
   });
 
-  it('an owner that cannot be read tells neither renewal nor handover', () => {
+  it('count neither a renewal nor a handover when the owner cannot be read', () => {
     const { made, at } = view();
     for (const time of [0, 5000]) {
       made.begin(true);
@@ -292,7 +304,7 @@ describe('what is seen to happen without any client', () => {
     expect(made.changes()).toEqual([]);
   });
 
-  it('a look between two sweeps sees a renewal, and an ending', () => {
+  it('include a renewal and a release that a recheck between two sweeps finds', () => {
     const { made, at, keyspace } = view();
     made.begin(true);
     made.see(key('lock:a', 9000), at(0));
@@ -304,7 +316,7 @@ describe('what is seen to happen without any client', () => {
   });
 });
 
-describe('the summary by resource', () => {
+describe('the sweep’s summary by resource', () => {
   it('has wall times for expiries and the age of the oldest hold', () => {
     const { made, at, keyspace } = view();
     made.begin(true);
@@ -327,7 +339,7 @@ describe('the summary by resource', () => {
     ]);
   });
 
-  it('adds up to the keys seen, whatever comes', () => {
+  it('has key counts that add up to the distinct keys seen, for any keys', () => {
     const anyKey = fc.record({ name: fc.string(), leftMs: fc.option(fc.nat(), { nil: null }) });
     fc.assert(
       fc.property(fc.array(anyKey), (seen) => {

@@ -15,7 +15,7 @@ function failingNode(name: string, reason: RedisReason): SampledNode {
   return { name, redis, query: fail, ask: fail } as unknown as SampledNode;
 }
 
-it('names the unreachable node of a cluster that is down, not a node that answered', async () => {
+it('a failed sample of held keys names the unreachable node of a cluster that is down, not the nodes that replied', async () => {
   const nodes = [
     failingNode('a', 'cluster_down'),
     failingNode('b', 'cluster_down'),

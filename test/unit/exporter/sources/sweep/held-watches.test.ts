@@ -51,7 +51,7 @@ function watchOneLock(query: () => Promise<unknown>) {
   return { watch, clock, locks, read, faults, asked };
 }
 
-it('waits until its share of the server’s time allows the next reading, and counts no skipped sample', async () => {
+it('the lease-end watch delays its next read until its budget of Redis time allows it', async () => {
   const { watch, clock, locks, read, faults } = watchOneLock(async () => ({
     serverUs: 1,
     serverId: 'run1',
@@ -67,7 +67,7 @@ it('waits until its share of the server’s time allows the next reading, and co
   expect(faults).toEqual([]);
 });
 
-it('leaves a server that does not answer alone for five seconds', async () => {
+it('the lease-end watch backs off for five seconds after a command times out', async () => {
   const query = vi.fn(async () => {
     throw new StepFailure('command_timeout');
   });
@@ -82,7 +82,7 @@ it('leaves a server that does not answer alone for five seconds', async () => {
   expect(faults).toEqual([]);
 });
 
-it('asks a cluster for its nodes again only after a key was not where it should be', async () => {
+it('the lease-end watch refreshes the cluster topology only after a key has moved to another node', async () => {
   const states = ['gone', 'elsewhere', 'gone', 'gone'] as const;
   let samples = 0;
   const { watch, clock, asked } = watchOneLock(async () => {

@@ -69,20 +69,23 @@ it.each([
   ['other data over the same connection', dataSet('two'), 1, ['0', '0']],
   ['as many keys after FLUSHDB: it was for another database', dataSet('one', 1, 1), 1, ['0', '1']],
   ['fewer keys after FLUSHDB', dataSet('one', 1, 0), 1, ['0', '0']],
-  ['data that cannot be named, over the same connection', dataSet(null), 1, ['0', '1']],
-  ['data that cannot be named, over another connection', dataSet(null), 2, ['0', '0']],
-])('a cut round and then %s', async (_, data, connections, expected) => {
-  const { sweep, sweeper, state, cursors, known } = cutNode();
-  await sweep();
-  Object.assign(state, { data, connections });
-  await sweep();
-  const goesOn = expected[1] === '1';
-  expect(cursors).toEqual(expected);
-  expect(sweeper.resumedAfter).toBe(goesOn ? 'max_keys' : undefined);
-  expect(known()).toEqual(goesOn ? ['lock:1', 'lock:2'] : ['lock:2']);
-});
+  ['unidentified data over the same connection', dataSet(null), 1, ['0', '1']],
+  ['unidentified data over another connection', dataSet(null), 2, ['0', '0']],
+])(
+  'a truncated scan resumes only if the data set is unchanged, and otherwise restarts: %s',
+  async (_, data, connections, expected) => {
+    const { sweep, sweeper, state, cursors, known } = cutNode();
+    await sweep();
+    Object.assign(state, { data, connections });
+    await sweep();
+    const goesOn = expected[1] === '1';
+    expect(cursors).toEqual(expected);
+    expect(sweeper.resumedAfter).toBe(goesOn ? 'max_keys' : undefined);
+    expect(known()).toEqual(goesOn ? ['lock:1', 'lock:2'] : ['lock:2']);
+  },
+);
 
-it('a server that does not even name its data is not asked for more', async () => {
+it('a sweep fails without scanning when the query that identifies the data set times out', async () => {
   const { sweep, state, cursors } = cutNode();
   state.data = new StepFailure('command_timeout');
   expect(await sweep()).toMatchObject({ kind: 'failed', reason: 'command_timeout' });

@@ -5,13 +5,13 @@ const dead = { name: 'a:1', reason: 'connection' } as const;
 const refusing = { name: 'b:1', reason: 'cluster_down' } as const;
 
 it.each([[[dead, refusing]], [[refusing, dead]]])(
-  'a node that says the cluster is down gives the reason in any order, and the dead one is named',
+  'a failed sample has the reason cluster_down and names the unreachable node, in either order of the failures',
   (failures) => {
     expect(failedSample(failures)).toEqual({ kind: 'failed', reason: 'cluster_down', failedNodes: ['a:1'] });
   },
 );
 
-it('without such a node the first failure is the reason', () => {
+it('a failed sample takes the reason of the first failure when no node reports cluster_down', () => {
   const silent = { name: 'c:1', reason: 'command_timeout' } as const;
   expect(failedSample([dead, silent])).toEqual({ kind: 'failed', reason: 'connection' });
 });

@@ -84,7 +84,7 @@ function make(step: Queries['step'], options: Partial<SamplerOptions> & { classi
   return { sampler, records, clock, redis, faults };
 }
 
-it('before the first look there is no sample, and that is said', async () => {
+it('the sampler reports the status starting until its first sample', async () => {
   const { sampler, records } = make(async () => EMPTY);
   sampler.start();
   expect([records.up, sampler.state().status]).toEqual(['starting', 'starting']);
@@ -92,7 +92,7 @@ it('before the first look there is no sample, and that is said', async () => {
   expect([records.up, sampler.state().status]).toEqual(['ok', 'ok']);
 });
 
-it('a sample that no later one replaces is withdrawn as stale, not frozen', async () => {
+it('the sampler withdraws a sample as stale when no newer one replaces it', async () => {
   const { sampler, records, clock } = make(async () => EMPTY);
   sampler.start();
   await sampler.tick();
@@ -104,7 +104,7 @@ it('a sample that no later one replaces is withdrawn as stale, not frozen', asyn
   expect(sampler.state().status).toBe('ok');
 });
 
-it('a sample stays good as long as the share of the server’s time forbids another', async () => {
+it('the sampler keeps its last sample valid while the budget of Redis time delays the next one', async () => {
   const { sampler, records, clock } = make(async () => ({ ...EMPTY, costUs: 1_000_000 }));
   sampler.start();
   await sampler.tick();
@@ -116,7 +116,7 @@ it('a sample stays good as long as the share of the server’s time forbids anot
   expect(records.samples.length).toBe(2);
 });
 
-it('a sweep that fails in its middle publishes nothing of it', async () => {
+it('the sampler publishes no partial result when a sweep fails midway', async () => {
   const { sampler, records } = make(async ({ cursor }) => {
     if (cursor === '7') throw new StepFailure('loading');
     return { ...ONE_LOCK, cursor: '7' };
@@ -129,20 +129,20 @@ it('a sweep that fails in its middle publishes nothing of it', async () => {
   ]);
 });
 
-it('after a command timed out the connection is made anew', async () => {
+it('the sampler reconnects after a command timeout', async () => {
   const { sampler, redis } = make(() => Promise.reject(new StepFailure('command_timeout')));
   await sampler.tick();
   expect(redis.reconnects).toBe(1);
 });
 
-it('an empty step is not the end: only cursor 0 is', async () => {
+it('a sweep continues after an empty SCAN reply until the cursor is 0', async () => {
   const cursors = ['5', '9', '0'];
   const { sampler } = make(async () => ({ ...EMPTY, cursor: cursors.shift() ?? '0' }));
   await sampler.tick();
   expect(sampler.state().last?.steps).toBe(3);
 });
 
-it('the deadline cuts a sweep, and the next one resumes there', async () => {
+it('a sweep stops at its deadline, and the next sweep resumes from the same cursor', async () => {
   const asked: string[] = [];
   const { sampler, records, clock } = make(async ({ cursor }) => {
     asked.push(cursor);
@@ -157,7 +157,7 @@ it('the deadline cuts a sweep, and the next one resumes there', async () => {
   expect(asked.at(3)).toBe('0');
 });
 
-it('stop waits for the running sweep, which gives up between two steps and publishes nothing', async () => {
+it('stopping the sampler aborts the running sweep between two steps, and publishes nothing', async () => {
   let steps = 0;
   const { sampler, records } = make(async () => {
     steps += 1;
@@ -172,7 +172,7 @@ it('stop waits for the running sweep, which gives up between two steps and publi
   expect(steps).toBeLessThanOrEqual(2);
 });
 
-it('only changes are announced, not each sweep', async () => {
+it('the sampler calls onChange only when its status changes, not after every sweep', async () => {
   const seen: string[] = [];
   let failing = false;
   const step: Queries['step'] = async () => {
@@ -188,7 +188,7 @@ it('only changes are announced, not each sweep', async () => {
   expect(seen).toEqual(['ok', 'failed', 'ok']);
 });
 
-it('a fault of the program fails one look with reason other, is reported, and ends nothing', async () => {
+it('an internal error is reported and fails one sample with reason other, and the next sample succeeds', async () => {
   let fault: Error | undefined = new Error('classifier');
   const classify = () => {
     if (fault !== undefined) throw fault;
@@ -204,7 +204,7 @@ it('a fault of the program fails one look with reason other, is reported, and en
   expect([records.up, sampler.state().failedLooks]).toEqual(['ok', 1]);
 });
 
-it('no step stays under way behind a fault of the program', async () => {
+it('the sampler leaves no scan step in flight after an internal error', async () => {
   let under = 0;
   const { sampler, faults } = make(
     async ({ cursor }) => {
@@ -226,7 +226,7 @@ it('no step stays under way behind a fault of the program', async () => {
 });
 
 it.each(['publishSample', 'withdrawSample', 'sampleError'] as const)(
-  'a port that throws in %s ends neither the process nor the sampling',
+  'the sampler reports an exception from its consumer’s %s, and recovers on the next sample',
   async (method) => {
     const port = new RecordedSamples();
     const broken = new Error('port');

@@ -21,7 +21,7 @@ function watch(...keyPrefixes: string[]) {
   return { clock, warned, sampling, unused };
 }
 
-it('while another prefix has keys, one without is named at once, and once only', () => {
+it('warns once, immediately, about a key prefix that matches nothing while another prefix has keys', () => {
   const { warned, unused } = watch('lock:', 'lokc:');
   unused.see(Buffer.from('lock:a'));
   unused.check();
@@ -29,7 +29,7 @@ it('while another prefix has keys, one without is named at once, and once only',
   expect(warned).toEqual([{ prefix: 'lokc:' }]);
 });
 
-it('a Redis without any lock is given time, and a prefix that gets a key meanwhile is not named', async () => {
+it('delays the unused-prefix warning while Redis has no locks, and skips a prefix that gets a key meanwhile', async () => {
   const { clock, warned, unused } = watch('lock:', 'lokc:');
   unused.check();
   await clock.advance(NO_KEY_MS - 1);
@@ -40,17 +40,20 @@ it('a Redis without any lock is given time, and a prefix that gets a key meanwhi
 });
 
 it.each([
-  ['does not work', { status: 'failed' }],
+  ['fails', { status: 'failed' }],
   ['does not see all keys', { truncated: true }],
-] as const)('a sampling that %s says nothing about prefixes until it is whole again', async (_, trouble) => {
-  const { clock, warned, sampling, unused } = watch('lokc:');
-  unused.check();
-  Object.assign(sampling, trouble);
-  await clock.advance(NO_KEY_MS);
-  unused.check();
-  expect(warned).toEqual([]);
-  Object.assign(sampling, { status: 'ok', truncated: false });
-  unused.check();
-  await clock.advance(NO_KEY_MS);
-  expect(warned).toEqual([{ prefix: 'lokc:' }]);
-});
+] as const)(
+  'does not warn about unused prefixes while sampling %s, only after it has recovered',
+  async (_, trouble) => {
+    const { clock, warned, sampling, unused } = watch('lokc:');
+    unused.check();
+    Object.assign(sampling, trouble);
+    await clock.advance(NO_KEY_MS);
+    unused.check();
+    expect(warned).toEqual([]);
+    Object.assign(sampling, { status: 'ok', truncated: false });
+    unused.check();
+    await clock.advance(NO_KEY_MS);
+    expect(warned).toEqual([{ prefix: 'lokc:' }]);
+  },
+);

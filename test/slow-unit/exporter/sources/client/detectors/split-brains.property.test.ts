@@ -82,7 +82,7 @@ function play(number: number, { aheadMs, clientAheadMs, holds, wayMs, pauseMs, b
   return { truth, batches };
 }
 
-it('two masters are called certain only when two works met, and found whenever these met for long, whatever the clocks show', () => {
+it('a split brain is certain only if two holds really overlapped, and long overlaps are always found, for any clock skew', () => {
   const seen = { certain: 0, likely: 0, must: 0, apart: 0 };
   const property = fc.property(master, master, (one, another) => {
     const [a, b] = [play(1, one), play(2, another)];

@@ -5,7 +5,7 @@ import { Producer } from '../../../../../../exporter/sources/client/producers.js
 import { LedgerBench } from '../batches.js';
 import { acquired, HOLD, release } from '../events.js';
 
-it('a suspect that was evicted is no suspect any more when its client is forgotten', () => {
+it('clears the ghost-holder suspicion on an evicted hold when its client is forgotten', () => {
   const producer = new Producer(new LedgerBench().batch('producer-a'));
   const limits = { maxHolds: 1, maxEnded: 1, maxProducers: 1 };
   const table = new HoldTable(limits, { holds: 0, ended: 0, producers: 0 });
@@ -21,7 +21,7 @@ it('a suspect that was evicted is no suspect any more when its client is forgott
   expect(hold.suspicion).toBeUndefined();
 });
 
-it('a suspect that was evicted and then released is no ghost', () => {
+it('reports no ghost holder for a suspected hold that was evicted and then released', () => {
   const bench = new LedgerBench({ maxHolds: 1 });
   bench.send('producer-a', { events: [acquired({ serverUs: 1_000_000 })] });
   bench.sample({ ...HOLD, serverUs: 2_000_000, serverId: 's1', state: 'gone' });

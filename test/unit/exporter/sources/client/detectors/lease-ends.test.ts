@@ -33,8 +33,8 @@ class SilentClient {
   }
 }
 
-describe('the key of a silent hold is looked at before its lease ends', () => {
-  it('again and again, but not long before, after, or once it is known to be free', () => {
+describe('sampling the key of a silent client shortly before its lease ends', () => {
+  it('repeats in the second half of the lease, and stops when the lease ends or the key is gone', () => {
     const client = new SilentClient();
     expect(client.lookAt(1400, true)).toEqual([]);
     for (const ms of [1500, 2900, 2990]) expect(client.lookAt(ms, true)).toEqual([HOLD.lock]);
@@ -47,14 +47,14 @@ describe('the key of a silent hold is looked at before its lease ends', () => {
   it.each([
     ['whose server is known', 's1'],
     ['whose server is not known', undefined],
-  ])('a key %s that goes before then was given back: nothing is found', (_, serverId) => {
+  ])('creates no finding for a key %s that disappears before the lease ends', (_, serverId) => {
     const client = new SilentClient(serverId);
     client.lookAt(2800, true);
     client.lookAt(2900, false);
     expect(client.replaced()).toEqual([]);
   });
 
-  it('a key that stays until then was abandoned, and who comes next takes it over', () => {
+  it('reports a key that stays until the end as abandoned, and as taken over after the next grant', () => {
     const client = new SilentClient('s1');
     client.lookAt(2300, true);
     client.lookAt(2830, true);
@@ -66,22 +66,22 @@ describe('the key of a silent hold is looked at before its lease ends', () => {
   });
 
   it.each([
-    ['no look comes', () => {}],
-    ['the last look is too early', (client: SilentClient) => void client.lookAt(2300, true)],
+    ['no sample is taken', () => {}],
+    ['the last sample is too early', (client: SilentClient) => void client.lookAt(2300, true)],
     [
-      'its lease was renewed after the look, and no further one comes',
+      'the lease was renewed after the last sample',
       (client: SilentClient) => {
         client.lookAt(2830, true);
         client.bench.send('producer-a', { events: [renewal({ outcome: 'renewed', leaseMs: LEASE_MS })] });
       },
     ],
-  ])('where %s nothing is proven: found once, and never as taken over', (_, act) => {
+  ])('reports one uncertain abandoned hold, never taken over, when %s', (_, act) => {
     const client = new SilentClient('s1');
     act(client);
     expect(client.replaced()).toMatchObject([{ kind: 'abandoned', certain: false, takenOver: false }]);
   });
 
-  it('but not after its release', () => {
+  it('is skipped once the client has reported the release', () => {
     const client = new SilentClient('s1');
     client.bench.send('producer-a', { events: [release({ outcome: 'released', lost: false })] });
     expect(client.lookAt(2800, true)).toEqual([]);

@@ -71,8 +71,8 @@ describe.each([
   ['agree', { a: 0, b: 0 }],
   ['differ by a minute', { a: 0, b: 60_000 }],
   ['differ by a minute the other way', { a: 60_000, b: 0 }],
-])('two masters whose clocks %s', (_, aheadMs) => {
-  it('that grant the same lock are found, with both holders, the span and how sure it is', () => {
+])('split-brain detection between two masters whose clocks %s', (_, aheadMs) => {
+  it('reports a lock granted by both, with both holders, the length and its uncertainty', () => {
     const site = new Site(aheadMs);
     site.grant('a');
     site.pass(1000);
@@ -98,7 +98,7 @@ describe.each([
     expect(site.found.filter(({ kind }) => kind === 'overlap')).toEqual([]);
   });
 
-  it('are found while both holds go on, by a renewal, and their length when the first ends', () => {
+  it('reports a split brain on a renewal while both holds continue, and its length when one of them ends', () => {
     const site = new Site(aheadMs);
     site.grant('a');
     site.pass(1000);
@@ -121,7 +121,7 @@ describe.each([
     expect(Math.abs(lengthMs - 5200)).toBeLessThanOrEqual(uncertaintyMs);
   });
 
-  it('are found by the second holder’s release when the old one is demoted before the first gives back', () => {
+  it('reports a split brain even when one holder’s release fails because its master was demoted', () => {
     const site = new Site(aheadMs);
     site.grant('b');
     site.pass(1000);
@@ -136,7 +136,7 @@ describe.each([
     ]);
   });
 
-  it('are not found after an orderly failover: the old hold was released before the new grant', () => {
+  it('reports nothing after an orderly failover, where the old hold was released before the new grant', () => {
     const site = new Site(aheadMs);
     site.grant('a');
     site.pass(1000);
@@ -149,7 +149,7 @@ describe.each([
     expect(site.split).toEqual([]);
   });
 
-  it('are not found after a failover that lost the key: the old master confirms nothing any more', () => {
+  it('reports nothing after a failover that lost the key, where the old master confirms nothing more', () => {
     const site = new Site(aheadMs);
     site.grant('a');
     site.pass(3000);
@@ -162,7 +162,7 @@ describe.each([
     expect(site.split).toEqual([]);
   });
 
-  it('are not found when the lease was over before the new grant', () => {
+  it('reports nothing when the first lease ended before the second grant', () => {
     const site = new Site(aheadMs);
     site.grant('a');
     site.pass(6000);
@@ -176,10 +176,10 @@ describe.each([
   });
 });
 
-describe('independent masters', () => {
+describe('split-brain detection with independent masters, as in Redlock', () => {
   const MASTERS = ['m1', 'm2', 'm3'];
 
-  it('that a majority client asks on purpose, with one token, are no split brain', () => {
+  it('reports nothing when one client takes the lock on all of them with one token', () => {
     const site = new Site();
     for (const serverId of MASTERS) site.grant('a', { serverId });
     site.pass(1000);
@@ -188,7 +188,7 @@ describe('independent masters', () => {
     expect(site.split).toEqual([]);
   });
 
-  it('are none when another client gets a minority of them meanwhile', () => {
+  it('reports nothing when another client gets the lock on a minority of them meanwhile', () => {
     const site = new Site();
     for (const serverId of MASTERS) site.grant('a', { serverId });
     site.pass(1000);
@@ -203,7 +203,7 @@ describe('independent masters', () => {
 });
 
 describe('an overlap on two masters that is shorter than the uncertainty of their clocks', () => {
-  it('is called likely, not certain', () => {
+  it('is reported as a likely split brain, not a certain one', () => {
     const site = new Site();
     site.grant('a');
     site.pass(1000);

@@ -17,8 +17,8 @@ function later(waitMs: number, act: Act, lock = 0): Step {
   return { waitMs, process: 0, lock, act };
 }
 
-describe('worlds as a hunt found them, made smaller, in which nothing untrue is told', () => {
-  it('a process stands still twice at a time while the answer to its release waits', () => {
+describe('regression scenarios from randomised simulation', () => {
+  it('the ledger reports nothing false when a process stalls twice while the reply to its release is pending', () => {
     const steps = [
       later(500, 'acquire', 1),
       later(1000, 'settle'),
