@@ -4,7 +4,7 @@ import { EXAMPLE_EVENTS } from '../../../unit/contract/examples.js';
 import { fillWithEverything, ODD_NAMES, of } from '../../../unit/exporter/metrics/example-metrics.js';
 import { makeMetrics, readPage } from '../../../unit/exporter/metrics/page-reader.js';
 
-it('promtool accepts the whole page, with process metrics and odd resource names', async () => {
+it('promtool accepts the whole /metrics response, with process metrics and unusual resource names', async () => {
   const metrics = makeMetrics({ processMetrics: true });
   fillWithEverything(metrics);
   for (const name of ODD_NAMES) metrics.recordEvent(of(EXAMPLE_EVENTS.lost[0], name));

@@ -86,7 +86,7 @@ function grantsOf(events: readonly ObservedEvent[]) {
   });
 }
 
-it('every hold is open or has one end, and locks are never safe after an end that was no release in time', async () => {
+it('under random faults every hold is open or has exactly one end, and the verdict is never safe after a lost lock', async () => {
   const seen = { safe: 0, unsafe: 0, unknown: 0, trouble: 0, unjudged: 0 };
   await fc.assert(
     fc.asyncProperty(STORY, async (story) => {
@@ -122,7 +122,7 @@ it('every hold is open or has one end, and locks are never safe after an end tha
   expect(Math.min(seen.safe, seen.unsafe, seen.unknown)).toBeGreaterThan(0);
 });
 
-it('locks that are all released in time are safe', async () => {
+it('the verdict is safe for any set of holds that are all released in time', async () => {
   await fc.assert(
     fc.asyncProperty(STORY, async (story) => {
       const holds = story.holds.map((hold) => ({ ...hold, isReleased: true }));
@@ -132,7 +132,7 @@ it('locks that are all released in time are safe', async () => {
   );
 });
 
-it('no time with a loss is called safe, whenever the search finds the locks and the exporter restarts', async () => {
+it('the verdict never calls a period with a loss safe, whenever discovery finds the locks or the exporter restarts', async () => {
   const config = '{ discover: true, reveal-keys: true }';
   const seen = { safe: 0, safeAfterLoss: 0, other: 0 };
   const stories = fc.record({
@@ -181,7 +181,7 @@ it.each([
   [30_000, 'safe'],
   [1500, 'unknown'],
 ])(
-  'an exporter that stands still for one second in five calls leases of %i ms %s',
+  'when the exporter stalls for one second in five, the verdict for leases of %i ms is %s',
   async (leaseMs, answer) => {
     const bench = simulatedStore();
     const { clock, server } = bench;

@@ -60,7 +60,7 @@ async function saveExpiries(...keys: string[]) {
 
 const asJson = (value: unknown) => JSON.parse(JSON.stringify(value));
 
-it('findings come back with their timelines and later facts, but no counter does', async () => {
+it('the state file restores findings with their timelines and later updates, but no counters', async () => {
   const first = await saveExpiries('order:1');
   first.watch('order:1', redisson(HOLDER, 1000));
   first.store.clientEvents.applyEvents([acquired(), lost()], BATCH);
@@ -83,7 +83,7 @@ it('findings come back with their timelines and later facts, but no counter does
   ).toEqual([]);
 });
 
-it('a file of format 1 opens whole', async () => {
+it('restores every finding from a state file of format 1, without warnings', async () => {
   const fixture = new URL('./format-1.jsonl', import.meta.url);
   const saved = readFileSync(fixture, 'utf8')
     .trim()
@@ -101,7 +101,7 @@ it('a file of format 1 opens whole', async () => {
   expect(warnings()).toEqual([]);
 });
 
-it('only its owner can read it, and it holds keys only with --reveal-keys', async () => {
+it('the state file is readable only by its owner, and contains keys only with --reveal-keys', async () => {
   await saveExpiries('order:1');
   expect([statSync(dir).mode & 0o777, statSync(path).mode & 0o777]).toEqual([0o700, 0o600]);
   expect(readFileSync(path, 'utf8')).toContain('285475da');
@@ -112,7 +112,7 @@ it('only its owner can read it, and it holds keys only with --reveal-keys', asyn
   expect(readFileSync(path, 'utf8')).not.toMatch(/order:\d|285475da/);
 });
 
-it('findings leave it at the maximum age, while it runs and at a start', async () => {
+it('removes findings older than --state-max-age from the state file, both while running and at startup', async () => {
   const running = await start(0, ['--reveal-keys', '--state-max-age', '2h']);
   await running.expire('order:1');
   await running.clock.advance(HOUR_MS);
@@ -125,12 +125,12 @@ it('findings leave it at the maximum age, while it runs and at a start', async (
   expect(readFileSync(path, 'utf8')).not.toContain('order:');
 });
 
-describe('costs only history, and says so:', () => {
+describe('a problem with the state file is reported, and the exporter keeps working', () => {
   it.each([
     ['a torn last line', '{"id":"0123456789ab","kind":"exp'],
     ['zeros after a power cut', '\0'.repeat(4096)],
-    ['a line that is no finding', '{"id":"0123456789ab","entries":7}\n'],
-  ])('%s', async (_, text) => {
+    ['a line that is not a finding', '{"id":"0123456789ab","entries":7}\n'],
+  ])('skips %s with one warning, and keeps the other findings', async (_, text) => {
     await saveExpiries('order:1');
     appendFileSync(path, text);
     const second = await start(5000);
@@ -144,23 +144,26 @@ describe('costs only history, and says so:', () => {
   it.each([
     ['newer_format', '{"content":"redis-lock-exporter findings","format":2}\nanything\n'],
     ['not_readable', 'somebody else’s file\n'],
-  ])('a file that is left alone: %s', async (reason, text) => {
-    mkdirSync(dir);
-    writeFileSync(path, text);
-    const bench = await saveExpiries('order:1');
-    await bench.store.close();
-    expect([readFileSync(path, 'utf8'), readdirSync(dir).length, bench.keys()]).toEqual([
-      text,
-      1,
-      ['order:1'],
-    ]);
-    expect(bench.warnings()).toMatchObject([{ msg: 'findings are not saved', reason }]);
-    expect(
-      (await readSeries(bench.metrics)).get(`redis_lock_state_file_up{store="orders",reason="${reason}"}`),
-    ).toBe(0);
-  });
+  ])(
+    'leaves the file untouched, and keeps findings in memory, when its state is %s',
+    async (reason, text) => {
+      mkdirSync(dir);
+      writeFileSync(path, text);
+      const bench = await saveExpiries('order:1');
+      await bench.store.close();
+      expect([readFileSync(path, 'utf8'), readdirSync(dir).length, bench.keys()]).toEqual([
+        text,
+        1,
+        ['order:1'],
+      ]);
+      expect(bench.warnings()).toMatchObject([{ msg: 'findings are not saved', reason }]);
+      expect(
+        (await readSeries(bench.metrics)).get(`redis_lock_state_file_up{store="orders",reason="${reason}"}`),
+      ).toBe(0);
+    },
+  );
 
-  it('a folder that cannot be written, until it can', async () => {
+  it('reports an unwritable folder, and saves the findings once it is writable', async () => {
     // A file in its place stops root as well.
     writeFileSync(dir, '');
     const bench = await saveExpiries('order:1');
@@ -172,7 +175,7 @@ describe('costs only history, and says so:', () => {
     expect((await start()).keys()).toEqual(['order:1']);
   });
 
-  it('a storm, in which graver findings are saved first and the file stays below its cap', async () => {
+  it('saves severe findings first in a flood, stays below the size cap, and warns about unsaved findings', async () => {
     const { store, watch, clock } = makeStore();
     const lines: string[] = [];
     let unsaved = 0;
@@ -211,7 +214,7 @@ describe('costs only history, and says so:', () => {
 it.each([
   ['was deleted while the exporter ran', () => rmSync(dir, { recursive: true })],
   ['was emptied while the exporter ran', () => writeFileSync(path, '')],
-])('a file that %s is written again', async (_, damage) => {
+])('a state file that %s is rewritten with all findings', async (_, damage) => {
   const bench = await saveExpiries('order:1');
   damage();
   await bench.expire('order:2');
@@ -219,14 +222,14 @@ it.each([
   expect((await start()).keys()).toEqual(['order:2', 'order:1']);
 });
 
-it('a file that an editor saved with a BOM and CRLF opens', async () => {
+it('reads a state file that an editor saved with a BOM and CRLF', async () => {
   await saveExpiries('order:1');
   writeFileSync(path, `\ufeff${readFileSync(path, 'utf8').replaceAll('\n', '\r\n')}`);
   const { keys, warnings } = await start();
   expect([keys(), warnings()]).toEqual([['order:1'], []]);
 });
 
-describe('a file that another process has claimed', () => {
+describe('a state file that another process has locked', () => {
   async function startBeside(touches: boolean) {
     const claim = `${path}.lock`;
     writeFileSync(claim, 'another process');
@@ -305,7 +308,7 @@ describe('a file that another process has claimed', () => {
   }
 
   it.each(['EROFS', 'EACCES', 'EPERM'])(
-    'is restored with its watch from a folder that gives %s, and saved once that ends',
+    'is restored with the watch state when the folder fails with %s, and saved once the folder is writable',
     async (code) => {
       await saveExpiries('order:1');
       writeFileSync(`${path}.lock`, 'an ended process');
@@ -339,7 +342,7 @@ describe('a file that another process has claimed', () => {
     },
   );
 
-  it('is not blamed on that process once it has ended, if the folder is read-only by then', async () => {
+  it('is reported as not_writable, not in_use, once that process has ended and the folder is read-only', async () => {
     const bench = await saveExpiries('order:1');
     writeFileSync(`${path}.lock`, 'another process');
     await bench.save();
@@ -352,7 +355,7 @@ describe('a file that another process has claimed', () => {
     expect(bench.answers.findings()).toMatchObject({ saving: 'not_writable', findings: { length: 1 } });
   });
 
-  it('is given up by its first owner', async () => {
+  it('is no longer written by the exporter that had it first, which warns that it is in use', async () => {
     const first = await saveExpiries('order:1');
     writeFileSync(`${path}.lock`, 'another process');
     await first.expire('order:2');
@@ -362,7 +365,7 @@ describe('a file that another process has claimed', () => {
   });
 });
 
-it('the file of a former store loses its keys and its old findings, and goes with the last one', async () => {
+it('the state file of a removed store is stripped of keys and old findings, and deleted with its last finding', async () => {
   const first = await saveExpiries('order:1');
   await first.clock.advance(HOUR_MS);
   await first.expire('order:2');

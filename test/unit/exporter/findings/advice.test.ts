@@ -35,7 +35,7 @@ const staysAway = (one: Facts) => !cameBack(one) && one.usualHoldMs === 300 && !
 const lacksUnlock = (one: Facts) => ranOut(one) && staysAway(one);
 const needsLease = (one: Facts) => ranOut(one) && !lacksUnlock(one);
 
-describe('the advice for every kind, cause and fact', () => {
+describe('the advice on a finding, for every combination of kind, cause and facts', () => {
   const all = DIMENSIONS.reduce<Facts[]>(
     (some, choices) => some.flatMap((one) => choices.map((choice) => ({ ...one, ...choice }))),
     Object.keys(FINDING_KINDS).map((kind) => ({ kind, hold: HOLD })),
@@ -43,12 +43,28 @@ describe('the advice for every kind, cause and fact', () => {
   type Rule = [name: string, applies: (facts: Facts) => unknown, text: RegExp];
 
   it.each<Rule>([
-    ['names the library’s setting', (one) => needsLease(one) && one.library, /`timeout`/],
-    ['names the expiry of a hand-written lock', (one) => needsLease(one) && !one.library, /`PX`/],
-    ['begins with an unlock that is missing', lacksUnlock, /^No unlock (arrived|was seen)/],
-    ['marks a guess', (one) => needsLease(one) && one.isLibraryGuessed, /If this is redis-py/],
     [
-      'suspects a hang far above the other holds',
+      'names the library’s lease setting when a longer lease is needed',
+      (one) => needsLease(one) && one.library,
+      /`timeout`/,
+    ],
+    [
+      'names PX when a hand-written lock needs a longer lease',
+      (one) => needsLease(one) && !one.library,
+      /`PX`/,
+    ],
+    [
+      'begins with the missing unlock when holds are usually short and the holder never returned',
+      lacksUnlock,
+      /^No unlock (arrived|was seen)/,
+    ],
+    [
+      'says so when the library is only a guess',
+      (one) => needsLease(one) && one.isLibraryGuessed,
+      /If this is redis-py/,
+    ],
+    [
+      'suggests a hang when the hold was far longer than usual',
       (one) => needsLease(one) && looksHung(one),
       /may have hung/,
     ],
@@ -63,20 +79,32 @@ describe('the advice for every kind, cause and fact', () => {
   });
 
   it.each<Rule>([
-    ['doubts no holder that came back', cameBack, /No unlock|every path|was killed/],
-    ['blames no DEL that was not sent', ({ trace }) => !trace?.isPlainDelete, /DEL|(?<!fencing )token/],
-    ['blames no renewal that was not sent', (one) => !renews(one), /renewals stopped|renewal shortened/],
     [
-      'says of no first renewal that the renewals stopped',
+      'never suggests a missing unlock or a killed process when the holder returned',
+      cameBack,
+      /No unlock|every path|was killed/,
+    ],
+    [
+      'never blames a plain DEL unless one was traced',
+      ({ trace }) => !trace?.isPlainDelete,
+      /DEL|(?<!fencing )token/,
+    ],
+    ['never blames renewals when none was sent', (one) => !renews(one), /renewals stopped|renewal shortened/],
+    [
+      'never says that renewals stopped when none had succeeded',
       ({ hold, shortenedToMs }) => !hold?.renewals && !shortenedToMs,
       /renewals stopped|between renewals/,
     ],
-    ['offers no renewal to a holder that renews', renews, OFFERS_RENEWAL],
-    ['suspects no hang without a sign', (one) => !looksHung(one) && !staysAway(one), /hung/],
-    ['advises no longer lease for a missing unlock', lacksUnlock, /lease longer|lengthen|raise/i],
-    ['claims no missing unlock for a time that was not watched', (one) => one.certain === false, /arrived/],
+    ['never suggests adding renewal to a holder that already renews', renews, OFFERS_RENEWAL],
+    ['never suggests a hang without evidence', (one) => !looksHung(one) && !staysAway(one), /hung/],
+    ['never suggests a longer lease for a missing unlock', lacksUnlock, /lease longer|lengthen|raise/i],
     [
-      'blames no lease for a removed key',
+      'never claims that no unlock arrived when the finding is uncertain',
+      (one) => one.certain === false,
+      /arrived/,
+    ],
+    [
+      'never blames the lease when the key was deleted, overwritten or flushed',
       ({ cause }) => cause === 'deleted' || cause === 'overwritten' || cause === 'flush',
       /\blease\b/,
     ],
@@ -86,7 +114,7 @@ describe('the advice for every kind, cause and fact', () => {
 });
 
 it.each(LIBRARIES.map(({ id }) => id))(
-  'the advice for %s names a setting, and no second renewal',
+  'the advice for %s names a setting, and does not suggest renewal to a holder that already renews',
   (library) => {
     const renewed = adviceOf({ library, hold: { ...HOLD, renewals: 2 } });
     for (const advice of [adviceOf({ library }), renewed])
@@ -103,7 +131,7 @@ it.each<[string, Partial<Facts>]>([
   ['maxHoldMs', { source: 'client', cause: 'slow_work' }],
   ['leaseMs', { source: 'client', cause: 'pause' }],
   ['leaseMs', { source: 'client', cause: 'renewal_failed' }],
-])('the advice names %s for %o', (setting, facts) => {
+])('the advice names the setting %s for a finding with %o', (setting, facts) => {
   expect(adviceOf(facts)).toContain(`\`${setting}\``);
   expect(adviceOf(facts)).not.toMatch(OFFERS_RENEWAL);
 });

@@ -18,7 +18,7 @@ function abandoned(owner: string, takenOver: boolean): Abandoned {
   return { kind: 'abandoned', ...lock, holder: { owner, ...NOBODY, ...CLIENT }, takenOver, certain: true };
 }
 
-it('an abandoned hold that is taken over only later stands on the list once, as taken over', () => {
+it('lists an abandoned hold once, as taken over, when the takeover is reported later', () => {
   const findings = makeFindings();
   findings.add(abandoned('aaaaaaaaaaaaaaaa', false), 1);
   findings.add(abandoned('bbbbbbbbbbbbbbbb', false), 2);
@@ -61,7 +61,7 @@ const end: OverlapEnd = {
 };
 const more: OverlapOther = { kind: 'overlap_other', ...window(5_000, [B], 3), owner: A, other: B };
 
-it('an overlap has no length until that is told, and then always that of its window', () => {
+it('an overlap finding has no length until its end is reported, and the length then follows its suspect window', () => {
   const findings = makeFindings();
   const shown = () => findings.shown()[0];
   findings.add(overlap, 1);
@@ -73,14 +73,14 @@ it('an overlap has no length until that is told, and then always that of its win
   expect(findings.total).toBe(1);
 });
 
-it('an earlier other becomes the one that an overlap is with, and those named before stay', () => {
+it('an overlap finding names an earlier holder that is reported later as the other party, and keeps the rest listed', () => {
   const findings = makeFindings();
   findings.add(overlap, 1);
   findings.add(more, 2);
   expect(findings.shown()[0]).toMatchObject({ other: B, others: [B, D], moreOthers: 3 });
 });
 
-it('times of another server do not move the window', () => {
+it('timestamps from another server do not change an overlap’s suspect window', () => {
   const findings = makeFindings();
   findings.add(overlap, 1);
   findings.add({ ...more, serverId: 's2' }, 2);
@@ -97,7 +97,7 @@ const loss = (owner = A, lock: string = LOCK.lock): Loss => ({
   cause: 'slow_work',
 });
 
-it('where no server is named, the two times of one update are the window: another time may be another server’s', () => {
+it('an overlap on an unknown server takes both ends of its suspect window from the same update', () => {
   const findings = makeFindings();
   const unnamed = { serverId: undefined, others: [] } as const;
   findings.add({ ...overlap, ...unnamed, fromUs: 50 }, 1);
@@ -105,7 +105,7 @@ it('where no server is named, the two times of one update are the window: anothe
   expect(findings.shown()[0]).toMatchObject({ suspectFromUs: 7_000, suspectUntilUs: 9_000, lengthMs: 2 });
 });
 
-it('a loss stands on the list with what its client measured, once', () => {
+it('lists a loss that is reported twice once, with the client’s measurements', () => {
   const findings = makeFindings();
   findings.add(loss(), 1);
   findings.add(loss(), 2);
@@ -135,7 +135,7 @@ const ghost: GhostHolder = {
   cause: 'deleted',
 };
 
-it('a lost lock has its window as soon as the work has settled, and a ghost holder what its client measured', () => {
+it('ends the suspect window of a loss or ghost holder when the work ends, and adds the loss details to a ghost holder', () => {
   const findings = makeFindings();
   findings.add(ghost, 1);
   findings.join(loss(), undefined);
@@ -151,14 +151,14 @@ it('a lost lock has its window as soon as the work has settled, and a ghost hold
   expect([findings.total, findings.shown().length]).toEqual([3, 3]);
 });
 
-it('a watchdog that runs on stands on the list once, however often it renews', () => {
+it('lists a zombie renewal once, however often the watchdog renews', () => {
   const findings = makeFindings();
   const zombie = { kind: 'zombie_renewal', ...LOCK, holder: ghost.holder } as const;
   for (let at = 0; at < 5; at += 1) findings.add(zombie, at);
   expect([findings.total, findings.shown().length]).toEqual([1, 1]);
 });
 
-it('a loss whose work overlapped is one overlap with the facts of the loss, in whatever order they come', () => {
+it('merges a loss and an overlap of the same hold into one overlap finding, in either order', () => {
   for (const order of [
     [loss(), overlap],
     [overlap, loss()],
@@ -176,7 +176,7 @@ it('a loss whose work overlapped is one overlap with the facts of the loss, in w
   }
 });
 
-it('a flood of losses drives out losses, not overlaps', () => {
+it('a flood of losses evicts older losses from the findings list, but not overlaps', () => {
   const findings = makeFindings({ limits: { grave: 10 } });
   findings.add(overlap, 0);
   for (let n = 1; n <= 100; n += 1) findings.add(loss(n.toString(16).padStart(16, '0')), n);

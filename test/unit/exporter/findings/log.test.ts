@@ -31,7 +31,7 @@ function logged() {
   return { log, write, told: () => lines.map((line) => JSON.parse(line) as Record<string, unknown>) };
 }
 
-it('of the holders that fell silent only those are told that were replaced: most others have died', () => {
+it('logs an abandoned hold only once another holder has taken it over', () => {
   const { write, told } = logged();
   write(abandoned(false), 0);
   expect(told()).toEqual([]);
@@ -46,7 +46,7 @@ it('of the holders that fell silent only those are told that were replaced: most
   ]);
 });
 
-it('a flood of findings costs twenty lines a minute, and one that says how many were left out', () => {
+it('logs at most twenty findings a minute in a flood, plus one line with the number left out', () => {
   const { write, told } = logged();
   for (let at = 0; at < 100; at += 1) write(abandoned(true), at);
   expect(told()).toHaveLength(20);
@@ -64,7 +64,7 @@ const loss: Loss = {
   cause: 'slow_work',
 };
 
-it('a loss is one warning that names its lock, its holder and what was measured', () => {
+it('logs a loss as one warning with its lock, its holder and the client’s measurements', () => {
   const { write, told } = logged();
   write(loss, 0);
   expect(told()).toMatchObject([
@@ -83,7 +83,7 @@ it('a loss is one warning that names its lock, its holder and what was measured'
   ]);
 });
 
-it('a flood of losses leaves room for what is worse', () => {
+it('still logs a takeover after a flood of losses has hit the log’s rate limit', () => {
   const { write, told } = logged();
   for (let at = 0; at < 100; at += 1) write(loss, at);
   write(abandoned(true), 100);
@@ -114,7 +114,7 @@ const overlap: Overlap = {
 };
 const regression: PlainFinding = { ...about, kind: 'fence_regression', other: holder };
 
-it('a flush that makes fifty ghost holders hides neither the overlaps nor the fence regressions after it', () => {
+it('still logs overlaps and fence regressions after fifty ghost holders have hit the log’s rate limit', () => {
   const { write, told } = logged();
   for (let at = 0; at < 50; at += 1) write(ghost, at);
   write(overlap, 50);
@@ -123,7 +123,7 @@ it('a flush that makes fifty ghost holders hides neither the overlaps nor the fe
   expect(worst.map(({ msg }) => String(msg).split(':')[0])).toEqual(['overlap', 'fence regression']);
 });
 
-it('what was left out is told when the minute is over, though nothing more is found, and once', () => {
+it('logs the number of suppressed findings once when the minute ends, even if no further finding arrives', () => {
   const { log, write, told } = logged();
   for (let at = 0; at < 25; at += 1) write(ghost, 1000 + at);
   log.tick(60_999);
@@ -136,7 +136,7 @@ it('what was left out is told when the minute is over, though nothing more is fo
   ]);
 });
 
-it('what was left out is told at the end, which the list of findings does not outlive', () => {
+it('logs the number of suppressed findings at shutdown, and says that they are forgotten', () => {
   const { log, write, told } = logged();
   for (let at = 0; at < 21; at += 1) write(loss, at);
   log.end();
@@ -146,7 +146,7 @@ it('what was left out is told at the end, which the list of findings does not ou
   });
 });
 
-it('nothing is told of a minute that left nothing out', () => {
+it('logs no summary line for a minute in which no finding was suppressed', () => {
   const { log, write, told } = logged();
   for (let at = 0; at < 20; at += 1) write(ghost, at);
   log.tick(60_000);

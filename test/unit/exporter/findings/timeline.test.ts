@@ -31,7 +31,7 @@ function splitBrain(certain: boolean, holder: Party, other: Party): Finding {
 }
 
 describe('the timeline of a lock', () => {
-  it('tells what happened with fences and Redis’s time, and by whom', () => {
+  it('records each event with its fencing token, Redis time and client, but without the key', () => {
     const timelines = new Timelines();
     note(timelines, acquired({ serverUs: 5, keyBase64: 'c2VjcmV0' }));
     note(timelines, lost({ by: 'deadline' }));
@@ -52,7 +52,7 @@ describe('the timeline of a lock', () => {
     expect(JSON.stringify(timelines.read(HOLD.lock))).not.toContain('c2VjcmV0');
   });
 
-  it('is bounded per lock: the oldest entries go', () => {
+  it('drops its oldest entries beyond the per-lock limit', () => {
     const timelines = new Timelines({ perLock: 3, total: 100 });
     for (let fence = 1; fence <= 7; fence += 1) note(timelines, acquired({ fence }));
     expect(timelines.read(HOLD.lock).entries.map(({ fence }) => fence)).toEqual([5, 6, 7]);
@@ -62,23 +62,26 @@ describe('the timeline of a lock', () => {
 
   it.each([
     ['in the same order', false],
-    ['in the other order, as the clocks are known better', true],
-  ])('has a split brain once: as proven, when it was only likely before, %s', (_, isSwapped) => {
-    const timelines = new Timelines();
-    const [one, two, three] = [1, 2, 3].map((n) => partyOf(n));
-    const told = (certain: boolean, holder = one, other = two): void =>
-      noteFinding(timelines, splitBrain(certain, holder as Party, other as Party), 7);
-    told(false, one, three);
-    told(false);
-    told(true, ...(isSwapped ? [two, one] : [one, two]));
-    const { entries } = timelines.read(HOLD.lock);
-    expect(entries.map(({ kind, reason }) => [kind, reason])).toEqual([
-      ['split_brain', 'likely'],
-      ['split_brain', 'proven'],
-    ]);
-  });
+    ['in swapped order', true],
+  ])(
+    'upgrades a likely split brain to proven instead of adding an entry, with the holders %s',
+    (_, isSwapped) => {
+      const timelines = new Timelines();
+      const [one, two, three] = [1, 2, 3].map((n) => partyOf(n));
+      const told = (certain: boolean, holder = one, other = two): void =>
+        noteFinding(timelines, splitBrain(certain, holder as Party, other as Party), 7);
+      told(false, one, three);
+      told(false);
+      told(true, ...(isSwapped ? [two, one] : [one, two]));
+      const { entries } = timelines.read(HOLD.lock);
+      expect(entries.map(({ kind, reason }) => [kind, reason])).toEqual([
+        ['split_brain', 'likely'],
+        ['split_brain', 'proven'],
+      ]);
+    },
+  );
 
-  it('is bounded in total: the lock that was quiet for the longest time goes, counted', () => {
+  it('is evicted, and counted, when the total limit is reached and its lock has been idle longest', () => {
     const timelines = new Timelines({ perLock: 10, total: 8 });
     const grant = (n: number) => note(timelines, acquired({ lock: n.toString(16).padStart(16, '0') }));
     for (const n of [1, 2, 3, 4, 1, 1, 5, 6, 7]) grant(n);
@@ -87,13 +90,13 @@ describe('the timeline of a lock', () => {
     expect([timelines.size, timelines.evicted]).toEqual([8, 1]);
   });
 
-  it('gives up one lock at a time', () => {
+  it('is evicted one lock at a time when the total limit is reached', () => {
     const timelines = new Timelines({ perLock: 8, total: 100 });
     for (let n = 0; n < 150; n += 1) note(timelines, lost({ lock: n.toString(16).padStart(16, '0') }));
     expect([timelines.size, timelines.evicted]).toEqual([100, 50]);
   });
 
-  it('an overlap stands at the first other grant, also when that is heard of only later, and so does its end', () => {
+  it('moves an overlap entry to the earliest other grant when that is reported later, and records the overlap’s end', () => {
     const timelines = new Timelines();
     const party = { producer: 'producer-a', app: 'shop', instance: 'shop-1', serverId: 's1' };
     const { lock, owner } = HOLD;

@@ -83,7 +83,7 @@ const WANTED: Readonly<Record<string, number>> = {
 };
 
 it(
-  'tells nothing that is not true, and each overlap whose evidence arrived, once in each run of an exporter',
+  'in random fault simulations, the ledger reports nothing false, and each provable overlap once per exporter run',
   () => {
     const seen = new Map<string, number>();
     const count = (what: string) => void seen.set(what, (seen.get(what) ?? 0) + 1);
