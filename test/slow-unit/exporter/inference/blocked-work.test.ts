@@ -30,8 +30,8 @@ async function start(trace: 'auto' | 'off', ...flags: string[]) {
   };
 }
 
-describe('a key that is written fifty times in each lease', () => {
-  it('has a stuck holder if the trace shows no release', async () => {
+describe('a lock key that is written fifty times per lease', () => {
+  it('is reported as stuck if MONITOR shows only renewals and no release', async () => {
     const { usual, take, renew, every, pass, verdict } = await start('auto');
     await usual(30);
     take(KEY);
@@ -41,7 +41,7 @@ describe('a key that is written fifty times in each lease', () => {
   });
 
   it.each(['auto', 'off'] as const)(
-    'is healthy if one token takes it again at once, with --trace %s',
+    'is not reported as a problem if one token releases and retakes it each time, with --trace %s',
     async (trace) => {
       const { usual, take, release, every, pass, verdict } = await start(trace);
       await usual(30);
@@ -51,7 +51,7 @@ describe('a key that is written fifty times in each lease', () => {
     },
   );
 
-  it('is healthy if it elects a leader', async () => {
+  it('is not reported as a problem if it is a leader election lock', async () => {
     const { usual, take, renew, every, pass, verdict } = await start('auto');
     await usual(30);
     take('lock:scheduler');
@@ -61,13 +61,13 @@ describe('a key that is written fifty times in each lease', () => {
   });
 });
 
-describe('a lock that is far older than the few holds before', () => {
+describe('a lock that is held far longer than its few earlier holds', () => {
   it.each([
     { trace: 'auto', isAskedFor: true, expected: ['blocking'] },
     { trace: 'auto', isAskedFor: false, expected: [] },
     { trace: 'off', isAskedFor: true, expected: ['blocking'] },
   ] as const)(
-    'is named unless the trace shows that it refuses nobody: %j',
+    'is reported as blocking unless MONITOR shows that no caller is refused: %j',
     async ({ trace, isAskedFor, expected }) => {
       const { usual, take, hold, every, pass, verdict } = await start(trace);
       await usual(10, DAY_MS);
@@ -84,7 +84,7 @@ describe('a lock that is far older than the few holds before', () => {
 describe('an old key without expiry that is named like a lock', () => {
   const OLD = 'account:17:billing_lock';
 
-  it('is named beside healthy locks while callers ask for it, and opens no ticket', async () => {
+  it('is reported as blocking while callers try to acquire it, but raises no alert metric', async () => {
     const { send, hold, every, pass, verdict, page, total } = await start('auto');
     every(SECOND, () => hold(KEY, 200));
     send('SET', OLD, '1');
@@ -106,8 +106,11 @@ describe('an old key without expiry that is named like a lock', () => {
   it.each([
     ['is only read', ['GET', OLD]],
     ['is overwritten', ['SET', OLD, '1']],
-    ['has only neighbours that are asked for', ['SET', 'account:18:billing_lock', '1', 'NX', 'PX', '100']],
-  ])('is no trouble if it %s', async (_, words) => {
+    [
+      'is never requested, although similar keys are',
+      ['SET', 'account:18:billing_lock', '1', 'NX', 'PX', '100'],
+    ],
+  ])('is not reported as a problem if it %s', async (_, words) => {
     const { send, every, pass, verdict } = await start('auto');
     send('SET', OLD, '1');
     every(SECOND, () => send(...words));
@@ -115,7 +118,7 @@ describe('an old key without expiry that is named like a lock', () => {
     expect(verdict().troubles).toEqual([]);
   });
 
-  it('is no trouble if --ignore names it', async () => {
+  it('is not reported as a problem if --ignore matches it', async () => {
     const { send, every, pass, verdict } = await start('auto', '--ignore', 'account:*');
     every(SECOND, () => send('SET', OLD, '1', 'NX'));
     await pass(3 * MINUTE);

@@ -29,7 +29,7 @@ async function workers(work: (send: (...words: string[]) => unknown, name: strin
 /** Runs a step later. It returns whether the worker still works. */
 type Later = (ms: number, step: () => boolean) => void;
 
-it('calls a lock saturated whose attempts cannot be joined to calls, and says why those are missing', async () => {
+it('reports a contended lock as saturated even if retries cannot be grouped into calls, and explains the missing failure rate', async () => {
   const { answers, total, clock } = await workers((send, name, later) =>
     later(2900, () => send('EVAL', RELEASE.source, '1', 'lock:page:1', name) === null),
   );
@@ -45,7 +45,7 @@ it('calls a lock saturated whose attempts cannot be joined to calls, and says wh
   expect(page).toContain('Attempts refused');
 });
 
-it('finds nothing saturated where a leader has standbys', async () => {
+it('does not report a leader lock as saturated when standbys keep polling it', async () => {
   const { answers } = await workers((send, name, later) => {
     const renew = () => {
       send('EVAL', RENEW.source, '1', 'lock:page:1', name, '15000');

@@ -28,8 +28,8 @@ async function knownShop(...flags: string[]) {
   };
 }
 
-describe('connections that stay open', () => {
-  it('page nobody while the trace awaits the token, until that comes back', async () => {
+describe('an expired lock whose holder’s connection stays open', () => {
+  it('does not page while MONITOR waits for the holder’s token, and counts as lost once the late release arrives', async () => {
     const { send, pass, pages, total, exporter } = await knownShop();
     send('SET', 'lock:order:0', TOKEN, 'NX', 'PX', `${LEASE_MS}`);
     await pass(3 * MINUTE);
@@ -40,7 +40,7 @@ describe('connections that stay open', () => {
     expect(await total('lost_total')).toBe(1);
   });
 
-  it('page without the trace', async () => {
+  it('counts as an overrun with --trace off', async () => {
     const { send, pass, total } = await knownShop(...NO_TRACE);
     send('SET', 'lock:order:0', TOKEN, 'NX', 'PX', `${LEASE_MS}`);
     await pass(15 * SECOND);
@@ -49,9 +49,9 @@ describe('connections that stay open', () => {
 });
 
 describe.each(['lock:order:done-for-now', 'lock:order:window:N'])(
-  'a lease %s beside released locks',
+  'a key %s that is always left to expire, in a resource whose other locks are released,',
   (name) => {
-    it('never pages, and once it is learned leaves the answer safe', async () => {
+    it('never pages, and leaves the verdict safe once that usage pattern is learned', async () => {
       const { send, pass, pages, total, verdict, every } = await knownShop(...NO_TRACE);
       every(20 * SECOND, (n) => send('SET', name.replace('N', `${n}`), TOKEN, 'NX', 'PX', `${LEASE_MS}`));
       await pass(90 * SECOND);
@@ -65,8 +65,8 @@ describe.each(['lock:order:done-for-now', 'lock:order:window:N'])(
   },
 );
 
-describe('the answer "No loss seen"', () => {
-  it('says that forced unlocks are not seen, unless tokens are traced', async () => {
+describe('the verdict "No loss seen"', () => {
+  it('warns that forced unlocks are not detected, unless MONITOR traces tokens', async () => {
     const [traced, watched] = [await knownShop(), await knownShop(...NO_TRACE)];
     expect([traced.verdict().answer, watched.verdict().answer]).toEqual(['safe', 'safe']);
     expect(traced.blindSpots()).toEqual([]);
@@ -76,7 +76,7 @@ describe('the answer "No loss seen"', () => {
     );
   });
 
-  it('says so too where releases have no token', async () => {
+  it('lists a blind spot for a traced resource that is released by a plain DEL without a token', async () => {
     const { send, every, clock, pass, verdict } = await knownShop();
     every(SECOND, (n) => {
       send('SET', `lock:stock:${n}`, '1', 'NX', 'PX', `${LEASE_MS}`);
@@ -86,7 +86,7 @@ describe('the answer "No loss seen"', () => {
     expect(verdict().blindSpots).toMatchObject([{ resource: 'stock' }]);
   });
 
-  it('names a long hold that has no history to be judged by', async () => {
+  it('lists a long hold as a blind spot if its resource has no earlier holds to compare with', async () => {
     const { hold, pass, verdict } = await knownShop(...TRACE, '--key-prefix', 'lock:', '--reveal-keys');
     hold('lock:import:1', 5 * MINUTE, { leaseMs: 20 * MINUTE });
     const longHolds = () => verdict().blindSpots?.flatMap(({ held }) => held?.key ?? []);
@@ -97,7 +97,7 @@ describe('the answer "No loss seen"', () => {
   });
 });
 
-it('a hold that is far too long counts for a ticket only while much of its lease is left', async () => {
+it('an overdue hold counts in redis_lock_troubled_keys only while much of its lease is left, but stays in the verdict', async () => {
   const { hold, pass, total, verdict } = await knownShop();
   hold('lock:order:0', 4 * MINUTE, { leaseMs: 5 * MINUTE });
   await pass(100 * SECOND);
@@ -110,21 +110,24 @@ it('a hold that is far too long counts for a ticket only while much of its lease
 it.each([
   ['a script that compares its value', 'comes back with its token'],
   ['DEL', 'connection'],
-])('"Would a loss page?" follows a release of ShedLock by %s', async (release, condition) => {
-  const { send, every, clock, pass, exporter } = await knownShop();
-  const key = 'job-lock:default:report';
-  every(2 * SECOND, (n) => {
-    const value = `ADDED:${new Date(clock.wallMs()).toISOString()}@web-7:${TOKEN.slice(0, -3)}${100 + n}`;
-    send('SET', key, value, 'NX', 'PX', `${LEASE_MS}`);
-    clock.setTimer(
-      () => (release === 'DEL' ? send('DEL', key) : send('EVAL', RELEASE.source, '1', key, value)),
-      600,
-    );
-  });
-  await pass(2 * MINUTE);
-  const { resources } = exporter.answers().resources();
-  expect(resources.find(({ resource }) => resource === 'report')?.paging).toMatchObject({
-    pages: 'yes',
-    text: expect.stringContaining(condition),
-  });
-});
+])(
+  'the explanation under "Would a loss page?" names the evidence needed when ShedLock releases by %s',
+  async (release, condition) => {
+    const { send, every, clock, pass, exporter } = await knownShop();
+    const key = 'job-lock:default:report';
+    every(2 * SECOND, (n) => {
+      const value = `ADDED:${new Date(clock.wallMs()).toISOString()}@web-7:${TOKEN.slice(0, -3)}${100 + n}`;
+      send('SET', key, value, 'NX', 'PX', `${LEASE_MS}`);
+      clock.setTimer(
+        () => (release === 'DEL' ? send('DEL', key) : send('EVAL', RELEASE.source, '1', key, value)),
+        600,
+      );
+    });
+    await pass(2 * MINUTE);
+    const { resources } = exporter.answers().resources();
+    expect(resources.find(({ resource }) => resource === 'report')?.paging).toMatchObject({
+      pages: 'yes',
+      text: expect.stringContaining(condition),
+    });
+  },
+);

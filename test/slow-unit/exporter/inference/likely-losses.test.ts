@@ -17,7 +17,7 @@ async function start(...flags: string[]) {
   };
 }
 
-it('counts the losses of a task whose key does not look like a lock, once the user selects it', async () => {
+it('counts late plain DELs as losses for a key that does not look like a lock, once --key-pattern selects it', async () => {
   const { every, on, clock, pass, count } = await start('--key-pattern', 'buffer:flush', '--discover');
   let workMs = 5;
   every(SECOND, (n) => {
@@ -34,16 +34,19 @@ it('counts the losses of a task whose key does not look like a lock, once the us
 it.each([
   ['a cached value that is invalidated', 'price', (n: number) => `${n}`, true],
   ['a flag that is cleared', 'typing', () => '1', false],
-])('counts none for %s, at times after its expiry', async (_, prefix, value, isRead) => {
-  const { every, on, clock, pass, count } = await start();
-  const random = seededRandom(1);
-  const send = on(0);
-  every(SECOND, (n) => {
-    const key = `${prefix}:${n % 40}`;
-    if (isRead) send('GET', key);
-    send('SET', key, value(n), 'NX', 'EX', '10');
-    clock.setTimer(() => send('DEL', key), -4000 * Math.log(random()));
-  });
-  await pass(10 * MINUTE);
-  expect([await count('likely_lost'), await count('lost')]).toEqual([0, 0]);
-});
+])(
+  'counts no loss for %s, even if the DEL sometimes comes after the expiry',
+  async (_, prefix, value, isRead) => {
+    const { every, on, clock, pass, count } = await start();
+    const random = seededRandom(1);
+    const send = on(0);
+    every(SECOND, (n) => {
+      const key = `${prefix}:${n % 40}`;
+      if (isRead) send('GET', key);
+      send('SET', key, value(n), 'NX', 'EX', '10');
+      clock.setTimer(() => send('DEL', key), -4000 * Math.log(random()));
+    });
+    await pass(10 * MINUTE);
+    expect([await count('likely_lost'), await count('lost')]).toEqual([0, 0]);
+  },
+);

@@ -4,10 +4,10 @@ import { busyShop, LEASE_MS } from '../../../unit/exporter/inference/busy-shop.j
 
 const SETTLE_MS = 6 * SECOND;
 
-describe('beside an open trace', () => {
+describe('the exporter with both change notifications and MONITOR', () => {
   const traced = () => busyShop('--trace', 'auto');
 
-  it('reads almost no short hold, and counts each once', async () => {
+  it('sends less than one command per short hold, and counts each hold once', async () => {
     const { orders, pass, commandsPerHold, total, truth } = await traced();
     const stop = orders();
     await pass(15 * SECOND);
@@ -22,7 +22,7 @@ describe('beside an open trace', () => {
     ]).toEqual([truth.released, truth.released, truth.renewed, 0]);
   });
 
-  it('seldom reads a key that is never free', async () => {
+  it('sends less than one command per hold for a lock that is retaken at once, and counts each hold once', async () => {
     const { every, hold, pass, commandsPerHold, total, truth } = await traced();
     const stop = every(11, () => hold('lock:sale:1', 10));
     await pass(15 * SECOND);
@@ -34,7 +34,7 @@ describe('beside an open trace', () => {
     expect(await total('observed_handovers_total')).toBeGreaterThan(0.95 * truth.released);
   });
 
-  it('counts a hold once whose holder rewrites its value', async () => {
+  it('counts a hold once when its holder rewrites the lock’s value', async () => {
     const { server, clock, every, pass, total } = await traced();
     const [connection, key] = [server.connect('10.1.0.2'), 'lock:worker'];
     const send = (line: string) => server.execute(connection, line.split(' '));
@@ -59,7 +59,7 @@ describe('beside an open trace', () => {
     expect(await total('likely_lost_total')).toBeUndefined();
   });
 
-  it('hands long holds over to the watch, and keeps trusting the trace', async () => {
+  it('counts every grant, renewal and release when long holds follow a run of short ones', async () => {
     const { orders, hold, pass, total, truth } = await traced();
     const stop = orders();
     await pass(15 * SECOND);
@@ -71,7 +71,7 @@ describe('beside an open trace', () => {
     expect(await total('acquire_total')).toBe(truth.granted);
   });
 
-  it('counts the expiry of a late holder once, and pages', async () => {
+  it('counts a late holder as one expiry and one lost lock', async () => {
     const { orders, hold, pass, total, exporter } = await traced();
     orders();
     await pass(15 * SECOND);
@@ -83,7 +83,7 @@ describe('beside an open trace', () => {
     ]);
   });
 
-  it('takes a hold for no expiry if one message stood for its grant and its end, and it is read late', async () => {
+  it('counts no expiry if one notification covered both grant and deletion, and the key is read late', async () => {
     const { orders, hold, server, delayReadings, pass, total } = await traced();
     const stop = orders();
     await pass(15 * SECOND);
@@ -98,7 +98,7 @@ describe('beside an open trace', () => {
     expect(await total('observed_expired_total')).toBe(0);
   });
 
-  it('loses and repeats no hold when the trace stops and opens again', async () => {
+  it('neither misses nor double-counts a hold when MONITOR disconnects and reconnects', async () => {
     const { orders, server, pass, total, truth } = await traced();
     const stop = orders();
     await pass(15 * SECOND + 37);
@@ -116,22 +116,25 @@ describe('beside an open trace', () => {
     ]);
   });
 
-  it.each(['restart', 'flush'])('finds the young holds that a %s drops', async (cause) => {
-    const { orders, hold, server, restartRedis, pass, exporter } = await traced();
-    const stop = orders();
-    await pass(15 * SECOND);
-    stop();
-    await pass(400);
-    for (const n of [1, 2, 3]) hold(`lock:order:${1e6 + n}`, 60_000);
-    await pass(300);
-    if (cause === 'restart') restartRedis();
-    else server.execute(server.connect('10.1.0.9'), ['FLUSHDB']);
-    await pass(SETTLE_MS);
-    expect(exporter.answers().findings().findings).toMatchObject(Array(3).fill({ kind: 'lost', cause }));
-  });
+  it.each(['restart', 'flush'])(
+    'reports just-granted locks as lost when a Redis %s drops them',
+    async (cause) => {
+      const { orders, hold, server, restartRedis, pass, exporter } = await traced();
+      const stop = orders();
+      await pass(15 * SECOND);
+      stop();
+      await pass(400);
+      for (const n of [1, 2, 3]) hold(`lock:order:${1e6 + n}`, 60_000);
+      await pass(300);
+      if (cause === 'restart') restartRedis();
+      else server.execute(server.connect('10.1.0.9'), ['FLUSHDB']);
+      await pass(SETTLE_MS);
+      expect(exporter.answers().findings().findings).toMatchObject(Array(3).fill({ kind: 'lost', cause }));
+    },
+  );
 });
 
-describe('beside a lock client that is heard', () => {
+describe('the exporter with both change notifications and a lock client’s events', () => {
   async function shop() {
     const world = await busyShop();
     const take = world.pod('a', 'heard');
@@ -140,7 +143,7 @@ describe('beside a lock client that is heard', () => {
     return { ...world, stop };
   }
 
-  it('reads almost no short hold, and counts each once', async () => {
+  it('sends less than one command per short hold, and counts each hold once', async () => {
     const { stop, pass, commandsPerHold, total, truth } = await shop();
     expect(await commandsPerHold(10 * SECOND)).toBeLessThan(1);
     stop();
@@ -151,7 +154,7 @@ describe('beside a lock client that is heard', () => {
     ]);
   });
 
-  it('still finds the late holder of a client that is not heard, with its whole lease', async () => {
+  it('still counts an overrun, with the full lease, for another client whose events do not arrive', async () => {
     const { pod, pass, total, exporter } = await shop();
     const take = pod('b', 'unheard', exporter, { lossNotes: false });
     await pass(3 * SECOND + 123);
@@ -162,7 +165,7 @@ describe('beside a lock client that is heard', () => {
     expect(finding?.hold?.leaseMs).toBeCloseTo(LEASE_MS, -2);
   });
 
-  it('counts the late holder of a client that is not heard by its note, and not also as an overrun', async () => {
+  it('counts the loss of a client whose events do not arrive by its loss note, and not also as an overrun', async () => {
     const { pod, pass, total } = await shop();
     const take = pod('b', 'unheard');
     await pass(3 * SECOND + 123);
@@ -174,7 +177,7 @@ describe('beside a lock client that is heard', () => {
   });
 });
 
-it('without another source, reads every hold', async () => {
+it('with only change notifications as a source, the exporter reads every hold from Redis', async () => {
   const { orders, pass, commandsPerHold } = await busyShop();
   orders();
   await pass(15 * SECOND);

@@ -113,20 +113,20 @@ async function bench() {
   return { clock, server, watch, warnings, holder, connect, lastWrite, ask, overrun };
 }
 
-it('calls a holder alive once its host has sent something after the expiry', async () => {
+it('the connection watch judges a holder alive once its host sends a command after the expiry', async () => {
   const { overrun, connect } = await bench();
   expect(await overrun()).toEqual(['silent', 'open']);
   expect(await overrun(() => connect('10.0.0.2').close())).toEqual(['silent', 'open']);
 });
 
-it('needs no sign of a host that was silent during the hold too', async () => {
+it('the connection watch judges a holder alive without waiting for a host that was already idle during the hold', async () => {
   const { overrun, connect, clock } = await bench();
   connect('10.0.0.2');
   await clock.advance(5000);
   expect((await overrun()).at(-1)).toBe('open');
 });
 
-it('needs no sign of a host that only listens to a channel', async () => {
+it('the connection watch judges a holder alive without waiting for a host that only subscribes to a channel', async () => {
   const { overrun, connect, clock } = await bench();
   const subscriber = connect('10.0.0.2', { flags: 'P', cmd: 'subscribe' });
   await clock.advance(5000);
@@ -137,28 +137,34 @@ it.each([
   ['an exporter', { name: 'redis-lock-exporter-trace' }, 'open'],
   ['a replica', { flags: 'S' }, 'open'],
   ['any other process', {}, 'closed'],
-])('when %s goes away', async (_, more, evidence) => {
-  const { overrun, connect, clock } = await bench();
-  const other = connect('10.0.0.2', more);
-  await clock.advance(2000);
-  expect((await overrun(other.close)).at(-1)).toBe(evidence);
-});
+])(
+  'the connection watch counts only application disconnects as a possible holder death: %s disconnects',
+  async (_, more, evidence) => {
+    const { overrun, connect, clock } = await bench();
+    const other = connect('10.0.0.2', more);
+    await clock.advance(2000);
+    expect((await overrun(other.close)).at(-1)).toBe(evidence);
+  },
+);
 
 it.each([
   ['a subscriber', { flags: 'P' }],
   ['a call of BLPOP that has timed out', { cmd: 'blpop' }],
   ['the exporter', { name: 'redis-lock-exporter' }],
-])('%s is no sign of its host', async (_, more) => {
-  const { overrun, connect, clock } = await bench();
-  const other = connect('10.0.0.1', more);
-  await clock.advance(2000);
-  const answers = await overrun(undefined, false);
-  other.send();
-  await clock.advance(3000);
-  expect(answers).toEqual(['silent']);
-});
+])(
+  'the connection watch does not take activity of %s as proof that the holder’s host is alive',
+  async (_, more) => {
+    const { overrun, connect, clock } = await bench();
+    const other = connect('10.0.0.1', more);
+    await clock.advance(2000);
+    const answers = await overrun(undefined, false);
+    other.send();
+    await clock.advance(3000);
+    expect(answers).toEqual(['silent']);
+  },
+);
 
-it('takes no sign from a new owner of the address, and gives up after three minutes', async () => {
+it('the connection watch ignores a new connection from the holder’s address, and stops waiting after three minutes', async () => {
   const { overrun, connect, clock, holder, server } = await bench();
   const answers = await overrun(undefined, false);
   connect('10.0.0.1');
@@ -173,13 +179,16 @@ it.each([
   ['a reconnect', 'connects', 2, 'ok'],
   ['a reset of the statistics', 'received', 0, 'ok'],
   ['too many clients', 'others', 2000, 'too_many_clients'],
-] as const)('knows nothing after %s', async (_, field, value, state) => {
-  const { overrun, server, watch } = await bench();
-  expect(await overrun(() => void Object.assign(server, { [field]: value }))).toEqual(['unseen']);
-  expect(watch.state).toBe(state);
-});
+] as const)(
+  'the connection watch reports a holder’s connection as "unseen" after %s',
+  async (_, field, value, state) => {
+    const { overrun, server, watch } = await bench();
+    expect(await overrun(() => void Object.assign(server, { [field]: value }))).toEqual(['unseen']);
+    expect(watch.state).toBe(state);
+  },
+);
 
-it('says once that CLIENT LIST is refused, and does not go on asking', async () => {
+it('the connection watch warns once that CLIENT LIST is denied, and does not retry it', async () => {
   const { overrun, server, warnings } = await bench();
   Object.assign(server, { refusal: new Error('NOPERM no permissions to run the command'), lists: 0 });
   expect([await overrun(), await overrun()]).toEqual([['unseen'], ['unseen']]);
@@ -187,7 +196,7 @@ it('says once that CLIENT LIST is refused, and does not go on asking', async () 
   expect(warnings).toEqual([{ reason: 'refused', hint: expect.stringContaining('+client|list') }]);
 });
 
-it('measures the share of time that was free of churn', async () => {
+it('the connection watch measures the share of time without connection churn', async () => {
   const { connect, clock, watch } = await bench();
   const other = connect('10.0.0.2');
   await clock.advance(60_000);
@@ -206,7 +215,7 @@ it('measures the share of time that was free of churn', async () => {
 const between = (min: number, max: number) => fc.integer({ min, max });
 const VISIT = fc.record({ atMs: between(0, 6000), forMs: fc.oneof(between(0, 300), between(0, 9000)) });
 
-it('never calls a holder alive that has exited, or whose host has died', async () => {
+it('the connection watch never judges a holder alive that has exited, or whose host has died', async () => {
   const story = fc.record({
     visits: fc.array(VISIT, { maxLength: 8 }),
     connectMs: between(0, 2000),
@@ -240,7 +249,7 @@ it('never calls a holder alive that has exited, or whose host has died', async (
   );
 });
 
-it('waits for a holder that was killed at the expiry to close its connection', async () => {
+it('the connection watch reports "closed" for a holder that disconnects just after the expiry, although its host is active', async () => {
   const { clock, holder, connect, lastWrite, ask } = await bench();
   const neighbour = connect('10.0.0.1');
   await clock.advance(3000);
@@ -259,24 +268,27 @@ it('waits for a holder that was killed at the expiry to close its connection', a
 it.each([
   ['replica', { role: 'slave' }],
   ['incomplete_list', { others: 1 }],
-])('gives no evidence, and says why, with the state %s', async (state, change) => {
-  const { overrun, server, watch, warnings, clock } = await bench();
-  Object.assign(server, change);
-  expect(await overrun()).toEqual(['unseen']);
-  expect([watch.state, warnings]).toEqual([state, [expect.objectContaining({ reason: state })]]);
-  Object.assign(server, { role: 'master', others: 0 });
-  await clock.advance(65_000);
-  expect((await overrun()).at(-1)).toBe('open');
-});
+])(
+  'the connection watch warns and reports "unseen" in the state %s, and recovers afterwards',
+  async (state, change) => {
+    const { overrun, server, watch, warnings, clock } = await bench();
+    Object.assign(server, change);
+    expect(await overrun()).toEqual(['unseen']);
+    expect([watch.state, warnings]).toEqual([state, [expect.objectContaining({ reason: state })]]);
+    Object.assign(server, { role: 'master', others: 0 });
+    await clock.advance(65_000);
+    expect((await overrun()).at(-1)).toBe('open');
+  },
+);
 
-it('does not ask for an incomplete list every second', async () => {
+it('the connection watch backs off from CLIENT LIST when the list is incomplete', async () => {
   const { server, clock } = await bench();
   Object.assign(server, { others: 1, lists: 0 });
   await clock.advance(50_000);
   expect(server.lists).toBe(2);
 });
 
-it('warns once if all clients have one address, and stays on', async () => {
+it('the connection watch warns once if all clients share one address, and keeps working', async () => {
   const { overrun, connect, watch, warnings, clock } = await bench();
   connect('10.0.0.1');
   await clock.advance(3000);
@@ -290,32 +302,38 @@ it.each([
   ['300', 300_000],
   ['0', undefined],
   [new Error('NOPERM no'), undefined],
-])('reads the idle timeout %s', async (timeout, idleTimeoutMs) => {
-  const { server, watch, clock } = await bench();
-  server.timeout = timeout;
-  await clock.advance(65_000);
-  expect([watch.state, watch.idleTimeoutMs]).toEqual(['ok', idleTimeoutMs]);
-});
+])(
+  'the connection watch derives Redis’s idle timeout from the CONFIG GET reply %s',
+  async (timeout, idleTimeoutMs) => {
+    const { server, watch, clock } = await bench();
+    server.timeout = timeout;
+    await clock.advance(65_000);
+    expect([watch.state, watch.idleTimeoutMs]).toEqual(['ok', idleTimeoutMs]);
+  },
+);
 
 it.each([
   ['only tracks keys', [{ flags: 't' }], true],
   ['subscribes and commands on one connection', [{ flags: 'P', cmd: 'get' }], true],
   ['only listens', [{ flags: 'P', cmd: 'subscribe' }], false],
   ['has a plain connection too', [{ flags: 't' }, {}], false],
-])('knows whether a host that %s can show no life', async (_, connections, isSilent) => {
-  const { connect, watch, clock } = await bench();
-  for (const more of connections) connect('10.0.0.2', more);
-  await clock.advance(3000);
-  expect(watch.hasSilentHost(60_000)).toBe(isSilent);
-});
+])(
+  'the connection watch decides whether a host that %s can ever show that it is alive',
+  async (_, connections, isSilent) => {
+    const { connect, watch, clock } = await bench();
+    for (const more of connections) connect('10.0.0.2', more);
+    await clock.advance(3000);
+    expect(watch.hasSilentHost(60_000)).toBe(isSilent);
+  },
+);
 
-it('counts the expiries for which it has no room', async () => {
+it('the connection watch reports "unseen" for expiries beyond its limit of 1,000 pending ones, and counts them', async () => {
   const { ask, lastWrite, server } = await bench();
   const answers = Array.from({ length: 1002 }, () => ask(lastWrite()));
   expect([answers.flat(), server.dropped]).toEqual([['unseen', 'unseen'], 2]);
 });
 
-it('counts seldom while the trace decides, and still judges a holder if the trace stops during its hold', async () => {
+it('the connection watch polls less often while MONITOR runs, and still judges a holder if MONITOR stops during its hold', async () => {
   const { server, clock, overrun, holder } = await bench();
   Object.assign(server, { need: 'fallback', commands: 0 });
   await clock.advance(10_000);
@@ -326,7 +344,7 @@ it('counts seldom while the trace decides, and still judges a holder if the trac
   expect(await overrun(() => stopTrace() ?? holder.close(), false)).toEqual(['closed']);
 });
 
-it('misses no connection that opens and closes between two rare counts', async () => {
+it('the connection watch notices a connection that opens and closes between two infrequent polls', async () => {
   const { server, clock, connect, lastWrite, ask, holder } = await bench();
   server.need = 'fallback';
   await clock.advance(1100);
@@ -340,7 +358,7 @@ it('misses no connection that opens and closes between two rare counts', async (
   expect(answers).toEqual(['closed']);
 });
 
-it('counts closely beside the trace while connections come and go, but not while no moment is calm', async () => {
+it('while MONITOR runs, the connection watch polls often under moderate connection churn, but not under constant churn', async () => {
   const { server, clock, connect, watch } = await bench();
   server.need = 'fallback';
   const churn = async (everyMs: number, forMs: number) => {

@@ -34,21 +34,21 @@ function makeNames(replies: Record<string, string | Error | null>) {
 }
 
 describe('the name of a BullMQ worker', () => {
-  it('is read from its first job, and then known for all', async () => {
+  it('is read from its first job, and cached for its later jobs', async () => {
     const { see, sent } = makeNames({ HGET: 'mailer-1', GETRANGE: WORKER });
     await see(JOB);
     expect(await see({ ...JOB, key: 'bull:mail:8:lock' })).toBe('mailer-1');
     expect(sent).toEqual(['HGET bull:mail:7 pb', 'GETRANGE bull:mail:7:lock 0 35']);
   });
 
-  it('is not taken from a job that another worker has by then', async () => {
+  it('is not taken from a job that another worker has locked in the meantime', async () => {
     const { see } = makeNames({ HGET: 'mailer-2', GETRANGE: WORKER.replace('3', '4') });
     await see(JOB);
     expect(await see(JOB)).toBeUndefined();
   });
 
   it.each([null, new Error('NOPERM no permissions')])(
-    'is asked for once if the answer is %s',
+    'is requested only once if the reply is %s',
     async (reply) => {
       const { see, sent } = makeNames({ HGET: reply, GETRANGE: WORKER });
       for (let round = 0; round < 3; round += 1) expect(await see(JOB)).toBeUndefined();
@@ -57,13 +57,13 @@ describe('the name of a BullMQ worker', () => {
   );
 });
 
-describe('the name of a traced connection', () => {
+describe('the client name of a connection seen in MONITOR', () => {
   const [expiry, late] = [
     { kind: 'expired', key: 'report:1' },
     { kind: 'lost', key: 'report:1', address: '10.0.0.7:5100' },
   ];
 
-  it('is known when its holder comes back after an expiry', async () => {
+  it('is added to the loss when the holder sends a command after its lock has expired', async () => {
     const { see, names } = makeNames({ INFO: 'connected_clients:3\r\n', CLIENT: LIST });
     await see(expiry);
     const named = { ownerInfo: { name: 'shop-pod-1' } };
@@ -75,7 +75,7 @@ describe('the name of a traced connection', () => {
     expect(await see({ ...late, address: '10.0.0.8:5100' })).toBeUndefined();
   });
 
-  it('is kept for the hold of a killed process, and not given to a new connection with its address', async () => {
+  it('is kept for the hold of a killed process, and not given to a new connection with the same address', async () => {
     const replies = { INFO: 'connected_clients:3\r\n', CLIENT: LIST };
     const { see, names } = makeNames(replies);
     await see(expiry);
@@ -85,7 +85,7 @@ describe('the name of a traced connection', () => {
     expect(await see({ ...late, kind: 'acquire' })).toBeUndefined();
   });
 
-  it('costs at most one list in five seconds, and none on a server with many clients', async () => {
+  it('costs at most one CLIENT LIST in five seconds, and none on a server with many clients', async () => {
     for (const [clients, lists] of [
       [3, 2],
       [5000, 0],

@@ -25,19 +25,22 @@ it.each([
   { stallMs: 0, lateMs: 500, cause: 'slow_work', advice: /the slowest work/ },
   { stallMs: 3000, lateMs: 500, cause: 'stall', advice: /why Redis did not answer/ },
   { stallMs: 3000, lateMs: 20_000, cause: 'unknown', advice: /the slowest work/ },
-])('a holder that is $lateMs ms late after a stall of $stallMs ms has the cause $cause', async (row) => {
-  const { hold, network, pass, losses, total } = await start();
-  hold(KEY, LEASE_MS + row.lateMs);
-  await pass(SECOND);
-  network.stall(row.stallMs);
-  await pass(40 * SECOND);
-  expect(losses()).toMatchObject([
-    { kind: 'lost', cause: row.cause, advice: expect.stringMatching(row.advice) },
-  ]);
-  expect(await total('lost_total')).toBe(1);
-});
+])(
+  'a loss whose holder is $lateMs ms late, after a Redis stall of $stallMs ms, gets the cause $cause',
+  async (row) => {
+    const { hold, network, pass, losses, total } = await start();
+    hold(KEY, LEASE_MS + row.lateMs);
+    await pass(SECOND);
+    network.stall(row.stallMs);
+    await pass(40 * SECOND);
+    expect(losses()).toMatchObject([
+      { kind: 'lost', cause: row.cause, advice: expect.stringMatching(row.advice) },
+    ]);
+    expect(await total('lost_total')).toBe(1);
+  },
+);
 
-it('a stall explains a hold that ended before the watch could read it, but not the next one', async () => {
+it('a Redis stall is the cause of a loss that happened before the key could be read, but not of the next loss', async () => {
   const { hold, network, pass, losses } = await start();
   hold(KEY, 2100, { leaseMs: 1500 });
   await pass(300);
@@ -53,7 +56,7 @@ it.each([
   { write: ['SET', KEY, BOB, 'PX', `${LEASE_MS}`], cause: 'overwritten', advice: /without `NX`/ },
   { write: ['DEL', KEY], cause: 'deleted', advice: /who deleted/ },
 ])(
-  'a lock that ends by $write.0 of another client has the cause $cause',
+  'a lock lost to another client’s $write.0 gets the cause $cause and matching advice',
   async ({ write, cause, advice }) => {
     const { server, pass, losses } = await start();
     const [ann, bob] = [server.connect('10.1.0.2'), server.connect('10.1.0.3')];

@@ -58,7 +58,7 @@ async function loop(prepare: (redis: Redis) => Promise<unknown> = async () => {}
   return { redis, skipUntil, families, isTracking, selected, isScanned, gaps: () => last?.gaps };
 }
 
-it('tracks all keys only in bursts, and goes on finding locks', async () => {
+it('discovery enables CLIENT TRACKING of all keys only in bursts, and still finds a lock taken between them', async () => {
   const { redis, skipUntil, selected, isTracking } = await loop();
   await waitFor(isTracking, { what: 'the first burst' });
   await skipUntil('a rest', async () => !(await isTracking()));
@@ -68,7 +68,7 @@ it('tracks all keys only in bursts, and goes on finding locks', async () => {
   await skipUntil('the next rest', async () => !(await isTracking()));
 });
 
-it('a flush does not turn tokens into released locks', async () => {
+it('discovery does not mistake random-valued keys removed by FLUSHALL for released locks', async () => {
   const { redis, skipUntil, families, selected } = await loop();
   for (let at = 0; at < 20; at += 1) await redis.set(`reset:${at}`, seededHex(16), 'EX', 900);
   await skipUntil('the tokens', () => families()[0]?.keys.length === 20);
@@ -77,7 +77,7 @@ it('a flush does not turn tokens into released locks', async () => {
   expect([...selected]).toEqual([]);
 });
 
-describe('the keys that nobody has used for a day', () => {
+describe('discovery on keys that have been idle for a day', () => {
   const DAY_S = 86_400;
   const named = (count: number, nameOf: (at: number) => string) =>
     Array.from({ length: count }, (_, at) => nameOf(at));
@@ -127,7 +127,7 @@ describe('the keys that nobody has used for a day', () => {
     };
   }
 
-  it('are reported as a gap if too many shapes look like locks', async () => {
+  it('reports its search as incomplete if too many key patterns look like locks', async () => {
     const { skipUntil, gaps, isScanned } = await loop((redis) =>
       redis.mset(OLD.articles.flatMap((name) => [name, seededHex(16)])),
     );
@@ -138,13 +138,13 @@ describe('the keys that nobody has used for a day', () => {
   const hasNoTouch = (redis: Redis) => redis.call('CLIENT', 'NO-TOUCH', 'OFF').then(Boolean, () => false);
   const FEW = { pages: 3, tokens: 101, articles: 301 };
 
-  it('stay unused, apart from a few of each shape where Redis lacks CLIENT NO-TOUCH', async () => {
+  it('resets no key’s idle time, or only a few per key pattern if Redis lacks CLIENT NO-TOUCH', async () => {
     const running = await loop(fill);
     const none = { pages: 0, tokens: 0, articles: 0 };
     expect(await usedBy(running)).toEqual((await hasNoTouch(running.redis)) ? none : FEW);
   });
 
-  it('stay unused, apart from a few of each shape, where the user may not send it', async () => {
+  it('resets the idle time of only a few keys per pattern if the ACL denies CLIENT NO-TOUCH, and does not retry it', async () => {
     const running = await loop(async (redis) => {
       await fill(redis);
       if (await hasNoTouch(redis)) await redis.acl('SETUSER', 'default', '-client|no-touch');

@@ -14,8 +14,8 @@ import { monitorOptions, NO_BUDGET, NO_LEASE, startMonitor, testNode, testServer
 const SMALL_SERVER = { args: ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_LEASE] };
 const roomIn = (info: string) => roomOf(new Info(info)) ?? expect.fail('no memory is shown');
 
-describe('the limit on a server that does not end the stream by itself', () => {
-  it('is required, and the command in the message sets one that is accepted', async () => {
+describe('the output buffer limit for MONITOR, on a Redis that cannot end the stream by itself', () => {
+  it('is required before and during tracing, and the CONFIG SET in the error message sets an accepted value', async () => {
     const server = await testServer(SMALL_SERVER);
     const options = monitorOptions(await testNode(server.port), { needsServerLimit: true });
     const stopped = await checkServer(options);
@@ -31,7 +31,7 @@ describe('the limit on a server that does not end the stream by itself', () => {
     expect(await monitor.ended).toMatchObject({ reason: 'no_server_limit' });
   });
 
-  it('counts as missing where CONFIG GET is refused', async () => {
+  it('counts as missing if CONFIG GET is refused', async () => {
     const server = await testServer({ args: ['--rename-command', 'CONFIG', 'other', ...NO_LEASE] });
     const options = monitorOptions(await testNode(server.port));
     const stopped = await checkServer({ ...options, needsServerLimit: true });
@@ -50,23 +50,26 @@ describe('the limit on a server that does not end the stream by itself', () => {
     [0, 'normal 0 0 0', '10%', 'no_server_limit'],
     [0, `normal ${2000 * MB} 0 0`, '0', 'no_server_limit'],
     [55, `normal ${MB} 0 0`, '0', 'low_memory'],
-  ])('with 50 of %d MB used, "%s" and maxmemory-clients %s: %s', (maxMb, buffers, clients, reason) => {
-    const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
-    expect(
-      judgeMemory(roomIn(info), {
-        limits: [
-          ['', buffers],
-          ['', clients],
-        ],
-      })?.reason,
-    ).toBe(reason);
-  });
+  ])(
+    'with 50 of %d MB used, the limit "%s" and maxmemory-clients %s, has the refusal reason %s',
+    (maxMb, buffers, clients, reason) => {
+      const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
+      expect(
+        judgeMemory(roomIn(info), {
+          limits: [
+            ['', buffers],
+            ['', clients],
+          ],
+        })?.reason,
+      ).toBe(reason);
+    },
+  );
 
   it.each([
     [150, 70],
     [4050, 2800],
     [0, 665],
-  ])('advises most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
+  ])('is recommended as most of the free memory: with 50 of %d MB used, %d MB', (maxMb, limitMb) => {
     const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
     const judge = (bytes: number) => judgeMemory(roomIn(info), { limits: [['', `normal ${bytes} 0 0`]] });
     expect(judge(0)?.message).toContain(`"normal ${limitMb}mb 0 0"`);
@@ -79,10 +82,13 @@ it.each([
   [0, 2, undefined],
   [10, 39, 'low_memory'],
   [10, 41, undefined],
-])('with %d MB of traffic in a lease and %d MB free: %s', (leaseMb, freeMb, reason) => {
-  const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
-  expect(judgeMemory(roomIn(info), { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
-});
+])(
+  'with %d MB of traffic in one MONITOR lease and %d MB of free memory, the reason to refuse tracing is %s',
+  (leaseMb, freeMb, reason) => {
+    const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
+    expect(judgeMemory(roomIn(info), { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
+  },
+);
 
 it.each([
   ['allkeys-lru', 1, 0, 10],
@@ -97,7 +103,7 @@ it.each([
   ['volatile-ttl', 1, 90, 0],
   ['noeviction', 1, 90, 0],
 ])(
-  'a full cache with %s, %d evictions and %d of 100 keys with an expiry has %d MB of room',
+  'a Redis at maxmemory with %s, %d evictions and %d of 100 keys with a TTL leaves %d MB for MONITOR’s buffer',
   (policy, evicted, expires, roomMb) => {
     const memory = `used_memory:${100 * MB}\nmaxmemory:${100 * MB}\nmaxmemory_policy:${policy}`;
     const room = roomIn(`${memory}\nevicted_keys:${evicted}\ndb0:keys=100,expires=${expires}`);
@@ -108,7 +114,7 @@ it.each([
   },
 );
 
-it('a real full cache has room with each policy of its version that evicts the oldest keys', async () => {
+it('a real Redis at maxmemory leaves a tenth of it for MONITOR’s buffer under each LRU or LRM eviction policy', async () => {
   const server = await testServer({ args: ['--maxmemory', '16mb', '--maxmemory-policy', 'allkeys-lru'] });
   const redis = server.client();
   const read = async () => new Info(await redis.info());
@@ -136,7 +142,7 @@ it('the load of a real server with I/O threads is the lower of its CPU time and 
   expect((await readTotals(node))?.cpuMs).toBeCloseTo(seconds * 1000, 6);
 });
 
-it('does not start where the traffic of a lease would not fit into the free memory', async () => {
+it('MONITOR does not start if the output that could pile up during its lease exceeds Redis’s free memory', async () => {
   const server = await testServer({ args: ['--maxmemory', '16mb'] });
   const options = monitorOptions(await testNode(server.port), NO_BUDGET);
   expect(await checkServer(options)).toBeUndefined();
@@ -147,7 +153,7 @@ it('does not start where the traffic of a lease would not fit into the free memo
   expect(stopped.reason).toBe('low_memory');
 });
 
-it('does not start on a server whose traffic is above the budget', async () => {
+it('MONITOR does not start on a server whose traffic is above the trace budget', async () => {
   const server = await testServer();
   const options = monitorOptions(await testNode(server.port), { budgetBytesPerS: 100 });
   const client = server.client();
@@ -160,7 +166,7 @@ it('does not start on a server whose traffic is above the budget', async () => {
   expect(stopped).toEqual({ reason: 'over_budget', message: expect.stringContaining('its traffic') });
 });
 
-it('ends when the stream exceeds the budget', async () => {
+it('MONITOR stops when its stream exceeds the budget of bytes per second', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port));
   let isEnded = false;
@@ -173,14 +179,14 @@ it('ends when the stream exceeds the budget', async () => {
   });
 });
 
-it('ends when memory runs low', async () => {
+it('MONITOR stops when Redis runs low on memory', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port));
   await server.client().config('SET', 'maxmemory', '1mb');
   expect(await monitor.ended).toMatchObject({ reason: 'low_memory' });
 });
 
-it('keeps reading while the event loop is blocked, until the backlog is full', async () => {
+it('the MONITOR worker keeps reading while the event loop is blocked, and stops as overloaded when its backlog is full', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port), {
     clock: new FakeClock(),
@@ -200,9 +206,9 @@ it('keeps reading while the event loop is blocked, until the backlog is full', a
 });
 
 it.each([
-  ['evicts no lock with the required limit', '8mb', 100],
-  ['evicts all locks without it', '0', 0],
-])('without a lease, a frozen reader %s', async (_, limit, locksLeft) => {
+  ['causes no lock eviction if the output buffer limit is set', '8mb', 100],
+  ['gets all locks evicted if no output buffer limit is set', '0', 0],
+])('on a Redis that cannot end MONITOR by itself, a frozen reader %s', async (_, limit, locksLeft) => {
   const server = await testServer(SMALL_SERVER);
   const client = server.client();
   await client.config('SET', 'client-output-buffer-limit', `normal ${limit} 0 0`);

@@ -28,30 +28,33 @@ const hasMonitor = async (redis: Redis) => /flags=\w*O/.test(String(await redis.
 
 it.each([
   ['no login', undefined],
-  ['a login with the documented rights', '+wait +reset +client|reply'],
+  ['a login with the documented ACL permissions', '+wait +reset +client|reply'],
   ['a login that may not name its connection or skip a reply', '+wait +reset -client|setname'],
-])('with %s, each command arrives once and in order across the seams', async (_, rights) => {
-  const user = `${aclLine(['trace'], [prefixPattern('lock:')]).replace('ACL SETUSER ', '')} ${rights}`;
-  const server = await testServer({ args: NO_CONFIG, ...(rights && { password: 'other', acl: [user] }) });
-  const node = await testNode(server.port, rights ? LOGIN : {});
-  const { monitor, units, untilUnits } = await startMonitor(node, { ...STRICT, ...NO_BUDGET });
-  const client = server.client();
-  const steps = (await callsOf(client, 'monitor')) + QUEUED_STEPS + 1;
-  let sent = 0;
-  while ((await callsOf(client, 'monitor')) < steps) {
-    const send = (n: number) => (n % 2 ? client.set('lock:a', n) : client.eval(SCRIPT, 1, 'lock:a', n));
-    await Promise.all(Array.from({ length: 10 }, () => send(sent++)));
-  }
-  await Promise.race([untilUnits(sent), monitor.ended.then((stop) => expect.fail(stop?.message))]);
-  expect(units.findIndex(({ args }, at) => args.at(-1) !== String(at))).toBe(-1);
-  expect(units).toHaveLength(sent);
-});
+])(
+  'with %s, MONITOR delivers each command once and in order across renewals of its lease',
+  async (_, rights) => {
+    const user = `${aclLine(['trace'], [prefixPattern('lock:')]).replace('ACL SETUSER ', '')} ${rights}`;
+    const server = await testServer({ args: NO_CONFIG, ...(rights && { password: 'other', acl: [user] }) });
+    const node = await testNode(server.port, rights ? LOGIN : {});
+    const { monitor, units, untilUnits } = await startMonitor(node, { ...STRICT, ...NO_BUDGET });
+    const client = server.client();
+    const steps = (await callsOf(client, 'monitor')) + QUEUED_STEPS + 1;
+    let sent = 0;
+    while ((await callsOf(client, 'monitor')) < steps) {
+      const send = (n: number) => (n % 2 ? client.set('lock:a', n) : client.eval(SCRIPT, 1, 'lock:a', n));
+      await Promise.all(Array.from({ length: 10 }, () => send(sent++)));
+    }
+    await Promise.race([untilUnits(sent), monitor.ended.then((stop) => expect.fail(stop?.message))]);
+    expect(units.findIndex(({ args }, at) => args.at(-1) !== String(at))).toBe(-1);
+    expect(units).toHaveLength(sent);
+  },
+);
 
 describe.each([
   ['without a login', ''],
   ['with a login', 'secret'],
-])('a frozen reader %s', (_, password) => {
-  it('is cut off by a server with default settings, which then evicts nothing, and the reader sees the gap', async () => {
+])('a frozen MONITOR reader %s', (_, password) => {
+  it('is cut off before Redis evicts any key, without a buffer limit, and reports a lost connection on resume', async () => {
     const args = ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_CONFIG];
     const server = await testServer({ args, ...(password && { password }) });
     const client = server.client();
@@ -72,11 +75,11 @@ describe.each([
   });
 });
 
-describe('where the server does not end the stream, the limit on its buffers is needed', () => {
+describe('tracing requires an output buffer limit where Redis cannot end MONITOR by itself', () => {
   it.each([
     ['WAIT', NO_LEASE],
     ['RESET', ['--rename-command', 'RESET', '']],
-  ])('without %s, which is known before any MONITOR', async (command, args) => {
+  ])('on a server without %s, which is detected without running MONITOR', async (command, args) => {
     const server = await testServer({ args });
     const options = monitorOptions(await testNode(server.port), STRICT);
     expect(await checkServer(options)).toEqual({
@@ -95,9 +98,9 @@ describe('where the server does not end the stream, the limit on its buffers is 
   });
 
   it.each([
-    ['stays a monitor', '*2\r\n$4\r\nECHO\r\n$5\r\nRESET\r\n'],
-    ['fails as a monitor', `*3\r\n$4\r\nEVAL\r\n$19\r\nreturn {ok='RESET'}\r\n$1\r\n0\r\n`],
-  ])('behind a proxy that only pretends to send RESET, and %s', async (_, pretended) => {
+    ['leaves MONITOR running', '*2\r\n$4\r\nECHO\r\n$5\r\nRESET\r\n'],
+    ['returns an error during MONITOR', `*3\r\n$4\r\nEVAL\r\n$19\r\nreturn {ok='RESET'}\r\n$1\r\n0\r\n`],
+  ])('behind a proxy that fakes RESET and %s', async (_, pretended) => {
     const server = await testServer();
     const reset = '*1\r\n$5\r\nRESET\r\n';
     const proxy = createServer((near) => {
@@ -116,7 +119,7 @@ describe('where the server does not end the stream, the limit on its buffers is 
     await waitFor(async () => !(await hasMonitor(server.client())), { what: 'the end of the probe' });
   });
 
-  it('with the rights of an earlier version, which keep working, and are refused only once', async () => {
+  it('with an older ACL that lacks WAIT, where tracing works once the limit is set and WAIT is tried only once', async () => {
     const line = aclLine(['trace', 'traceLimit'], [prefixPattern('lock:')]).replace('ACL SETUSER ', '');
     const server = await testServer({ acl: [line] });
     const admin = server.client();
@@ -131,7 +134,7 @@ describe('where the server does not end the stream, the limit on its buffers is 
   });
 });
 
-it('closes when a right is withdrawn, and does not rely on the lease afterwards', async () => {
+it('MONITOR stops when the ACL permission for WAIT is revoked, and then requires an output buffer limit', async () => {
   const server = await testServer();
   const options = monitorOptions(await testNode(server.port), STRICT);
   const { monitor } = await startMonitor(options.node, { ...STRICT, leaseProbe: options.leaseProbe });
@@ -145,7 +148,7 @@ it('closes when a right is withdrawn, and does not rely on the lease afterwards'
   expect((await checkServer(options))?.reason).toBe('no_server_limit');
 });
 
-it('may exceed the budget only where the server ends the stream', async () => {
+it('MONITOR may exceed the trace budget only on a Redis that can end the stream by itself', async () => {
   const tiny = { budgetBytesPerS: 1, mayExceedBudget: true };
   const [leased, other] = [await testServer(), await testServer({ args: NO_LEASE })];
   const { untilUnits } = await startMonitor(await testNode(leased.port), tiny);

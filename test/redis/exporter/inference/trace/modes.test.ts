@@ -28,7 +28,7 @@ async function moveSlot({ masters }: RedisCluster, key: string): Promise<Redis> 
   return target;
 }
 
-describe('after-expiry', () => {
+describe('--trace after-expiry', () => {
   it('opens no MONITOR for locks that are released in time', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=after-expiry');
@@ -41,7 +41,7 @@ describe('after-expiry', () => {
     expect([await callsOf(redis, 'monitor'), await monitors(redis)]).toEqual([probes, 0]);
   });
 
-  it('finds a late holder and the next one, and then closes the stream', async () => {
+  it('reports a late release as a loss, names the next holder, and then stops MONITOR', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=after-expiry');
     await store.until('after-expiry');
@@ -55,7 +55,7 @@ describe('after-expiry', () => {
     await waitFor(async () => (await monitors(redis)) === 0, { what: 'the end of the window' });
   });
 
-  it('does not call a holder lost that never comes back', async () => {
+  it('reports no loss if the holder of an expired lock never sends another command', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=after-expiry', '--trace-window=1s', '--trace-share=100%');
     await store.until('after-expiry');
@@ -66,7 +66,7 @@ describe('after-expiry', () => {
     expect(store.seen.events.map(({ kind }) => kind)).not.toContain('lost');
   });
 
-  it('without a lease, names the missing limit before any expiry, and starts once it is set', async () => {
+  it('warns of a missing output buffer limit before any expiry if Redis lacks WAIT, and starts once the limit is set', async () => {
     const { redis, url } = await standalone(NO_LEASE);
     const store = await trace(url, '--trace=after-expiry');
     await store.until('off', 'no_server_limit');
@@ -77,58 +77,66 @@ describe('after-expiry', () => {
   });
 });
 
-describe.each(['after-expiry', 'always', 'auto'])('with --trace %s, a late holder is followed', (mode) => {
-  const working = mode === 'auto' ? 'always' : mode;
+describe.each(['after-expiry', 'always', 'auto'])(
+  'with --trace %s, a late release is reported as a loss',
+  (mode) => {
+    const working = mode === 'auto' ? 'always' : mode;
 
-  /** Repeats the late release, because nothing shows the moment from which the new stream looks for it. */
-  async function untilLost(store: Awaited<ReturnType<typeof trace>>, key: string, redis: Redis, late: Mutex) {
-    const send = () => redis.eval(RELEASE, 1, key, late.identifier);
-    await waitFor(() => send().then(() => store.eventOf('lost', key)), { what: `the loss of ${key}` });
-  }
+    /** Repeats the late release, because nothing shows the moment from which the new stream looks for it. */
+    async function untilLost(
+      store: Awaited<ReturnType<typeof trace>>,
+      key: string,
+      redis: Redis,
+      late: Mutex,
+    ) {
+      const send = () => redis.eval(RELEASE, 1, key, late.identifier);
+      await waitFor(() => send().then(() => store.eventOf('lost', key)), { what: `the loss of ${key}` });
+    }
 
-  it.each(['command', 'kill'] as const)('across a failover of Sentinels by %s', async (how) => {
-    const sentinel = stopLater(await startSentinel());
-    if (how === 'command') await sentinel.setDownAfter(LONG_MS);
-    const url = `redis+sentinel://127.0.0.1:${sentinel.sentinels[0]?.port}/${sentinel.masterName}`;
-    const store = await trace(url, `--trace=${mode}`);
-    await store.until(working);
-    const { late, key } = await overrun(store, (await sentinel.master()).client());
-    const next = await sentinel.failover(how);
-    await untilLost(store, key, next.client(), late);
-    expect(store.seen.events.filter(({ kind }) => kind === 'lost')).toHaveLength(1);
-  });
+    it.each(['command', 'kill'] as const)('after a Sentinel failover triggered by %s', async (how) => {
+      const sentinel = stopLater(await startSentinel());
+      if (how === 'command') await sentinel.setDownAfter(LONG_MS);
+      const url = `redis+sentinel://127.0.0.1:${sentinel.sentinels[0]?.port}/${sentinel.masterName}`;
+      const store = await trace(url, `--trace=${mode}`);
+      await store.until(working);
+      const { late, key } = await overrun(store, (await sentinel.master()).client());
+      const next = await sentinel.failover(how);
+      await untilLost(store, key, next.client(), late);
+      expect(store.seen.events.filter(({ kind }) => kind === 'lost')).toHaveLength(1);
+    });
 
-  it('when its slot moves after the expiry', async () => {
-    const cluster = stopLater(await startCluster());
-    const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
-    await store.until(working);
-    const redis = cluster.client();
-    const { late, key } = await overrun(store, redis);
-    const target = await moveSlot(cluster, key);
-    await untilLost(store, key, target, late);
-    expect(store.eventOf('lost', key)).toMatchObject({ proof: 'token', endedBy: 'expired' });
-  });
+    it('when the lock’s cluster slot moves after the expiry', async () => {
+      const cluster = stopLater(await startCluster());
+      const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
+      await store.until(working);
+      const redis = cluster.client();
+      const { late, key } = await overrun(store, redis);
+      const target = await moveSlot(cluster, key);
+      await untilLost(store, key, target, late);
+      expect(store.eventOf('lost', key)).toMatchObject({ proof: 'token', endedBy: 'expired' });
+    });
 
-  // On a quiet server `auto` has the stream of `always`, so the slowest case is not repeated.
-  if (mode === 'auto') return;
+    // On a quiet server `auto` has the stream of `always`, so the slowest case is not repeated.
+    if (mode === 'auto') return;
 
-  it('when its lock moves before the expiry, and a lock that is released after a move has not expired', async () => {
-    const cluster = stopLater(await startCluster());
-    const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
-    await store.until(working);
-    const redis = cluster.client();
-    const [timely, late] = [await lock(redis, '{b}:timely', 8000), await lock(redis, '{b}:late', 10_000)];
-    await waitFor(() => store.watched.length > 1, { what: 'the grants' });
-    const target = await moveSlot(cluster, 'mutex:{b}:late');
-    await timely.release();
-    await waitFor(async () => (await target.exists('mutex:{b}:late')) === 0, { what: 'the expiry' });
-    await untilLost(store, 'mutex:{b}:late', target, late);
-    expect(store.eventOf('ended', 'mutex:{b}:timely')).toBeUndefined();
-  });
-});
+    it('when the lock’s cluster slot moves before the expiry, while a moved lock that is released in time has no expiry', async () => {
+      const cluster = stopLater(await startCluster());
+      const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
+      await store.until(working);
+      const redis = cluster.client();
+      const [timely, late] = [await lock(redis, '{b}:timely', 8000), await lock(redis, '{b}:late', 10_000)];
+      await waitFor(() => store.watched.length > 1, { what: 'the grants' });
+      const target = await moveSlot(cluster, 'mutex:{b}:late');
+      await timely.release();
+      await waitFor(async () => (await target.exists('mutex:{b}:late')) === 0, { what: 'the expiry' });
+      await untilLost(store, 'mutex:{b}:late', target, late);
+      expect(store.eventOf('ended', 'mutex:{b}:timely')).toBeUndefined();
+    });
+  },
+);
 
-describe('always', () => {
-  it('knows the locks from before its stream, skips other databases, and closes at the end', async () => {
+describe('--trace always', () => {
+  it('reports the release of a lock taken before MONITOR started, ignores other databases, and closes MONITOR on stop', async () => {
     const { server, redis, url } = await standalone();
     const other = server.client();
     await redis.select(2);
@@ -145,7 +153,7 @@ describe('always', () => {
     await waitFor(async () => (await monitors(redis)) === 0, { what: 'the end of the stream' });
   });
 
-  it('goes on watching when MONITOR is refused', async () => {
+  it('keeps using change notifications, and warns, when MONITOR is refused', async () => {
     const { redis, url } = await standalone();
     await redis.call('ACL', 'SETUSER', 'default', '-monitor');
     const store = await trace(url, '--trace=always');
@@ -156,7 +164,7 @@ describe('always', () => {
     expect([...store.answers.values()].at(-1)).toMatchObject({ tracedSinceUs: undefined });
   });
 
-  it('falls back beyond its budget, and returns', async () => {
+  it('falls back to after-expiry when traffic exceeds the budget, and returns to always afterwards', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=always', '--trace-budget=100kB');
     await store.until('always');
@@ -177,7 +185,7 @@ describe('always', () => {
     await waitFor(isTraced, { what: `a release of ${tag}` });
   }
 
-  it('follows a failover of Sentinels', async () => {
+  it('traces the new master after a Sentinel failover', async () => {
     const sentinel = stopLater(await startSentinel());
     await sentinel.setDownAfter(LONG_MS);
     const url = `redis+sentinel://127.0.0.1:${sentinel.sentinels[0]?.port}/${sentinel.masterName}`;
@@ -187,7 +195,7 @@ describe('always', () => {
     await store.until('always');
   });
 
-  it('has one stream on each master of a cluster', async () => {
+  it('runs one MONITOR on each master of a cluster', async () => {
     const { masters } = stopLater(await startCluster());
     const store = await trace(`redis+cluster://127.0.0.1:${masters[0]?.port}`, '--trace=always');
     await store.until('always');

@@ -10,7 +10,7 @@ import { monitorOptions, NO_BUDGET, startMonitor, testNode, testServer } from '.
 
 const SCRIPT = "return redis.call('set', KEYS[1], ARGV[1])";
 
-it('delivers the commands of all databases, and a script although nothing follows it', async () => {
+it('the MONITOR reader delivers commands of any database, including a script that is the last command in the stream', async () => {
   const server = await testServer({ password: 'pässword' });
   const node = await testNode(server.port, { db: 3, readPassword: () => 'pässword' });
   let untilUs = 0;
@@ -33,7 +33,7 @@ it('delivers the commands of all databases, and a script although nothing follow
   await expect.poll(() => client.client('LIST')).not.toContain('flags=O');
 });
 
-it('gives back any bytes that Redis has escaped, and finds them with the filter', async () => {
+it('the MONITOR reader decodes any bytes that Redis escapes, and its filter matches binary keys', async () => {
   const server = await testServer();
   const everyByte = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
   const parts = [everyByte.toString('latin1')];
@@ -51,7 +51,7 @@ it('gives back any bytes that Redis has escaped, and finds them with the filter'
   expect(units.map(({ args }) => args)).toEqual(sent);
 });
 
-it('reads a unix socket, and ends when the server does', async () => {
+it('the MONITOR reader works over a Unix socket, and ends with a connection error when the server dies', async () => {
   const server = await testServer({ unixSocket: true });
   const path = server.unixSocket as string;
   const node = await testNode(0, { address: { kind: 'unix', path } });
@@ -64,7 +64,7 @@ it('reads a unix socket, and ends when the server does', async () => {
   expect(await openMonitor(monitorOptions(node))).toMatchObject({ reason: 'connection' });
 });
 
-it('reads each master of a cluster', async () => {
+it('MONITOR readers on all masters of a cluster together deliver every command', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const monitors = await Promise.all(
@@ -76,7 +76,7 @@ it('reads each master of a cluster', async () => {
   expect(monitors.map(({ units }) => units.length)).not.toContain(0);
 });
 
-it('ends at a failover, and then opens on the new master', async () => {
+it('the MONITOR reader ends at a Sentinel failover, and reopens on the new master', async () => {
   const setup = await startSentinel();
   onTestFinished(() => setup.stop());
   const address = {
@@ -99,7 +99,7 @@ it('ends at a failover, and then opens on the new master', async () => {
   await expect.poll(() => units.map(({ name }) => name)).toContain('set');
 });
 
-it('needs no more than the documented rights', async () => {
+it('the MONITOR reader needs only the documented ACL permissions', async () => {
   const server = await testServer();
   const admin = server.client();
   const [command = '', ...words] = aclLine(['trace', 'traceLease'], [prefixPattern('lock:')]).split(' ');
@@ -114,7 +114,7 @@ it('needs no more than the documented rights', async () => {
   expect(await admin.call('ACL', 'LOG')).toEqual([]);
 });
 
-it('goes on when Redis needs no password and is given one', async () => {
+it('the MONITOR reader starts if it is given a password that Redis does not require', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port, { readPassword: () => 'needless' }));
   expect(monitor.sinceUs).toBeGreaterThan(0);
@@ -125,13 +125,13 @@ it.each([
   ['INFO is not allowed', { acl: ['default on nopass ~* +@all -info'] }, 'ACL SETUSER <user> +info'],
   ['TIME is not allowed', { acl: ['default on nopass ~* +@all -time'] }, 'ACL SETUSER <user> +time'],
   ['MONITOR is renamed', { args: ['--rename-command', 'MONITOR', 'other'] }, 'does not offer MONITOR'],
-])('says in one line that %s', async (_, options, words) => {
+])('the MONITOR reader fails to start, and says why, if %s', async (_, options, words) => {
   const server = await testServer(options);
   const stopped = await openMonitor(monitorOptions(await testNode(server.port)));
   expect(stopped).toEqual({ reason: 'refused', message: expect.stringContaining(words) });
 });
 
-it('does not show a password that is refused', async () => {
+it('the MONITOR reader reports a refused login without revealing the password', async () => {
   const server = await testServer({ password: 'first' });
   let password = 'first';
   const node = await testNode(server.port, { readPassword: () => password });
@@ -141,7 +141,7 @@ it('does not show a password that is refused', async () => {
   expect(JSON.stringify(stopped)).not.toContain(password);
 });
 
-it('ends when a callback throws, and does not show the text of the error', async () => {
+it('the MONITOR reader ends when a callback throws, and reports the error’s type but not its message', async () => {
   const server = await testServer();
   const { monitor } = await startMonitor(await testNode(server.port), {
     onCommand: ({ args }) => JSON.parse(args[1] as string),

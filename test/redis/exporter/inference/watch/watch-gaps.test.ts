@@ -59,83 +59,89 @@ async function countsOf(seen: Seen) {
   return seen.counts;
 }
 
-describe.each(['tracking with REDIRECT', 'tracking over RESP3', 'notifications'] as const)('by %s', (way) => {
-  it('a release by EXPIRE 0 and the release of a hash without expiry are releases', async () => {
-    const { seen } = await watch(way);
-    await grant(seen, 'one');
-    await redis.hset('lock:h', 'job', 1);
-    await waitFor(() => seen.grants.length === 2, { what: 'the hash' });
-    expect(await redis.info('clients')).toContain(`tracking_clients:${way === 'notifications' ? 0 : 1}`);
-    await redis.multi().expire('lock:a', 0).unlink('lock:h').exec();
-    expect(await countsOf(seen)).toMatchObject({ released: 2, expired: 0 });
-  });
+describe.each(['tracking with REDIRECT', 'tracking over RESP3', 'notifications'] as const)(
+  'watching locks by %s',
+  (way) => {
+    it('counts EXPIRE 0, and UNLINK of a hash without a TTL, as releases', async () => {
+      const { seen } = await watch(way);
+      await grant(seen, 'one');
+      await redis.hset('lock:h', 'job', 1);
+      await waitFor(() => seen.grants.length === 2, { what: 'the hash' });
+      expect(await redis.info('clients')).toContain(`tracking_clients:${way === 'notifications' ? 0 : 1}`);
+      await redis.multi().expire('lock:a', 0).unlink('lock:h').exec();
+      expect(await countsOf(seen)).toMatchObject({ released: 2, expired: 0 });
+    });
 
-  it.each(['FLUSHALL', 'FLUSHDB'])(
-    '%s drops a held lock, also if another takes it at once',
-    async (flush) => {
+    it.each(['FLUSHALL', 'FLUSHDB'])(
+      'reports held locks as dropped by %s, even if another holder takes one at once',
+      async (flush) => {
+        const { seen, isChecked } = await watch(way);
+        await grant(seen, 'one');
+        await grant(seen, 'one', 'lock:b');
+        await isChecked();
+        await redis.multi().call(flush).set('lock:a', 'two', 'PX', LONG_MS).exec();
+        await waitFor(() => seen.events.of('dropped').length === 2, { what: 'both drops' });
+        expect(seen.events.of('dropped').map(({ cause }) => cause)).toEqual(['flush', 'flush']);
+        expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
+      },
+    );
+
+    it('keeps following its holds when another database is flushed', async () => {
       const { seen, isChecked } = await watch(way);
       await grant(seen, 'one');
-      await grant(seen, 'one', 'lock:b');
       await isChecked();
-      await redis.multi().call(flush).set('lock:a', 'two', 'PX', LONG_MS).exec();
-      await waitFor(() => seen.events.of('dropped').length === 2, { what: 'both drops' });
-      expect(seen.events.of('dropped').map(({ cause }) => cause)).toEqual(['flush', 'flush']);
-      expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
-    },
-  );
-
-  it('a flush of another database leaves the holds as they are', async () => {
-    const { seen, isChecked } = await watch(way);
-    await grant(seen, 'one');
-    await isChecked();
-    await redis.multi().select(1).flushdb().select(0).exec();
-    await waitFor(() => seen.sweeps === 1, { what: 'the flush to be noticed' });
-    await isChecked();
-    await redis.del('lock:a');
-    await waitFor(() => seen.ends.length === 1, { what: 'the release' });
-    expect(seen.events.of('dropped', 'unwatched')).toEqual([]);
-    expect(seen.counts.released).toBe(1);
-  });
-
-  it.each([
-    ['counts within its lease', { agedMs: 0, released: 1 }],
-    ['is no expiry if its lease has passed since', { agedMs: LONG_MS, released: 0 }],
-  ])('a release while the listener was cut %s, and a sweep follows', async (_, { agedMs, released }) => {
-    const { seen, view, isChecked } = await watch(way);
-    await grant(seen, 'one');
-    await isChecked();
-    // The lock is aged before the cut, because the next stream reads it at once.
-    Object.assign(view.get('lock:a') ?? {}, {
-      lastSeen: { monoMs: performance.now(), serverUs: (Date.now() - agedMs) * 1000 },
+      await redis.multi().select(1).flushdb().select(0).exec();
+      await waitFor(() => seen.sweeps === 1, { what: 'the flush to be noticed' });
+      await isChecked();
+      await redis.del('lock:a');
+      await waitFor(() => seen.ends.length === 1, { what: 'the release' });
+      expect(seen.events.of('dropped', 'unwatched')).toEqual([]);
+      expect(seen.counts.released).toBe(1);
     });
-    await redis.multi().call('CLIENT', 'KILL', 'TYPE', 'pubsub').del('lock:a').exec();
-    await waitFor(() => seen.sweeps === 1, { what: 'the sweep' });
-    await grant(seen, 'two');
-    expect(await countsOf(seen)).toMatchObject({ released, expired: 0 });
-  });
 
-  it('a watch that stops leaves no lock behind whose end nobody would see', async () => {
-    const { seen, view } = await watch(way, { limit: 1 });
-    await grant(seen, 'one');
-    for (let at = 0; at < 30; at += 1) await redis.set(`lock:${at}`, 'x');
-    await waitFor(() => seen.reason === 'too_many_changes', { what: 'the stop' });
-    expect([...view.values()]).toEqual([]);
-  });
+    it.each([
+      ['as released if its lease has not ended', { agedMs: 0, released: 1 }],
+      ['as neither released nor expired if its lease has ended since', { agedMs: LONG_MS, released: 0 }],
+    ])(
+      'counts a lock deleted during a subscriber disconnect %s, and starts a scan',
+      async (_, { agedMs, released }) => {
+        const { seen, view, isChecked } = await watch(way);
+        await grant(seen, 'one');
+        await isChecked();
+        // The lock is aged before the cut, because the next stream reads it at once.
+        Object.assign(view.get('lock:a') ?? {}, {
+          lastSeen: { monoMs: performance.now(), serverUs: (Date.now() - agedMs) * 1000 },
+        });
+        await redis.multi().call('CLIENT', 'KILL', 'TYPE', 'pubsub').del('lock:a').exec();
+        await waitFor(() => seen.sweeps === 1, { what: 'the sweep' });
+        await grant(seen, 'two');
+        expect(await countsOf(seen)).toMatchObject({ released, expired: 0 });
+      },
+    );
 
-  it('ShedLock releases a lock by bringing its expiry forward to lockAtLeastFor', async () => {
-    const { seen, view } = await watch(way);
-    await grant(seen, SHEDLOCK);
-    await redis.set('lock:a', SHEDLOCK, 'PX', LONG_MS / 2, 'XX');
-    await waitFor(() => seen.ends.length === 1, { what: 'the release' });
-    await redis.pexpire('lock:a', 50);
-    await waitFor(() => view.get('lock:a') === undefined, { what: 'the expiry' });
-    expect(await countsOf(seen)).toMatchObject({ released: 1, expired: 0 });
-    expect(seen.ends).toMatchObject([{ kind: 'release' }]);
-  });
-});
+    it('forgets all followed locks when it stops for too many changes', async () => {
+      const { seen, view } = await watch(way, { limit: 1 });
+      await grant(seen, 'one');
+      for (let at = 0; at < 30; at += 1) await redis.set(`lock:${at}`, 'x');
+      await waitFor(() => seen.reason === 'too_many_changes', { what: 'the stop' });
+      expect([...view.values()]).toEqual([]);
+    });
 
-describe('by notifications', () => {
-  it('an evicted lock was neither released nor has it expired', async () => {
+    it('counts a release, not an expiry, when ShedLock shortens the TTL to lockAtLeastFor', async () => {
+      const { seen, view } = await watch(way);
+      await grant(seen, SHEDLOCK);
+      await redis.set('lock:a', SHEDLOCK, 'PX', LONG_MS / 2, 'XX');
+      await waitFor(() => seen.ends.length === 1, { what: 'the release' });
+      await redis.pexpire('lock:a', 50);
+      await waitFor(() => view.get('lock:a') === undefined, { what: 'the expiry' });
+      expect(await countsOf(seen)).toMatchObject({ released: 1, expired: 0 });
+      expect(seen.ends).toMatchObject([{ kind: 'release' }]);
+    });
+  },
+);
+
+describe('watching locks by keyspace notifications', () => {
+  it('counts an evicted lock as neither released nor expired', async () => {
     const { seen, view } = await watch('notifications');
     await grant(seen, 'one');
     await redis.config('SET', 'maxmemory-policy', 'allkeys-lru');
@@ -146,25 +152,28 @@ describe('by notifications', () => {
     expect(await countsOf(seen)).toMatchObject({ released: 0, expired: 0 });
   });
 
-  it('the reading of a missing key is no change', async () => {
+  it('does not treat a key miss as a change that must be read', async () => {
     const { seen } = await watch('notifications');
     await redis.exists('lock:missing');
     await countsOf(seen);
     expect(await redis.info('stats')).toContain('keyspace_misses:1\r');
   });
 
-  it('the documented right to the channels is enough', async () => {
+  it('needs only the documented ACL permission for channels', async () => {
     const { seen } = await watch('notifications', { rights: ['resetchannels', '&__keyspace@0__:lock:*'] });
     await grant(seen, 'one');
     expect(seen.reasons).toEqual(['starting', 'ok']);
   });
 
-  it.each(['EA', 'Kg$x'])('that say too little (%s) nothing is watched', async (flags) => {
-    const { seen } = await watch('notifications', { flags, until: 'refused' });
-    expect(seen.reasons).toEqual(['starting', 'refused']);
-  });
+  it.each(['EA', 'Kg$x'])(
+    'does not start if notify-keyspace-events lacks needed flags: %s',
+    async (flags) => {
+      const { seen } = await watch('notifications', { flags, until: 'refused' });
+      expect(seen.reasons).toEqual(['starting', 'refused']);
+    },
+  );
 
-  it('that were declared and never come, the watch says so at the first end of a lock', async () => {
+  it('stops as refused at the first end of a lock if notifications are declared as enabled but never arrive', async () => {
     const { seen, view, watch: live } = await watch('declared notifications', { flags: '' });
     const part = new KeyspacePart();
     part.beginRound();
@@ -175,7 +184,7 @@ describe('by notifications', () => {
     expect(seen.ends).toEqual([]);
   });
 
-  it('a server that refuses CONFIG GET is watched if they are declared', async () => {
+  it('works without CONFIG GET if the user declares that notifications are enabled', async () => {
     const { seen } = await watch('declared notifications');
     await grant(seen, 'one');
     await redis.del('lock:a');
@@ -201,15 +210,15 @@ it('a hold too short to be read counts as one release of unknown length and owne
   expect(new Set(seen.ends.map(({ key }) => key)).size).toBe(seen.ends.length);
 });
 
-it('twenty prefixes are watched', async () => {
+it('CLIENT TRACKING watches twenty key prefixes at once', async () => {
   const prefixes = Array.from({ length: 20 }, (_, at) => `p${at}:`);
   const { seen } = await watch('tracking with REDIRECT', { prefixes });
   await grant(seen, 'one', 'p19:a');
   expect(seen.reasons).toEqual(['starting', 'ok']);
 });
 
-describe('a pattern that begins with *', () => {
-  it('is watched under the prefix of a lock that a sweep has found', async () => {
+describe('a key pattern that begins with *', () => {
+  it('is watched under the prefix of a matching lock that a scan has found', async () => {
     const patterns = ['*:job:*'];
     const {
       seen,
@@ -226,7 +235,7 @@ describe('a pattern that begins with *', () => {
     expect([live.watches('shop:job:3'), live.watches('shop:session:3')]).toEqual([true, false]);
   });
 
-  it('is watched whole if Redis may name every key', async () => {
+  it('is fully watched if watching all keys is allowed, and other keys cause no event', async () => {
     const { seen } = await watch('tracking with REDIRECT', { patterns: ['*:job:*'], mayWatchAllKeys: true });
     await redis.set('session:1', 'secret');
     await grant(seen, 'one', 'shop:job:2');

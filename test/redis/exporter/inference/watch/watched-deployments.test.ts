@@ -24,7 +24,7 @@ describe.each([
   ['tracking', ''],
   ['keyspace notifications', 'KA'],
 ])('a cluster watched by %s', (_, flags) => {
-  it('every master is watched; a lock that moves with its slot was not released', async () => {
+  it('reports the locks of every master, and does not count a slot migration as a release', async () => {
     const cluster = await startCluster({ masters: 3 });
     ended.push(() => cluster.stop());
     const admins = cluster.masters.map((server) => server.client());
@@ -63,7 +63,7 @@ async function moveSlot(slot: number, name: string, admins: Redis[], port: numbe
 }
 
 it.each(['kill', 'command'] as const)(
-  'after a failover by %s the new master is watched, and no lock was released',
+  'after a Sentinel failover by %s, the new master is watched, and a lock held throughout is not reported as ended',
   async (how) => {
     const setup = await startSentinel();
     ended.push(() => setup.stop());
@@ -100,7 +100,7 @@ it.each(['kill', 'command'] as const)(
   },
 );
 
-it('a replica publishes an expiry as a deletion, which is no release', async () => {
+it('an expiry that a watched replica publishes as a deletion is not counted as a release', async () => {
   const master = await startRedis({ args: ['--repl-diskless-sync-delay', '0'] });
   ended.push(() => master.stop());
   const replica = await startRedis({
@@ -119,7 +119,7 @@ it('a replica publishes an expiry as a deletion, which is no release', async () 
   expect(seen.events.of('release')).toEqual([]);
 });
 
-it('without a Sentinel that answers, a listener gives up instead of asking without end', async () => {
+it('the change listener fails to connect, instead of retrying forever, when no Sentinel replies', async () => {
   let connections = 0;
   const server = createServer((socket) => {
     connections += 1;

@@ -71,7 +71,7 @@ const using =
     story.use(keys);
 const handWritten = (story: Story) => () => `worker-7/${story.token().slice(0, 9)}`;
 
-it('a library that was recognised by a reused token stays when a later sample shows no reuse', () => {
+it('discovery keeps a library that it recognised by a reused token, even if a later sample shows no reuse', () => {
   const { discovery, see, prove } = start();
   prove('seat:1');
   let draws = 0;
@@ -85,7 +85,7 @@ it('a library that was recognised by a reused token stays when a later sample sh
   expect(librariesAfter(fresh)).toEqual(['spring-integration']);
 });
 
-describe('names', () => {
+describe('resource names of discovered locks', () => {
   it.each([
     [['order:17'], 'order'],
     [['shop:order:17'], 'shop:order'],
@@ -100,7 +100,7 @@ describe('names', () => {
     [['lock:ann@example.com:cart'], 'default'],
     [['lock:4711:cart'], 'default'],
     [['lock:user17:cart'], 'user'],
-  ])('%j is the resource %s, in whatever order its keys are found', (keys, name) => {
+  ])('the keys %j get the resource name %s, in whatever order they are found', (keys, name) => {
     const atOnce = start();
     atOnce.see(using(...keys));
     const singly = start();
@@ -111,7 +111,7 @@ describe('names', () => {
     }
   });
 
-  it('the id in the name of a queue is no label, also before that queue is found', () => {
+  it('an id in a BullMQ queue name is left out of the resource name, even before that queue is discovered', () => {
     const { see, resourceOf } = start();
     see((story) => story.use(['bull:mail:1:lock'], () => `${UUID}:7`));
     const keys = ['mail', 'tenant-4711', '4711', 'default'].map((queue) => `bull:${queue}:2:lock`);
@@ -119,10 +119,10 @@ describe('names', () => {
   });
 });
 
-describe('policies', () => {
+describe('policies of discovered locks', () => {
   const uuid1 = (story: Story) => () => story.token().replace(/^(.{12}).(...)./, '$11$28');
 
-  it('a token that only a lock library makes earns the kind mutex, and a random value does not', () => {
+  it('a token format specific to a lock library gives the kind "mutex", and a merely random value gives "unknown"', () => {
     const { see, policyOf, discovery } = start();
     see((story) => {
       story.use(['order:1'], uuid1(story));
@@ -146,14 +146,14 @@ describe('policies', () => {
     ['upload:1:lock', { released: 3 }, 0, 'mutex'],
     ['upload:1:lock', { released: 8, expired: 1 }, 0, 'unknown'],
     ['upload:1:lock', { released: 3 }, 40, 'unknown'],
-  ])('%s with the ends %j and %i open holds has the kind %s', (key, ends, open, kind) => {
+  ])('the key %s with the outcomes %j and %i open holds gets the kind %s', (key, ends, open, kind) => {
     const { see, end, state } = start();
     see((story) => story.use([key], handWritten(story)));
     state.open = open;
     expect(end('upload', ends)).toBe(kind);
   });
 
-  it('losses do not take back what was earned', () => {
+  it('a resource confirmed as a mutex stays one after many expiries', () => {
     const { see, end, discovery } = start();
     see(using('upload:1'));
     end('upload', { released: 20 });
@@ -162,7 +162,7 @@ describe('policies', () => {
     expect(discovery.isKindInQuestion('upload', { isByDefault: true })).toBe(false);
   });
 
-  it('long-lived tokens that were all used up earn nothing', () => {
+  it('long-lived one-time tokens are not classified as a mutex, even if all of them are deleted', () => {
     const { see, end } = start();
     see((story) => {
       for (const at of range(10)) {
@@ -180,14 +180,17 @@ describe('policies', () => {
     [{ released: 10, expired: 3 }, true],
     [{ released: 40, expired: 3 }, true],
     [{ released: 400, expired: 3 }, false],
-  ])('after the ends %j, further expiries of doubtful keys give no findings: %s', (ends, isAsked) => {
-    const { see, end, discovery } = start();
-    see(using('tick:1'));
-    end('tick', ends);
-    expect(discovery.isKindInQuestion('tick', { isByDefault: true })).toBe(isAsked);
-  });
+  ])(
+    'after the outcomes %j, further expiries of an unconfirmed lock create no findings: %s',
+    (ends, isAsked) => {
+      const { see, end, discovery } = start();
+      see(using('tick:1'));
+      end('tick', ends);
+      expect(discovery.isKindInQuestion('tick', { isByDefault: true })).toBe(isAsked);
+    },
+  );
 
-  it('an eviction is no release', () => {
+  it('keys that vanish while Redis evicts are not taken for released locks', () => {
     const { see, resourceOf } = start();
     see((story) => {
       for (const at of range(10)) story.set(`page:${at}`, story.token(), 60_000);
@@ -197,7 +200,7 @@ describe('policies', () => {
     expect(resourceOf('page:1')).toBeUndefined();
   });
 
-  it('a lock without a release is a mutex only after a while, and only until it expires', () => {
+  it('a lock that was never released becomes a mutex only after 30 s, and loses that kind when it expires', () => {
     const { see, state, policyOf, discovery, coverage } = start();
     const token = uuid1(new Story());
     const released = (story: Story) => story.use(['settle:2:lock'], token);
@@ -217,8 +220,8 @@ describe('policies', () => {
   });
 });
 
-describe('the trace', () => {
-  it('proves a lock by its first release, whatever its name and value', () => {
+describe('discovery with evidence from MONITOR', () => {
+  it('classifies a key as a mutex after one release that proves its token, whatever its name and value', () => {
     const { see, prove, policyOf, resourceOf } = start();
     prove('digest:1');
     see(() => {});
@@ -231,7 +234,7 @@ describe('the trace', () => {
     expect(['digest:1', 'tmp:1'].map(resourceOf)).toEqual(['digest', undefined]);
   });
 
-  it('refutes keys that are only ever written unconditionally, unless their name says lock', () => {
+  it('rules out keys that are only ever written without NX, unless their name contains "lock"', () => {
     const { see, discovery, resourceOf } = start();
     const keys = ['version:1', 'mixed:1', 'cart:1:lock'];
     see(using(...keys));
@@ -242,7 +245,7 @@ describe('the trace', () => {
   });
 });
 
-describe('siblings', () => {
+describe('discovered keys that differ only in one word', () => {
   const NAMES = ['amber', 'birch.oak', 'cedar-fir', 'delta', 'ember', 'fjord', 'grove', 'heath', 'inlet'];
   const namesOf = (form: string, count: number, yaml = '') => {
     const { see, resourceOf } = start(yaml);
@@ -257,32 +260,32 @@ describe('siblings', () => {
     ['export:NAME:17', 'export'],
     ['lock:NAME:cart', 'cart'],
     ['NAME:cart:lock', 'cart'],
-  ])('%s is the one resource %s from eight names on', (form, name) => {
+  ])('%s is merged into the one resource %s once eight names are seen', (form, name) => {
     expect(namesOf(form, 7)).toHaveLength(7);
     expect(namesOf(form, 8)).toEqual([name]);
   });
 
   it.each(['lock:NAME:17', 'NAME:17', 'NAME:17:pay', 'shop:lock:NAME:17', 'laravel_database_NAME:17'])(
-    '%s keeps its names',
+    '%s keeps a separate resource for each name',
     (form) => {
       expect(namesOf(form, 9)).toHaveLength(9);
     },
   );
 
-  it('include the first few, which were named before a wider pattern covered the others', () => {
+  it('share one resource with the first few keys, which had their own names before a wider pattern covered the rest', () => {
     const { see, resourceOf } = start();
     const keys = NAMES.map((name) => `sync-${name.slice(0, 5)}`);
     for (const count of range(keys.length)) see(using(...keys.slice(0, count + 1)));
     expect([...new Set(keys.map(resourceOf))]).toEqual(['sync']);
   });
 
-  it('leave the names of the settings alone', () => {
+  it('are not merged with a resource that the settings name', () => {
     const yaml = 'resources: { amber: { kind: mutex } }';
     expect(namesOf('lock:NAME:cart', 9, yaml)).toEqual(['amber', 'cart']);
   });
 });
 
-describe('limits', () => {
+describe('discovery with very many different key names', () => {
   const DAY_MS = 86_400_000;
   const word = (at: number) =>
     `x${[...String(at).padStart(4, '0')].map((digit) => 'ghijmnpqrs'[Number(digit)]).join('')}`;
@@ -294,7 +297,7 @@ describe('limits', () => {
     ['NAME:cart:lock', '*:cart:lock', 'cart'],
     ['export:NAME:17', 'export:*:*', 'export'],
     ['tenant:NAME:order:1', 'tenant:*:order:*', 'tenant:order'],
-  ])('tenants of %s that come one by one share the pattern %s', (form, pattern, name) => {
+  ])('merges the tenants of %s, found one by one, into the pattern %s', (form, pattern, name) => {
     const { see, discovery, resourceOf } = start();
     for (const key of keysOf(form, 12)) see(using(key));
     expect(discovery.selection.keyPatterns).toEqual([pattern]);
@@ -302,7 +305,7 @@ describe('limits', () => {
     expect(resourceOf(form.replace('NAME', 'unseen'))).toBe(name);
   });
 
-  it('600 tenants with data beside their locks fill no table, and give no name', () => {
+  it('gives 600 tenants one resource, ignores the data keys beside their locks, and drops nothing', () => {
     const { see, discovery, resourceOf, coverage, state } = start();
     see((story) => {
       story.use([...keysOf('NAME:import:1', 600), 'zone:1']);
@@ -317,7 +320,7 @@ describe('limits', () => {
     expect([discovery.selection.ignore, state.dropped]).toEqual([['*:import:*:*'], 0]);
   });
 
-  it('tenants keep their prefixes and a listed name, also after a restart', () => {
+  it('keeps each tenant’s watched prefix and a configured resource name after a restart', () => {
     const yaml = 'resources: { "late:import": { page: false } }';
     const [first, next] = [start(yaml), start(yaml)];
     first.see(using(...keysOf('NAME:import:1', 8)));
@@ -328,7 +331,7 @@ describe('limits', () => {
   });
 
   it.each(['shop', 'café'])(
-    'the job classes of the Laravel app %s share one watched prefix, also after a restart',
+    'watches all job classes of the Laravel app %s under one prefix, also after a restart',
     (app) => {
       const prefix = `${app}_database_laravel_cache:laravel-queue-overlap:`;
       const [first, next] = [start(), start()];
@@ -340,7 +343,7 @@ describe('limits', () => {
     },
   );
 
-  it('siblings share no prefix with other data', () => {
+  it('does not merge similar lock patterns into one that would also match data keys', () => {
     const { see, discovery } = start();
     see((story) => {
       story.use(keysOf('shop:NAME:1', 8));
@@ -349,7 +352,7 @@ describe('limits', () => {
     expect(discovery.selection.keyPatterns).toHaveLength(8);
   });
 
-  it('finished jobs whose ids are words make way at once', () => {
+  it('still finds a new lock after 625 finished BullMQ jobs whose ids are words', () => {
     const { see, resourceOf, policyOf, state } = start();
     const keys = keysOf('bull:mail:NAME:lock', 625);
     for (const at of range(5)) see(jobs(keys.slice(at * 125, (at + 1) * 125)));
@@ -359,10 +362,10 @@ describe('limits', () => {
   });
 
   it.each([
-    ['was used three nights ago stays', 3, 0, false],
-    ['is held stays', 30, 1, false],
-    ['is unused makes way', 5, 0, true],
-  ])('a pattern whose lock %s', (_, days, open, isEvicted) => {
+    ['keeps a pattern whose lock was used three days ago', 3, 0, false],
+    ['keeps a pattern whose lock is held', 30, 1, false],
+    ['evicts a pattern whose lock is unused for five days', 5, 0, true],
+  ])('at the pattern limit, %s', (_, days, open, isEvicted) => {
     const { see, prove, resourceOf, state, coverage } = start();
     const keys = keysOf('NAME:1', 100);
     for (const key of keys) prove(key);
@@ -375,7 +378,7 @@ describe('limits', () => {
     expect(resourceOf('payout:2')).toBe(isEvicted ? 'payout' : undefined);
   });
 
-  it('an unused queue leaves its name to a new one', () => {
+  it('at the resource limit, gives a new queue its own resource once the others are unused for five days', () => {
     const { see, resourceOf, policyOf, state } = start();
     see(jobs(keysOf('bull:NAME:1:lock', 100)));
     expect(resourceOf('bull:mail:1:lock')).toBe('__other__');
@@ -384,7 +387,7 @@ describe('limits', () => {
     expect([resourceOf('bull:mail:1:lock'), policyOf('mail')?.page]).toEqual(['mail', true]);
   });
 
-  it('shapes of data that is gone make way for new data', () => {
+  it('evicts the ignore patterns of vanished data keys, so that new data keys are ignored too', () => {
     const { see, resourceOf } = start();
     see(using('order:1'));
     see((story) => {
@@ -394,7 +397,7 @@ describe('limits', () => {
     expect(resourceOf('order:2:total')).toBeUndefined();
   });
 
-  it('the trace still tells data from locks after thousands of other shapes', () => {
+  it('still distinguishes data from locks by MONITOR after thousands of other key patterns', () => {
     const { see, discovery, resourceOf } = start();
     discovery.uses.written('seat:1', 'if_missing');
     for (const key of [...keysOf('NAME', 6000), 'version:1', 'seat:1'])
@@ -404,8 +407,8 @@ describe('limits', () => {
   });
 });
 
-describe('data beside a lock', () => {
-  it('is left out, also the parts that were not seen', () => {
+describe('discovery of data keys under a lock’s prefix', () => {
+  it('ignores the data keys, including those with suffixes that it has not seen', () => {
     const { see, resourceOf, discovery } = start();
     see((story) => {
       story.use(['order:17', 'order:18']);
@@ -422,7 +425,7 @@ describe('data beside a lock', () => {
     });
   });
 
-  it('is not a slow lock with the same kind of token', () => {
+  it('does not mistake a long-held lock with the same token format for data', () => {
     const { see, resourceOf } = start();
     see(using('job:1'));
     see((story) => story.set('job:nightly', story.token(), 900_000));
@@ -430,8 +433,8 @@ describe('data beside a lock', () => {
   });
 });
 
-describe('settings by hand', () => {
-  it('keep their names and policies', () => {
+describe('discovery combined with the user’s settings', () => {
+  it('keeps the configured resource names and policies', () => {
     const yaml =
       'key-pattern: ["shop:*"]\nresource-rule: ["seat:*=seats"]\nresources: { order: { page: false } }';
     const { see, resourceOf, discovery } = start(yaml);
@@ -440,13 +443,13 @@ describe('settings by hand', () => {
     expect([...discovery.policies.keys()].sort()).toEqual(['seats', 'shop']);
   });
 
-  it('the policy for all resources also holds for finds', () => {
+  it('applies the "*" policy to discovered resources too', () => {
     const { see, policyOf } = start('resources: { "*": { page: false } }');
     see(using('order:1'));
     expect(policyOf('order')?.page).toBe(false);
   });
 
-  it('ignored keys are never locks, whatever selects them', () => {
+  it('never treats ignored keys as locks, whichever pattern matches them', () => {
     const { see, resourceOf, discovery } = start('ignore: ["order:*", "lock:tmp:*", "seat:9*"]');
     see(using('order:1', 'lock:tmp:1', 'seat:1'));
     expect(['order:1', 'lock:tmp:1', 'seat:9', 'seat:2'].map(resourceOf)).toEqual([
@@ -458,7 +461,7 @@ describe('settings by hand', () => {
     expect([...discovery.policies.keys()]).toEqual(['seat']);
   });
 
-  it('found prefixes come after the given ones', () => {
+  it('watches configured prefixes before discovered ones', () => {
     const prefixes = new WatchedPrefixes(['lock:', 'mine:'].map(prefixPattern), false);
     prefixes.setFound(range(30).map((at) => prefixPattern(`found${at}:`)));
     expect(prefixes.watched.slice(0, 2)).toEqual(['lock:', 'mine:']);
@@ -466,14 +469,14 @@ describe('settings by hand', () => {
   });
 });
 
-it('a find stays when later samples lack it', () => {
+it('a discovered lock stays monitored when later samples do not contain it', () => {
   const { see, resourceOf } = start();
   see(using('order:1'));
   see(using('seat:1'));
   expect(['order:2', 'seat:2'].map(resourceOf)).toEqual(['order', 'seat']);
 });
 
-it('data that appears under a found pattern is left out, until it proves to be a lock', () => {
+it('data keys that appear under a discovered pattern are ignored until they behave like locks', () => {
   const { see, resourceOf } = start();
   see(using('order:1'));
   see((story) => {
@@ -485,7 +488,7 @@ it('data that appears under a found pattern is left out, until it proves to be a
   expect(resourceOf('order:2:pay')).toBe('order');
 });
 
-it('the offered file has the settings by hand, the finds with their names, and a store for another database', () => {
+it('discovery’s settings file has the user’s settings, the discovered locks with their names, and a store for another database', () => {
   const { see, discovery, state } = start('key-pattern: ["mine:*"]\nresources: { mine: { kind: cron } }');
   see((story) => story.use(['report:daily'], handWritten(story)));
   see(using('seat:1'), { db: 3 });
@@ -501,14 +504,14 @@ it('the offered file has the settings by hand, the finds with their names, and a
   expect(state.lines.join()).not.toContain('report:daily');
 });
 
-it('a user that may not read other keys gets one line', () => {
+it('discovery logs only once that the Redis user may not read all keys', () => {
   const { see, state, discovery } = start();
   for (const _ of range(3)) see(() => {}, { gaps: ['unreadable', 'refused'] });
   expect(state.lines).toEqual([expect.stringContaining('may not read all keys')]);
   expect(discovery.view()?.problems).not.toEqual([]);
 });
 
-it('the allowance is paid back by waiting, and is not saved up without limit', () => {
+it('discovery’s time budget refills while it waits, and does not accumulate without limit', () => {
   let nowMs = 0;
   const budget = new TimeBudget(() => nowMs);
   nowMs += 3_600_000;
@@ -519,7 +522,7 @@ it('the allowance is paid back by waiting, and is not saved up without limit', (
   expect(budget).toMatchObject({ isSpent: false, isReadyForBurst: true });
 });
 
-describe('a saved lock', () => {
+describe('a discovered lock restored from saved state', () => {
   const DAY_MS = 86_400_000;
   function restarted(afterMs: number, yaml = '') {
     const first = start();
@@ -531,19 +534,19 @@ describe('a saved lock', () => {
     return { ...next, first, text };
   }
 
-  it('is watched at once, under its name and policy, and has no key or token', () => {
+  it('is monitored at once with its name and policy, and the saved state contains no key or token', () => {
     const { first, resourceOf, policyOf, text } = restarted(DAY_MS);
     expect([resourceOf('report:99'), resourceOf('user:eve:lock')]).toEqual(['report', 'user']);
     expect(policyOf('report')).toEqual({ ...first.policyOf('report'), kind: 'mutex', page: true });
     expect(text).not.toMatch(/report:1[78]|ann|bob|secret|[0-9a-f]{32}/);
   });
 
-  it('is dropped when it was not in use for --state-max-age, or is ruled out', () => {
+  it('is dropped if it was unused for --state-max-age, or if the settings now ignore it', () => {
     expect(restarted(8 * DAY_MS).resourceOf('report:99')).toBeUndefined();
     expect(restarted(0, 'ignore: ["report:*"]').policyOf('report')).toBeUndefined();
   });
 
-  it('is dropped when its keys hold data now, and not for a doubt', () => {
+  it('is dropped when its keys now hold data, but not when a sample is merely inconclusive', () => {
     const { see, resourceOf } = restarted(0);
     see((story) => story.set('report:5', story.token(), 30_000));
     expect(resourceOf('report:99')).toBe('report');
@@ -552,7 +555,7 @@ describe('a saved lock', () => {
   });
 });
 
-it('records locks that no pattern can select, until they are ruled out', () => {
+it('discovery records locks that no pattern can separate from data keys, until the settings ignore them', () => {
   const { see, coverage, discovery } = start();
   see((story) => {
     story.use(['order:17:lock', 'order:18:lock']);
@@ -566,7 +569,7 @@ it('records locks that no pattern can select, until they are ruled out', () => {
   expect(coverage.of('order').unselected).toBeUndefined();
 });
 
-describe('keys that their takers delete', () => {
+describe('discovery of keys that are set with NX and later deleted', () => {
   type World = ReturnType<typeof start>;
   const compared = (at: number) => ({ wasRead: true, owner: String(at) });
 
@@ -594,17 +597,17 @@ describe('keys that their takers delete', () => {
   }
 
   it.each([
-    ['a plain DEL', 'job:*', () => ({}), false],
-    ['a read of a constant', 'job:*', () => ({ wasRead: true }), false],
+    ['a plain DEL by the creator', 'job:*', () => ({}), false],
+    ['a read of a constant before the DEL', 'job:*', () => ({ wasRead: true }), false],
     [
-      'a read of a one-time code',
+      'a read of a one-time code before the DEL',
       'job:*',
       (at: number) => ({ ...compared(at), key: `job:${at}`, leaseMs: 300_000 }),
       false,
     ],
-    ['a comparison', 'job:*', compared, true],
-    ['a name that says lock', 'job:*:lock', () => ({}), true],
-  ])('are monitored with %s, also after a restart', (_, shape, how, page) => {
+    ['a token comparison before the DEL', 'job:*', compared, true],
+    ['"lock" in their name', 'job:*:lock', () => ({}), true],
+  ])('monitors those with %s, and keeps its paging decision after a restart', (_, shape, how, page) => {
     const first = hold(start(), shape, how);
     for (const world of [first, restart(first)]) {
       world.end('job', { released: 100 });
@@ -617,18 +620,18 @@ describe('keys that their takers delete', () => {
   it.each([
     ['are seldom used', 'job:*', () => ({}), 9],
     ['often expire', 'job:*', (at: number) => (at % 2 ? {} : undefined), 100],
-    ['others delete', 'job:*', () => ({ isByTaker: false }), 100],
+    ['are deleted by other clients', 'job:*', () => ({ isByTaker: false }), 100],
     [
       'are named like sessions, and sometimes expire',
       'session:*',
       (at: number) => (at % 10 ? {} : undefined),
       100,
     ],
-  ])('do not include those that %s', (_, shape, how, times) => {
+  ])('does not monitor those that %s', (_, shape, how, times) => {
     expect(hold(start(), shape, how, times).discovery.selection.keyPatterns).toEqual([]);
   });
 
-  it('page once a script compares their value', () => {
+  it('enables paging once a script compares their value', () => {
     const world = hold(start(), 'job:*');
     world.prove('job:1', 1);
     world.state.nowMs += 30_000;
@@ -636,19 +639,19 @@ describe('keys that their takers delete', () => {
     expect(world.policyOf('job')).toMatchObject({ kind: 'mutex', page: true });
   });
 
-  it('follow the settings of the user', () => {
+  it('lets the user’s key-pattern and resource policy override its own decision', () => {
     expect(hold(start('key-pattern: ["job:*"]'), 'job:*').policyOf('job')?.page).toBe(true);
     expect(hold(start('resources: { job: { kind: mutex } }'), 'job:*').policyOf('job')).toBeUndefined();
   });
 
-  it('stay out of the resource of a lock', () => {
+  it('gives them a separate non-paging resource if a proven lock has the same resource name', () => {
     const world = hold(start(), 'job:*:version');
     world.prove('job:1:lock', 1);
     expect(['job:1:lock', 'job:1:version'].map(world.resourceOf)).toEqual(['job', 'job:other']);
     expect(['job', 'job:other'].map((name) => world.policyOf(name)?.page)).toEqual([true, false]);
   });
 
-  it('with a random value do not page between an expiry and their confirmation', () => {
+  it('suspends paging for random-valued keys after an expiry, until enough releases confirm them as locks', () => {
     const world = hold(start(), 'job:*');
     world.see(using('job:1', 'job:2'));
     const pagesAfter = (released: number, expired: number) => {
@@ -663,20 +666,23 @@ it.each([
   ['stock_lock_1', '*stock_lock_*', 'stock_lock'],
   ['lock:order:1', '*lock:order:*', 'order'],
   ['shop:order:1', '*shop:order:*', 'order'],
-])('%s with the header of Java is watched at any length, also after a restart', (key, pattern, resource) => {
-  const [first, next] = [start(), start()];
-  first.prove(asJavaString(key), 1);
-  next.discovery.restore(savedDiscoverySchema.parse(first.discovery.save()));
-  const longer = asJavaString(`${key}000`);
-  for (const { discovery } of [first, next]) {
-    const live = new LiveSelection(selectionOf(settingsOf('', '--discover')), discovery.selection);
-    expect(discovery.selection.keyPatterns).toEqual([pattern]);
-    expect(live.classify(Buffer.from(longer, 'latin1'))).toBe(resource);
-    expect(new WatchedPrefixes(live.foundToWatch, false).covers(longer)).toBe(true);
-  }
-});
+])(
+  'the discovered key %s with a Java serialization header is watched at any key length, also after a restart',
+  (key, pattern, resource) => {
+    const [first, next] = [start(), start()];
+    first.prove(asJavaString(key), 1);
+    next.discovery.restore(savedDiscoverySchema.parse(first.discovery.save()));
+    const longer = asJavaString(`${key}000`);
+    for (const { discovery } of [first, next]) {
+      const live = new LiveSelection(selectionOf(settingsOf('', '--discover')), discovery.selection);
+      expect(discovery.selection.keyPatterns).toEqual([pattern]);
+      expect(live.classify(Buffer.from(longer, 'latin1'))).toBe(resource);
+      expect(new WatchedPrefixes(live.foundToWatch, false).covers(longer)).toBe(true);
+    }
+  },
+);
 
-it('finds a token in quotes, and keeps no value', () => {
+it('discovery finds a lock whose token is in quotes, and does not store the value', () => {
   const story = new Story();
   story.use(['refund:1', 'refund:2'], () => `"${UUID}"`);
   expect(story.file().keyPatterns).toEqual(['refund:*']);
@@ -686,14 +692,17 @@ it('finds a token in quotes, and keeps no value', () => {
 it.each([
   ['sms:1', undefined, true],
   ['sms_lock:1', '341932', false],
-])('the value of the deleted key %s names the holder %s', (key, name, isLikeData) => {
-  const { discovery, selection, see, resourceOf } = start();
-  for (const _ of range(12)) {
-    discovery.uses.written(key, 'if_missing');
-    discovery.uses.deleted({ key, owner: 'one', leaseMs: 5000, isByTaker: true, wasRead: false });
-  }
-  see(() => {});
-  const lock = selection.recognizer.recognise(key, { type: 'string', reply: Buffer.from('341932') });
-  expect(lock?.holders).toEqual([{ token: '341932', name }]);
-  expect(discovery.unlisted(resourceOf(key) ?? '')).toMatchObject({ isLikeData });
-});
+])(
+  'for the key %s, discovered by its deletions, the holder name taken from a numeric value is %s',
+  (key, name, isLikeData) => {
+    const { discovery, selection, see, resourceOf } = start();
+    for (const _ of range(12)) {
+      discovery.uses.written(key, 'if_missing');
+      discovery.uses.deleted({ key, owner: 'one', leaseMs: 5000, isByTaker: true, wasRead: false });
+    }
+    see(() => {});
+    const lock = selection.recognizer.recognise(key, { type: 'string', reply: Buffer.from('341932') });
+    expect(lock?.holders).toEqual([{ token: '341932', name }]);
+    expect(discovery.unlisted(resourceOf(key) ?? '')).toMatchObject({ isLikeData });
+  },
+);

@@ -16,7 +16,7 @@ async function overloaded(lagMs: number) {
   return { ...world, said, stop, stopRare };
 }
 
-it('gives up work in order, and says that the cause is its own CPU', async () => {
+it('a CPU-starved exporter stops discovery, tracing and hold counting in that order, and reports its CPU as the cause', async () => {
   const { said, total, exporter } = await overloaded(4 * SECOND);
   expect(said('gives up')).toEqual(['the search', 'the trace', 'counting the']);
   expect(await total('tracing', { mode: 'after-expiry', reason: 'overloaded' })).toBe(0);
@@ -28,7 +28,7 @@ it('gives up work in order, and says that the cause is its own CPU', async () =>
   );
 });
 
-it('shows no traffic of the busiest resource meanwhile, and all of the others', async () => {
+it('a CPU-starved exporter omits the traffic metrics of the busiest resource, and keeps counting the others', async () => {
   const { pass, total, exporter } = await overloaded(4 * SECOND);
   const reports = (await total('hold_seconds_count', { resource: 'report' })) ?? 0;
   await pass(20 * SECOND);
@@ -42,7 +42,7 @@ it('shows no traffic of the busiest resource meanwhile, and all of the others', 
   ]);
 });
 
-it('goes on from the earlier counts afterwards, without even a long hold of that time', async () => {
+it('after a CPU overload, hold counts resume from their earlier values, without any hold from the overload', async () => {
   const { hold, pass, total, stop, cpu, exporter } = await overloaded(4 * SECOND);
   const holds = exporter.answers().resources().resources[0]?.holds;
   hold('lock:order:1000000', 4000);
@@ -55,7 +55,7 @@ it('goes on from the earlier counts afterwards, without even a long hold of that
   expect(await total('hold_seconds_count', { resource: 'order' })).toBe(holds);
 });
 
-it('still pages for a late holder of the busiest resource', async () => {
+it('a CPU-starved exporter still reports a late holder of the busiest resource as a lost lock', async () => {
   const { hold, pass, total, exporter } = await overloaded(4 * SECOND);
   hold('lock:order:1000000', LEASE_MS + 2000);
   await pass(15 * SECOND);
@@ -63,14 +63,14 @@ it('still pages for a late holder of the busiest resource', async () => {
   expect(exporter.answers().findings().findings).toMatchObject([{ kind: 'lost', provenBy: 'release' }]);
 });
 
-it('stops following the busiest resource only after a long overload', async () => {
+it('after a long CPU overload, the exporter stops watching the busiest resource, and keeps watching the others', async () => {
   const { said, total } = await overloaded(12 * SECOND);
   expect(said('gives up').at(-1)).toBe('following those');
   expect(await total('resource_source_info', { resource: 'order', source: 'watch' })).toBeUndefined();
   expect(await total('resource_source_info', { resource: 'report', source: 'watch' })).toBe(1);
 });
 
-it('resumes everything after the peak, and calls the locks safe only when that time is over', async () => {
+it('after a CPU overload, all work resumes, and the verdict is safe only once the overload has left its time range', async () => {
   const { said, stop, stopRare, cpu, every, hold, pass, total, exporter } = await overloaded(12 * SECOND);
   stop();
   stopRare();
@@ -89,7 +89,7 @@ it('resumes everything after the peak, and calls the locks safe only when that t
   expect(exporter.answers().verdict().answer).toBe('safe');
 });
 
-it('gives up nothing for a Redis that is slow', async () => {
+it('the exporter does not mistake a slow Redis for its own CPU overload', async () => {
   const { orders, network, pass, log } = await busyShop('--trace', 'auto');
   orders();
   await pass(5 * SECOND);

@@ -16,7 +16,7 @@ async function auto(load: Load = {}, options: Partial<StoreTracingOptions> = {})
   return stage;
 }
 
-describe('the mode', () => {
+describe('the tracing mode that --trace auto chooses', () => {
   it.each([
     [950_000, false, ALWAYS],
     [1_050_000, false, WINDOWS],
@@ -29,7 +29,7 @@ describe('the mode', () => {
     expect(redis.attempts).toBe(Number(state === ALWAYS));
   });
 
-  it('does not change for the readings of its own start', async () => {
+  it('ignores the traffic burst of the exporter’s own startup', async () => {
     const { seen, redis, pass } = await start({ mode: 'auto' });
     redis.bytesPerS = 4e6;
     await pass(1000);
@@ -38,7 +38,7 @@ describe('the mode', () => {
     expect(seen.states).toEqual([STARTING, ALWAYS]);
   });
 
-  it('does not change for one large value a minute', async () => {
+  it('stays "always" when one large value is written each minute', async () => {
     const { seen, redis, pass } = await auto();
     for (let value = 0; value < 5; value += 1) {
       redis.bytesPerS = 18e9;
@@ -49,7 +49,7 @@ describe('the mode', () => {
     expect([seen.states, redis.attempts]).toEqual([[STARTING, ALWAYS], 1]);
   });
 
-  it('leaves when a minute’s budget is used, and returns after a quiet minute', async () => {
+  it('changes to "after-expiry" when a minute’s budget is spent, and back to "always" after a quiet minute', async () => {
     const { seen, redis, pass } = await auto();
     redis.bytesPerS = 4e6;
     await pass(MINUTE);
@@ -63,7 +63,7 @@ describe('the mode', () => {
     [1.6e6, ALWAYS],
     [2.4e6, WINDOWS],
   ])(
-    'at %d bytes a second is %o while a holder is awaited, and then has windows',
+    'at %d bytes a second is %o while it waits for an expired lock’s holder, and "after-expiry" afterwards',
     async (bytesPerS, state) => {
       const { tracing, redis, pass, expire } = await auto();
       redis.bytesPerS = bytesPerS;
@@ -75,7 +75,7 @@ describe('the mode', () => {
     },
   );
 
-  it('follows the measured cost where that is above the prediction, and tries again after an hour', async () => {
+  it('changes to "after-expiry" if MONITOR costs more CPU than predicted, and retries "always" after an hour', async () => {
     const { seen, redis, pass } = await auto({ bytesPerS: 800_000, msPerMb: 110, cpuShare: 0.1 });
     await pass(30 * MINUTE);
     expect(seen.states).toEqual([STARTING, ALWAYS, WINDOWS]);
@@ -88,14 +88,14 @@ describe('the mode', () => {
   it.each([
     [4e6, ALWAYS],
     [6e6, WINDOWS],
-  ])('after a window has shown %d bytes a second to be cheap, is %o', async (bytesPerS, state) => {
+  ])('is, once a short MONITOR run has measured %d bytes a second as cheap, %o', async (bytesPerS, state) => {
     const { tracing, pass, expire } = await auto({ bytesPerS, msPerMb: 5 });
     await expire('job:1');
     await pass(4 * MINUTE);
     expect(tracing.state()).toEqual(state);
   });
 
-  it('does not blame the stream for other work of Redis', async () => {
+  it('stays "always" when Redis’s CPU use rises for reasons other than MONITOR', async () => {
     const { seen, redis, pass } = await auto({ bytesPerS: 100_000 });
     redis.cpuShare = 0.6;
     await pass(3 * MINUTE);
@@ -103,9 +103,9 @@ describe('the mode', () => {
   });
 
   it.each([
-    ['is near a full core', { cpuShare: 0.85 }],
-    ['would be near a full core', { cpuShare: 0.6, bytesPerS: 5e6 }],
-    ['would have 45 % of a core added', { bytesPerS: 9e6 }],
+    ['uses nearly a full core', { cpuShare: 0.85 }],
+    ['would use nearly a full core with MONITOR', { cpuShare: 0.6, bytesPerS: 5e6 }],
+    ['would spend 45 % of a core on MONITOR', { bytesPerS: 9e6 }],
   ])('is off while Redis %s', async (_, load) => {
     const { tracing, seen, redis, pass, expire } = await auto(load, { windowMs: 10_000 });
     await expire('job:1');
@@ -116,7 +116,7 @@ describe('the mode', () => {
     expect(tracing.state()).toEqual(WINDOWS);
   });
 
-  it('is off when no window could open', async () => {
+  it('is "off" when Redis has too little free memory to start MONITOR', async () => {
     const { tracing, redis, pass } = await auto({ bytesPerS: 5e6 });
     redis.stop = { reason: 'low_memory', message: 'full' };
     await pass(6000);
@@ -124,8 +124,8 @@ describe('the mode', () => {
   });
 });
 
-describe('a window', () => {
-  it('goes on with the holders that were awaited all the time', async () => {
+describe('a MONITOR window of --trace auto, opened after an expiry,', () => {
+  it('still catches a late release that the continuous stream was waiting for when it went over budget', async () => {
     const { tracing, seen, redis, pass, expire, release, kinds } = await auto();
     await expire('job:1');
     redis.breakStream(OVERLOAD);
@@ -137,16 +137,16 @@ describe('a window', () => {
   });
 
   it.each([
-    ['the default budget', false, 0, true],
-    ['a budget of the user', true, 0, false],
-    ['the default budget, where INFO shows no CPU time', false, undefined, false],
-  ])('may or may not exceed %s', async (_, isBudgetSet, cpuShare, mayExceedBudget) => {
+    ['may exceed the default budget', false, 0, true],
+    ['may not exceed an explicit --trace-budget', true, 0, false],
+    ['may not exceed the default budget if INFO shows no CPU time', false, undefined, false],
+  ])('%s', async (_, isBudgetSet, cpuShare, mayExceedBudget) => {
     const { redis, expire } = await auto({ bytesPerS: 5e6, cpuShare }, { isBudgetSet });
     await expire('job:1');
     expect(redis.stream).toMatchObject({ mayExceedBudget });
   });
 
-  it('closes and stays closed if it turns out to add more than 40 % of a core', async () => {
+  it('closes and stays closed if it adds more than 40 % of a core to Redis', async () => {
     const { tracing, redis, pass, expire } = await auto({ bytesPerS: 5e6, msPerMb: 110 });
     await expire('job:1');
     await pass(MINUTE);
@@ -155,10 +155,10 @@ describe('a window', () => {
   });
 });
 
-describe('the budget, where a stream adds 20 % of a core,', () => {
+describe('the CPU budget of --trace auto, where MONITOR adds 20 % of a core to Redis,', () => {
   const COSTLY = { bytesPerS: 4e6 };
 
-  it('pays for the first 30 s of each expiry beside twelve killed holders an hour', async () => {
+  it('covers the first 30 s after every expiry, even with twelve killed holders an hour', async () => {
     const { tracing, seen, pass, expire, release, kinds } = await auto(COSTLY);
     for (let round = 0; round < 18; round += 1) {
       await expire(`job:killed:${round}`);
@@ -176,7 +176,7 @@ describe('the budget, where a stream adds 20 % of a core,', () => {
     [undefined, 0.05, 'no_cpu', 'over_budget'],
     [0.1, 0.02, 'no_time', 'time_share'],
   ])(
-    'with the share %s, limits the mean to %d, and says that it is spent',
+    'with --trace-share %s, limits the mean added CPU to %d of a core, and reports when it is spent',
     async (share, mean, reach, reason) => {
       const { tracing, seen, redis, pass, expire } = await auto(COSTLY, { share });
       for (let round = 0; round < 120; round += 1) {
@@ -191,7 +191,7 @@ describe('the budget, where a stream adds 20 % of a core,', () => {
     },
   );
 
-  it('gives a tenth to keys that seem meant to expire', async () => {
+  it('spends only a tenth of itself on keys that seem meant to expire', async () => {
     const { tracing, redis, pass, expire } = await auto(COSTLY);
     for (let round = 0; round < 120; round += 1) {
       await expire(`throttle:${round}`);
@@ -201,7 +201,7 @@ describe('the budget, where a stream adds 20 % of a core,', () => {
     expect(tracing.reach()).toBe('whole');
   });
 
-  it('also pays for the streams of other stores and exporters', async () => {
+  it('is also charged for the MONITOR streams of other stores and exporters', async () => {
     const { tracing, seen, redis, pass } = await auto({ ...COSTLY, hasOtherStream: true });
     await pass(40 * MINUTE);
     expect([tracing.reach(), seen.cpuMs]).toEqual(['no_cpu', 0]);
@@ -211,11 +211,11 @@ describe('the budget, where a stream adds 20 % of a core,', () => {
   });
 });
 
-describe('answer times', () => {
+describe('--trace auto and Redis’s reply latency', () => {
   const CHEAP = { bytesPerS: 800_000 };
 
   it.each([60, 700])(
-    'of %d ms beside the stream close it, for longer each time, until that passes',
+    'stops MONITOR with growing backoff while it raises latency to %d ms, and resumes when that ends',
     async (slowMs) => {
       const { tracing, redis, pass } = await auto(CHEAP);
       redis.answerMs = () => (redis.stream ? slowMs : 1);
@@ -229,7 +229,7 @@ describe('answer times', () => {
     },
   );
 
-  it('that rise slowly close it too', async () => {
+  it('stops MONITOR when latency rises gradually during it', async () => {
     const { seen, redis, pass, clock } = await auto(CHEAP);
     const startMs = clock.monoMs();
     redis.answerMs = () => (redis.stream ? (clock.monoMs() - startMs) / 2000 : 1);
@@ -237,7 +237,7 @@ describe('answer times', () => {
     expect(seen.states).toContainEqual(OFF);
   });
 
-  it('that are as slow without the stream close it only once, for a moment', async () => {
+  it('stops MONITOR only once, briefly, if latency is equally high without it', async () => {
     const { tracing, redis, pass } = await auto(CHEAP);
     redis.answerMs = () => 200;
     await pass(3000);
@@ -249,7 +249,7 @@ describe('answer times', () => {
   it.each([
     ['a distant Redis', (probe: number) => 150 + 40 * (probe % 3)],
     ['single stalls', (probe: number) => (probe % 20 === 10 ? 4000 : 1)],
-  ])('of %s do not close it', async (_, answerMs) => {
+  ])('keeps MONITOR running despite the latency of %s', async (_, answerMs) => {
     let probes = 0;
     const { seen, pass } = await auto({ ...CHEAP, answerMs: () => answerMs(probes++) });
     await pass(2 * MINUTE);

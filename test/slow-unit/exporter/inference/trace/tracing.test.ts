@@ -8,8 +8,8 @@ import {
   TOKEN,
 } from '../../../../unit/exporter/inference/trace/start-tracing.js';
 
-describe('after-expiry', () => {
-  it('opens no window for a lease that is renewed in time, or expires by design', async () => {
+describe('--trace after-expiry', () => {
+  it('starts no MONITOR for a lock that is renewed in time, or that expires by design', async () => {
     const { redis, lease, pass, expire } = await start();
     for (let round = 0; round < 3; round += 1) {
       await pass(850);
@@ -23,7 +23,7 @@ describe('after-expiry', () => {
     expect(redis.attempts).toBe(1);
   });
 
-  it('keeps one window open until all holders have shown up', async () => {
+  it('keeps one MONITOR running until the holders of all expired locks have sent their release', async () => {
     const { redis, pass, expire, release, kinds } = await start();
     await expire('job:1');
     await expire('job:2');
@@ -39,7 +39,7 @@ describe('after-expiry', () => {
   it.each([
     ['released', 0],
     ['renewed', 5000],
-  ])('reports nothing of a lock that was %s unseen just before the window', async (_, leftMs) => {
+  ])('reports nothing for a lock that was %s unnoticed just before MONITOR started', async (_, leftMs) => {
     const { redis, expiries, watch, lease, pass, release, kinds } = await start();
     await pass(500);
     lease('job:1');
@@ -53,7 +53,7 @@ describe('after-expiry', () => {
     expect(kinds()).toEqual([]);
   });
 
-  it('opens a window for an expiry that it learns of late', async () => {
+  it('starts MONITOR for an expiry that it learns of late, and catches the late release', async () => {
     const { pass, expire, release, kinds } = await start({ watches: () => false });
     await expire('job:1');
     await pass(500);
@@ -61,7 +61,7 @@ describe('after-expiry', () => {
     expect(kinds()).toEqual(['ended', 'lost', 'release']);
   });
 
-  it('answers an expiry with the events that it had withheld', async () => {
+  it('withholds a late release seen in MONITOR until the expiry is confirmed, and then reports the loss', async () => {
     const { watch, lease, pass, expire, release, kinds, redis, now } = await start({ watches: () => false });
     await expire('job:1');
     const args = ['job:2', TOKEN, 'NX', 'PX', '1000'];
@@ -74,7 +74,7 @@ describe('after-expiry', () => {
     expect(kinds()).toEqual(['ended', 'lost', 'release']);
   });
 
-  it('takes no more than its share of the time, and what it saves in an hour', async () => {
+  it('runs MONITOR for no more than its share of the time, plus one hour’s saved share', async () => {
     const { seen, pass, expire } = await start({ share: 0.01 });
     await expire('job:1');
     await pass(11_000);
@@ -85,7 +85,7 @@ describe('after-expiry', () => {
     expect(new Set(seen.unfollowed)).toEqual(new Set(['time_share']));
   });
 
-  it('gives each expiry 30 s before any gets more, also after many holders were killed', async () => {
+  it('reserves 30 s of MONITOR for each new expiry, even after many killed holders have used up the rest', async () => {
     const { seen, pass, expire, release, kinds } = await start({ windowMs: 150_000 });
     for (let deploy = 0; deploy < 6; deploy += 1) {
       for (let holder = 0; holder < 3; holder += 1) await expire(`job:${deploy}:${holder}`);
@@ -103,7 +103,7 @@ describe('after-expiry', () => {
     }
   });
 
-  it('looks for a holder again in the next stream, and reports it once', async () => {
+  it('keeps waiting for a late holder after MONITOR reconnects, and reports the loss once', async () => {
     const { seen, redis, pass, expire, release, kinds } = await start();
     await expire('job:1');
     redis.breakStream(LOST_CONNECTION);
@@ -113,7 +113,7 @@ describe('after-expiry', () => {
     expect([redis.attempts, kinds(), seen.unfollowed]).toEqual([2, ['ended', 'lost', 'release'], []]);
   });
 
-  it('counts no holder as unfollowed when it is stopped', async () => {
+  it('does not raise the count of unfollowed holders when the exporter shuts down during a wait', async () => {
     const { tracing, seen, expire } = await start();
     await expire('job:1');
     await tracing.stop();
@@ -121,7 +121,7 @@ describe('after-expiry', () => {
     expect(seen.unfollowed).toEqual([]);
   });
 
-  it('reports an internal error of the stream as one, and opens the stream again', async () => {
+  it('reports a bug in the MONITOR stream as an internal error, and reopens the stream', async () => {
     const [bug, reported] = [new TypeError(), [] as unknown[]];
     const { tracing, seen, redis, pass, expire } = await start({
       onInternalError: (error) => reported.push(error),
@@ -138,7 +138,7 @@ describe('after-expiry', () => {
     ['brief, as in a failover', 12_000, []],
     ['long', 50_000, ['connection']],
   ])(
-    'does not call a holder unseen that may have come back in a gap that is %s',
+    'marks a holder "unfollowed", not "not_seen", after a MONITOR outage that is %s',
     async (_, gapMs, counted) => {
       const { seen, redis, pass, expire } = await start({ windowMs: 60_000 });
       await expire('job:1');
@@ -154,49 +154,58 @@ describe('after-expiry', () => {
   );
 
   it.each([
-    ['holds it still', 60_000],
+    ['still holds it', 60_000],
     ['has released it', 0],
-  ])('concludes nothing from a token that got the lock again in a gap, and %s', async (_, leftMs) => {
-    const { redis, expiries, watch, pass, expire, release, kinds, now } = await start();
-    await expire('job:1');
-    redis.breakStream(LOST_CONNECTION);
-    await pass(200);
-    for (const ms of [60_000, leftMs]) {
-      expiries.set('job:1', now() / 1000 + ms);
-      watch('job:1');
-      await pass(100);
-    }
-    await pass(2000);
-    release('job:1');
-    expect(kinds()).not.toContain('lost');
-  });
+  ])(
+    'reports no loss if the same token retook the lock during a MONITOR outage and %s',
+    async (_, leftMs) => {
+      const { redis, expiries, watch, pass, expire, release, kinds, now } = await start();
+      await expire('job:1');
+      redis.breakStream(LOST_CONNECTION);
+      await pass(200);
+      for (const ms of [60_000, leftMs]) {
+        expiries.set('job:1', now() / 1000 + ms);
+        watch('job:1');
+        await pass(100);
+      }
+      await pass(2000);
+      release('job:1');
+      expect(kinds()).not.toContain('lost');
+    },
+  );
 
   it.each([
     ['1', ['blind_spot']],
     ['locked', ['blind_spot']],
     [TOKEN, []],
-  ])('knows without a window whether the token %s can prove a loss', async (token, expected) => {
-    const { redis, lease, pass, kinds } = await start();
-    await pass(500);
-    redis.token = token;
-    lease('job:1');
-    await pass(100);
-    expect([kinds(), redis.attempts]).toEqual([expected, 0]);
-  });
+  ])(
+    'decides without starting MONITOR whether the token %s is random enough to prove a loss',
+    async (token, expected) => {
+      const { redis, lease, pass, kinds } = await start();
+      await pass(500);
+      redis.token = token;
+      lease('job:1');
+      await pass(100);
+      expect([kinds(), redis.attempts]).toEqual([expected, 0]);
+    },
+  );
 
   it.each([
     ['gone', 'not_seen', []],
     ['elsewhere', 'unfollowed', ['moved']],
-  ] as const)('in a cluster, a silent holder whose key is %s is %s', async (state, holder, reasons) => {
-    const { seen, redis, pass, expire } = await start({}, { isCluster: true });
-    await expire('job:1');
-    redis.missing = state;
-    await pass(16_000);
-    expect(seen.events.filter(({ kind }) => kind === 'wait_ended')).toMatchObject([{ holder }]);
-    expect(seen.unfollowed).toEqual(reasons);
-  });
+  ] as const)(
+    'in a cluster, reports a silent holder whose key is %s as %s',
+    async (state, holder, reasons) => {
+      const { seen, redis, pass, expire } = await start({}, { isCluster: true });
+      await expire('job:1');
+      redis.missing = state;
+      await pass(16_000);
+      expect(seen.events.filter(({ kind }) => kind === 'wait_ended')).toMatchObject([{ holder }]);
+      expect(seen.unfollowed).toEqual(reasons);
+    },
+  );
 
-  it('gives up an expiry on an overloaded server, and says so', async () => {
+  it('stops waiting for a late holder while Redis is over the budget, reports why, and recovers afterwards', async () => {
     const { tracing, seen, redis, pass, expire } = await start();
     await pass(500);
     redis.stop = OVERLOAD;
@@ -210,40 +219,43 @@ describe('after-expiry', () => {
   });
 });
 
-describe('always', () => {
+describe('--trace always', () => {
   const RENEW =
     "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end";
 
   it.each([
     ['Redis has refused its write', 60_000, ['renew', 'release']],
     ['the lock is gone', 0, ['ended', 'lost', 'renew', 'release']],
-  ])('reads the key when a renewal writes nothing because %s', async (_, leftMs, expected) => {
-    const { redis, expiries, pass, release, kinds, now } = await start({ mode: 'always' });
-    const send = async (name: string, args: string[], inner: { name: string; args: string[] }[] = []) => {
-      redis.stream?.onCommand({ atUs: now(), db: 0, client: 'a:1', name, args, inner });
-      await pass(1000);
-    };
-    const renew = ({ writes }: { writes: boolean }) =>
-      send(
-        'eval',
-        [RENEW, '1', 'job:1', TOKEN, '60000'],
-        [
-          { name: 'get', args: ['job:1'] },
-          ...(writes ? [{ name: 'pexpire', args: ['job:1', '60000'] }] : []),
-        ],
-      );
-    await pass(500);
-    await send('set', ['job:1', TOKEN, 'NX', 'PX', '60000']);
-    await renew({ writes: true });
-    const before = kinds().length;
-    expiries.set('job:1', now() / 1000 + leftMs);
-    await renew({ writes: false });
-    await renew({ writes: leftMs > 0 });
-    release('job:1');
-    expect(kinds().slice(before)).toEqual(expected);
-  });
+  ])(
+    'reads the key to decide whether the lock is lost when a renewal writes nothing because %s',
+    async (_, leftMs, expected) => {
+      const { redis, expiries, pass, release, kinds, now } = await start({ mode: 'always' });
+      const send = async (name: string, args: string[], inner: { name: string; args: string[] }[] = []) => {
+        redis.stream?.onCommand({ atUs: now(), db: 0, client: 'a:1', name, args, inner });
+        await pass(1000);
+      };
+      const renew = ({ writes }: { writes: boolean }) =>
+        send(
+          'eval',
+          [RENEW, '1', 'job:1', TOKEN, '60000'],
+          [
+            { name: 'get', args: ['job:1'] },
+            ...(writes ? [{ name: 'pexpire', args: ['job:1', '60000'] }] : []),
+          ],
+        );
+      await pass(500);
+      await send('set', ['job:1', TOKEN, 'NX', 'PX', '60000']);
+      await renew({ writes: true });
+      const before = kinds().length;
+      expiries.set('job:1', now() / 1000 + leftMs);
+      await renew({ writes: false });
+      await renew({ writes: leftMs > 0 });
+      release('job:1');
+      expect(kinds().slice(before)).toEqual(expected);
+    },
+  );
 
-  it('finds a late holder whose grant it has not seen, also after another has had the lock', async () => {
+  it('reports the loss of a late holder whose grant it missed, even after another holder has had the lock', async () => {
     const { redis, watch, lease, pass, release, kinds, now } = await start({
       mode: 'always',
       watches: () => false,
@@ -278,18 +290,21 @@ describe('always', () => {
     [59, 'no gap', ['lost', 'release']],
     [59, 'a gap', ['lost', 'release']],
     [61, 'no gap', []],
-  ])('after the window, and %d minutes with %s, a token gives %j', async (minutes, gap, expected) => {
-    const { seen, redis, pass, expire, release, kinds } = await start({ mode: 'always' });
-    await expire('job:1');
-    await pass(11_000);
-    expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder: 'not_seen' }]);
-    if (gap === 'a gap') redis.breakStream(LOST_CONNECTION);
-    await pass(minutes * 60_000);
-    release('job:1');
-    expect([kinds().slice(2), seen.unfollowed]).toEqual([expected, []]);
-  });
+  ])(
+    'for a late release %d minutes after the wait ended, with %s in MONITOR, reports %j',
+    async (minutes, gap, expected) => {
+      const { seen, redis, pass, expire, release, kinds } = await start({ mode: 'always' });
+      await expire('job:1');
+      await pass(11_000);
+      expect(seen.events).toMatchObject([{ kind: 'ended' }, { kind: 'wait_ended', holder: 'not_seen' }]);
+      if (gap === 'a gap') redis.breakStream(LOST_CONNECTION);
+      await pass(minutes * 60_000);
+      release('job:1');
+      expect([kinds().slice(2), seen.unfollowed]).toEqual([expected, []]);
+    },
+  );
 
-  it('backs off while the server is overloaded, and returns', async () => {
+  it('retries MONITOR with backoff while Redis is overloaded, and resumes afterwards', async () => {
     const { tracing, redis, pass } = await start({ mode: 'always' });
     redis.stop = OVERLOAD;
     await pass(60_000);

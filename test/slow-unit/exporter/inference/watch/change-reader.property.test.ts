@@ -135,7 +135,7 @@ const SWEEP_ANSWERED_LATE: [Hold[], Trouble[], boolean] = [
   false,
 ];
 
-it('never finds an expiry that did not happen, whatever happens to the messages', async () => {
+it('the change reader never reports a false expiry, even with delayed or lost notifications, pauses and failovers', async () => {
   const seen = { expired: 0, unknown: 0 };
   const troubles = fc.array(TROUBLE, { minLength: 1, maxLength: 6 });
   await fc.assert(
@@ -161,7 +161,7 @@ it('never finds an expiry that did not happen, whatever happens to the messages'
 const sweepsBeside = ({ atMs, leaseMs }: Hold, afterMs: number): Trouble[] =>
   [atMs, atMs + leaseMs].map((ms) => ({ kind: 'sweep', atMs: ms + afterMs, forMs: 0 }));
 
-it('finds every expiry while nothing goes wrong, whenever sweeps come, and no release twice', async () => {
+it('without faults, the change reader reports every expiry and no extra release, whenever scans run', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(HOLD, { minLength: 8, maxLength: 25 }),

@@ -6,7 +6,7 @@ import { TracedShapes } from '../../../../../exporter/inference/discovery/traced
 const token = (leftMs: number) =>
   ({ state: 'there', type: 'string', owner: null, reply: Buffer.from('3f9a7c1e5b2d4f60'), leftMs }) as const;
 
-it('slows the scan while nothing is new, and speeds it up for a new kind of key', () => {
+it('discovery slows its scan while it finds nothing new, and speeds up for a new key pattern', () => {
   const seen = new SeenKeys();
   const novelty = new Novelty(seen, () => undefined);
   expect([0, 29_000, 30_000].map((ms) => novelty.stepPauseMs(ms))).toEqual([0, 0, 250]);
@@ -16,7 +16,7 @@ it('slows the scan while nothing is new, and speeds it up for a new kind of key'
   expect(novelty.stepPauseMs(62_000)).toBe(250);
 });
 
-it('speeds the scan up for each rare key that the trace shows, but not for frequent ones', () => {
+it('discovery speeds up its scan when MONITOR shows a rarely used lock candidate, but not for a frequent one', () => {
   const trace = new TracedShapes();
   const novelty = new Novelty(new SeenKeys(), () => trace);
   const pauseAfterWrite = (ms: number) => {
@@ -26,7 +26,7 @@ it('speeds the scan up for each rare key that the trace shows, but not for frequ
   expect([0, 60_000, 120_000, 3_600_000].map(pauseAfterWrite)).toEqual([0, 2000, 2000, 0]);
 });
 
-it('reads few keys of a shape that the trace has shown, but follows a sampled hold to its end', () => {
+it('discovery reads few keys of a pattern already seen in MONITOR, but keeps reading a key that it is following', () => {
   const [trace, seen] = [new TracedShapes(), new SeenKeys()];
   const novelty = new Novelty(seen, () => trace);
   const admitted = (name: string, ms: number) =>
@@ -37,7 +37,7 @@ it('reads few keys of a shape that the trace has shown, but follows a sampled ho
   expect(['page:7', 'page:8'].map((key) => novelty.admits(key, 5000))).toEqual([true, false]);
 });
 
-it('polls a key of ten minutes a few times, and still sees that it expired', () => {
+it('discovery polls a key with a ten-minute TTL fewer than 20 times, and still sees that it expired', () => {
   const seen = new SeenKeys();
   seen.add('session:1', token(600_000), 0, 'scan');
   let polls = 0;
@@ -50,7 +50,7 @@ it('polls a key of ten minutes a few times, and still sees that it expired', () 
   expect(seen.families()[0]?.keys).toMatchObject([{ expired: 1, released: 0 }]);
 });
 
-it('counts no release of a key that may have been evicted since its last poll', () => {
+it('discovery counts no release for a key that may have been evicted since its last poll', () => {
   const seen = new SeenKeys();
   seen.add('session:1', token(600_000), 0, 'scan');
   seen.confirmReleases(true);

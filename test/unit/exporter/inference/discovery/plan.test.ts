@@ -12,17 +12,17 @@ it.each([
   ['sess:q-VZb0Fk1WJm4C_Jq0hF5L3w', 'sess:*'],
   ['job:SendWelcomeMailToUser', 'job:SendWelcomeMailToUser'],
   ['订单:17', '订单:*'],
-])('the shape of %s is %s', (key, shape) => {
+])('discovery generalises the key %s to the pattern %s', (key, shape) => {
   expect(shapeOf(bytes(key))).toBe(shape);
 });
 
-describe('keys that are no locks', () => {
+describe('discovery of keys that are not locks', () => {
   const NEIGHBOURS: Record<string, (story: Story) => void> = {
-    'tokens, a few of which are used up': (story) => {
+    'one-time tokens of which a few are consumed': (story) => {
       for (const at of range(20)) story.set(`invite:${at}`, story.token(), 60_000);
       for (const at of range(4)) story.gone(`invite:${at}`);
     },
-    'tokens that are all used up': (story) => {
+    'one-time tokens that are all consumed': (story) => {
       for (const key of range(20).map(() => `state:${story.token()}`)) {
         story.set(key, story.token(), 600_000);
         story.gone(key);
@@ -37,7 +37,7 @@ describe('keys that are no locks', () => {
       story.use(keys, undefined, 300_000);
       for (const key of keys) story.set(key, story.token(), 300_000);
     },
-    'entries of a cache by name': (story) => story.use(['cache:etag:1', 'cache:etag:2']),
+    'keys with "cache" in their name': (story) => story.use(['cache:etag:1', 'cache:etag:2']),
     'serialized values': (story) => story.use(['cart:1'], () => `{"id":"${story.token()}"}`),
     'rate limiters': (story) => {
       for (const count of ['1', '2', '1', '2', '3']) story.set('hits:7', count, 1000);
@@ -46,21 +46,21 @@ describe('keys that are no locks', () => {
     'blocked users': (story) => story.use(['block:1', 'block:2'], () => '1', 3_600_000),
   };
 
-  it.each(Object.entries(NEIGHBOURS))('%s are not selected', (_, write) => {
+  it.each(Object.entries(NEIGHBOURS))('does not select %s', (_, write) => {
     const story = new Story();
     write(story);
     story.use(['upload:1', 'upload:2']);
     expect(story.file().keyPatterns).toEqual(['upload:*']);
   });
 
-  it('a guess becomes a setting when its # is removed', () => {
+  it('writes an uncertain candidate as a comment that becomes a valid key pattern when uncommented', () => {
     const story = new Story();
     story.use(['upload:1']);
     story.set('invite:1', story.token(), 60_000);
     expect(settingsOf(story.file().text.replace('# - ', '- ')).keyPatterns).toEqual(['upload:*', 'invite:*']);
   });
 
-  it('a key without expiry whose name says mutex is mentioned among any number of guesses', () => {
+  it('lists a key without a TTL that has "mutex" in its name, however many other candidates there are', () => {
     const story = new Story();
     for (const letter of 'abcdefghijklmnopqrstuvwxyz') story.set(`${letter}x:1`, story.token(), 60_000);
     story.set('importMutex', 'x'.repeat(500), null);
@@ -68,7 +68,7 @@ describe('keys that are no locks', () => {
   });
 });
 
-describe('patterns and resources', () => {
+describe('the settings file that discovery generates', () => {
   it.each([
     [[':1:report:1'], ':1:product:1', ':1:report:*', 'report'],
     [
@@ -81,23 +81,26 @@ describe('patterns and resources', () => {
     [['user:ann:sync', 'user:bob:sync'], 'user:ann:cart', 'user:*:sync', 'user:sync'],
     [['jobs:ann', 'jobs:bob'], 'page:1', 'jobs:*', 'jobs'],
     [['17:import'], '17:cart', '*:import', 'import'],
-  ])('%s beside %s', (locks, other, pattern, resource) => {
-    const story = new Story();
-    story.set(other, '{}', 60_000);
-    story.use(locks);
-    const { keyPatterns, resourceOf, policies } = story.file();
-    expect(keyPatterns).toEqual([pattern]);
-    expect(locks.map(resourceOf)).toEqual(locks.map(() => resource));
-    expect([...policies.keys()]).toEqual([resource]);
-  });
+  ])(
+    'has one pattern and one resource for the locks %s that exclude the data key %s',
+    (locks, other, pattern, resource) => {
+      const story = new Story();
+      story.set(other, '{}', 60_000);
+      story.use(locks);
+      const { keyPatterns, resourceOf, policies } = story.file();
+      expect(keyPatterns).toEqual([pattern]);
+      expect(locks.map(resourceOf)).toEqual(locks.map(() => resource));
+      expect([...policies.keys()]).toEqual([resource]);
+    },
+  );
 
-  it('an id after the default prefix becomes no resource', () => {
+  it('does not use an id after "lock:" as the resource name', () => {
     const story = new Story();
     story.use(['lock:17:stock', 'lock:18:stock']);
     expect(story.file().resourceOf('lock:19:stock')).toBe('stock');
   });
 
-  it('numbered locks are selected by their digits beside named keys', () => {
+  it('selects numbered locks by their first digit when named data keys share their prefix', () => {
     const story = new Story();
     story.set('order:list', '[]', null);
     story.use(['order:17']);
@@ -106,7 +109,7 @@ describe('patterns and resources', () => {
     expect(resourceOf('order:5')).toBe('order');
   });
 
-  it('locks that no pattern tells from other keys are only offered', () => {
+  it('only suggests, and does not enable, a lock pattern that also matches data keys', () => {
     const story = new Story();
     story.set('order:18', '[]', null);
     story.use(['order:17']);
@@ -115,14 +118,14 @@ describe('patterns and resources', () => {
     expect(text).toContain('also selects other keys: "order:*"');
   });
 
-  it('data under the name of a lock is ignored', () => {
+  it('ignores data keys that are nested under a lock’s key', () => {
     const story = new Story();
     story.set('order:17:items', '[]', null);
     story.use(['order:17']);
     expect(story.file()).toMatchObject({ keyPatterns: ['order:*'], ignore: ['order:*:*'] });
   });
 
-  it('a library under another prefix is selected with all its queues', () => {
+  it('selects all queues of a BullMQ with a custom prefix', () => {
     const story = new Story();
     story.set('{jobs}:mail:1:lock', `${UUID}:1`, 30_000);
     const { keyPatterns, resourceOf } = story.file();
@@ -130,14 +133,14 @@ describe('patterns and resources', () => {
     expect(resourceOf('{jobs}:video:2:lock')).toBe('video');
   });
 
-  it('prefixes beyond those that can be watched are named', () => {
+  it('warns of the patterns that exceed the limit of watched prefixes', () => {
     const story = new Story();
     story.use([...'abcdefghijklmnopq'].flatMap((letter) => [`${letter}stock:1`, `${letter}report:1`]));
     expect(story.file().text).toMatch(/most expiries are missed: "qreport:\*" "qstock:\*"/);
   });
 
   it.each(["it's: #1", 'a"b:\n- x: 1', 'ä|ö:1', 'a,b<c>:1', ' x=$y:\u2028reveal-keys: true', '- [a]:1'])(
-    'the key %j stays text',
+    'escapes the key %j so that it cannot change the YAML structure',
     (key) => {
       const story = new Story();
       story.use([key]);
@@ -149,7 +152,7 @@ describe('patterns and resources', () => {
     },
   );
 
-  it('a lock is found after more forms of names than are kept', () => {
+  it('includes a lock found after the limit of remembered key patterns was exceeded', () => {
     const story = new Story();
     const word = (at: number) => String(at).replace(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)));
     for (const at of range(3100)) story.set(`${word(at)}:invite`, UUID, 60_000, 'scan');
@@ -159,7 +162,7 @@ describe('patterns and resources', () => {
   });
 });
 
-it('locks that are each taken only once are selected', () => {
+it('discovery selects locks whose keys are each taken only once', () => {
   const story = new Story();
   for (const at of range(6)) {
     story.set(`order:${at}`, story.token(), 300_000);
@@ -168,14 +171,14 @@ it('locks that are each taken only once are selected', () => {
   expect(story.file().keyPatterns).toEqual(['order:*']);
 });
 
-it('the guessed library is kept', () => {
+it('discovery writes the lock libraries that it guessed from token formats into the settings file', () => {
   const story = new Story();
   story.use(['upload:1'], () => story.token('base64url'));
   story.use(['shop:order-1', 'shop:order-2'], () => UUID, 60_000);
   expect(story.file().locksOf.toSorted()).toEqual(['bsm-redislock', 'spring-integration']);
 });
 
-it('each resource is listed with the kind that was seen', () => {
+it('discovery’s settings file gives each resource the kind that matches its observed use: mutex, leader or unknown', () => {
   const story = new Story();
   story.use(['order:1']);
   for (const _ of range(3)) {
@@ -201,7 +204,7 @@ it.each([
     'cache:laravel_unique_job:Invoice',
     { kind: 'unknown', pageOn: 'overruns' },
   ],
-])('locks that only expire: %s', (_, key, policy) => {
+])('discovery picks the policy for a lock that always expires by its key: %s', (_, key, policy) => {
   const story = new Story();
   for (const token of ['aB3dE5gH7jK9mN1p', 'qR3tU5wX7zA9cD1f']) {
     story.set(key, token, 1000);
@@ -214,7 +217,7 @@ it.each([
   [6, []],
   [7, ['ticket:*']],
 ])(
-  'a word in the name yields to twenty clean releases: %i keys, each released three times',
+  'discovery selects keys with a data-like name only after twenty clean releases: %i keys, each released three times',
   (keys, patterns) => {
     const story = new Story();
     story.use(

@@ -17,10 +17,10 @@ function keysInMinute(budgetBytesPerS: number | undefined): number {
   return keys;
 }
 
-it('keeps the readings of passes to a tenth of the budget, and leaves some for changed keys', () => {
+it('discovery limits its scan reads to a tenth of the trace budget, and reserves some for changed keys', () => {
   expect(keysInMinute(1e6)).toBe(24_400);
 });
 
-it('limits nothing while no stream stays open', () => {
+it('discovery does not limit its scan reads while MONITOR is not running continuously', () => {
   expect(keysInMinute(undefined)).toBe(600_000);
 });

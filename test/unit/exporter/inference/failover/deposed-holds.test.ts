@@ -17,28 +17,31 @@ const changedAt = (monoMs: number) => ({
 });
 
 it.each([
-  ['the watch reads', false],
-  ['a sweep finds just before the watch reads', true],
-])('ends a stranded Redisson hold by a grant of the new master that %s', (_, isSwept) => {
-  const reply = [`${seededUuid()}:1`, '1'].map((text) => Buffer.from(text));
-  const held: LiveKey = { state: 'there', type: 'hash', leftMs: 30_000, owner: null, reply };
-  const events: ObservedEvent[] = [];
-  const view: KeyspaceView = new KeyspaceView(
-    () => 'stock',
-    (event) => holds.fromNew(event),
-  );
-  const holds = new DeposedHolds({
-    view,
-    emit: (event) => events.push(event),
-    onStranded: () => {},
-    clock: { monoMs: () => 2000 },
-  });
-  const [onOld, onNew] = [new KeyspacePart(), new KeyspacePart()];
-  for (const part of [onOld, onNew]) part.beginRound();
-  holds.view.follow(onOld, KEY, held, changedAt(1000));
-  if (isSwept) view.see(onNew, KEY, held, readAt(1995));
-  view.follow(onNew, KEY, held, changedAt(2000));
-  expect(events.filter(({ kind }) => kind === 'dropped')).toMatchObject([
-    { key: KEY, failover: 'old_master', mayBeOrphan: true },
-  ]);
-});
+  ['a change notification reveals', false],
+  ['a scan finds just before the change notification', true],
+])(
+  'a Redisson hold left on the old master is reported as dropped after a grant on the new master that %s',
+  (_, isSwept) => {
+    const reply = [`${seededUuid()}:1`, '1'].map((text) => Buffer.from(text));
+    const held: LiveKey = { state: 'there', type: 'hash', leftMs: 30_000, owner: null, reply };
+    const events: ObservedEvent[] = [];
+    const view: KeyspaceView = new KeyspaceView(
+      () => 'stock',
+      (event) => holds.fromNew(event),
+    );
+    const holds = new DeposedHolds({
+      view,
+      emit: (event) => events.push(event),
+      onStranded: () => {},
+      clock: { monoMs: () => 2000 },
+    });
+    const [onOld, onNew] = [new KeyspacePart(), new KeyspacePart()];
+    for (const part of [onOld, onNew]) part.beginRound();
+    holds.view.follow(onOld, KEY, held, changedAt(1000));
+    if (isSwept) view.see(onNew, KEY, held, readAt(1995));
+    view.follow(onNew, KEY, held, changedAt(2000));
+    expect(events.filter(({ kind }) => kind === 'dropped')).toMatchObject([
+      { key: KEY, failover: 'old_master', mayBeOrphan: true },
+    ]);
+  },
+);

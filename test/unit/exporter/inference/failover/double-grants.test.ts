@@ -18,26 +18,37 @@ function play(steps: readonly Step[], { uncertainMs = 100 } = {}): string[] {
 }
 
 it.each<[string, Step[], string[]]>([
-  ['on the old master first', ['old grants a', 'new grants b', 'old release a'], ['a to b']],
-  ['on the new master first', ['new grants a', 'old grants b', 'old release b', 'new renew a'], ['a to b']],
-  ['once for a hold', ['old grants a', 'new grants b', 'old renew a', 'old release a'], ['a to b']],
-  ['for a hold from before the failover', ['new grants b', 'old renew before'], ['before to b']],
-])('finds a key that two masters granted: %s', (_, steps, losses) => {
+  ['the old master granted it first', ['old grants a', 'new grants b', 'old release a'], ['a to b']],
+  [
+    'the new master granted it first',
+    ['new grants a', 'old grants b', 'old release b', 'new renew a'],
+    ['a to b'],
+  ],
+  [
+    'the first holder renews and then releases',
+    ['old grants a', 'new grants b', 'old renew a', 'old release a'],
+    ['a to b'],
+  ],
+  ['the first hold began before the failover', ['new grants b', 'old renew before'], ['before to b']],
+])('reports one loss when the old and the new master grant the same lock: %s', (_, steps, losses) => {
   expect(play(steps)).toEqual(losses);
 });
 
 it.each<[string, Step[]]>([
-  ['holds follow each other', ['old grants a', 'old release a', 'new grants b', 'new release b']],
+  [
+    'the holds on the two masters do not overlap',
+    ['old grants a', 'old release a', 'new grants b', 'new release b'],
+  ],
   ['the first key only expires', ['old grants a', 'new grants b', 'old expired a']],
   [
-    'a reused token frees the copy that was left over',
+    'a reused token releases the leftover copy on the new master',
     ['old release before', 'old grants a', 'new release before'],
   ],
-  ['one holder has it on both', ['old grants a', 'new grants a', 'old release a']],
-])('finds nothing if %s', (_, steps) => {
+  ['the same holder has the lock on both masters', ['old grants a', 'new grants a', 'old release a']],
+])('reports no double grant after a failover if %s', (_, steps) => {
   expect(play(steps)).toEqual([]);
 });
 
-it('finds nothing if the release may have come before the other grant', () => {
+it('reports no double grant after a failover if the release may have come before the other master’s grant', () => {
   expect(play(['old grants a', 'new grants b', 'old release a'], { uncertainMs: 1500 })).toEqual([]);
 });

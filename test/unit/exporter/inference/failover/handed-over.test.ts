@@ -112,7 +112,7 @@ async function afterTracedGrant() {
   return { clock, master, watch, endOnSuccessor };
 }
 
-describe('a hold that the trace has just handed over, and that the new master lacks', () => {
+describe('a lock whose grant only MONITOR has seen, and that is missing on the new master after a failover', () => {
   it.each([
     ['has replicated it', 'release', server('a master', { id: 'old', offset: AFTER }), AFTER],
     ['has not replicated it', 'dropped', server('a master', { id: 'old', offset: AFTER }), AFTER - 1],
@@ -122,7 +122,7 @@ describe('a hold that the trace has just handed over, and that the new master la
     ['steps down ahead of its successor', 'dropped', server('a slave', { id: 'old', offset: AFTER }), BEFORE],
     ['has needed a full sync', 'dropped', server('a slave', { id: 'new', offset: BEFORE }), BEFORE],
     ['has lost its address to a replica', 'dropped', server('c slave', successorAt(BEFORE)), BEFORE],
-  ])('if the old master %s: %s', async (_, end, data, inherited) => {
+  ])('if the old master %s, its end is reported as %s', async (_, end, data, inherited) => {
     const { clock, master, watch, endOnSuccessor } = await afterTracedGrant();
     master.data = data;
     watch.readPostponed();
@@ -130,7 +130,7 @@ describe('a hold that the trace has just handed over, and that the new master la
     expect(endOnSuccessor(inherited)).toBe(end);
   });
 
-  it('is dropped if the old master dies before any further reading', async () => {
+  it('is reported as dropped if the old master dies before it is read again', async () => {
     const { endOnSuccessor } = await afterTracedGrant();
     expect(endOnSuccessor(AFTER - 1)).toBe('dropped');
   });

@@ -9,7 +9,7 @@ it.each([
   ['a master was a replica meanwhile', { replication: { id: 'b', parent: { id: 'c', offset: 9 } } }, false],
   ['a replica gets another master', { isReplica: true, replication: { id: 'b' } }, false],
   ['the server restarts', { name: 'other' }, false],
-])('if %s, it has the same data: %j, %s', (_, change, isSame) => {
+])('decides whether a server still has the same data set after %s (%j): %s', (_, change, isSame) => {
   const before = { name: 'run', replication: { id: 'a' } } as DataSet;
   expect(isSameData(before, { ...before, ...change })).toBe(isSame);
 });
@@ -23,7 +23,7 @@ it.each([
   ['granted', undefined, undefined, 100, 'unknown'],
   ['granted', undefined, undefined, 200, 'yes'],
 ])(
-  'a hold that was %s at offset %s and renewed at %s reached a replica at %s: %s',
+  'whether a hold that was %s at replication offset %s and renewed at %s reached a replica at offset %s is: %s',
   (state, grant, offset, inheritedOffset, answer) => {
     const key = { hold: { state, offset }, heldSince: { offset: grant } };
     const interruption = { data: { replication: { offset: 200 } } };
@@ -37,6 +37,9 @@ it.each([
   [{ stall: 9000 }, 'stall'],
   [{ stall: 7000 }, undefined],
   [{ stall: 30_000, failover: 20_000 }, 'failover'],
-])('a hold that was last written at 10 s is touched by the disturbances %j: %s', (ended, cause) => {
-  expect(disturbedBy({ facts: {}, hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
-});
+])(
+  'a hold last renewed at 10 s, with stalls or failovers that ended at %j ms, is attributed to: %s',
+  (ended, cause) => {
+    expect(disturbedBy({ facts: {}, hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
+  },
+);

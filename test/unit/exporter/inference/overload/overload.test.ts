@@ -39,22 +39,28 @@ it.each([
   [3000, 2],
   [10_000, 3],
   [50_000, 4],
-])('at %d changes a second gives up no more than it must: %d', async (rate, count) => {
-  const { run, givenUp } = processOf(CAPACITIES);
-  await run(rate, MINUTE);
-  expect(givenUp()).toBe(count);
-});
+])(
+  'at %d changes a second, overload control sheds only as many kinds of work as needed: %d',
+  async (rate, count) => {
+    const { run, givenUp } = processOf(CAPACITIES);
+    await run(rate, MINUTE);
+    expect(givenUp()).toBe(count);
+  },
+);
 
 it.each([
   [1000, 2],
   [1500, 3],
-])('with a lag of %d ms has taken %d steps after two seconds', async (lagMs, count) => {
-  const { run, givenUp } = processOf(CAPACITIES, lagMs);
-  await run(10_000, 2000);
-  expect(givenUp()).toBe(count);
-});
+])(
+  'with a lag of %d ms, overload control sheds %d kinds of work within two seconds',
+  async (lagMs, count) => {
+    const { run, givenUp } = processOf(CAPACITIES, lagMs);
+    await run(10_000, 2000);
+    expect(givenUp()).toBe(count);
+  },
+);
 
-it('catches up after a pause without giving up anything', async () => {
+it('overload control sheds no work for a backlog that a short pause caused', async () => {
   const { run, load, steps } = processOf(CAPACITIES);
   await run(1000, 5000);
   load.lagMs = 2000;
@@ -62,7 +68,7 @@ it('catches up after a pause without giving up anything', async () => {
   expect(steps).toEqual([]);
 });
 
-it('keeps following while it works off a long backlog', async () => {
+it('overload control does not stop watching locks while a long backlog is shrinking', async () => {
   const { run, load, givenUp } = processOf(CAPACITIES, MINUTE);
   await run(18_000, 10_000);
   expect(load.lagMs).toBeGreaterThan(5000);
@@ -70,21 +76,21 @@ it('keeps following while it works off a long backlog', async () => {
   expect(givenUp()).toBe(3);
 });
 
-it('takes everything back soon after a peak', async () => {
+it('overload control resumes all shed work within 20 s after a load peak', async () => {
   const { run, steps } = processOf(CAPACITIES);
   await run(10_000, MINUTE);
   await run(100, 20_000);
   expect(steps.map(([, count]) => count)).toEqual([1, 2, 3, 2, 1, 0]);
 });
 
-it('tries a load that lasts ever more rarely', async () => {
+it('under lasting load, overload control retries the shed work with exponential backoff', async () => {
   const { run, steps } = processOf(CAPACITIES);
   await run(10_000, 60 * MINUTE);
   const retries = steps.slice(3).filter(([, count]) => count === 2);
   expect(retries.map(([atS]) => Math.floor(atS / 60))).toEqual([2, 6, 14, 30]);
 });
 
-it('takes everything back at the same rate once the machine is faster', async () => {
+it('overload control resumes all shed work under unchanged load once the machine is faster', async () => {
   const capacities = [...CAPACITIES];
   const { run, givenUp } = processOf(capacities);
   await run(10_000, MINUTE);

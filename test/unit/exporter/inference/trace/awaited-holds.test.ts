@@ -23,10 +23,10 @@ function awaitHolder() {
 }
 
 it.each([
-  ['has the time and address of the stream', holdOf('next', GRANT), GRANT],
-  ['comes before a later holder in the stream', holdOf('later', GRANT), { grantedUs: undefined }],
-  ['needs no grant in the stream', undefined, { grantedUs: undefined }],
-])('the next holder that a reading has found %s', (_, next, expected) => {
+  ['has the grant time and address that MONITOR showed', holdOf('next', GRANT), GRANT],
+  ['is not replaced by a later holder that MONITOR showed', holdOf('later', GRANT), { grantedUs: undefined }],
+  ['is named even if MONITOR showed no grant', undefined, { grantedUs: undefined }],
+])('in a loss, the next holder that was read from the key %s', (_, next, expected) => {
   const { awaited, hold, emit } = awaitHolder();
   awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [holdOf('next')] });
   const lapse = { by: 'expired', atUs: EXPIRY_US } as const;
@@ -38,9 +38,9 @@ it.each([
 });
 
 describe.each([
-  ['no stream follows', false],
-  ['another stream follows', true],
-])('a wait whose stream ends, where %s,', (_, reopens) => {
+  ['is not restarted', false],
+  ['is restarted', true],
+])('a wait for a late holder, when MONITOR ends and %s,', (_, reopens) => {
   it.each([
     ['over_budget', 'over_budget', true],
     ['time_share', 'time_share', true],
@@ -51,17 +51,20 @@ describe.each([
     ['connection', 'starting', undefined],
     ['over_budget', undefined, undefined],
     ['short_wait', undefined, undefined],
-  ] as const)('by %s and then %s, has wasTraceOff %s', async (endsBy, whyNoStream, wasTraceOff) => {
-    const { awaited, emit, clock } = awaitHolder();
-    const read = () => awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [] });
-    read();
-    awaited.interrupt(endsBy);
-    awaited.tick(whyNoStream);
-    if (reopens) read();
-    await clock.advance(160_000);
-    awaited.tick(undefined);
-    expect(emit.mock.calls.map(([last]) => [last.kind, last.wasTraceOff])).toEqual([
-      ['unfollowed', wasTraceOff],
-    ]);
-  });
+  ] as const)(
+    'ends as "unfollowed"; with the stop reason %s and the later state %s, wasTraceOff is %s',
+    async (endsBy, whyNoStream, wasTraceOff) => {
+      const { awaited, emit, clock } = awaitHolder();
+      const read = () => awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [] });
+      read();
+      awaited.interrupt(endsBy);
+      awaited.tick(whyNoStream);
+      if (reopens) read();
+      await clock.advance(160_000);
+      awaited.tick(undefined);
+      expect(emit.mock.calls.map(([last]) => [last.kind, last.wasTraceOff])).toEqual([
+        ['unfollowed', wasTraceOff],
+      ]);
+    },
+  );
 });

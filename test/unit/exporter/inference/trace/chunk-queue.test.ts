@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ChunkQueue } from '../../../../../exporter/inference/trace/chunk-queue.js';
 
-it('passes on a backlog whole and in order, and leaves turns to other work', async () => {
+it('the MONITOR chunk queue delivers a backlog completely and in order, and yields to the event loop in between', async () => {
   const text = Array.from({ length: 5000 }, (_, n) => `line ${n} of the stream\n`).join('');
   const [time, pieces]: [{ ms: number }, string[]] = [{ ms: 0 }, []];
   const queue = new ChunkQueue({ monoMs: () => time.ms }, (piece) => {
@@ -17,7 +17,7 @@ it('passes on a backlog whole and in order, and leaves turns to other work', asy
   expect(queue.backlog).toEqual({ lagMs: 0, bytes: 0 });
 });
 
-it('passes on nothing after its backlog was dropped, because the next chunk may begin within a line', async () => {
+it('the MONITOR chunk queue delivers nothing after its backlog is dropped, because the next chunk may begin mid-line', async () => {
   const pieces: Buffer[] = [];
   const queue = new ChunkQueue({ monoMs: () => 10 * pieces.length }, (piece) => pieces.push(piece));
   queue.push(Buffer.from('line\n'.repeat(5000)));

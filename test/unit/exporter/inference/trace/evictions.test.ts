@@ -37,16 +37,19 @@ async function cache({ bytesPerS = 0 } = {}) {
 }
 
 describe('a lock that vanishes while Redis evicts keys', () => {
-  it.each([1000, 600_000])('is lost when its holder comes back after %d ms', async (lateMs) => {
-    const { vanish, pass, release, losses } = await cache();
-    vanish();
-    await pass(lateMs);
-    expect(losses()).toEqual([]);
-    release(KEY);
-    expect(losses()).toMatchObject(EVICTED);
-  });
+  it.each([1000, 600_000])(
+    'is reported as lost by eviction when its holder tries to release it after %d ms',
+    async (lateMs) => {
+      const { vanish, pass, release, losses } = await cache();
+      vanish();
+      await pass(lateMs);
+      expect(losses()).toEqual([]);
+      release(KEY);
+      expect(losses()).toMatchObject(EVICTED);
+    },
+  );
 
-  it('is lost also if it was granted before the window that sees it vanish', async () => {
+  it('is reported as lost by eviction even if it was granted before MONITOR started', async () => {
     const { expire, vanish, pass, release, losses } = await cache({ bytesPerS: 2e6 });
     await expire('job:2');
     await pass(1000);
@@ -56,7 +59,7 @@ describe('a lock that vanishes while Redis evicts keys', () => {
     expect(losses()).toMatchObject(EVICTED);
   });
 
-  it('is not lost if the stream shows its release, even later than the watch and twice', async () => {
+  it('is not reported as lost if MONITOR shows its release, even after the change notification and twice', async () => {
     const { vanish, pass, release, kinds } = await cache();
     vanish();
     release(KEY);
@@ -65,7 +68,7 @@ describe('a lock that vanishes while Redis evicts keys', () => {
     expect(kinds().filter((kind) => kind !== 'acquire')).toEqual(['release']);
   });
 
-  it('opens no window', async () => {
+  it('does not start MONITOR on a Redis that is traced only after expiries', async () => {
     const { redis, vanish, pass } = await cache({ bytesPerS: 2e6 });
     vanish();
     await pass(5000);
@@ -73,9 +76,9 @@ describe('a lock that vanishes while Redis evicts keys', () => {
   });
 });
 
-describe('after a value that is too large for the room', () => {
+describe('after a value that is too large for Redis’s free memory stops tracing', () => {
   it.each(['long before', 'just before'])(
-    'one last window awaits a holder whose lock vanished %s the end of the stream',
+    'MONITOR runs one last time to catch the holder of a lock that vanished %s the stop',
     async (when) => {
       const { tracing, redis, vanish, largeValue, pass, release, losses } = await cache();
       vanish();
@@ -90,7 +93,7 @@ describe('after a value that is too large for the room', () => {
     },
   );
 
-  it('the window also follows if the value has stalled Redis, and the watch has seen nothing', async () => {
+  it('MONITOR runs one last time even if the value stalled Redis and no notification showed the eviction', async () => {
     const { redis, expiries, pass, release, losses } = await cache();
     redis.stop = LOST_CONNECTION;
     redis.breakStream(LOST_CONNECTION);
@@ -102,7 +105,7 @@ describe('after a value that is too large for the room', () => {
     expect(losses()).toMatchObject(EVICTED);
   });
 
-  it('no window opens if no lock has vanished', async () => {
+  it('MONITOR stays off if no lock has vanished', async () => {
     const { tracing, seen, expire, largeValue, pass } = await cache();
     largeValue();
     await pass(100);
@@ -112,7 +115,7 @@ describe('after a value that is too large for the room', () => {
     expect([tracing.state(), seen.openMs]).toEqual([OFF, openMs]);
   });
 
-  it('a second such value ends the last window', async () => {
+  it('a second such value ends the last MONITOR run', async () => {
     const { tracing, redis, vanish, largeValue, pass } = await cache();
     vanish();
     largeValue();
@@ -128,16 +131,19 @@ describe('after a value that is too large for the room', () => {
     ['every hour', [1, 1, 1], 2],
     ['every night', [24], 48],
     ['once more after a week', [24, 168], 2],
-  ])('one that came %s is expected again for a while', (_, gaps: number[], hours) => {
-    const clock = new FakeClock();
-    const values = new LargeValues(clock);
-    for (const gap of [0, ...gaps]) {
-      clock.jumpWall(gap * HOUR);
-      values.seen(4e6);
-    }
-    clock.jumpWall(hours * HOUR - 1);
-    expect(values.expectedBytes).toBe(4e6);
-    clock.jumpWall(1);
-    expect(values.expectedBytes).toBe(0);
-  });
+  ])(
+    'the value’s size is remembered for a time that depends on how often it came: %s',
+    (_, gaps: number[], hours) => {
+      const clock = new FakeClock();
+      const values = new LargeValues(clock);
+      for (const gap of [0, ...gaps]) {
+        clock.jumpWall(gap * HOUR);
+        values.seen(4e6);
+      }
+      clock.jumpWall(hours * HOUR - 1);
+      expect(values.expectedBytes).toBe(4e6);
+      clock.jumpWall(1);
+      expect(values.expectedBytes).toBe(0);
+    },
+  );
 });

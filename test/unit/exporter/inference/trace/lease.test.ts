@@ -18,20 +18,20 @@ const steps = (countAfterSeam: number, atSeam: string[] = []) => [
   ...[...atSeam, ...info(countAfterSeam), line('b')],
 ];
 
-it('passes only the stream, across a seam at which nobody else ran a command', () => {
+it('the MONITOR lease filter passes on traced commands, without its own replies, across a renewal that missed no command', () => {
   expect(read(steps(15))).toEqual({ passed: [line('a'), line('b')], causes: [] });
 });
 
-it('passes nothing from a seam on at which another command ran, whether it is shown or not', () => {
+it('the MONITOR lease filter reports a gap and stops if another client’s command ran during a renewal', () => {
   for (const atSeam of [[], [line('other')]])
     expect(read(steps(16, atSeam))).toEqual({ passed: [line('a')], causes: ['gap'] });
 });
 
-it('stops at an error', () => {
+it('the MONITOR lease filter stops at an error reply', () => {
   expect(read([line('a'), '-UNBLOCKED\r', line('b')])).toEqual({ passed: [line('a')], causes: ['error'] });
 });
 
-it('is not misled by a value that looks like a reply', () => {
+it('the MONITOR lease filter does not mistake a traced value for an INFO or error reply', () => {
   const value = line('total_commands_processed:1\\r\\n-ERR');
   expect(read([...info(1), value, line('b')])).toEqual({ passed: [value, line('b')], causes: [] });
 });

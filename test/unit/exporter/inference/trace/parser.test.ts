@@ -67,7 +67,7 @@ function print({ client, name, args, inner }: ClientCommand): string {
   );
 }
 
-it('reads what was printed, in any chunks and in each form', () => {
+it('the MONITOR parser recovers every command, for any chunk sizes and line endings', () => {
   const forms = fc.constantFrom('$1\n', '$1\r\n', '+$1\r\n');
   fc.assert(
     fc.property(fc.array(anyUnit), anySizes, forms, (units, sizes, form) => {
@@ -77,7 +77,7 @@ it('reads what was printed, in any chunks and in each form', () => {
   );
 });
 
-it('reads a damaged stream alike in any chunks', () => {
+it('the MONITOR parser gives the same result for a corrupt stream, whatever the chunk sizes', () => {
   const piece = fc.oneof(
     anyUnit.map(print),
     anyText,
@@ -90,7 +90,7 @@ it('reads a damaged stream alike in any chunks', () => {
   );
 });
 
-it('never filters out a unit that has the text in any argument', () => {
+it('the MONITOR parser never filters out a command or script that has the filter text in any argument', () => {
   fc.assert(
     fc.property(anyUnit, fc.nat(), (unit, pick) => {
       const words = [unit, ...unit.inner].flatMap(({ args }) => args);
@@ -101,11 +101,11 @@ it('never filters out a unit that has the text in any argument', () => {
   );
 });
 
-it('skips other units, and counts their lines', () => {
+it('the MONITOR parser skips commands that do not match the filter, and still counts their lines', () => {
   expect(read(PING + EVAL + SET, { mustContain: ['job:'] })).toEqual({ units: [], lines: 3, unreadable: 0 });
 });
 
-it('follows a change of the filter', () => {
+it('the MONITOR parser applies a filter that changes mid-stream', () => {
   const names: string[] = [];
   let parts = ['job:'];
   const reader = new CommandReader({ onCommand: ({ name }) => names.push(name), mustContain: () => parts });
@@ -115,36 +115,48 @@ it('follows a change of the filter', () => {
   expect(names).toEqual(['del']);
 });
 
-it('keeps the commands that affect locks without naming one', () => {
+it('the MONITOR parser keeps MULTI, EXEC and FLUSHALL although they name no lock key', () => {
   const lines = ['PING', 'multi', 'EXEC', 'FLUSHALL'].map((name) => `1798223133.000042 [0 a:1] "${name}"\n`);
   const { units } = read(lines.join(''), { mustContain: ['job:'] });
   expect(units.map(({ name }) => name)).toEqual(['multi', 'exec', 'flushall']);
 });
 
 it.each([
-  ['calls come first', [EVAL, SET, FCALL, DEL, EVAL, PING], ['eval set', 'fcall del', 'eval', 'ping']],
-  ['calls come last', [PING, SET, EVAL, DEL, FCALL, EVAL], ['ping', 'eval set', 'fcall del', 'eval']],
-  ['calls come last, from the start', ['OK\n', SET, EVAL, DEL, FCALL], ['eval set', 'fcall del']],
+  [
+    'the call is printed first',
+    [EVAL, SET, FCALL, DEL, EVAL, PING],
+    ['eval set', 'fcall del', 'eval', 'ping'],
+  ],
+  [
+    'the call is printed last',
+    [PING, SET, EVAL, DEL, FCALL, EVAL],
+    ['ping', 'eval set', 'fcall del', 'eval'],
+  ],
+  [
+    'the call is printed last from the start of the stream',
+    ['OK\n', SET, EVAL, DEL, FCALL],
+    ['eval set', 'fcall del'],
+  ],
   ['FCALL is hidden', [EVAL, SET, PING, DEL, EVAL, SET], ['eval set', 'ping', 'fcall del', 'eval set']],
   ['the stream begins inside a script', [DEL, EVAL, SET, PING], ['eval set', 'ping']],
   ['lines end with spaces', [EVAL, SET].map((line) => line.replace('\n', ' \r\n')), ['eval set']],
   ['a line of a script is broken', [EVAL, `${SET.slice(0, -3)}\n`, PING], ['ping']],
-])('groups the lines when %s', (_, lines, expected) => {
+])('the MONITOR parser groups a script’s commands with its call when %s', (_, lines, expected) => {
   expect(outline(lines.join(''))).toEqual(expected);
 });
 
-it('counts other lines, but not empty ones', () => {
+it('the MONITOR parser counts malformed lines as unreadable, and ignores empty lines', () => {
   expect(read(`OK\n\nError: closed\n${PING}${PING.slice(0, 9)}`)).toMatchObject({ lines: 3, unreadable: 2 });
 });
 
-it('does not report progress beyond a script that it holds back', () => {
+it('the MONITOR parser does not report progress beyond a script that it is still buffering', () => {
   const reader = new CommandReader({ onCommand: () => {} });
   reader.push(Buffer.from(EVAL + SET.replace('042', '050')));
   expect([reader.deliveredUntilUs, reader.lastUs]).toEqual([AT_US, AT_US + 8]);
 });
 
 it.each([1000, Number.POSITIVE_INFINITY])(
-  'cuts a long value and keeps what follows, in chunks of %d',
+  'the MONITOR parser truncates a long value and keeps what follows, in chunks of %d bytes',
   (size) => {
     const text = line(CLIENT, 'SET', 'lock:a', `a${'\xff'.repeat(MAX_ARGUMENT)}`, 'NX') + PING;
     const { units } = read(text, { sizes: [size] });
@@ -155,7 +167,7 @@ it.each([1000, Number.POSITIVE_INFINITY])(
   },
 );
 
-it('bounds a line with many arguments, a line of garbage and a long script', () => {
+it('the MONITOR parser limits the size of a line with many arguments, a line of garbage and a long script', () => {
   const many = `${line(CLIENT, 'DEL').trim()}${' "1234567"'.repeat(MAX_LINE / 5)}\n`;
   const script = EVAL + DEL.repeat(MAX_INNER_LINES + 1);
   const { units, unreadable } = read(`${many}${'x'.repeat(2 * MAX_LINE)}\n${script}`);
@@ -185,7 +197,7 @@ const PTTL = line('lua', 'PTTL', 'lock:a');
 const READS = line('lua', 'TIME') + PTTL + line('lua', 'GETRANGE', 'lock:a', '0', '100');
 const CALLS_COME_FIRST = EVAL + SET + PING;
 
-it('drops the sampling scripts and nothing else, in any chunks and on a shared connection', () => {
+it('the MONITOR parser drops the exporter’s own sampling scripts and nothing else, even on a shared connection', () => {
   const own = fc.constantFrom(...OWN_CALLS.flatMap((call) => [call, call + READS]));
   fc.assert(
     fc.property(fc.array(fc.oneof(anyUnit, own)), anySizes, (pieces, sizes) => {
@@ -200,11 +212,14 @@ it('drops the sampling scripts and nothing else, in any chunks and on a shared c
   );
 });
 
-it.each([...STEP_SHAS, ...QUERY_SHAS])('drops the sampling script %s of a released exporter', (sha) => {
-  expect(outline(line(CLIENT, 'EVALSHA', sha, '0') + READS)).toEqual([]);
-});
+it.each([...STEP_SHAS, ...QUERY_SHAS])(
+  'the MONITOR parser drops the sampling script %s of a released exporter version',
+  (sha) => {
+    expect(outline(line(CLIENT, 'EVALSHA', sha, '0') + READS)).toEqual([]);
+  },
+);
 
-it('knows every command of the sampling scripts', () => {
+it('the MONITOR parser recognises every command that the exporter’s sampling scripts use', () => {
   const source = TEXTS['exporter/readings'] + TEXTS['exporter/step'] + TEXTS['exporter/query'];
   const options = ['USAGE', 'SAMPLES', 'WITHSCORES', 'MATCH', 'COUNT', 'FIELDS'];
   const names = source.match(/(?<=')[A-Z]+(?=')/g)?.filter((word) => !options.includes(word));
@@ -223,11 +238,14 @@ it.each([
     [OWN, line(CLIENT, 'EVAL', TEXTS['exporter/free'], '1', 'lock:a'), PTTL, DEL],
     'eval pttl del',
   ],
-])('keeps what another client sends after a sampling script: %s', (_, lines, expected) => {
-  expect(outline(lines.join('')).at(-1)).toBe(expected);
-});
+])(
+  'the MONITOR parser keeps another client’s commands that follow a sampling script: %s',
+  (_, lines, expected) => {
+    expect(outline(lines.join('')).at(-1)).toBe(expected);
+  },
+);
 
-it('neither parses nor keeps the lines of a sampling script, but reports their time', () => {
+it('the MONITOR parser skips a sampling script’s lines without parsing them, but advances its progress time', () => {
   const reader = new CommandReader({ onCommand: () => {} });
   const broken = `${PTTL.slice(0, -3).replace('042', '050')}\n`;
   reader.push(Buffer.from(CALLS_COME_FIRST + OWN + broken.repeat(MAX_INNER_LINES + 1)));

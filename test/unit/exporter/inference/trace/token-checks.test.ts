@@ -10,15 +10,18 @@ it.each([
   [[NAME], 1],
   [[RANDOM, NAME, RANDOM, NAME], 0],
   [[RANDOM, NAME, NAME], 1],
-])('of the tokens %j, %d are reported as unfit', async (tokens, expected) => {
-  const clock = new FakeClock(0);
-  let unfit = 0;
-  const checks = new TokenChecks(clock, () => (unfit += 1));
-  for (const token of tokens) {
-    await checks.granted('order', async () => [
-      { key: 'k', atUs: 0, holds: [{ token }] } as unknown as KeyHolders,
-    ]);
-    clock.jumpMono(600_000);
-  }
-  expect(unfit).toBe(expected);
-});
+])(
+  'for the successive tokens %j, the token check reports %d times that tokens are not random enough',
+  async (tokens, expected) => {
+    const clock = new FakeClock(0);
+    let unfit = 0;
+    const checks = new TokenChecks(clock, () => (unfit += 1));
+    for (const token of tokens) {
+      await checks.granted('order', async () => [
+        { key: 'k', atUs: 0, holds: [{ token }] } as unknown as KeyHolders,
+      ]);
+      clock.jumpMono(600_000);
+    }
+    expect(unfit).toBe(expected);
+  },
+);

@@ -22,20 +22,20 @@ function start() {
   };
 }
 
-it('5,000 changes a second are within the budget, and so is a burst of many more', () => {
+it('the CPU budget for change notifications allows 5,000 changes a second, and a short burst of many more', () => {
   const run = start();
   expect(run({ order: 5000 })).toEqual(CALM);
   expect(run({ order: 30_000 }, { seconds: 2 })).toBeUndefined();
 });
 
-it('sets only the noisy resource aside, until it calms down', () => {
+it('over its CPU budget, the watch suspends only the noisy resource, and resumes it when its rate drops', () => {
   const run = start();
   expect(run({ order: 10, batch: 30_000 })).toEqual({ ...CALM, setAside: ['batch'] });
   expect(run({ order: 10, batch: 30_000 })).toEqual(CALM);
   expect(run({ order: 10, batch: 100 })).toEqual({ ...CALM, returned: ['batch'] });
 });
 
-it('a backlog is no rate', () => {
+it('the watch does not mistake a backlog of delayed notifications for a high rate of changes', () => {
   expect(start()({ order: 5000 }, { seconds: 30, isLagging: true })).toEqual(CALM);
   const rate = new ChangeRate(100, 0);
   rate.add(2900);
@@ -47,17 +47,17 @@ it('a backlog is no rate', () => {
 it.each([
   [5000, ['batch']],
   [50, []],
-])('lasting lag at %i changes a second sets aside %j', (batch, setAside) => {
+])('when the watch keeps lagging at %i changes a second, it suspends the resources %j', (batch, setAside) => {
   const run = start();
   run({ order: 10, batch }, { isLagging: true });
   expect(run({ order: 10, batch }, { isLagging: true })).toEqual({ ...CALM, setAside });
 });
 
-it('stops when the messages alone cost too much', () => {
+it('the watch stops entirely when receiving the notifications alone exceeds its CPU budget', () => {
   expect(start()({ batch: 110_000 })).toBe('stop');
 });
 
-it('stores share the budget, and only the flooded one loses a resource', () => {
+it('stores share the watch’s CPU budget, and only the most expensive store has a resource suspended', () => {
   const budget = new WatchBudget(0);
   const stores = [400_000, 700_000].map((costUs) => {
     const account = new WatchAccount();

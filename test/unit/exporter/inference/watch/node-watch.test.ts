@@ -7,7 +7,7 @@ import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { loneStream } from '../../../../support/lone-stream.js';
 
-it('restarts when the server stops answering, and does not report that as a bug', async () => {
+it('the watch of a server restarts when the server stops replying, and reports no internal error', async () => {
   let isFrozen = false;
   const node = {
     redis: { connections: () => 1, errorReason: () => undefined, keepOpen: () => () => {} },

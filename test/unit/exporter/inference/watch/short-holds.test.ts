@@ -6,11 +6,11 @@ import { atOnce } from '../../../../support/observed-events.js';
 const heard = (monoMs: number, writes: number) => ({ ...atOnce({ monoMs, serverUs: 0 }), writes });
 
 it.each([
-  ['a grant and an end', [heard(0, 2)], 1],
-  ['a grant and an end in two batches', [heard(0, 1), heard(10, 1)], 1],
-  ['an end that was counted already', [heard(0, 1)], 0],
-  ['two messages far apart, as of a long hold elsewhere', [heard(0, 1), heard(1000, 1)], 0],
-])('%s', (_, changes, count) => {
+  ['one short hold after notifications of a grant and an end', [heard(0, 2)], 1],
+  ['one short hold after notifications of a grant and an end in two batches', [heard(0, 1), heard(10, 1)], 1],
+  ['no hold after a single notification, whose end was already counted', [heard(0, 1)], 0],
+  ['no hold after two notifications that are a second apart', [heard(0, 1), heard(1000, 1)], 0],
+])('a key that is gone before it can be read counts as %s', (_, changes, count) => {
   const holds = new ShortHolds();
   for (const change of changes) {
     holds.take(change.monoMs);
@@ -19,7 +19,7 @@ it.each([
   expect(holds.take(5000)).toHaveLength(count);
 });
 
-it('none counts while another database is in use, even if that shows only afterwards', () => {
+it('holds too short to read are not counted while another database is in use, even if that is noticed only later', () => {
   const holds = new ShortHolds();
   holds.gone('k', heard(0, 2));
   expect(holds.take(500)).toEqual([]);
@@ -27,7 +27,7 @@ it('none counts while another database is in use, even if that shows only afterw
   expect(holds.take(5000)).toEqual([]);
 });
 
-it('a hold whose grant was read late stays late, although its end was not', () => {
+it('a short hold is marked as read late if its grant was read late, even if its end was read in time', () => {
   const holds = new ShortHolds();
   holds.gone('k', { ...heard(0, 1), notBeforeUs: -3_000_000 });
   holds.gone('k', heard(10, 1));

@@ -4,7 +4,7 @@ import { readPattern } from '../../../../../exporter/libraries/patterns.js';
 
 const numbered = (count: number, end: string) => Array.from({ length: count }, (_, at) => `p${at}:${end}`);
 
-it('watches 32 prefixes, of which none begins with another', () => {
+it('watches at most 32 key prefixes, and omits a prefix that a shorter one covers', () => {
   const patterns = ['p0:a:*', ...numbered(33, '*'), '*:lock'].map(readPattern);
   expect(choosePrefixes(patterns)).toEqual({ watched: numbered(32, ''), unwatched: ['p32:', ''] });
 });
@@ -16,14 +16,14 @@ it.each([
   ['*:lock:*', 'user:9f3a71c2:lock:a', 'user:'],
   ['*lock_*', ':1:lock_report', ':1:lock_'],
   ['*.lock', 'invoice-17.lock', 'invoice-'],
-])('for %s it learns from %s to watch %s', (pattern, name, prefix) => {
+])('for the key pattern %s, finding the lock %s adds the watched prefix %s', (pattern, name, prefix) => {
   const prefixes = new WatchedPrefixes([readPattern(pattern)], false);
   expect(prefixes.coverage).toBe('partly');
   expect([prefixes.learn([{ name }]), prefixes.learn([{ name }])]).toEqual([true, false]);
   expect([prefixes.watched, prefixes.coverage]).toEqual([[prefix], 'learned']);
 });
 
-it('says so when the found locks have too many prefixes', () => {
+it('reports partial coverage when the locks that were found need more than 32 watched prefixes', () => {
   const prefixes = new WatchedPrefixes([readPattern('*:lock')], false);
   prefixes.learn(numbered(40, 'lock').map((name) => ({ name })));
   expect([prefixes.watched.length, prefixes.coverage]).toEqual([32, 'partly']);
@@ -32,11 +32,14 @@ it('says so when the found locks have too many prefixes', () => {
 it.each([
   ['*:lock', ['']],
   ['order:*', ['order:']],
-])('with leave to watch all keys, %s needs %j', (pattern, watched) => {
-  expect(new WatchedPrefixes([readPattern(pattern)], true)).toMatchObject({ watched, coverage: 'ok' });
-});
+])(
+  'when watching all keys is allowed, the key pattern %s is watched under the prefixes %j',
+  (pattern, watched) => {
+    expect(new WatchedPrefixes([readPattern(pattern)], true)).toMatchObject({ watched, coverage: 'ok' });
+  },
+);
 
-it('does not wait for locks of a library pattern that the application may never use', () => {
+it('does not report partial watch coverage for a library’s key pattern that the application may never use', () => {
   const patterns = [
     ['order:', ''],
     ['', 'unique_job:', ''],
@@ -45,7 +48,7 @@ it('does not wait for locks of a library pattern that the application may never 
   expect(new WatchedPrefixes(patterns, false, { mayBeUnused: true }).coverage).toBe('learned');
 });
 
-it('watches all keys for too many found prefixes, except while Redis is busy', () => {
+it('watches all keys when discovery finds too many prefixes, except while Redis is busy', () => {
   const prefixes = new WatchedPrefixes([readPattern('lock:*')], false);
   const after = (changes: number, nowMs: number) => {
     for (let count = 0; count < changes; count += 1) prefixes.countChange();
@@ -60,7 +63,7 @@ it('watches all keys for too many found prefixes, except while Redis is busy', (
   expect(after(0, 612_000)).toEqual([[''], 'ok']);
 });
 
-it('forgets the learned prefixes of a found pattern with that pattern', () => {
+it('stops watching the learned prefixes of a discovered pattern when that pattern is removed', () => {
   const prefixes = new WatchedPrefixes([], false);
   prefixes.setFound(['*:lock', '*:mutex'].map(readPattern));
   prefixes.learn([{ name: 'a:lock' }, { name: 'b:mutex' }]);

@@ -108,7 +108,7 @@ function callsOf(...story: Parameters<typeof eventsOf>) {
   };
 }
 
-describe('calls', () => {
+describe('acquire calls inferred from MONITOR', () => {
   const UNKNOWN = { granted: 0, failed: 0, isUnknown: true };
 
   it.each<Name>(['redisPyTryLock', 'redissonTryLock'])(
@@ -119,23 +119,23 @@ describe('calls', () => {
   );
 
   it.each<Name>(['tokenPerRetry', 'tokenPerProcess', 'spinLock', 'subscribedBeforeStream'])(
-    'stay unknown while they cannot be told from retries: %s',
+    'stay unknown while separate calls cannot be distinguished from retries: %s',
     (name) => {
       expect(callsOf(times(3, name), times(600, name))).toEqual(UNKNOWN);
     },
   );
 
-  it('stay unknown until both an hour and many calls have passed', () => {
+  it('stay unknown after ambiguous retries until both an hour and many calls have passed', () => {
     expect(callsOf(['tokenPerRetry'], times(400, 'uncontended'))).toEqual(UNKNOWN);
     expect(callsOf(['tokenPerRetry'], times(30, 'uncontended'), 24 * HOUR_MS)).toEqual(UNKNOWN);
   });
 
-  it('do not wait for a listener that was killed', () => {
+  it('are still counted as failed after a subscribed Redisson waiter was killed', () => {
     expect(callsOf(['killedListener', 'redissonTryLock'], times(5, 'redissonTryLock')).failed).toBe(20);
   });
 });
 
-it('one odd event, followed by healthy hours, changes no later conclusion', () => {
+it('one unusual hold, followed by hours of normal use, does not change the events that the tracer reports later', () => {
   const anyStory = fc.constantFrom(...(Object.keys(STORIES) as Name[]));
   const healthy = fc.constantFrom<Name>(
     'uncontended',

@@ -64,17 +64,20 @@ function workOf(keys: string[], state: (typeof STATES)[number], tokens: string, 
   return { accesses, characters };
 }
 
-it.each(Object.entries(BODIES))('does linear work for a script with many keys that %s', (_, bodyOf) => {
-  for (const state of STATES)
-    for (const [form, tokensOf] of Object.entries(TOKENS)) {
-      const run = (keys: string[]) => workOf(keys, state, tokensOf(keys), keys.map(bodyOf).join(' | '));
-      const [few, many] = [run(keysOf(100)), run(keysOf(400))];
-      expect(many.accesses, `${state}, ${form}`).toBeLessThanOrEqual(5 * few.accesses);
-      expect(many.characters, `${state}, ${form}`).toBeLessThanOrEqual(5 * few.characters);
-    }
-});
+it.each(Object.entries(BODIES))(
+  'the tracer’s work grows linearly with the number of keys in a script that %s',
+  (_, bodyOf) => {
+    for (const state of STATES)
+      for (const [form, tokensOf] of Object.entries(TOKENS)) {
+        const run = (keys: string[]) => workOf(keys, state, tokensOf(keys), keys.map(bodyOf).join(' | '));
+        const [few, many] = [run(keysOf(100)), run(keysOf(400))];
+        expect(many.accesses, `${state}, ${form}`).toBeLessThanOrEqual(5 * few.accesses);
+        expect(many.characters, `${state}, ${form}`).toBeLessThanOrEqual(5 * few.characters);
+      }
+  },
+);
 
-it('finds the same packed tokens with and without an index', () => {
+it('the search for tokens packed into one script argument gives the same result before and after it builds an index', () => {
   const args = new Arguments([`${A}:70,${A}:7,${A}:80`, A, ':9', `\xd9${A}:1`]);
   for (let round = 0; round < 100; round += 1)
     expect([1, 7, 8, 9, 70].filter((thread) => args.hasPacked(`${A}:${thread}`))).toEqual([1, 7, 70]);

@@ -73,7 +73,7 @@ function play(app: Application, fault: 'skips' | 'late') {
   return { losses, proven: events.filter((event) => /^lost.*(only_sender|token)/.test(event)).length };
 }
 
-it('proves no loss for holders that only skip their release, whatever else their connections send', () => {
+it('the tracer proves no loss for holders that merely skip their release, whatever else shares their connections', () => {
   fc.assert(
     fc.property(applications, (app) => {
       const { losses, proven } = play(app, 'skips');
@@ -84,13 +84,16 @@ it('proves no loss for holders that only skip their release, whatever else their
   );
 });
 
-it.each(['del', 'get', 'script'] as const)('proves most losses of holders that release by %s', (release) => {
-  for (const connections of ['own', 'two'] as const) {
-    const { losses, proven } = play(
-      { seed: 1, release, connections, tries: 1, gapMs: 3000, quirk: 'none' },
-      'late',
-    );
-    expect(proven).toBeGreaterThan(losses / 2);
-    expect(proven).toBeLessThanOrEqual(losses);
-  }
-});
+it.each(['del', 'get', 'script'] as const)(
+  'the tracer proves more than half of the real losses, and no more than occurred, for holders that release by %s',
+  (release) => {
+    for (const connections of ['own', 'two'] as const) {
+      const { losses, proven } = play(
+        { seed: 1, release, connections, tries: 1, gapMs: 3000, quirk: 'none' },
+        'late',
+      );
+      expect(proven).toBeGreaterThan(losses / 2);
+      expect(proven).toBeLessThanOrEqual(losses);
+    }
+  },
+);

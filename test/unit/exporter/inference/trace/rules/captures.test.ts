@@ -23,19 +23,22 @@ it.each([
   ['shedlock-least', 'job-lock:', [2, 1, 0, 1, 1]],
   ['spring-integration', 'shop:', [2, 1, 0, 1, 1]],
   ['symfony', 'invoice-pdf', [3, 1, 1, 2, 1]],
-])('counts the locks of %s, with a selection and without', (name, prefix, counts) => {
-  const resourceOf = (db: number, key: string) => (db === 0 && key.startsWith(prefix) ? name : undefined);
-  for (const selection of [{ locksOf: [], resourceOf }, undefined]) {
-    const { tracer, events } = tracing({ selection });
-    const reader = new CommandReader({ onCommand: (unit) => tracer.apply(unit) });
-    reader.push(readFileSync(new URL(`../../../../../captures/${name}.txt`, import.meta.url)));
-    reader.push(START);
-    tracer.interrupt();
-    expect(KINDS.map((kind) => events.filter((event) => event.kind === kind).length)).toEqual(counts);
-  }
-});
+])(
+  'the tracer counts grants, failures, renewals, releases and losses in a MONITOR capture of %s, with or without key patterns',
+  (name, prefix, counts) => {
+    const resourceOf = (db: number, key: string) => (db === 0 && key.startsWith(prefix) ? name : undefined);
+    for (const selection of [{ locksOf: [], resourceOf }, undefined]) {
+      const { tracer, events } = tracing({ selection });
+      const reader = new CommandReader({ onCommand: (unit) => tracer.apply(unit) });
+      reader.push(readFileSync(new URL(`../../../../../captures/${name}.txt`, import.meta.url)));
+      reader.push(START);
+      tracer.interrupt();
+      expect(KINDS.map((kind) => events.filter((event) => event.kind === kind).length)).toEqual(counts);
+    }
+  },
+);
 
-it('every hold that is granted has exactly one last event, wherever the stream has a gap', () => {
+it('the tracer gives every granted hold in the MONITOR captures exactly one final event, wherever the stream has a gap', () => {
   const folder = new URL('../../../../../captures/', import.meta.url);
   const captures = readdirSync(folder)
     .filter((name) => name.endsWith('.txt'))

@@ -14,7 +14,7 @@ function readsWithAndWithoutSelection(cases: readonly Case[]): void {
   });
 }
 
-describe('sidekiq-unique-jobs', () => {
+describe('tracing sidekiq-unique-jobs', () => {
   const key = `uniquejobs:${A}:LOCKED`;
   const [job, duplicate] = [A.slice(0, 24), B.slice(0, 24)];
   const ask = (id: string) => `evalsha l 1 ${key} ${id} 0 1 | hexists ${key} ${id} | hlen ${key}`;
@@ -22,19 +22,19 @@ describe('sidekiq-unique-jobs', () => {
   const unlock = `evalsha u 1 ${key} ${job} | hexists ${key} ${job} | hdel ${key} ${job} | unlink ${key}`;
   readsWithAndWithoutSelection([
     [
-      'a grant counts, and calls are unknown',
+      'counts the grant and the release, and reports acquire calls as unknown',
       [`0 1 ${lock} | pexpire ${key} 1000`, `5 1 ${ask(duplicate)}`, `9 2 ${unlock}`],
       'calls_unknown granted released',
     ],
     [
-      'a lock without lock_ttl is found',
+      'reports a lock without lock_ttl as having no expiry',
       [`0 1 ${lock}`, `9 2 ${unlock}`],
       'calls_unknown granted no_expiry released',
     ],
   ]);
 });
 
-describe('Laravel', () => {
+describe('tracing Laravel locks', () => {
   const [probe, run] = ['KAVoGspoRu8dg2bv', '6F1bbfrxQI3DYxKn'];
   const deletedByAnother = (key: string) => [
     `0 1 ${take(probe, key)}`,
@@ -49,14 +49,14 @@ describe('Laravel', () => {
       'granted released granted plain_del released',
     ],
     [
-      'the same DEL is no release of a job',
+      'a DEL by another process is not a release of a queue job’s lock',
       deletedByAnother('laravel_cache:laravel-queue-overlap:Import:1'),
       'granted released granted del_of_another deleted unfollowed',
     ],
   ]);
 });
 
-describe('DistributedLock', () => {
+describe('tracing DistributedLock', () => {
   const [one, two] = [`web-1_42_${A}`, `web-2_42_${B}`];
   const ask = (id: string) => `evalsha a 2 k.writer k.readers ${id} 1000 | exists k.writer`;
   const read = (id: string) => `${ask(id)} | sadd k.readers ${id} | pttl k.readers | pexpire k.readers 1000`;
@@ -70,24 +70,28 @@ describe('DistributedLock', () => {
   const extend = (ms: number, id: string) =>
     `${ms} 1 evalsha x 1 k 1000 ${id} | zadd k XX CH ${end(ms)} ${id} | pttl k | pexpire k 3000`;
   readsWithAndWithoutSelection([
-    ['a reader is granted', [`0 1 ${read(one)}`, `9 1 ${leave(one)}`], 'granted released'],
     [
-      'readers end with their key, which the last one has prolonged',
+      'a read lock is reported as granted and released',
+      [`0 1 ${read(one)}`, `9 1 ${leave(one)}`],
+      'granted released',
+    ],
+    [
+      'a reader is not late while a later reader has extended the shared key',
       [`0 1 ${read(one)}`, `800 2 ${read(two)}`, `1500 1 ${leave(one)}`, `1600 2 ${leave(two)}`],
       'granted granted released released',
     ],
     [
-      'a late reader is lost',
+      'a reader that releases after the expiry is reported as lost',
       [`0 1 ${read(one)}`, `1500 1 ${leave(one)}`],
       'granted expired lost:release:token late_release',
     ],
     [
-      'a writer refuses a reader once',
+      'a reader that a writer blocks counts as one failed call',
       [`0 1 ${write(one)}`, `5 2 ${ask(two)}`, `9 1 ${release(one, 'k.writer')}`],
       'granted released failed_call',
     ],
     [
-      'a permit is renewed',
+      'extending a semaphore permit counts as a renewal',
       [permit(0, one), extend(500, one), `1200 1 zrem k ${one}`],
       'granted renewed released',
     ],
@@ -108,41 +112,41 @@ describe('DistributedLock', () => {
     ],
   ]);
 
-  it('a reader refuses a writer once', () => {
+  it('a writer that a reader blocks counts as one failed call', () => {
     const lines = [`0 1 ${read(one)}`, `5 2 ${tryWrite(two)}`, `9 1 ${leave(one)}`];
     expect(tracing({ selection: anyKey }).finish(lines).join(' ')).toBe('granted released failed_call');
   });
 });
 
-describe('a renewal that sets a missing key, as that of RedLock.net', () => {
+describe('a traced renewal script that recreates a missing key, as in RedLock.net,', () => {
   const renew = `evalsha x 1 k ${A} 1000 | get k | pexpire k 1000`;
   const set = `evalsha x 1 k ${A} 1000 | get k | set k ${A} PX 1000`;
   const LOST = 'expired lost:renew:token late_renewal unfollowed granted released';
   readsWithAndWithoutSelection([
     [
-      'is a loss',
+      'is reported as a loss after the lease has expired',
       [`0 1 ${take(A)}`, `500 1 ${renew}`, `2000 1 ${set}`, `2100 1 ${release(A)}`],
       `granted renewed ${LOST}`,
     ],
     [
-      'is a loss also as the first renewal',
+      'is reported as a loss even if it is the hold’s first renewal',
       [`0 1 ${take(A)}`, `2000 1 ${set}`, `2100 1 ${release(A)}`],
       `granted ${LOST}`,
     ],
     [
-      'is no loss within the lease',
+      'counts as a normal renewal within the lease',
       [`0 1 ${take(A)}`, `900 1 ${set}`, `1800 1 ${release(A)}`],
       'granted renewed released',
     ],
     [
-      'is not the next acquire of a script with one token',
+      'is not reported as a loss if the same script and token also acquire the lock',
       [`0 1 ${set}`, `9 1 ${release(A)}`, `20 1 ${set}`, `2000 1 ${set}`, `2100 1 ${release(A)}`],
       'granted released granted expired unfollowed granted released',
     ],
   ]);
 });
 
-describe('ShedLock', () => {
+describe('tracing ShedLock', () => {
   const value = 'ADDED:2027-01-15T08:00:00.000Z@web';
   const write = (ms: number, flags: string) => `${ms} 1 set job-lock:default:a ${value} ${flags}`;
   readsWithAndWithoutSelection([
@@ -161,7 +165,7 @@ describe('ShedLock', () => {
   ]);
 });
 
-describe('a command that the rules do not know', () => {
+describe('a traced command that the tracer has no rule for', () => {
   it.each([
     'delex k IFDEQ 1a2b',
     `set k ${A} IFDEQ 1a2b PX 5000`,
@@ -169,13 +173,16 @@ describe('a command that the rules do not know', () => {
     'getex k PX 5000',
     'rename other k',
     `evalsha g 1 k ${A} | get k | persist k`,
-  ])('"%s" hides the end of the hold', (command) => {
-    const lines = [`0 1 ${take(A)}`, `500 1 ${command}`, `3000 1 delifeq k ${A}`];
-    expect(tracing().finish(lines).join(' ')).toBe('blind_spot granted unfollowed');
-  });
+  ])(
+    '"%s" may change the lock, so the hold is reported as a blind spot and no longer followed',
+    (command) => {
+      const lines = [`0 1 ${take(A)}`, `500 1 ${command}`, `3000 1 delifeq k ${A}`];
+      expect(tracing().finish(lines).join(' ')).toBe('blind_spot granted unfollowed');
+    },
+  );
 
   it.each(['strlen k', 'pfcount k', 'digest k', 'publish k 1', 'lpush queue k', 'persist k2'])(
-    '"%s" hides nothing',
+    '"%s" cannot change the lock, so the hold is followed to its release',
     (command) => {
       expect(
         tracing()

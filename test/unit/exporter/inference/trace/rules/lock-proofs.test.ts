@@ -34,7 +34,7 @@ it.each([
   ['a random token without a lease', [`0 1 setnx job ${A}`, release(10)]],
   ['a constant with a lease', [take(0, '1'), release(10, '1')]],
   ['a holder among many waiters', [take(0), ...[1, 2, 3, 4, 5].map((at) => take(at, B + at)), release(10)]],
-])('%s proves a lock', (_, lines) => {
+])('the tracer proves that a key is a lock from its conditional release, given %s', (_, lines) => {
   expect(play(lines)).toMatchObject({ proofs: ['released'], losses: [] });
 });
 
@@ -51,7 +51,7 @@ it.each([
   ['a script that only reads, after the expiry', [take(0), inVain(2000, CHECK)]],
   ['a failed release within a renewed lease', [take(0), '900 1 pexpire job 5000', inVain(2000)]],
   ['a second release', [take(0), '10 1 del job', inVain(2000)]],
-])('%s proves nothing', (_, lines) => {
+])('the tracer proves neither a lock nor a loss from %s', (_, lines) => {
   expect(play(lines)).toMatchObject({ proofs: [], losses: [] });
 });
 
@@ -59,11 +59,11 @@ it('a late release at the very first use proves both the lock and its loss', () 
   expect(play([take(0), inVain(2000)])).toMatchObject({ proofs: ['late'], losses: ['lost:release:token'] });
 });
 
-it('a known lock is lost once', () => {
+it('a late release of a key already proven to be a lock is reported as exactly one loss', () => {
   expect(play([take(0), release(10), take(20), inVain(2000)]).losses).toEqual(['lost:release:token']);
 });
 
-it('says how short-lived keys are written', () => {
+it('the tracer reports to discovery whether a key with a TTL is written with NX or unconditionally', () => {
   expect(play([take(0), `1 1 setex job 5 ${A}`, `2 1 set job ${A}`]).writes).toEqual([
     'if_missing',
     'unconditionally',
@@ -71,25 +71,25 @@ it('says how short-lived keys are written', () => {
 });
 
 it.each([
-  ['its taker', [take(0, '1'), '10 1 del job'], { isByTaker: true, wasRead: false }],
+  ['the connection that set it', [take(0, '1'), '10 1 del job'], { isByTaker: true, wasRead: false }],
   [
-    'its taker, after a refused caller',
+    'the connection that set it, after a refused caller',
     [take(0, '1'), '5 2 set job 1 px 1000 nx', '10 1 del job'],
     { isByTaker: true },
   ],
   [
-    'its taker, after SETNX and EXPIRE',
+    'the connection that set it with SETNX and EXPIRE',
     ['0 1 setnx job 1', '1 1 expire job 1', '10 1 unlink job'],
     { leaseMs: 1000 },
   ],
   [
-    'a taker that reads it first',
+    'the connection that set it, after reading it',
     [take(0), '8 1 watch job', '9 1 get job', '10 1 del job'],
     { wasRead: true, owner: ownerDigest(A) },
   ],
   ['the check of a one-time code', [take(0, '341932'), '9 1 get job', '10 1 del job'], { wasRead: false }],
   ['another connection', [take(0), '10 2 del job'], { isByTaker: false }],
-])('reports a key that is deleted by %s', (_, lines, hold) => {
+])('the tracer reports to discovery the details of a key that is deleted by %s', (_, lines, hold) => {
   expect(play(lines).deleted).toMatchObject([hold]);
 });
 
@@ -101,6 +101,6 @@ it.each([
   ['a one-time token', [take(0), '1 1 getdel job']],
   ['a key without expiry', ['0 1 setnx job 1']],
   ['an expired key', ['0 1 set job 1 px 5 nx']],
-])('the deletion of %s is no release', (_, lines) => {
+])('the tracer does not report the deletion of %s as a possible lock release', (_, lines) => {
   expect(play([...lines, '10 1 del job']).deleted).toEqual([]);
 });

@@ -29,14 +29,17 @@ it.each<[string, number, (draw: Draw) => string]>([
   ['a ULID', 0.85, (draw) => `run_01JG${draw(CROCKFORD, 22)}`],
   ['a cuid', 0.85, (draw) => `c${draw(BASE_36, 24)}:worker`],
   ['a uniqid', 1, (draw) => `lock_${draw('0123456789abcdef', 14)}.${draw('0123456789', 8)}`],
-])('a word with %s is nearly always random', (_, share, make) => {
+])('a lock token made of a word and %s is nearly always classified as random', (_, share, make) => {
   expect(randomShareOf(make)).toBeGreaterThanOrEqual(share);
 });
 
-it.each([':1', '', `:${TIME}`])('no name of a pod is random, with the suffix "%s"', (suffix) => {
-  const pod = (draw: Draw) => `api-${draw('456789bcdf', 10)}-${draw('bcdfghjklmnpqrstvwxz2456789', 5)}`;
-  expect(randomShareOf((draw) => pod(draw) + suffix)).toBe(0);
-});
+it.each([':1', '', `:${TIME}`])(
+  'a Kubernetes pod name with the suffix "%s" is never classified as a random lock token',
+  (suffix) => {
+    const pod = (draw: Draw) => `api-${draw('456789bcdf', 10)}-${draw('bcdfghjklmnpqrstvwxz2456789', 5)}`;
+    expect(randomShareOf((draw) => pod(draw) + suffix)).toBe(0);
+  },
+);
 
 it.each([
   'web-7:4711',
@@ -67,11 +70,11 @@ it.each([
   `SendWeeklyNewsletterJob-${TIME}`,
   'backup:20270115T083417Z',
   'ADDED:2027-01-15T08:00:00.000Z@web',
-])('%s is not random', (token) => {
+])('the lock token %s is not classified as random', (token) => {
   expect(isRandom(token)).toBe(false);
 });
 
-it('a token with a word proves a loss on any connection', () => {
+it('a random token with a word as its prefix proves a loss even on another connection', () => {
   const token = `redis_${TIME}_k3j4h5g6f7d8e`;
   expect(
     tracing().finish([`0 1 set k ${token} NX PX 1000`, `2000 2 evalsha r 1 k ${token} | get k`]),

@@ -20,30 +20,30 @@ const refusedEnter = (token: string) =>
 
 type Case = readonly [name: string, lines: readonly string[], events: string];
 
-describe('with a selection', () => {
+describe('the tracer with configured lock keys', () => {
   it.each<Case>([
     [
-      'a hold in time',
+      'a grant, a renewal and a release for a hold within its lease',
       [`0 1 ${take(A)}`, `500 1 ${renew(A)}`, `1200 1 ${release(A)}`],
       'granted renewed released',
     ],
     [
-      'a late holder',
+      'one loss for a holder that renews and releases too late',
       [`0 1 ${take(A)}`, `1100 1 ${failedRenew(A)}`, `1200 1 ${failedRelease(A)}`],
       'granted expired lost:renew:token late_renewal late_release',
     ],
     [
-      'a holder that writes another key by a script with its token',
+      'no renewal or loss when the holder’s script checks its token and writes another key',
       [`0 1 ${take(A)}`, `300 1 ${save(A)}`, '301 1 getdel k'],
       'plain_del granted released',
     ],
     [
-      'the same script of a caller without the lock',
+      'a failed call when a non-holder’s script checks its token and writes another key',
       [`0 1 ${take(A)}`, `300 2 ${save(B)}`, `400 1 ${release(A)}`],
       'granted released failed_call',
     ],
     [
-      'a second thread that is refused with the token of its process',
+      'a failed call for a second thread that is refused with the token of its process',
       [
         `0 1 evalsha t 1 k ${A} 1000 | get k | set k ${A} PX 1000`,
         `9 2 evalsha t 1 k ${A} 1000 | get k | pttl k`,
@@ -52,7 +52,7 @@ describe('with a selection', () => {
       'granted released failed_call',
     ],
     [
-      'a former leader that stands by with the script of its renewals',
+      'one loss for a former leader that keeps sending its renewal script',
       [
         `0 1 ${take(A)}`,
         `500 1 ${renew(A)}`,
@@ -61,59 +61,63 @@ describe('with a selection', () => {
       ],
       'granted renewed granted expired lost:renew:token late_renewal unfollowed unfollowed',
     ],
-    ['a dead holder', [`0 1 ${take(A)}`, '62000 2 ping'], 'granted expired silent'],
     [
-      'a check after the lease',
+      'an expiry and no loss for a holder that never comes back',
+      [`0 1 ${take(A)}`, '62000 2 ping'],
+      'granted expired silent',
+    ],
+    [
+      'a loss for an ownership check after the lease has expired',
       [`0 1 ${enter(THREAD)}`, `1500 1 hexists k ${THREAD}`],
       'granted expired lost:check:token unfollowed',
     ],
     [
-      'a thread whose id begins like that of the holder',
+      'no loss for a check by a thread whose id only begins like the holder’s',
       [`0 1 ${enter(THREAD)}`, `1500 1 hexists k ${THREAD}0`],
       'granted expired unfollowed',
     ],
     [
-      'a clean-up after a refusal in the middle of traffic',
+      'a failed call, not a loss, for a refused caller’s clean-up when the stream starts mid-hold',
       [`0 2 ${take(B)}`, `1 2 ${failedRelease(B)}`, `500 1 ${release(A)}`],
       'released failed_call',
     ],
     [
-      'a key that an operator deletes',
+      'a loss when an operator deletes the key and the holder then releases',
       [`0 1 ${take(A)}`, '200 9 del k', `500 1 ${failedRelease(A)}`],
       'granted deleted lost:release:token late_release',
     ],
     [
-      'FLUSHALL',
+      'a loss when FLUSHALL removes the key and the holder then releases',
       [`0 1 ${take(A)}`, '200 9 flushall', `500 1 ${failedRelease(A)}`],
       'granted deleted lost:release:token late_release',
     ],
     [
-      'DELEX and SET IFEQ',
+      'SET IFEQ as a renewal and DELEX as a release',
       [`0 1 ${take(A)}`, `500 1 set k ${A} IFEQ ${A} PX 1000`, `1200 1 delex k IFEQ ${A}`],
       'granted renewed released',
     ],
     [
-      'a late DELIFEQ',
+      'a loss for a DELIFEQ after the expiry',
       [`0 1 ${take(A)}`, `1200 1 delifeq k ${A}`],
       'granted expired lost:release:token late_release',
     ],
     [
-      'a function',
+      'a grant and a failed call for acquires by FCALL',
       [`0 1 fcall t 1 k ${A} 1000 | exists k | psetex k 1000 ${A}`, `9 2 fcall t 1 k ${B} 1000 | exists k`],
       'granted failed_call unfollowed',
     ],
     [
-      'a guessable token',
+      'a loss inferred from the connection, not the token, if the token is not random',
       [`0 1 ${take('worker-1')}`, `1200 1 ${failedRelease('worker-1')}`],
       'granted expired lost:release:connection late_release',
     ],
     [
-      'a token that two hosts share',
+      'a loss inferred from the connection, not the token, if two hosts share the token',
       [`0 1 ${take(A)}`, `9 1 ${release(A)}`, `20 10.0.0.2:1 ${take(A)}`, `1200 1 ${failedRelease(A)}`],
       'granted released granted constant_token expired lost:release:connection late_release',
     ],
     [
-      'a late thread of Redisson whose connections pass two proxies',
+      'a loss proven by token for a late Redisson thread whose connections pass two proxies',
       [
         `0 1 ${enter(THREAD)}`,
         `9 1 evalsha u 1 k ${THREAD} | hexists k ${THREAD} | hincrby k ${THREAD} -1 | del k`,
@@ -123,7 +127,7 @@ describe('with a selection', () => {
       'granted released granted expired lost:release:token late_release',
     ],
     [
-      'a waiter that leaves its channel',
+      'one failed call for a Redisson waiter that unsubscribes from its channel',
       [
         `0 1 ${enter(THREAD)}`,
         `1 2 ${refusedEnter(`${THREAD}1`)}`,
@@ -134,7 +138,7 @@ describe('with a selection', () => {
       'granted failed_call unfollowed',
     ],
     [
-      'a lock of our own client',
+      'the grant, release and failed call of our own lock client',
       [`0 1 ${take(`rle~${A}`)}`, `9 2 ${take(`rle~${B}`)}`, `20 1 ${release(`rle~${A}`)}`],
       'granted released failed_call',
     ],
@@ -148,12 +152,12 @@ describe('with a selection', () => {
       'granted released granted released',
     ]),
     [
-      'SETNX, then EXPIRE',
+      'a non-atomic acquire for SETNX followed by EXPIRE',
       [`0 1 setnx k ${A}`, '1 1 expire k 5', `9 1 ${release(A)}`],
       'separate_expire granted released',
     ],
     [
-      'SETNX and EXPIRE in a transaction',
+      'that a refused caller extends the lease when EXPIRE always follows SETNX',
       [
         '0 1 multi',
         `0 1 setnx k ${A}`,
@@ -166,37 +170,45 @@ describe('with a selection', () => {
       'refusal_prolongs granted released failed_call',
     ],
     [
-      'a refused SETNX at the start of the stream',
+      'a failed call for a refused SETNX at the start of the stream',
       [`0 2 setnx k ${B}`, `100 1 setnx k ${A}`, '101 1 expire k 5', `200 1 ${release(A)}`],
       'separate_expire granted released failed_call',
     ],
-    ['no expiry', [`0 1 setnx k ${A}`, `9 1 ${release(A)}`], 'granted no_expiry released'],
-    ['GET, then DEL', [`0 1 ${take(A)}`, '9 1 get k', '10 1 del k'], 'get_then_del granted released'],
     [
-      'the safe recipe with WATCH',
+      'a lock that is taken without an expiry',
+      [`0 1 setnx k ${A}`, `9 1 ${release(A)}`],
+      'granted no_expiry released',
+    ],
+    [
+      'a non-atomic release for GET followed by DEL',
+      [`0 1 ${take(A)}`, '9 1 get k', '10 1 del k'],
+      'get_then_del granted released',
+    ],
+    [
+      'a normal release for GET and DEL under WATCH and MULTI',
       [`0 1 ${take(A)}`, '9 1 watch k', '9 1 get k', '10 1 multi', '10 1 del k', '10 1 exec'],
       'granted released',
     ],
     [
-      'a late DEL that hits the next holder',
+      'a loss and the deletion of the next holder’s lock for a late DEL',
       [`0 1 ${take(A)}`, `1100 2 ${take(B)}`, '1200 1 del k'],
       'granted granted plain_del expired lost:release:connection late_release del_of_another deleted unfollowed',
     ],
     [
-      'retries without jitter',
+      'retries at fixed intervals as lacking jitter',
       [`0 1 ${enter(THREAD)}`, ...[1, 2, 3, 4, 5, 6].map((n) => `${n}00 2 ${take(B)}`)],
       'granted no_jitter unfollowed',
     ],
     [
-      'a new token for each retry',
+      'acquire calls as unknown once each retry seems to use a new token',
       [`0 1 ${enter(THREAD)}`, ...[1, 2, 3, 4].map((n) => `${n}00 2 ${take(B + n)}`)],
       'granted failed_call failed_call failed_call calls_unknown unfollowed',
     ],
-  ])('reads %s', (_, lines, events) => {
+  ])('reports %s', (_, lines, events) => {
     expect(tracing().finish(lines).join(' ')).toBe(events);
   });
 
-  it('joins the retries of a call, and names the next holder of a lost lock', () => {
+  it('groups retries into one acquire call, and names the next holder of a lost lock', () => {
     const { events, finish } = tracing();
     finish([`0 1 ${take(A)}`, `700 2 ${take(B)}`, `1100 2 ${take(B)}`, `1200 1 ${failedRelease(A)}`]);
     expect(events[1]).toMatchObject({ kind: 'granted', call: { waitMs: 400, refusedAttempts: 1 } });
@@ -206,7 +218,7 @@ describe('with a selection', () => {
     });
   });
 
-  it('keeps databases apart', () => {
+  it('treats the same key in two databases as separate locks', () => {
     const { tracer, finish } = tracing();
     tracer.apply({ ...unitOf(`0 2 ${take(B)}`), db: 1 });
     expect(finish([`1 1 ${take(A)}`, `9 1 ${release(A)}`]).join(' ')).toBe(
@@ -214,13 +226,13 @@ describe('with a selection', () => {
     );
   });
 
-  it('concludes nothing across a gap', () => {
+  it('reports no loss from a failed release after a gap in the stream', () => {
     const { finish } = tracing();
     finish([`0 1 ${take(A)}`]);
     expect(finish([`1200 1 ${failedRelease(A)}`])).toEqual(['granted', 'unfollowed']);
   });
 
-  it('evicts and counts the holders of a key that has too many', () => {
+  it('evicts and counts the holders of one key beyond the limit of 1,000', () => {
     let evicted = 0;
     const { finish } = tracing({ onEvicted: () => (evicted += 1) });
     const events = finish(Array.from({ length: 1010 }, (_, n) => `0 1 zadd k 1 ${A}${n}`));
@@ -228,8 +240,8 @@ describe('with a selection', () => {
   });
 });
 
-describe('without a selection', () => {
-  it('finds a lock by its release, with the earlier holds of its kind', () => {
+describe('the tracer without configured lock keys', () => {
+  it('recognises a lock by its release, and also reports earlier holds with the same key pattern', () => {
     const { events, finish } = tracing({ selection: undefined });
     finish([`0 1 ${take(B, 'order:1')}`, `2000 1 ${take(A, 'order:2')}`, `2009 1 ${release(A, 'order:2')}`]);
     expect(events.flatMap((event) => (event.kind === 'granted' ? event.hold.resource : []))).toEqual([
@@ -255,7 +267,7 @@ describe('without a selection', () => {
   });
 });
 
-describe('a hold from a sample', () => {
+describe('the tracer, for a hold that it knows only from a sample,', () => {
   const UUID = THREAD.slice(0, -2);
   const known = (token: string): KnownHold => ({
     db: 0,
@@ -272,12 +284,22 @@ describe('a hold from a sample', () => {
   });
 
   it.each([
-    ['a late release', A, failedRelease(A), 'expired lost:release:token late_release'],
-    ['a late renewal', A, failedRenew(A), 'expired lost:renew:token late_renewal unfollowed'],
-    ['a release after an unseen renewal', A, release(A), 'released'],
-    ['a refused acquire of the same thread', THREAD, refusedEnter(THREAD), 'unfollowed failed_call'],
-    ['a script that may be an acquire of the same process', UUID, failedRenew(UUID), 'unfollowed'],
-  ])('reads %s, with its token or only the digest', (_, token, command, events) => {
+    ['a loss for a late release', A, failedRelease(A), 'expired lost:release:token late_release'],
+    ['a loss for a late renewal', A, failedRenew(A), 'expired lost:renew:token late_renewal unfollowed'],
+    ['a normal release after an unseen renewal', A, release(A), 'released'],
+    [
+      'no loss for a refused acquire by the same thread',
+      THREAD,
+      refusedEnter(THREAD),
+      'unfollowed failed_call',
+    ],
+    [
+      'no loss for a script that may be an acquire by the same process',
+      UUID,
+      failedRenew(UUID),
+      'unfollowed',
+    ],
+  ])('reports %s, given the token or only its digest', (_, token, command, events) => {
     for (const hold of [known(token), { ...known(token), token: undefined }]) {
       const { tracer, finish } = tracing();
       tracer.seed(hold);
@@ -286,7 +308,7 @@ describe('a hold from a sample', () => {
   });
 
   it.each([`hexists k ${THREAD}`, `zrem k ${THREAD}`, 'del k'])(
-    'is lost by "%s" only if it was read during the stream',
+    'reports a loss for a late "%s" only if the token was read while MONITOR was running',
     (command) => {
       const isLost = (hold: KnownHold) => {
         const { tracer, finish } = tracing();
@@ -298,7 +320,7 @@ describe('a hold from a sample', () => {
   );
 });
 
-describe('any stream', () => {
+describe('the tracer, on random command streams,', () => {
   const commands = [A, B, THREAD, '1'].flatMap((token) => [
     ...[take, release, failedRelease, renew, failedRenew, enter, refusedEnter].map((make) => make(token)),
     `setnx k ${token}`,
@@ -327,7 +349,7 @@ describe('any stream', () => {
     fc.constantFrom(...commands, ...others),
   );
 
-  it('ends each hold exactly once, and shows no token', () => {
+  it('ends each hold exactly once, and puts no token into its events', () => {
     fc.assert(
       fc.property(
         fc.array(line, { maxLength: 40, size: 'max' }),

@@ -21,23 +21,23 @@ function waitersAt(ms: number, lines: readonly string[], grant = GRANT) {
   return tracer.partiesOf({ db: 0, key: 'k' })?.waiters;
 }
 
-it('shows a listening thread with its address, for as long as it asks at the end of each lease', () => {
+it('the tracer lists a subscribed Redisson waiter with its address as long as it retries at the end of each lease', () => {
   expect(waitersAt(70_000, [...LISTENS, ask(30_005), ask(60_005)])).toMatchObject([
     { address: '10.0.0.1:2', ownerInfo: { thread: '2' }, waitedMs: 69_900, isBlocked: true },
   ]);
 });
 
-it('drops a listener that has left the channel, or has stopped asking', () => {
+it('the tracer drops a Redisson waiter that has unsubscribed or stopped retrying', () => {
   expect(waitersAt(6000, [...LISTENS, `5000 3 unsubscribe ${CHANNEL}`])).toEqual([]);
   expect(waitersAt(36_000, LISTENS)).toEqual([]);
 });
 
-it('recognises a listener from before the stream by the time at which it wakes', () => {
+it('the tracer recognises a Redisson waiter that subscribed before MONITOR started by its retry at the end of the lease', () => {
   expect(waitersAt(45_000, [ask(12_000), ask(40_010)])).toMatchObject([{ isBlocked: true }]);
   expect(waitersAt(45_000, [ask(12_000), ask(43_000)])).toEqual([]);
 });
 
-it('does not call a thread blocked that tries now and then while another listens', () => {
+it('the tracer marks a subscribed Redisson waiter as blocked, but not a thread that only retries occasionally', () => {
   const tries = [5000, 10_000, 15_000].map(ask);
   const other = LISTENS.map((line) => line.replaceAll(WAITER, `${WAITER}0`));
   const waiters = waitersAt(16_000, [...other, ...tries]);
@@ -47,7 +47,7 @@ it('does not call a thread blocked that tries now and then while another listens
   ]);
 });
 
-it('counts a caller that polls, and none that has tried once', () => {
+it('the tracer lists a polling caller as a waiter, but not a caller that tried only once', () => {
   const [grant, poll] = [`0 1 set k ${A} NX PX 60000`, (ms: number) => `${ms} 2 set k ${B} NX PX 60000`];
   expect(waitersAt(7200, [7000, 7100].map(poll), grant)).toMatchObject([
     { address: '10.0.0.1:2', isBlocked: false },
