@@ -13,9 +13,12 @@ it.each([
   { flags: ['--profile', 'demo'], env: {}, services: DEMO },
   { flags: ['--profile', 'own-redis'], env: {}, services: OWN_REDIS },
   { flags: [], env: { COMPOSE_PROFILES: 'own-redis' }, services: OWN_REDIS },
-])('docker compose $flags with $env has exactly its services', async ({ flags, env, services }) => {
-  const args = [...flags, 'config', '--services'];
-  const child = await spawnChild(requireBinary('docker-compose'), { args, env, cwd: ROOT });
-  expect([(await child.exited).code, child.stderr.text()]).toEqual([0, '']);
-  expect(child.stdout.lines.toSorted()).toEqual(services.toSorted());
-});
+])(
+  'docker compose $flags with $env selects exactly the services of that profile',
+  async ({ flags, env, services }) => {
+    const args = [...flags, 'config', '--services'];
+    const child = await spawnChild(requireBinary('docker-compose'), { args, env, cwd: ROOT });
+    expect([(await child.exited).code, child.stderr.text()]).toEqual([0, '']);
+    expect(child.stdout.lines.toSorted()).toEqual(services.toSorted());
+  },
+);

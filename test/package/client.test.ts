@@ -54,11 +54,11 @@ describe.each(['5.2.5', '5', '6'])('the client’s package beside ioredis %s', (
     expect(example(folder)).toEqual(example(ROOT));
   });
 
-  it('takes locks, and has every export by import and by require()', async () => {
+  it('takes locks, and provides every export through both import and require()', async () => {
     expect((await node('locks.mjs')).split(' ')).toEqual(Object.keys(client).toSorted());
   });
 
-  it('has complete types for both kinds of module', async () => {
+  it('has types that compile in strict mode for both ES modules and CommonJS', async () => {
     const options = ['--strict', '--noEmit', '--target', 'es2023', '--types', 'node', '--module', 'nodenext'];
     expect(await node(TSC, ...options, 'app.mts')).toBe('');
   });

@@ -15,7 +15,7 @@ const REQUIRE = "import{createRequire}from'node:module';const require=createRequ
 describe.each([
   ['the packed file', packFile],
   ['a git address', makeGitAddress],
-])('installed from %s, it takes a lock in', (_, makeSpec) => {
+])('the lock client, installed from %s,', (_, makeSpec) => {
   let dir: TempDir;
   let redis: RedisServer;
   let application: string;
@@ -34,15 +34,15 @@ describe.each([
     dir.remove();
   });
 
-  it('an application of ES modules', async () => {
+  it('takes a lock in an ES module application', async () => {
     expect(await node('esm', 'app.mjs')).toBe(DONE);
   });
 
-  it('an application in CommonJS, which recognises the errors of the other build', async () => {
+  it('takes a lock in a CommonJS application, which recognises the errors of the ES module build', async () => {
     expect(await node('commonjs', 'app.js')).toBe(DONE);
   });
 
-  it('a TypeScript application of both kinds', async () => {
+  it('takes a lock in a TypeScript application that uses both ES modules and CommonJS', async () => {
     const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
     const options = ['--strict', '--target', 'es2023', '--types', 'node', '--module', 'nodenext'];
     await node('typescript', tsc, ...options, 'app.mts');
@@ -55,15 +55,18 @@ describe.each([
   it.each([
     ['esm', 'esm/app.mjs', 'app.mjs', [`--banner:js=${REQUIRE}`]],
     ['cjs', 'commonjs/app.js', 'app.cjs', []],
-  ])('one file made by esbuild, alone in its folder: %s', async (format, entry, name, banner) => {
-    const file = join(dir.path, format, name);
-    const options = ['--bundle', '--minify', '--platform=node', `--format=${format}`, `--outfile=${file}`];
-    await run(join(TOOLS, '.bin', 'esbuild'), [entry, ...options, ...banner], application);
-    expect(readdirSync(join(dir.path, format))).toEqual([name]);
-    expect(await node('..', file)).toBe(DONE);
-  });
+  ])(
+    'takes a lock from a standalone esbuild bundle in the format %s',
+    async (format, entry, name, banner) => {
+      const file = join(dir.path, format, name);
+      const options = ['--bundle', '--minify', '--platform=node', `--format=${format}`, `--outfile=${file}`];
+      await run(join(TOOLS, '.bin', 'esbuild'), [entry, ...options, ...banner], application);
+      expect(readdirSync(join(dir.path, format))).toEqual([name]);
+      expect(await node('..', file)).toBe(DONE);
+    },
+  );
 
-  it('Jest, on a real server and as docs/client.md shows', async () => {
+  it('works in Jest, against a real Redis and with the ioredis-mock example of docs/client.md', async () => {
     const examples = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js').filter((text) =>
       text.includes('ioredis-mock'),
     );
@@ -89,7 +92,7 @@ describe.each([
     it.each([
       ['jest', [join(TOOLS, 'jest', 'bin', 'jest.js'), '--json', '--cacheDirectory=cache']],
       ['vitest', [join(ROOT, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--globals', '--reporter=json']],
-    ])(`%s with fake timers, loaded ${loaded} the switch`, async (project, command) => {
+    ])(`works in %s when it is loaded ${loaded} fake timers are enabled`, async (project, command) => {
       const env = { REDIS_URL: redis.url, NODE_PATH: TOOLS, LOADED: loaded };
       const args = [...command, '--testTimeout=30000', 'fake-timers'];
       const report = await run(process.execPath, args, join(application, project), env);

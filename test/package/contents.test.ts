@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { makeTempDir } from '../support/temp-dir.js';
 import { npm, ROOT, run } from './install.js';
 
-it('the package has what its users need, and nothing that lacks its other half', async () => {
+it('the npm package has its entry points, rules and docs, no tests or demo files, and no dangling source map reference', async () => {
   const answer = await npm(['pack', '--ignore-scripts', '--dry-run', '--json'], ROOT);
   const [{ files }] = JSON.parse(answer) as [{ files: { path: string }[] }];
   const paths = files.map(({ path }) => path);
@@ -33,7 +33,7 @@ it('the package has what its users need, and nothing that lacks its other half',
   expect(mapped.filter((path) => !existsSync(join(ROOT, `${path}.map`)))).toEqual([]);
 });
 
-it('a packed manifest names no script that an installation runs, and the clone’s is put back', async () => {
+it('packing removes install-time scripts from package.json, and restores the file afterwards', async () => {
   const dir = makeTempDir('manifest');
   const path = join(dir.path, 'package.json');
   cpSync(join(ROOT, 'scripts'), join(dir.path, 'scripts'), { recursive: true });

@@ -56,7 +56,7 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
   });
 
   it.each(['--inspect', '--eval=1', '--max-old-space-size=64'])(
-    'gets %s, a flag of Node.js',
+    'rejects the Node.js flag %s as an unknown option',
     async (flag) => {
       const { code, error } = await runToEnd(flag);
       expect(error).toContain(`${flag.split('=')[0]} is not an option`);
@@ -64,7 +64,7 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     },
   );
 
-  it('samples Redis, serves metrics and the page, and ends with 0 on SIGTERM', async () => {
+  it('samples Redis, serves metrics and the web UI, and exits with 0 on SIGTERM', async () => {
     const listen = ['--metrics-listen=127.0.0.1:0', '--local-listen=127.0.0.1:0'];
     const exporter = await start(...listen, '--key-prefix=mutex:', '--final-scrape-wait=0s');
     const line = await exporter.stdout.next(/"msg":"listening"/, { what: 'the exporter to listen' });
@@ -77,7 +77,7 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     expect(await outcome(exporter)).toMatchObject({ code: 0, error: '' });
   });
 
-  it('prints the rules', async () => {
+  it('prints the Prometheus rules with the given job name', async () => {
     expect((await runToEnd('rules', '--job=locks')).out).toContain('job="locks"');
   });
 
@@ -111,14 +111,14 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     await expect.poll(tracedGrants).toBeGreaterThan(0);
   });
 
-  it('comes with the licences of its parts', () => {
+  it('comes with the licences of Node.js and its bundled packages', () => {
     const text = readFileSync(`${BUILT}.LICENSES.txt`, 'utf8');
     for (const name of ['redis-lock-exporter', 'express', 'ioredis', 'body-parser', 'Node.js'])
       expect(text).toContain(`===== ${name} `);
     expect(text).toContain('Permission is hereby granted');
   });
 
-  it('stays out of the package', async () => {
+  it('is not included in the npm package', async () => {
     const listing = await npm(['pack', '--ignore-scripts', '--dry-run', '--json'], ROOT);
     expect(listing).toContain('dist/exporter/program.js');
     expect(listing).not.toContain('dist/redis-lock-exporter');
@@ -130,11 +130,14 @@ it.each([
   ['needs shared libraries (openssl)', '24.0.0', { node_shared: false, node_shared_openssl: true }],
   ['was built without support', '24.0.0', { single_executable_application: false }],
   ['is older than 20', '18.20.0', { single_executable_application: true }],
-])('the build refuses, in one line, a Node.js that %s', async (reason, version, build) => {
-  const node = join(dir.path, 'node');
-  writeFileSync(node, `#!/bin/sh\necho '${JSON.stringify([node, version, build])}'\n`, { mode: 0o755 });
-  const args = ['scripts/executable.mjs', '--node', node];
-  const { code, error } = await outcome(await spawnChild(process.execPath, { args, cwd: ROOT }));
-  expect(code).toBe(1);
-  expect(error.trim().split('\n')).toEqual([expect.stringContaining(reason)]);
-});
+])(
+  'the executable’s build fails with a one-line error for a Node.js that %s',
+  async (reason, version, build) => {
+    const node = join(dir.path, 'node');
+    writeFileSync(node, `#!/bin/sh\necho '${JSON.stringify([node, version, build])}'\n`, { mode: 0o755 });
+    const args = ['scripts/executable.mjs', '--node', node];
+    const { code, error } = await outcome(await spawnChild(process.execPath, { args, cwd: ROOT }));
+    expect(code).toBe(1);
+    expect(error.trim().split('\n')).toEqual([expect.stringContaining(reason)]);
+  },
+);

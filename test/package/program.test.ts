@@ -25,7 +25,7 @@ function unitFlags(folder: string, redisUrl: string): string[] {
     .split(' ');
 }
 
-describe('packed from a git address and installed with --global', () => {
+describe('the package, packed from a git address and installed with --global', () => {
   let dir: TempDir;
   let redis: RedisServer;
   let address: string;
@@ -52,7 +52,7 @@ describe('packed from a git address and installed with --global', () => {
   });
 
   it.each(NODES)(
-    'Node.js $major runs what the systemd unit starts, and the client',
+    'runs on Node.js $major: the exporter with the systemd unit’s flags, its commands and the lock client',
     async ({ major, node }) => {
       const env = { PATH: [dirname(node), process.env.PATH].join(delimiter), REDIS_URL: redis.url };
       expect(await run('node', ['--version'], dir.path, env)).toMatch(`v${major}.`);
@@ -73,7 +73,7 @@ describe('packed from a git address and installed with --global', () => {
     },
   );
 
-  it('npm, which cannot build it with --global, says what to do instead of leaving a dead link', async () => {
+  it('fails with instructions, and leaves no dead link, if the git address is installed without packing it first', async () => {
     const elsewhere = join(dir.path, 'elsewhere');
     mkdirSync(elsewhere);
     const installation = npm(['install', '--global', '--prefix', elsewhere, address], dir.path);

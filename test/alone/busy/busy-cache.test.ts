@@ -12,7 +12,7 @@ import { waitFor } from '../../support/wait-for.js';
 
 afterEach(stopAll);
 
-describe('auto', () => {
+describe('--trace auto on a Redis with heavy cache traffic', () => {
   /**
    * Makes a stream of 8 MB a second, which is too large to stay open on any machine. Line ends are cheap to print, so
    * even a slow machine can afford a window.
@@ -22,7 +22,7 @@ describe('auto', () => {
     stopLater({ stop: async () => clearInterval(timer) });
   }
 
-  it('falls back to windows, which may exceed the default budget', async () => {
+  it('falls back to running MONITOR only after an expiry, and may then exceed the default budget to find a loss', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=auto');
     await store.until('always');
@@ -37,7 +37,7 @@ describe('auto', () => {
     expect(store.warnings).toEqual([]);
   });
 
-  it('keeps to a budget that the user has set, and says which losses do not page', async () => {
+  it('turns tracing off at an explicit --trace-budget, and warns which losses will not page', async () => {
     const { redis, url } = await standalone();
     useAsCache(redis);
     const store = await trace(url, '--trace=auto', '--trace-budget=100kB');
@@ -47,7 +47,7 @@ describe('auto', () => {
     ]);
   });
 
-  it('says at the start that MONITOR is refused, also on a busy server', async () => {
+  it('reports at startup that MONITOR is denied by the ACL', async () => {
     const { redis, url } = await standalone();
     await redis.call('ACL', 'SETUSER', 'default', '-monitor');
     useAsCache(redis);

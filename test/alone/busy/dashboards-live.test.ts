@@ -80,7 +80,7 @@ describe('every dashboard under load', () => {
     for (const end of ends.reverse()) await end();
   });
 
-  it('has queries that give data, are never refused and never NaN', async () => {
+  it('has queries that return data without errors or NaN, and variables that offer the scraped label values', async () => {
     const answers = await Promise.all(queries.map((query) => runQuery(prometheus, query)));
     expect(answers.filter(({ error }) => error !== '')).toEqual([]);
     expect(answers.filter(({ values }) => values.some(Number.isNaN)).map(({ where }) => where)).toEqual([]);
@@ -94,7 +94,7 @@ describe('every dashboard under load', () => {
     expect(prometheus.complaints()).toEqual([]);
   });
 
-  it('is drawn at 1280 pixels with data in every panel, without an error, and with every column in sight', async () => {
+  it('renders at 1280 pixels with the expected data, no panel error and no hidden table column', async () => {
     const mustHaveData = new Set(due('alive', 'load').map(({ where }) => where.replace(/ \/ \w+$/, '')));
     // The panels of recorded figures have a point only at each full minute.
     const nextPointS = 60 * Math.ceil(Date.now() / 60_000);
@@ -121,14 +121,14 @@ describe('every dashboard under load', () => {
   });
 });
 
-describe('every query of every dashboard', () => {
+describe('the dashboard queries', () => {
   const ends: (() => Promise<unknown>)[] = [];
 
   afterEach(async () => {
     for (const end of ends.splice(0).reverse()) await end();
   });
 
-  it('is empty or 0 when nobody takes locks, and tells that from a Redis that is gone and an exporter that is down', async () => {
+  it('show no activity while nobody takes locks, and distinguish that from a Redis outage and an exporter outage', async () => {
     const redis = await startRedis();
     ends.push(() => redis.stop());
     const exporter = await startExporterProcess([
@@ -204,8 +204,8 @@ async function startTarget(names: readonly string[]) {
 
 // prometheus/prometheus#13020, #12740; scylladb/scylladb#20255: a quantile saturates at the top finite bucket.
 // grafana/grafana#59251, #48138, #8639: variables with special characters break queries or show no data.
-describe('on a target with odd names and long holds', () => {
-  it('each name can be chosen, alone, with others and as All, and a quantile beyond the buckets is marked', async () => {
+describe('dashboard queries on resources with special characters in their names and very long holds', () => {
+  it('select resources singly, together or as All, and flag a quantile beyond the largest bucket', async () => {
     const target = await startTarget(NAMES);
     const prometheus = await scrape(target.target);
     try {
@@ -231,13 +231,13 @@ describe('on a target with odd names and long holds', () => {
 });
 
 // fluxcd/flagger#1161; grafana/loki#22155, #13260; rustyrazorblade/easy-db-lab#908
-describe('milliseconds shown as seconds', () => {
+describe('units in the dashboard panels', () => {
   const ends: (() => Promise<unknown>)[] = [];
   afterEach(async () => {
     for (const end of ends.splice(0).reverse()) await end();
   });
 
-  it('a hold of 1.5 s is about 1.5 s, and of a lease of 15 s about a tenth, in each panel that shows it', async () => {
+  it('a hold of 1.5 s on a 15 s lease shows as about 1.5 s, or about a tenth of the lease, in every panel', async () => {
     const redis = await startRedis();
     ends.push(() => redis.stop());
     const site = await startLockSite(redis, 'default', ['--first-increment-hold', '2s']);

@@ -50,14 +50,14 @@ const isWatched = (resource: string) =>
     what: `the watch of ${resource}`,
   });
 
-it('with nothing but the address it finds a lock, lists it, and shows its key', async () => {
+it('discovery finds an existing lock without any key pattern, publishes its resource and shows its key in the web UI', async () => {
   await isWatched('order');
   expect(await exporter.value('redis_lock_resource_listed', { resource: 'order' })).toBe(1);
   expect(await exporter.value('redis_lock_resource_info', { resource: 'order', page: 'true' })).toBe(1);
   expect(await page()).toContain('order:1');
 });
 
-it('a later lock is added while every hold of the others is counted', async () => {
+it('discovery adds a new resource at runtime without missing any hold of a resource that is already monitored', async () => {
   const total = async (name: string) =>
     (await exporter.value(`redis_lock_observed_${name}_total`, { resource: 'order' })) ?? 0;
   // A stalled exporter cannot say how a hold ended, but it still counts it.
@@ -85,7 +85,7 @@ it('a later lock is added while every hold of the others is counted', async () =
   expect(await exporter.metrics()).not.toMatch(/resource="(?:tmp|session|reset)/);
 });
 
-it('names the locks of another database and the guesses, and offers all as a settings file', async () => {
+it('discovery lists locks of other databases and uncertain candidates in the web UI, and offers a settings file', async () => {
   const found = () => page('/found');
   await waitFor(async () => (await found()).includes('Database 3 is not monitored'), { what: 'database 3' });
   expect(await found()).toContain('<code>reset:*</code>');
@@ -100,12 +100,12 @@ it('names the locks of another database and the guesses, and offers all as a set
 const unwatchedDatabases = async (query = '') =>
   JSON.parse(await page(`/api/v1/verdict${query}`)).reasons.filter((one: object) => 'database' in one);
 
-it('locks in another database are a reason for the whole verdict, and not for one resource', async () => {
+it('locks in an unmonitored database count as unknown in the overall verdict, but not in the verdict of one resource', async () => {
   expect(await unwatchedDatabases()).toMatchObject([{ answer: 'unknown', database: 3 }]);
   expect(await unwatchedDatabases('?resource=order')).toEqual([]);
 });
 
-it('a reload gives discovered resources a team, by name or by pattern, and changes nothing else of them', async () => {
+it('a settings reload assigns teams to discovered resources by name or pattern, and keeps their other settings', async () => {
   const teams = 'team: platform\nresources: { order: { team: shop }, "set*": { team: billing } }';
   writeFileSync(SETTINGS, `ignore: ["tmp:*"]\n${teams}\n`);
   signalProcess(exporter.process.pid, 'SIGHUP');
@@ -121,7 +121,7 @@ it('a reload gives discovered resources a team, by name or by pattern, and chang
   });
 });
 
-it('a find that is ignored after a reload is no longer judged, and the others stay', async () => {
+it('a discovered resource that a reload adds to "ignore" leaves the metrics and the verdict, and the others stay', async () => {
   writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*", "seat:*"]\n');
   signalProcess(exporter.process.pid, 'SIGHUP');
   const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });

@@ -45,7 +45,7 @@ const sampled = (exporter: ExporterProcess, resource: string) =>
 const EACH_SECOND = ['--sample-schedule', '* * * * * *'];
 
 // elastic/beats#12874, open-telemetry/opentelemetry-collector-contrib#38135: the URL's database is ignored.
-it('only the database of the URL is sampled, also after a reconnect, and with database 0 empty', async () => {
+it('samples only the database in the Redis URL, also after a reconnect and with database 0 empty', async () => {
   const redis = await redisServer();
   await redis.client({ db: 3 }).set('lock:three:1', 'v');
   const zero = redis.client();
@@ -65,7 +65,7 @@ it('only the database of the URL is sampled, also after a reconnect, and with da
   expect(await onlyThree()).toEqual([1, undefined]);
 });
 
-describe('names that need care', () => {
+describe('resource names with quotes, line breaks, Unicode or extreme length', () => {
   const LONG = 'x'.repeat(900);
   /** Of a key only the first 1024 characters are looked at for its resource: these two are of the default one. */
   const ENDLESS = 'z'.repeat(4096);
@@ -75,7 +75,7 @@ describe('names that need care', () => {
   const labelOf = (name: string) => name.replace(/[\n\r]/g, '_');
 
   // cnieg/gitlab-tokens-exporter#221, wg-easy/wg-easy#2699: one quote makes the whole scrape unreadable.
-  it('the page parses, each name comes back from Prometheus, and each key from the list', async () => {
+  it('keep /metrics valid, reach Prometheus as labels, and have their keys listed intact by the API', async () => {
     const redis = await redisServer();
     for (const name of NAMES) await redis.client().set(`lock:${name}:1`, 'v', 'PX', 60_000);
     const exporter = await start('--redis-url', redis.url, '--reveal-keys');
@@ -123,7 +123,7 @@ describe('names that need care', () => {
 });
 
 // oliver006/redis_exporter#100, prometheus/client_python#532: series of released keys live on.
-it('49 of 50 released: their sampled series are gone after one sweep, what events counted stays', async () => {
+it('after 49 of 50 locks are released, the next scan removes their sampled series and keeps their event counters', async () => {
   const redis = await redisServer();
   const names = Array.from({ length: 50 }, (_, at) => `lock:r${at}:1`);
   await redis.client().mset(names.flatMap((name) => [name, 'v']));
@@ -143,7 +143,7 @@ it('49 of 50 released: their sampled series are gone after one sweep, what event
 });
 
 // oliver006/redis_exporter#257, #39, #46: down until it is restarted itself.
-it('Redis killed and started again: up 0 and 1 again, no sampled value meanwhile, event counters stay', async () => {
+it('while Redis is down, redis_lock_up is 0, sampled gauges vanish and event counters stay; a restart restores sampling', async () => {
   const redis = await redisServer();
   await redis.client().set('lock:stock:1', 'v');
   const exporter = await start('--redis-url', redis.url, ...EACH_SECOND);
@@ -164,7 +164,7 @@ it('Redis killed and started again: up 0 and 1 again, no sampled value meanwhile
   expect([exporter.process.running, await exporter.value('redis_lock_acquire_total')]).toEqual([true, 1]);
 });
 
-describe('200,000 different keys', () => {
+describe('acquire events for 200,000 different keys', () => {
   const BATCHES = 200;
 
   /** Sends 200 batches of 1000 grants, each of a key that no other one has. */
@@ -179,7 +179,7 @@ describe('200,000 different keys', () => {
   }
 
   // prometheus/client_js#543, wippyai/runtime#426: a label with unbounded values grows without limit.
-  it('of one resource: a page of less than 100 kB, and memory that another 200,000 do not raise', async () => {
+  it('of one resource keep the /metrics response under 100 kB, and another 200,000 add less than a fifth to memory', async () => {
     const exporter = await startExporterProcess(
       ['--first-increment-hold=0s', '--sample-mode=off'],
       MEASURED_EXPORTER,
@@ -198,7 +198,7 @@ describe('200,000 different keys', () => {
     expect((await retainedBytes(exporter)) / before).toBeLessThan(1.2);
   });
 
-  it('each its own resource: 200 have series, the sum is right, and no counter of one that has any goes down', async () => {
+  it('with one resource each create series for only 200 resources, count the rest as __other__, and reset no counter', async () => {
     const exporter = await start('--sample-mode=off');
     await post(exporter, [granted('lock:hot:1', 'hot')]);
     await flood(exporter, (at) => `r${at}`, 0);

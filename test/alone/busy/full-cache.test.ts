@@ -38,7 +38,7 @@ async function site(policy: string) {
   return { redis, start };
 }
 
-it('a full cache is traced, and its releases count while it evicts', async () => {
+it('traces a Redis at maxmemory, and counts releases correctly while it evicts keys', async () => {
   const { redis, start } = await site('allkeys-lru');
   let pages = 0;
   const evict = async () => {
@@ -58,7 +58,7 @@ it('a full cache is traced, and its releases count while it evicts', async () =>
   expect((await exporter.value('redis_lock_observed_unknown_ends_total')) ?? 0).toBe(0);
 });
 
-it('a lock that the stream has pushed out pages, and the trace then stays off, also after a restart', async () => {
+it('reports a lock evicted by MONITOR’s buffer as lost, and keeps tracing off across a restart until memory is raised', async () => {
   const { redis, start } = await site('volatile-lru');
   // Without an expiry, so that only the lock can be evicted.
   for (let page = 0; page < 800; page += 1) await redis.set(`page:${page}`, PAGE);

@@ -140,6 +140,6 @@ async function record(trace: string, context: TestContext): Promise<void> {
 }
 
 it.concurrent.for(['off', 'after-expiry', 'always'])(
-  'watched locks give the recorded outputs with --trace %s',
+  'metrics, API responses, logs and saved state for other libraries’ locks match the recording with --trace %s',
   record,
 );

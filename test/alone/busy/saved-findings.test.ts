@@ -61,7 +61,7 @@ async function ask(exporter: ExporterProcess, ...args: string[]): Promise<string
   return (await promisify(execFile)(process.execPath, [EXPORTER_BIN, ...args, ...address])).stdout;
 }
 
-it('after a restart, the command and the page name key, process and thread of an expired lock', async () => {
+it('after a restart, the findings command and the web UI still show the key, process and thread of an expired lock', async () => {
   const dir = folder();
   const first = await start(dir);
   const id = await expire(first, 'order:<b>4711');
@@ -84,7 +84,7 @@ it('after a restart, the command and the page name key, process and thread of an
   expect(await second.value('redis_lock_observed_expired_total')).toBeUndefined();
 });
 
-it('a full disk costs only history, and the exporter says so', async () => {
+it('with a full disk, the exporter still lists findings, and reports that they are not being saved', async () => {
   // Files may grow to 512 bytes: enough for the first line, but not for a finding.
   const args = ['-c', 'ulimit -f 1; exec "$0" "$@"', process.execPath, EXPORTER_BIN];
   const exporter = await start(folder(), { program: requireBinary('sh', 'dash'), args });
@@ -95,7 +95,7 @@ it('a full disk costs only history, and the exporter says so', async () => {
 });
 
 it.each(['before', 'during'])(
-  'a lock that expires %s a restart is lost when its holder comes back',
+  'a lock that expires %s an exporter restart is reported as lost when its holder later tries to release it',
   async (when) => {
     const [dir, redis, key, token] = [folder(), server.client(), `order:${when}`, 'f'.repeat(32)];
     const first = await start(dir, undefined, ['--trace=always']);

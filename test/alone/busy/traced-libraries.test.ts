@@ -30,7 +30,7 @@ async function tracedRedis(mode: string, ...flags: string[]) {
   return { redis, exporter, isTracing };
 }
 
-it('the late release of another library is a lost lock, and no value or token leaves the exporter', async () => {
+it('tracing reports a late release by redis-semaphore as a lost lock, and leaks no Redis value or lock token', async () => {
   const state = makeTempDir('state');
   onTestFinished(state.remove);
   const { redis, exporter } = await tracedRedis(
@@ -64,7 +64,7 @@ it('the late release of another library is a lost lock, and no value or token le
   for (const secret of [SECRET, mutex.identifier]) expect(all).not.toContain(secret);
 });
 
-it('a frozen exporter evicts no key of a Redis with default settings, and traces again afterwards', async () => {
+it('an exporter that freezes during MONITOR causes no eviction with default buffer limits, and traces again on resume', async () => {
   const { redis, exporter, isTracing } = await tracedRedis('always');
   await Promise.all(Array.from({ length: 100 }, (_, at) => redis.set(`lock:${at}`, 'token', 'EX', 3600)));
   await exporter.process.pause();

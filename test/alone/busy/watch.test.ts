@@ -41,7 +41,7 @@ async function watch(options: TestSamplerOptions & { limit?: number } = {}, unti
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-it('sees a grant, two renewals and a release', async () => {
+it('change notifications report a grant, two renewals and a release of a lock', async () => {
   const { seen } = await watch();
   await redis.set('lock:a', 'one', 'PX', LONG_MS, 'NX');
   await waitFor(() => seen.grants.length === 1, { what: 'the grant' });
@@ -60,7 +60,7 @@ it('sees a grant, two renewals and a release', async () => {
   expect(seen.counts).toEqual({ renewals: 2, handovers: 0, released: 1, expired: 0 });
 });
 
-it('measures a hold as at least the time from its grant being seen to its release', async () => {
+it('change notifications measure a hold as at least the time from the observed grant to the release', async () => {
   const { seen } = await watch();
   // A hold whose grant or release was read late has no length, so the lock is taken until one has.
   const holdOnce = async () => {
@@ -76,7 +76,7 @@ it('measures a hold as at least the time from its grant being seen to its releas
   expect(holdMs).toBeGreaterThan(290);
 });
 
-it('tells a lock that expired from one that was released, also when another takes it at once', async () => {
+it('change notifications distinguish an expiry from a release, even if another holder takes the lock at once', async () => {
   const { seen } = await watch();
   for (const key of ['lock:crashed', 'lock:overrun']) await redis.set(key, 'one', 'PX', 4000);
   await redis.set('lock:free', 'one', 'PX', LONG_MS);
@@ -90,7 +90,7 @@ it('tells a lock that expired from one that was released, also when another take
   expect(seen.counts).toMatchObject({ released: 1, expired: 2 });
 });
 
-it('a thread of Redisson that takes a lock again and again holds it many times', async () => {
+it('repeated acquires and releases by one Redisson thread count as separate holds, not as renewals', async () => {
   const { seen } = await watch();
   for (let hold = 0; hold < 5; hold += 1) {
     await redis
@@ -105,10 +105,10 @@ it('a thread of Redisson that takes a lock again and again holds it many times',
   expect([seen.grants.length, seen.renewals.length]).toEqual([5, 0]);
 });
 
-describe('a watch goes on', () => {
+describe('watching for lock changes resumes', () => {
   it.each([
-    ['its listener is cut', 'pubsub'],
-    ['its other connection is cut', 'normal'],
+    ['its subscriber connection is killed', 'pubsub'],
+    ['its command connection is killed', 'normal'],
   ] as const)('after %s', async (_, type) => {
     const { seen } = await watch();
     await redis.call('CLIENT', 'KILL', 'TYPE', type, 'SKIPME', 'yes');
@@ -120,7 +120,7 @@ describe('a watch goes on', () => {
   });
 });
 
-it('beyond its limit it stops, and Redis names no more changes', async () => {
+it('watching stops, and turns CLIENT TRACKING off, when the rate of changes exceeds its limit', async () => {
   const { seen } = await watch({ limit: 5 });
   for (let change = 0; change < 60; change += 1) await redis.set('lock:a', `${change}`, 'PX', 1000);
   await waitFor(() => seen.reason === 'too_many_changes', { what: 'the stop' });
@@ -129,7 +129,7 @@ it('beyond its limit it stops, and Redis names no more changes', async () => {
   });
 });
 
-it('a user without the rights is refused once for each connection, not again and again', async () => {
+it('without the ACL permissions for change notifications, the exporter does not keep retrying on one connection', async () => {
   const connection = { user: 'sweeper', readPassword: () => 'word' };
   const { seen } = await watch({ connection }, 'refused');
   const refusals = async () => ((await redis.call('ACL', 'LOG')) as unknown[]).length;
@@ -141,25 +141,28 @@ it('a user without the rights is refused once for each connection, not again and
 it.each([
   ['a new prefix', ['job:*']],
   ['a prefix that covers a watched one', ['job:daily*', 'job:*', 'j*']],
-])('takes %s without a gap for the locks that it follows', async (_, later) => {
-  const { watch, seen, stop } = await startWatch(singleServer(connectNode(server.port)), { later });
-  ended.push(stop);
-  await redis.set('lock:a', 'one', 'PX', LONG_MS, 'NX');
-  await waitFor(() => seen.grants.length === 1, { what: 'the grant' });
-  for (const [at, pattern] of later.entries()) {
-    const { sweeps } = seen;
-    watch.setFound([pattern, ...later.slice(0, at)].map(readPattern));
-    await waitFor(() => seen.sweeps > sweeps, { what: `the watch of ${pattern}` });
-    await redis.set(pattern.replace('*', '1'), 'two', 'PX', LONG_MS, 'NX');
-    await waitFor(() => seen.grants.length === at + 2, { what: 'the grant of the new lock' });
-  }
-  await redis.del('lock:a');
-  await waitFor(() => seen.ends.length === 1, { what: 'the release' });
-  expect(seen.ends[0]).toMatchObject({ kind: 'release', key: 'lock:a', holdMs: expect.any(Number) });
-  expect(seen.reasons.filter((reason) => reason !== 'starting')).toEqual(['ok']);
-});
+])(
+  'starts watching %s at runtime without interrupting the holds that it already follows',
+  async (_, later) => {
+    const { watch, seen, stop } = await startWatch(singleServer(connectNode(server.port)), { later });
+    ended.push(stop);
+    await redis.set('lock:a', 'one', 'PX', LONG_MS, 'NX');
+    await waitFor(() => seen.grants.length === 1, { what: 'the grant' });
+    for (const [at, pattern] of later.entries()) {
+      const { sweeps } = seen;
+      watch.setFound([pattern, ...later.slice(0, at)].map(readPattern));
+      await waitFor(() => seen.sweeps > sweeps, { what: `the watch of ${pattern}` });
+      await redis.set(pattern.replace('*', '1'), 'two', 'PX', LONG_MS, 'NX');
+      await waitFor(() => seen.grants.length === at + 2, { what: 'the grant of the new lock' });
+    }
+    await redis.del('lock:a');
+    await waitFor(() => seen.ends.length === 1, { what: 'the release' });
+    expect(seen.ends[0]).toMatchObject({ kind: 'release', key: 'lock:a', holdMs: expect.any(Number) });
+    expect(seen.reasons.filter((reason) => reason !== 'starting')).toEqual(['ok']);
+  },
+);
 
-it('gives up the watch of all keys without a gap, and takes no unheard release for an expiry', async () => {
+it('narrows the watch from all keys to a few prefixes without a gap, and reports no expiry for a key it stopped watching', async () => {
   const later = Array.from({ length: 40 }, (_, at) => `p${at}:*`);
   const { watch, seen, stop } = await startWatch(singleServer(connectNode(server.port)), { later });
   ended.push(stop);

@@ -62,7 +62,7 @@ async function use(
   return lost;
 }
 
-it('each lock that a library lost is counted, and each released hold, without a change to the application', async () => {
+it('counts every expired and every released lock of three third-party libraries, without changes to the application', async () => {
   const redlock = await makeRedlock([redis], { retryCount: 0 });
   const losses = await Promise.all([
     use('lock:stock:1', (leaseMs) => redlock.acquire(['lock:stock:1'], leaseMs)),

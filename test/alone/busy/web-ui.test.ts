@@ -49,7 +49,7 @@ async function openPage(path: string): Promise<string> {
     .stdout;
 }
 
-it('a browser shows locks with a token as password, and runs nothing that a key holds', async () => {
+it('the web UI accepts the token as a browser password, lists locks, and escapes a script in a lock key', async () => {
   await waitFor(async () => (await openPage('/?still')).includes('1 lock held now'), {
     what: 'the lock on the page',
   });
@@ -60,7 +60,7 @@ it('a browser shows locks with a token as password, and runs nothing that a key 
   expect(await openPage(link.replaceAll('&amp;', '&'))).toContain('Held now');
 });
 
-it('a person searches for a key, and follows a red mark to the holder and the setting to change', async () => {
+it('in the web UI, a search for a key leads by clicks to its finding, with the holder and the setting to change', async () => {
   const worker = '3dbe5863-2d92-4687-bcf6-8bce93ca9eba';
   const own = await startExporterProcess([
     '--redis-url',
@@ -111,7 +111,7 @@ it('a person searches for a key, and follows a red mark to the holder and the se
   await redis.del(await redis.keys('bull:*'));
 });
 
-it('a search shows its text as text, and finds no part of a key that the exporter hides', async () => {
+it('the web UI’s search escapes its query, and matches no hidden key or holder without --reveal-keys', async () => {
   await redis.set('lock:payroll:secret-7', 'billing-pod-3:4711', 'PX', 600_000);
   const search = async ({ localUrl }: ExporterProcess, q: string) => {
     const headers = { authorization: 'Bearer s3cret' };
@@ -134,7 +134,7 @@ it('a search shows its text as text, and finds no part of a key that the exporte
   await redis.del('lock:payroll:secret-7');
 });
 
-it('100,000 locks make a page of less than 100 kB', async () => {
+it('the web UI’s overview stays under 100 kB with 100,000 locks', async () => {
   for (let batch = 0; batch < 100; batch += 1) {
     const pipeline = redis.pipeline();
     for (let at = 0; at < 1000; at += 1) pipeline.set(`lock:n:${batch * 1000 + at}`, 'v', 'PX', 600_000);

@@ -14,7 +14,7 @@ const LONG_MS = 600_000;
 const SCRAPE_MS = 2000;
 
 // The whole chain with the shipped rules and routes. Each part is a process of its own.
-it('an overlap of two real holders is one page with its numbers and links; the loss that is part of it is muted', async () => {
+it('two real holders of one lock cause one RedisLockOverlap page with labels and links, and the related loss alerts are muted', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const site = await startLockSite(redis, 'orders', ['--first-increment-hold', '0s']);

@@ -8,8 +8,8 @@ import { waitFor } from '../../support/wait-for.js';
 /** Outlasts a failover. */
 const SHORT_LEASE_MS = 12_000;
 
-describe('a master that dies', () => {
-  it('leaves a released lock to expire, which is no overrun although its process lives', async () => {
+describe('a master that dies before it replicates a release', () => {
+  it('leaves the lock to expire on the new master, which is attributed to the failover and not counted as an overrun', async () => {
     // Only a sweep finds the key on the new master, and at the default duty one slow sweep delays the next for seconds.
     const watched = await withSentinel('--sample-duty', '100%');
     const { setup, old, next, stopReplication, replicated, counted, total, found, findings } = watched;
@@ -28,8 +28,8 @@ describe('a master that dies', () => {
   });
 });
 
-describe('a deposed master', () => {
-  it('explains a lock that is left on the new master before the demotion, although its process lives', async () => {
+describe('after a failover, while the old master is not yet demoted', () => {
+  it('a lock that expires on the new master is attributed to the failover, and is no overrun although its holder is alive', async () => {
     const watched = await withSentinel();
     const { next, depose, total, found, findings } = watched;
     const take = redisson(watched);
@@ -46,7 +46,7 @@ describe('a deposed master', () => {
     ]).toEqual([0, 0, 1]);
   });
 
-  it('loses a lock whose lease ends there before the demotion', async () => {
+  it('a lock that expires on the old master is reported as lost, and so is one that both masters granted', async () => {
     const { old, next, depose, take, total, found, findings } = await withSentinel();
     await depose();
     await take(old, 'lock:stock:twice', SHORT_LEASE_MS);
@@ -63,19 +63,22 @@ describe('a deposed master', () => {
 });
 
 it.each([
-  ['that the stream outlives', '1.5'],
-  ['that ends the stream', '4'],
-])('a lock that is granted at the end of a stall %s is no overrun', async (_, seconds) => {
-  const server = await startRedis({ args: ['--enable-debug-command', 'yes'] });
-  onTestFinished(() => server.stop());
-  const redis = connect(server);
-  const watched = await watch(server.url, redis);
-  const { total, found, findings } = watched;
-  const take = redisson(watched);
-  await redis.call('DEBUG', 'SLEEP', seconds);
-  await take(redis, KEY, SHORT_LEASE_MS);
-  await found('expired');
-  await take(redis, 'lock:stock:later');
-  expect(await findings()).toMatchObject([{ key: KEY, cause: 'stall', paging: { pages: false } }]);
-  expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
-});
+  ['that MONITOR survives', '1.5'],
+  ['that ends MONITOR', '4'],
+])(
+  'a lock granted right after a Redis stall %s is not counted as an overrun when it expires',
+  async (_, seconds) => {
+    const server = await startRedis({ args: ['--enable-debug-command', 'yes'] });
+    onTestFinished(() => server.stop());
+    const redis = connect(server);
+    const watched = await watch(server.url, redis);
+    const { total, found, findings } = watched;
+    const take = redisson(watched);
+    await redis.call('DEBUG', 'SLEEP', seconds);
+    await take(redis, KEY, SHORT_LEASE_MS);
+    await found('expired');
+    await take(redis, 'lock:stock:later');
+    expect(await findings()).toMatchObject([{ key: KEY, cause: 'stall', paging: { pages: false } }]);
+    expect([await total('overruns'), await total('observed_unreported_expired')]).toEqual([0, 0]);
+  },
+);

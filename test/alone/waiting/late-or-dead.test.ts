@@ -75,7 +75,7 @@ async function onServer() {
 
 const ALIVE = { kind: 'expired', connections: 'open', holderSeenAlive: true };
 
-it('a late holder is an overrun, and a killed one is not', async () => {
+it('with --watch-connections, an expiry counts as an overrun if the holder is still connected, but not if it was killed', async () => {
   const { server, late, killed, total, exporter } = await onServer();
   const finding = await late();
   expect(finding).toMatchObject(ALIVE);
@@ -85,7 +85,7 @@ it('a late holder is an overrun, and a killed one is not', async () => {
   expect(await page.text()).toContain('by inference the holder was alive');
 });
 
-it('open connections count only once the trace that awaits the token is turned off', async () => {
+it('an expiry with a connected holder counts as an overrun only after MONITOR stops waiting for its late release', async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const admin = server.client();
@@ -102,7 +102,7 @@ it('open connections count only once the trace that awaits the token is turned o
   expect(await waitFor(() => total('overruns'), { what: 'the overrun' })).toBe(1);
 });
 
-it('a pool that closes the connection of a hold leaves its holder unknown', async () => {
+it('an expiry is not counted as an overrun if a connection pool closed the connection that took the lock', async () => {
   const { server, expire, total } = await onServer();
   const replace = async (client: Client) => {
     await server.client().ping();
@@ -112,7 +112,7 @@ it('a pool that closes the connection of a hold leaves its holder unknown', asyn
   expect(await total('overruns')).toBe(0);
 });
 
-it('a host that falls silent with open connections is no live holder', async () => {
+it('an expiry is not counted as an overrun if the holder’s host keeps its connections open but sends nothing', async () => {
   const { server, expire, late, total } = await onServer();
   const elsewhere = server.client({ path: server.unixSocket ?? '' });
   const admin = server.client();
@@ -125,7 +125,7 @@ it('a host that falls silent with open connections is no live holder', async () 
   expect(await total('overruns')).toBe(1);
 });
 
-it('with a replica and a Sentinel, neither a killed holder nor a failover is an overrun', async () => {
+it('with Sentinel, --watch-connections counts late holders as overruns, but not a killed holder or a failover', async () => {
   const setup = await startSentinel();
   onTestFinished(() => setup.stop());
   await allow(setup.servers);
@@ -145,7 +145,7 @@ it('with a replica and a Sentinel, neither a killed holder nor a failover is an 
   expect(await total('overruns')).toBe(2);
 });
 
-it('in a cluster, a late holder is an overrun, and a killed one is not', async () => {
+it('in a cluster, an expiry counts as an overrun if the holder is still connected, but not if it was killed', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   await allow(cluster.masters);

@@ -12,7 +12,7 @@ afterEach(async () => {
   for (const step of undo.splice(0).reverse()) await step();
 });
 
-it('a policy covers the lock of its name, in events and samples; names that nobody listed stay in default', async () => {
+it('a lock named like a configured resource gets that resource in events and samples, and other names go to "default"', async () => {
   const server = await startRedis();
   undo.push(() => server.stop());
   const folder = makeTempDir('listed');

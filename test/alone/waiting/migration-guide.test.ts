@@ -94,26 +94,29 @@ async function startService(age: keyof typeof CODE) {
 it.each([
   ['old', 'new'],
   ['new', 'old'],
-] as const)('the %s code keeps the %s code out of each lock', async (first, second) => {
-  const [holder, other] = await Promise.all([startService(first), startService(second)]);
-  for (const call of ['withOrder(1, hold)', 'runReport(hold)', 'withInvoice(1, hold)']) {
-    const finish = await holder.hold(call);
-    expect(await other.call(call.replace('hold', 'quick')), call).toMatch(
-      /^(Execution|AcquireTimeout|LockContended)?Error$/,
-    );
-    expect(await other.call('isLocked(1)')).toBe(String(call.includes('Invoice')));
-    await finish();
-    expect(await other.call(call.replace('hold', 'quick')), call).toBe('ran');
-  }
-  for (const service of [holder, other, holder])
-    expect(await service.call(`oncePerMinute(() => redis.incr('runs:${first}'))`)).toBe('undefined');
-  expect(await redis.get(`runs:${first}`)).toBe('1');
-  const moved = first === 'new' ? holder : other;
-  moved.send('stop()');
-  await moved.child.exited;
-});
+] as const)(
+  'in the migration guide’s examples, a lock held by the %s code blocks the %s code',
+  async (first, second) => {
+    const [holder, other] = await Promise.all([startService(first), startService(second)]);
+    for (const call of ['withOrder(1, hold)', 'runReport(hold)', 'withInvoice(1, hold)']) {
+      const finish = await holder.hold(call);
+      expect(await other.call(call.replace('hold', 'quick')), call).toMatch(
+        /^(Execution|AcquireTimeout|LockContended)?Error$/,
+      );
+      expect(await other.call('isLocked(1)')).toBe(String(call.includes('Invoice')));
+      await finish();
+      expect(await other.call(call.replace('hold', 'quick')), call).toBe('ran');
+    }
+    for (const service of [holder, other, holder])
+      expect(await service.call(`oncePerMinute(() => redis.incr('runs:${first}'))`)).toBe('undefined');
+    expect(await redis.get(`runs:${first}`)).toBe('1');
+    const moved = first === 'new' ? holder : other;
+    moved.send('stop()');
+    await moved.child.exited;
+  },
+);
 
-it('a leader takes over from redlock, and it and a job outlast ten leases and stop without a loss', async () => {
+it('the migration guide’s leader takes over from redlock; leader and job run for ten leases and stop without a loss', async () => {
   const [old, leader, worker] = await Promise.all([
     startService('old'),
     startService('new'),
@@ -146,7 +149,7 @@ it('a leader takes over from redlock, and it and a job outlast ten leases and st
   }
 });
 
-it('a stop that cuts work off has printed its warning', async () => {
+it('closing the migration guide’s service during work prints the closed_at_work warning before the process exits', async () => {
   const service = await startService('new');
   await service.hold('withInvoice(2, hold)');
   service.send('locks.close({ workMs: 2000 }).then(() => process.exit())');
@@ -154,14 +157,14 @@ it('a stop that cuts work off has printed its warning', async () => {
   expect(service.child.stderr.text()).toContain('closed_at_work');
 });
 
-it('a leader that has lost its lock leads again', async () => {
+it('the migration guide’s leader logs LeaseLostError and leads again after its lock is deleted', async () => {
   const leader = await startService('new');
   await leader.hold('lead(hold)');
   await Promise.all([leader.next('holding'), redis.del('jobs:leader')]);
   await leader.child.stderr.next(/LeaseLostError/);
 });
 
-it('the exporter beside Redis publishes the loss of a process that crashes on it', async () => {
+it('the central exporter publishes a lost lock even if the holder exits as soon as it notices the loss', async () => {
   const service = await startService('new');
   await service.hold('withOrder(3, (signal) => { signal.onabort = () => process.exit(1); return hold(); })');
   await redis.del('order:3');

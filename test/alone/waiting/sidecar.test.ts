@@ -71,7 +71,7 @@ afterAll(async () => {
   dir.remove();
 });
 
-it('logs the loss and the facts of its overlap with digests, and no other warning', () => {
+it('a sidecar logs exactly one loss and one overlap warning, with the lock id instead of the key', () => {
   const log = sidecar.process.stdout.lines.map((line) => JSON.parse(line));
   expect(log.filter(({ level }) => level === 'warn')).toMatchObject([
     { msg: expect.stringMatching(/^lost/) },
@@ -88,13 +88,13 @@ it('logs the loss and the facts of its overlap with digests, and no other warnin
   expect(sidecar.process.stdout.text()).not.toContain(KEY);
 });
 
-it('is asked by the address of its metrics, which an alert has', async () => {
+it('the findings command reaches a sidecar when given its metrics address, as shown in an alert', async () => {
   expect((await findings(new URL(sidecar.metricsUrl).host)).out).toMatch(
     /overlap +payment +lock:payment:9 +shop pod-a/,
   );
 });
 
-it('is not looked for on this host when its metrics are reached through a tunnel', async () => {
+it('the findings command says to run it on the sidecar’s host when the metrics address is a tunnel', async () => {
   const tunnel = await startTcpProxy({
     target: { port: Number(new URL(sidecar.metricsUrl).port) },
     framing: 'raw',
@@ -105,30 +105,30 @@ it('is not looked for on this host when its metrics are reached through a tunnel
   );
 });
 
-it('is named by the exporter beside Redis, which denies no overlap, also without --reveal-keys', async () => {
+it('the central exporter’s finding names both holders without --reveal-keys, and says that a sidecar may list an overlap', async () => {
   const [{ id }] = JSON.parse((await findings(central.localUrl, '--json')).out).findings;
   const { out } = await findings(central.localUrl, id);
   expect(out).toMatch(/Holder +shop pod-a .*sidecar or shard may list an overlap.*Other +shop pod-b at /s);
   expect(out).not.toMatch(/not proven|lock:payment/);
 });
 
-it('has the only finding in a list of both exporters', async () => {
+it('the findings command merges the central exporter’s loss and the sidecar’s overlap into one overlap finding', async () => {
   const { out } = await findings(`${central.localUrl},${sidecar.localUrl}`, '--json');
   expect(JSON.parse(out).findings).toMatchObject([{ kind: 'overlap' }]);
 });
 
-it('says that its own figures are only a part', async () => {
+it('the report command says that a sidecar’s figures are lower bounds', async () => {
   const { out } = await runCli(['report', '--exporter', sidecar.localUrl], { ask: askExporter });
   expect(out).toContain('these figures are lower bounds');
 });
 
-it('says that other exporters may know of a loss that it has not seen', async () => {
+it('the findings command warns that a sidecar knows only losses reported to it, but not so for the central exporter', async () => {
   const hint = 'knows only the losses that are reported to it';
   expect((await findings(sidecar.localUrl, '--resource', 'stock')).out).toContain(hint);
   expect((await findings(central.localUrl, '--resource', 'stock')).out).not.toContain(hint);
 });
 
-it('counts no unknown end for another library that took a key just before a sample', async () => {
+it('a sidecar counts no unknown end when another library’s lock briefly replaces a key that it samples', async () => {
   const [key, labels] = ['lock:order:1', { resource: 'order' }];
   const { locks, stop } = startPod('pod-a', sidecar.localUrl);
   onTestFinished(stop);
@@ -144,7 +144,7 @@ it('counts no unknown end for another library that took a key just before a samp
   expect(await sidecar.value('redis_lock_observed_unknown_ends_total', labels)).toBe(0);
 });
 
-it("finds a deleted key by sampling when the holder has only the manual's ACL permissions", async () => {
+it('a sidecar detects a deleted lock by sampling when the holder has only the documented ACL permissions', async () => {
   const server = await startRedis({ acl: [`app on >secret ${CLIENT_RIGHTS}`] });
   onTestFinished(() => server.stop());
   const exporter = await startExporterProcess(['--redis-url', server.url, '--sample-mode=held']);

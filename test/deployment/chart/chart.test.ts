@@ -33,7 +33,7 @@ describe.each(Object.entries(CASES))('the chart with values: %s', (_, values) =>
     expect(objects.flatMap(schemaFaults)).toEqual([]);
   });
 
-  it('fits the limits of kubectl apply and of Helm', async () => {
+  it('stays within the size limits of kubectl apply and of a Helm release', async () => {
     const objects = await render(values);
     const tooLarge = objects.filter((object) => JSON.stringify(object).length > ANNOTATIONS_LIMIT);
     expect(tooLarge.map(({ metadata }) => metadata.name)).toEqual([]);
@@ -49,14 +49,14 @@ it.each([
   [0.1, 0.1],
   ['500m', '250m'],
   ['1', '250m'],
-])('with the CPU limit %s, requests %s', async (limit, request) => {
+])('with the CPU limit %s, the chart sets the CPU request to %s', async (limit, request) => {
   const objects = await render({ resources: { limits: { cpu: limit } } });
   expect(objects.find(({ kind }) => kind === 'Deployment')?.spec).toMatchObject({
     template: { spec: { containers: [{ resources: { requests: { cpu: request } } }] } },
   });
 });
 
-it('every part can be switched on and off', async () => {
+it('the chart’s values switch its Kubernetes objects on and off', async () => {
   const kinds = (objects: readonly KubernetesObject[]) =>
     [...new Set(objects.map(({ kind }) => kind))].sort();
   const everything = ['ConfigMap', 'Deployment', 'PodMonitor', 'PrometheusRule', 'Service'];
@@ -66,7 +66,7 @@ it('every part can be switched on and off', async () => {
   expect(kinds(await render({ service: off }))).toEqual(['ConfigMap', 'Deployment']);
 });
 
-it('accepts every values file in the manual', async () => {
+it('the chart accepts every example values file in the manual', async () => {
   const examples = ['kubernetes', 'reference/chart'].flatMap(examplesOf);
   expect(examples).toHaveLength(7);
   const objects = await render(Object.assign({}, ...examples));
@@ -95,7 +95,7 @@ describe('the exporter of the chart', () => {
     { finalScrapeWaitSeconds: 0 },
     { shutdownGraceSeconds: 5, finalScrapeWaitSeconds: 40 },
     { shutdownGraceSeconds: 60, finalScrapeWaitSeconds: 20 },
-  ])('is killed 10 s later than it ends by itself: %o', async (values) => {
+  ])('has a termination grace period 10 s longer than its own shutdown time: %o', async (values) => {
     const objects = await render(values);
     const pod = podOf(objects);
     const reading = readSettings(pod, objects);
@@ -110,14 +110,17 @@ describe('the exporter of the chart', () => {
     [{}, false, false],
     [{ discover: true, watchConnections: true }, true, false],
     [{ revealKeys: true }, false, true],
-  ])('finds locks and shows keys only on request: %o', async (values, discover, revealKeys) => {
-    const objects = await render(values);
-    expect(readSettings(podOf(objects), objects)).toMatchObject({
-      config: { settings: { discover, watchConnections: discover, revealKeys } },
-    });
-  });
+  ])(
+    'enables discovery and reveals keys only if the values ask for it: %o',
+    async (values, discover, revealKeys) => {
+      const objects = await render(values);
+      expect(readSettings(podOf(objects), objects)).toMatchObject({
+        config: { settings: { discover, watchConnections: discover, revealKeys } },
+      });
+    },
+  );
 
-  it('misses no events when no client can report', async () => {
+  it('expects client events only if a token Secret lets clients report', async () => {
     const eventsOf = async (values: object) => {
       const objects = await render(values);
       const reading = readSettings(podOf(objects), objects);
@@ -130,7 +133,7 @@ describe('the exporter of the chart', () => {
     expect(await eventsOf({ settings, clients })).toEqual(['expected', 'expected']);
   });
 
-  it('takes the teams of resources, patterns and stores, and adds no policy for them', async () => {
+  it('reads the teams of resources, patterns and stores, and creates no policy from a team alone', async () => {
     const order = { 'page-on': 'overruns', team: 'shop' };
     const resources = { order, stock: { team: 'shop' }, 'report-*': { team: 'data' }, '*': { team: 'rest' } };
     const stores = [{ store: 'billing', team: 'money' }];
@@ -162,14 +165,14 @@ describe('the exporter of the chart', () => {
     [{ web: { tls: true } }, 'need web.configSecret.name'],
     [{ web: CASES.secrets.web, podMonitor: { enabled: true } }, 'needs podMonitor.tlsConfig.cert'],
     [{ shards: -1 }, 'shards'],
-  ])('refuses %o', async (values, reason) => {
+  ])('fails to render, with the reason, for the invalid values %o', async (values, reason) => {
     const { ok, errors } = await helm(['template', 'x'], values);
     expect(ok).toBe(false);
     expect(errors).toContain(reason);
   });
 });
 
-it('the chart has the rules and dashboards of the project; else run npm run alerts, npm run dashboards', () => {
+it('the chart’s rules and dashboards match the generated ones (fix: npm run alerts, npm run dashboards)', () => {
   const read = (folder: string) =>
     new Map(
       filesIn(join(CHART, folder)).map((path) => [
@@ -184,7 +187,7 @@ it('the chart has the rules and dashboards of the project; else run npm run aler
   );
 });
 
-it('the schemas find a wrong type, a missing field and an unknown one', () => {
+it('the Kubernetes schema check reports a wrong type, a missing field and an unknown field', () => {
   const metadata = { name: 'x' };
   const port = { port: 'a', targetport: 1 };
   const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [port] } };
@@ -193,7 +196,7 @@ it('the schemas find a wrong type, a missing field and an unknown one', () => {
   expect(schemaFaults(deployment).join()).toContain("must have required property 'template'");
 });
 
-it.each(['exporter', 'sidecar'])('the schemas accept deploy/kubernetes/%s.yaml', (name) => {
+it.each(['exporter', 'sidecar'])('the Kubernetes schemas accept deploy/kubernetes/%s.yaml', (name) => {
   const objects = readYaml(`deploy/kubernetes/${name}.yaml`) as unknown as KubernetesObject[];
   expect(objects.flatMap(schemaFaults)).toEqual([]);
 });

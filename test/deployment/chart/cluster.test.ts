@@ -97,7 +97,7 @@ function shop(podSettings: object = {}) {
   };
 }
 
-it('upgrades the first released chart, and still scrapes its sidecars', async () => {
+it('helm upgrade from the first released chart succeeds, and a PodMonitor still selects its sidecars', async () => {
   const cluster = await restricted('upgrade');
   await cluster.helm(['install', 'locks', RELEASED_CHART], CASES['all parts']);
   await cluster.create(shop({ securityContext: { seccompProfile: { type: 'RuntimeDefault' } } }));
@@ -122,7 +122,7 @@ function withCommandLogin(specs: unknown): unknown {
   );
 }
 
-it('upgrades the previous chart with its values, then opens the web UI and closes it again', async () => {
+it('helm upgrade from the previous chart with --reuse-values succeeds, and can then enable and disable the web UI', async () => {
   const cluster = await restricted('previous');
   const upgrade = (values: object) => cluster.helm(['upgrade', 'locks', CHART, '--reuse-values'], values);
   const workloads = async () =>
@@ -169,14 +169,17 @@ it('upgrades the previous chart with its values, then opens the web UI and close
 it.each([
   ['guide', guideValues()],
   ['proxy', CASES['web UI']],
-])('installs the web UI and the alerts with the values of the %s', async (name, values) => {
-  const cluster = await restricted(name);
-  await cluster.helm(['install', 'locks', CHART], values);
-  expect(await cluster.admitPods()).toEqual([1]);
-  expect(await cluster.list('ingresses')).toHaveLength(1);
-});
+])(
+  'helm install creates the web UI’s Ingress and a monitored pod with the values of the %s example',
+  async (name, values) => {
+    const cluster = await restricted(name);
+    await cluster.helm(['install', 'locks', CHART], values);
+    expect(await cluster.admitPods()).toEqual([1]);
+    expect(await cluster.list('ingresses')).toHaveLength(1);
+  },
+);
 
-it('patches an application, which stays admissible and keeps its settings', async () => {
+it('the sidecar patch keeps an application’s own pod settings, and its pod passes Pod Security "restricted"', async () => {
   const cluster = await restricted('patch');
   const own = { terminationGracePeriodSeconds: 600, securityContext: { fsGroup: 1000 } };
   await cluster.create(shop({ ...own, imagePullSecrets: [{ name: 'own' }] }));
@@ -193,7 +196,7 @@ it('patches an application, which stays admissible and keeps its settings', asyn
   expect(await cluster.admitPods()).toEqual([1, 1, 1]);
 });
 
-it('gives two releases different stores, and one set of rules and dashboards', async () => {
+it('two Helm releases in one namespace get different store names, and share one set of rules and dashboards', async () => {
   const cluster = await restricted('two');
   const on = { enabled: true };
   const valuesOf = (name: string) => ({

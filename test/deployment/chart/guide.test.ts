@@ -46,7 +46,7 @@ async function startPod(objects: readonly KubernetesObject[], root: string, redi
   return { ...exporter, command };
 }
 
-it('the example of the guide gives valid objects, and settings without a warning', async () => {
+it('the Kubernetes guide’s values render valid objects, and exporter settings without a warning', async () => {
   const objects = await render(guideValues());
   expect(objects.flatMap(schemaFaults)).toEqual([]);
   expect(readSettings(podOf(objects), objects, SECRETS)).toMatchObject({
@@ -64,7 +64,7 @@ async function sidecarPatches(values: object = {}) {
   return { patch, ofCronJob, pod: patch.spec.template as PodTemplate };
 }
 
-it('a sidecar has the login for commands, and the application gets only the socket', async () => {
+it('the sidecar patch gives the web login to the sidecar, and only the socket mount to the application', async () => {
   const { pod } = await sidecarPatches();
   expect(inputsOf(pod, [], SECRETS).env).toMatchObject({
     REDIS_LOCK_WEB_USER: 'oncall',
@@ -75,7 +75,7 @@ it('a sidecar has the login for commands, and the application gets only the sock
   ]);
 });
 
-it('a sidecar starts with any part of that login', async () => {
+it('a sidecar accepts its settings even if the web user or password in the Secret is missing, empty or ends in a newline', async () => {
   const { pod } = await sidecarPatches();
   const { user, password, ...file } = SECRETS['redis-lock-web'];
   for (const keys of [
@@ -90,7 +90,7 @@ it('a sidecar starts with any part of that login', async () => {
     );
 });
 
-it('a sidecar gets no login from a Secret that it does not mount, or beside one in the values', async () => {
+it('the chart adds no web login to a sidecar from a Secret that it does not mount, or if the env values already set one', async () => {
   const from = { name: 'only-for-prometheus', key: 'login' };
   const other = await sidecarPatches({ podMonitor: { basicAuth: { username: from, password: from } } });
   expect(JSON.stringify(other.pod)).not.toContain(from.name);
@@ -98,12 +98,12 @@ it('a sidecar gets no login from a Secret that it does not mount, or beside one 
   expect(JSON.stringify(own.pod).match(/REDIS_LOCK_WEB_(USER|PASSWORD)/g)).toHaveLength(1);
 });
 
-it('a CronJob gets the same sidecar, in its template of Jobs', async () => {
+it('the CronJob patch puts the same sidecar into the job template', async () => {
   const { patch, ofCronJob } = await sidecarPatches();
   expect(ofCronJob).toEqual({ spec: { jobTemplate: patch } });
 });
 
-it('the link of an alert shows a lost lock after a login, also after a restart', async () => {
+it('with the Kubernetes guide’s values, an alert’s link shows the lost lock after a login, also after a restart', async () => {
   const objects = await render(guideValues());
   const redis = await startRedis({ password: 'other', acl: ['exporter on >of-redis ~* &* +@all'] });
   const dir = makeTempDir('pod');

@@ -52,7 +52,7 @@ async function shopWithSidecar(values: object): Promise<KubernetesObject> {
   return patched(SHOP, patch[0] ?? '');
 }
 
-it('a sidecar gets the namespace of its release, and keeps its own if it names none', async () => {
+it('a sidecar’s metrics get the namespace label of its Helm release, or the pod’s namespace if no release is named', async () => {
   const values = CASES['all parts'];
   const monitor = (await render(values)).find(({ kind }) => kind === 'PodMonitor');
   const spec = JSON.stringify(monitor?.spec).replaceAll(/(source|target)Label/g, '$1_label');
@@ -73,21 +73,21 @@ it('a sidecar gets the namespace of its release, and keeps its own if it names n
   }
 });
 
-describe('the job that the alerts look for', () => {
-  it('is the one under which annotated pods are scraped', async () => {
+describe('the chart’s Prometheus scrape setup', () => {
+  it('scrapes annotated pods under the job name that the alerts query', async () => {
     const pod = podOf(await render({ job: 'my-locks' }));
     expect(await scrapedTargets(pod, ANNOTATED_PODS)).toEqual(['my-locks 10.0.0.1:9722']);
     const plain = podOf(readYaml('deploy/kubernetes/exporter.yaml') as unknown as KubernetesObject[]);
     expect(await scrapedTargets(plain, ANNOTATED_PODS)).toEqual(['redis-lock 10.0.0.1:9722']);
   });
 
-  it('is the one under which shards are scraped, by annotations and by scrape-config.yml', async () => {
+  it('scrapes shards under the job name that the alerts query, by annotations and by scrape-config.yml', async () => {
     const pod = podOf(await render(CASES.shards), 'StatefulSet');
     const targets = await Promise.all([ANNOTATED_PODS, OWN_JOB].map((job) => scrapedTargets(pod, job)));
     expect(targets).toEqual([['redis-lock 10.0.0.1:9722'], ['redis-lock 10.0.0.1:9722']]);
   });
 
-  it('is that of scrape-config.yml, which finds exporters and sidecars and nothing else', async () => {
+  it('finds exporters and sidecars with scrape-config.yml under the job redis-lock, and no other pod', async () => {
     const plain = ['exporter', 'sidecar'].map((name) => readYaml(`deploy/kubernetes/${name}.yaml`));
     const pods = [
       podOf(await render(CASES['all parts'])),
@@ -99,7 +99,7 @@ describe('the job that the alerts look for', () => {
     expect(await scrapedTargets(podOf([SHOP]), OWN_JOB)).toEqual([]);
   });
 
-  it('is set by the PodMonitor, which selects the same pods and port', async () => {
+  it('has a PodMonitor that sets the job name and selects the exporter’s pods, which then have no scrape annotations', async () => {
     const objects = await render({ ...CASES['all parts'], job: 'my-locks' });
     const monitor = objects.find(({ kind }) => kind === 'PodMonitor');
     expect(monitor?.spec).toMatchObject({
@@ -114,7 +114,7 @@ describe('the job that the alerts look for', () => {
     expect(Object.keys(annotations ?? {}).filter((name) => name.startsWith('prometheus.io'))).toEqual([]);
   });
 
-  it('gives podMonitor.metricRelabelings to the monitors of the release and of other sidecars', async () => {
+  it('passes podMonitor.metricRelabelings to the PodMonitors of the release and of other sidecars', async () => {
     const monitors = (await render(CASES['all parts'])).filter(({ kind }) => kind === 'PodMonitor');
     const { metricRelabelings } = CASES['all parts'].podMonitor;
     const spec = { podMetricsEndpoints: [{ metricRelabelings }] };
@@ -129,7 +129,7 @@ describe('the job that the alerts look for', () => {
     },
     { runbooks: '', grafana: 'https://grafana.example.net', exporter: '' },
     { runbooks: '', grafana: '', exporter: '' },
-  ])('is in the rules, with the links that have an address: %o', async (links) => {
+  ])('puts the job name and the configured links into the rules: %o', async (links) => {
     const objects = await render({ ...CASES['all parts'], job: 'my-locks', links });
     const expected = [...ruleFiles(THRESHOLDS, { job: 'my-locks', links })];
     const parsed = expected.map(([, text]) => parse(text)).sort(byGroup);
@@ -144,7 +144,7 @@ describe('the job that the alerts look for', () => {
   });
 });
 
-it('links may end in a slash, and need their scheme', async () => {
+it('the chart ignores a trailing slash in links.*, and rejects a link without a scheme', async () => {
   const linkedTo = (url: string) =>
     render({ ...CASES['all parts'], links: { runbooks: url, grafana: url, exporter: url } });
   expect(await linkedTo('https://example.net/locks/')).toEqual(await linkedTo('https://example.net/locks'));
@@ -155,7 +155,7 @@ function byGroup(a: unknown, b: unknown): number {
   return JSON.stringify(a).localeCompare(JSON.stringify(b));
 }
 
-describe('the patch for an application', () => {
+describe('the chart’s sidecar patch for an application', () => {
   it.each(['all parts', 'only a sidecar'] as const)(
     'adds an exporter that accepts its settings: %s',
     async (name) => {

@@ -32,7 +32,7 @@ it.each([
   [{ starterOnly: true }, []],
   [{ keepFiringFor: false }, ['--all', '--no-keep-firing-for']],
   [{ starterOnly: true, keepFiringFor: false }, ['--no-keep-firing-for']],
-])('installs the rules that the command prints: %o', async (alerts, flags) => {
+])('the chart installs the same rules as the rules command prints: %o', async (alerts, flags) => {
   await expectSameRules({ alerts }, flags);
   const labels = {
     team: 'R&D "east"',
@@ -52,12 +52,12 @@ it.each([
 });
 
 it.each(['1s', '1m30s', '1.5m', '30 Seconds', '2 min', '1500ms', ''])(
-  'reads the interval %j as the command does',
+  'the chart parses the rule interval %j like the rules command',
   (interval) => expectSameRules({ alerts: { starterOnly: true, interval } }, [`--interval=${interval}`]),
 );
 
 it.each([60, 0, '999ms', '121s', '1h', '1M', '-5s', '5s!'])(
-  'refuses the interval %j, as the command does',
+  'the chart and the rules command both reject the rule interval %j',
   async (interval) => {
     expect(await runCli(['rules', `--interval=${interval}`])).toMatchObject({ status: 2 });
     await expect(render({ ...BOTH, alerts: { interval } })).rejects.toThrow('must be a time from 1s to 2m');
@@ -71,7 +71,7 @@ it.each([
   [{ __name__: 'shop' }, 'only letters, digits and _'],
   [{ env: ' ' }, 'alerts.labels.env must have a value'],
   [{ env: '{{ $value }}' }, 'without braces'],
-])('refuses the label %o, as the command does', async (labels, reason) => {
+])('the chart and the rules command both reject the alert label %o', async (labels, reason) => {
   expect(await runCli(['rules', ...labelFlags(labels)])).toMatchObject({ status: 2 });
   await expect(render({ ...BOTH, alerts: { labels } })).rejects.toThrow(reason);
 });
@@ -80,10 +80,13 @@ it.each([
   [{ tlsSecret: 'tls' }, '', 'https://locks.example.net'],
   [{ path: '/locks/' }, '', 'http://locks.example.net/locks'],
   [{}, 'https://edge.example.net', 'https://edge.example.net'],
-])('links to the Ingress %o, unless links.exporter is set: %j', (ingress, exporter, address) => {
-  const ui = { enabled: true, loginByProxy: true, ingress: { host: 'locks.example.net', ...ingress } };
-  return expectSameRules({ ui, links: { exporter } }, ['--all', `--exporter=${address}`]);
-});
+])(
+  'the chart’s alerts link to the Ingress %o, unless links.exporter is set: %j',
+  (ingress, exporter, address) => {
+    const ui = { enabled: true, loginByProxy: true, ingress: { host: 'locks.example.net', ...ingress } };
+    return expectSameRules({ ui, links: { exporter } }, ['--all', `--exporter=${address}`]);
+  },
+);
 
 it.each([
   [{}, ''],
@@ -92,16 +95,19 @@ it.each([
     { ui: { enabled: true, loginByProxy: true, ingress: { host: 'locks.example.net' } } },
     'http://locks.example.net',
   ],
-])('gives the dashboards the variables that the command writes: %j', async (values, address) => {
-  const written = new Map<string, string>();
-  await runCli(['dashboards', '--out=.', `--exporter=${address}`], {
-    writeFile: (path, text) => written.set(path, text),
-  });
-  const installed = new Map((await render(values)).flatMap(({ data }) => Object.entries(data ?? {})));
-  expect(written.size).toBe(4);
-  for (const [name, text] of written)
-    expect(JSON.parse(installed.get(name) ?? '{}').templating).toEqual(JSON.parse(text).templating);
-});
+])(
+  'the chart’s dashboards have the same variables as those of the dashboards command: %j',
+  async (values, address) => {
+    const written = new Map<string, string>();
+    await runCli(['dashboards', '--out=.', `--exporter=${address}`], {
+      writeFile: (path, text) => written.set(path, text),
+    });
+    const installed = new Map((await render(values)).flatMap(({ data }) => Object.entries(data ?? {})));
+    expect(written.size).toBe(4);
+    for (const [name, text] of written)
+      expect(JSON.parse(installed.get(name) ?? '{}').templating).toEqual(JSON.parse(text).templating);
+  },
+);
 
-it('has no link to an Ingress that is not installed', () =>
+it('the chart’s alerts do not link to an Ingress that is not installed', () =>
   expectSameRules({ ui: { ingress: { host: 'locks.example.net' } } }, ['--all']));

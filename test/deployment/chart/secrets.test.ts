@@ -7,7 +7,7 @@ import { CASES } from './values.js';
 const PLAIN = { ...CASES.secrets, web: {}, podMonitor: {} };
 
 it.each(['Deployment', 'StatefulSet'])(
-  'the %s finds the Secrets of its stores, and its state folder',
+  'the chart’s %s gets the Secrets of its stores and a mounted state folder',
   async (kind) => {
     const objects = await render(PLAIN);
     const pod = podOf(objects, kind);
@@ -23,7 +23,7 @@ it.each(['Deployment', 'StatefulSet'])(
   },
 );
 
-it('shards read only held keys in every store', async () => {
+it('the chart sets sample-mode "held" for shards in additional stores too', async () => {
   const settings = (await render(PLAIN)).flatMap(({ data }) => data?.['settings.yaml'] ?? []);
   expect(settings.map((text) => parse(text).stores[1]['sample-mode'])).toEqual(['sweep', 'held']);
 });
@@ -31,23 +31,26 @@ it('shards read only held keys in every store', async () => {
 it.each([
   [false, { httpGet: { scheme: 'HTTPS' } }],
   [true, { tcpSocket: { port: 'lock-metrics' } }],
-])('probes and scrapes match TLS; client certificates: %s', async (clientCertificates, probe) => {
-  const objects = await render({ ...CASES.secrets, web: { ...CASES.secrets.web, clientCertificates } });
-  expect(podOf(objects).spec.containers[0]).toMatchObject({
-    readinessProbe: probe,
-    livenessProbe: probe,
-    env: expect.arrayContaining([
-      { name: 'REDIS_LOCK_WEB_CONFIG_FILE', value: '/etc/redis-lock-web/web.yml' },
-    ]),
-  });
-  const { basicAuth, tlsConfig } = CASES.secrets.podMonitor;
-  const serverName = 'redis-lock-exporter.default.svc';
-  expect(objects.find(({ kind }) => kind === 'PodMonitor')?.spec).toMatchObject({
-    podMetricsEndpoints: [{ scheme: 'https', basicAuth, tlsConfig: { ...tlsConfig, serverName } }],
-  });
-});
+])(
+  'with TLS, the chart’s probes and PodMonitor are set up to reach the exporter; client certificates: %s',
+  async (clientCertificates, probe) => {
+    const objects = await render({ ...CASES.secrets, web: { ...CASES.secrets.web, clientCertificates } });
+    expect(podOf(objects).spec.containers[0]).toMatchObject({
+      readinessProbe: probe,
+      livenessProbe: probe,
+      env: expect.arrayContaining([
+        { name: 'REDIS_LOCK_WEB_CONFIG_FILE', value: '/etc/redis-lock-web/web.yml' },
+      ]),
+    });
+    const { basicAuth, tlsConfig } = CASES.secrets.podMonitor;
+    const serverName = 'redis-lock-exporter.default.svc';
+    expect(objects.find(({ kind }) => kind === 'PodMonitor')?.spec).toMatchObject({
+      podMetricsEndpoints: [{ scheme: 'https', basicAuth, tlsConfig: { ...tlsConfig, serverName } }],
+    });
+  },
+);
 
-it('an empty list in the NetworkPolicy admits nobody', async () => {
+it('with empty allow lists, the chart’s NetworkPolicy admits only the release’s own pods', async () => {
   const objects = await render({ networkPolicy: { enabled: true, metricsFrom: [], eventsFrom: [] } });
   const ownPods = { podSelector: { matchLabels: { 'app.kubernetes.io/instance': 'redis-lock-exporter' } } };
   expect(objects.find(({ kind }) => kind === 'NetworkPolicy')?.spec).toMatchObject({

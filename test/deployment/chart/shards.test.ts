@@ -22,8 +22,8 @@ function selecting(objects: readonly KubernetesObject[], { metadata }: PodTempla
   });
 }
 
-describe('shards', () => {
-  it('have the settings of the exporter, but read only held keys', async () => {
+describe('the chart’s shards', () => {
+  it('share the central exporter’s settings, but sample only held keys', async () => {
     const { settings } = CASES['all parts'];
     const objects = await render({
       ...CASES['all parts'],
@@ -37,13 +37,13 @@ describe('shards', () => {
     expect(settingsOf(objects, 'StatefulSet')).toMatchObject({ ...shared, sampleMode: 'held' });
   });
 
-  it('stay away from Redis if the exporter does', async () => {
+  it('do not sample Redis if the central exporter has sample-mode "off"', async () => {
     const objects = await render({ ...CASES.shards, settings: { 'sample-mode': 'off' } });
     expect(settingsOf(objects, 'Deployment').sampleMode).toBe('off');
     expect(settingsOf(objects, 'StatefulSet').sampleMode).toBe('off');
   });
 
-  it('and the exporter are each selected by their own objects only', async () => {
+  it('share no Service or workload selector with the central exporter', async () => {
     const objects = await render(CASES.shards);
     expect(selecting(objects, podOf(objects)).sort()).toEqual([`Deployment ${NAME}`, `Service ${NAME}`]);
     expect(selecting(objects, podOf(objects, 'StatefulSet')).sort()).toEqual([
@@ -52,7 +52,7 @@ describe('shards', () => {
     ]);
   });
 
-  it('have addresses that the notes print in order, for clients and for commands', async () => {
+  it('are listed by address, in order, in Helm’s install notes, for clients and for commands', async () => {
     const values = { ...CASES.shards, shards: 11 };
     const name = `${NAME}-shard`;
     const specs = (await render(values)).flatMap(

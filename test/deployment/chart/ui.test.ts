@@ -22,7 +22,7 @@ async function ingressOf(values: object): Promise<KubernetesObject> {
   return (await render(values)).find(({ kind }) => kind === 'Ingress') ?? expect.fail('no Ingress');
 }
 
-describe('the web UI', () => {
+describe('the chart’s web UI', () => {
   it.each([{}, { web: WEB }, { ui: { loginByProxy: true, ingress: { host: HOST } } }])(
     'stays on loopback without ui.enabled: %o',
     async (values) => {
@@ -43,7 +43,7 @@ describe('the web UI', () => {
       { loginByProxy: true },
       { tokenFile: undefined, webConfigFile: '/etc/redis-lock/web.yml' },
     ],
-  ])('has a Service behind %s', async (_, values, ui, login) => {
+  ])('gets a Service when the login is handled by %s', async (_, values, ui, login) => {
     const objects = await render({ ...values, ui: { enabled: true, ...ui } });
     const pod = podOf(objects);
     const reading = readSettings(pod, objects, USERS);
@@ -64,7 +64,7 @@ describe('the web UI', () => {
     });
   });
 
-  it('changes nothing for shards and sidecars', async () => {
+  it('leaves the objects of shards and sidecars unchanged when it is enabled', async () => {
     const values = { ...CASES.shards, sidecar: { enabled: true } };
     const others = async (ui: object) =>
       (await render({ ...values, ui })).filter(({ metadata }) => /-(shard|sidecar)$/.test(metadata.name));
@@ -81,11 +81,13 @@ describe('the web UI', () => {
     [withIngress({ host: '*.example.net' }), 'must be one host name'],
     [withIngress({ path: '/locks(/|$)(.*)' }), 'must be a plain path'],
     [withIngress({}, { networkPolicy: { enabled: true } }), 'needs the ingress controller'],
-  ])('refuses %j', (values, reason) => expect(render(values)).rejects.toThrow(reason));
+  ])('fails to render, with the reason, for the invalid values %j', (values, reason) =>
+    expect(render(values)).rejects.toThrow(reason),
+  );
 });
 
-describe('the Ingress', () => {
-  it('leads to the port of the Service', async () => {
+describe('the chart’s Ingress', () => {
+  it('routes to the web UI’s Service port, with the configured class, TLS Secret and annotations', async () => {
     const annotations = { 'example.net/max-body': 10_000_000, 'example.net/on': true };
     const objects = await render(withIngress({ className: 'traefik', tlsSecret: 'tls', annotations }));
     const [service, ingress] = uiParts(objects);
@@ -102,7 +104,7 @@ describe('the Ingress', () => {
     });
   });
 
-  it('is the same however host and path are written', async () => {
+  it('normalises case and spaces in the host, and slashes around the path', async () => {
     const written = await ingressOf(withIngress({ host: ' Locks.Example.net ', path: 'locks/' }));
     expect(written).toEqual(await ingressOf(withIngress({ path: '/locks' })));
   });
@@ -120,7 +122,7 @@ describe('the Ingress', () => {
   });
 
   it.each([{ className: 'traefik' }, { className: 'nginx', annotations: { 'nginx.org/rewrites': 'x' } }])(
-    'leaves a sub-path to any other controller: %o',
+    'adds no ingress-nginx rewrite for a sub-path with another controller: %o',
     async (controller) => {
       const ingress = await ingressOf(withIngress({ ...controller, path: '/locks' }));
       expect(ingress.spec).toMatchObject({
