@@ -4,12 +4,12 @@ import { codeBlocks, compileExample, readMarkdown } from '../../unit/docs/exampl
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
-describe('examples in the documentation', () => {
+describe('TypeScript examples in the documentation', () => {
   const blocks = ['docs/client.md', 'docs/reference/lock-types.md'].flatMap((path) =>
     codeBlocks(readMarkdown(ROOT, path), 'ts').map((text, index) => [`${path} ${index + 1}`, text] as const),
   );
 
-  it('exist', () => {
+  it('at least one example is found to compile', () => {
     expect(blocks.length).toBeGreaterThan(0);
   });
 
@@ -17,7 +17,7 @@ describe('examples in the documentation', () => {
     expect(compileExample(ROOT, name.replaceAll(/\W/g, '-'), text)).toEqual([]);
   });
 
-  it('that name what is not there are found out', () => {
+  it('the check reports an example that calls a method which does not exist', () => {
     const text = "import { LockClient } from 'redis-lock-exporter/client';\nLockClient.nothing();\n";
     expect(compileExample(ROOT, 'broken', text)).toEqual([expect.stringContaining('nothing')]);
   });

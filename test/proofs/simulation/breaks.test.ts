@@ -32,54 +32,54 @@ function rulesWith(right: string, wrong: string): string {
   return STARTER_RULES.replaceAll(right, wrong);
 }
 
-describe('the score gets worse if', () => {
-  it('a holder that comes back with its token is ignored', async () => {
+describe('the simulation reports a new failure if the exporter is deliberately broken so that', () => {
+  it('it ignores a late holder’s release or renewal in the MONITOR stream', async () => {
     vi.spyOn(TracedEnds.prototype, 'apply').mockImplementation(() => {});
     expect(await newFailures('cache-evicts-control')).toEqual(
       expect.arrayContaining(['missed loss', 'false Yes']),
     );
   });
 
-  it('no window of the trace opens on a busy Redis', async () => {
+  it('it never starts MONITOR after an expiry on a busy Redis', async () => {
     vi.spyOn(NodeTracing.prototype, 'leaseEnds').mockImplementation(() => {});
     vi.spyOn(NodeTracing.prototype, 'expired').mockImplementation(() => {});
     expect(await newFailures('many-bytes-churn')).toContain('missed loss');
   });
 
-  it('a process that uses a lock again is no sign of life', async () => {
+  it('it does not treat a process that takes another lock as alive', async () => {
     vi.spyOn(LiveRuns.prototype, 'observed').mockImplementation(() => {});
     expect(await newFailures('no-monitor-churn')).toContain('missed loss');
   });
 
-  it('a killed holder counts as connected', async () => {
+  it('it treats a killed holder as still connected', async () => {
     vi.spyOn(ConnectionWatch.prototype, 'ask').mockImplementation((_lastWrite, answer) => answer('open'));
     expect(await newFailures('hand-written-killed')).toContain('false page RedisLockOverrun');
   });
 
-  it('every candidate of discovery is a lock', async () => {
+  it('discovery accepts every candidate key as a lock', async () => {
     vi.spyOn(discovery, 'judge').mockReturnValue({ is: 'lock', reason: '' });
     expect(await newFailures('look-alikes-quiet')).toContain('sessions taken for locks');
   });
 
-  it('the verdict overlooks a hang', async () => {
+  it('the verdict overlooks a hung holder', async () => {
     vi.spyOn(troubles, 'findTroubles').mockReturnValue([]);
     expect(await newFailures('second-hang-control')).toContain('false "No loss seen"');
   });
 
-  it('the rule for failing calls counts callers that did not wait', async () => {
+  it('RedisLockAcquireFailing counts refused callers that did not wait', async () => {
     const rules = rulesWith('reason!~"contended|', 'reason!~"');
     expect(await newFailures('standbys-retry-control', rules)).toContain(
       'false page RedisLockAcquireFailing',
     );
   });
 
-  it('the rule for hangs looks at other troubles', async () => {
+  it('the alert for hung holders matches only deadlocks', async () => {
     const rules = rulesWith('reason=~"stuck|overdue"', 'reason=~"deadlock"');
     expect(await newFailures('second-hang-control', rules)).toContain('missed hang');
   });
 });
 
-it('a seed gives the same run each time, across a restart, and another seed another', async () => {
+it('the simulation is reproducible for one seed, even with an exporter restart, and differs for another seed', async () => {
   const run = async (seed: number) => {
     const { scenarios, ...world } = drawWorld({
       seed,

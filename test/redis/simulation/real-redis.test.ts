@@ -142,8 +142,8 @@ async function take(worker: Worker, waitMs = 0): Promise<Held> {
   return held;
 }
 
-describe('the replies and the lines of MONITOR are those of Redis', () => {
-  it.each(LISTS.recipe)('for the recipe %s', async (recipe) => {
+describe('the simulated Redis gives the same replies and MONITOR lines as a real one', () => {
+  it.each(LISTS.recipe)('for the lock recipe %s', async (recipe) => {
     const { server, truth } = await record(recipe, async (first, second, expire) => {
       const inTime = await take(first);
       expect(await second.take(1)).toBeUndefined();
@@ -205,7 +205,7 @@ describe('the replies and the lines of MONITOR are those of Redis', () => {
     await expectSameOnRedis(model);
   });
 
-  it('for a transaction whose key has changed, and for the commands that MONITOR hides', async () => {
+  it('for a transaction whose WATCHed key has changed, and for the commands that MONITOR hides', async () => {
     const model = new RecordedRedis();
     const [one, other] = [model.connect('one'), model.connect('other')];
     model.execute(one, ['WATCH', 'key']);
@@ -224,7 +224,7 @@ describe('the replies and the lines of MONITOR are those of Redis', () => {
   });
 });
 
-it('tracking names the same keys', async () => {
+it('the simulated Redis sends the same CLIENT TRACKING invalidations as a real one', async () => {
   const model = new RecordedRedis();
   const [modelNames, realNames] = [[] as unknown[], [] as unknown[]];
   const listener = model.connect('listener', { invalidate: (names) => modelNames.push(names) });
@@ -253,7 +253,7 @@ it('tracking names the same keys', async () => {
   expect(modelNames).toEqual(realNames);
 });
 
-it('INFO has no field that Redis lacks, and CLIENT LIST reads the same', async () => {
+it('the simulated Redis has no INFO field that a real one lacks, and its CLIENT LIST parses the same', async () => {
   const model = new RecordedRedis();
   const [own, client] = [model.connect('127.0.0.1'), await connect()];
   for (const words of [
@@ -276,7 +276,7 @@ it('INFO has no field that Redis lacks, and CLIENT LIST reads the same', async (
   );
 });
 
-it('the count of commands rises across a seam of the trace as the exporter expects of Redis', () => {
+it('the simulated Redis’s total_commands_processed rises by the expected amount when the MONITOR lease is renewed', () => {
   const model = new RecordedRedis();
   const client = model.connect('exporter');
   const lease = { logsIn: false, setsName: true, skipsReply: false };
@@ -289,7 +289,7 @@ it('the count of commands rises across a seam of the trace as the exporter expec
   expect(after - before).toBe(commandsAtSeam(lease));
 });
 
-it('the recipe with retries sends what redis-semaphore sends', async () => {
+it('the simulated lock recipe "retries" sends the same commands as redis-semaphore', async () => {
   const { server } = await record('retries', async (worker) => {
     const held = await take(worker);
     await held.lock.keep();

@@ -5,7 +5,7 @@ import { type Locker, LockLoad, planHold } from '../../bench/rates-load.js';
 import { judgeRate, type Measurement, type Usage } from '../../bench/rates-result.js';
 import { sumOf } from '../../support/exporter-process.js';
 
-describe('the result of a rate', () => {
+describe('the result of the lock rate benchmark', () => {
   const reader: Usage = { cpuMs: [50, 50], commands: 12_000, holds: 3000, peakBytes: 5e7, trace: 'none' };
   const off: Usage = { ...reader, cpuMs: [250, 250] };
   const exporter: Usage = {
@@ -18,7 +18,7 @@ describe('the result of a rate', () => {
   const measured: Measurement = { rate: 100, locks: 3000, loadMs: 30_000, exporter, reader, off };
   const guard = { againstReader: 15, againstOff: 3, commands: 0.5, peakMb: 150 };
 
-  it('passes at its guard levels', () => {
+  it('passes when every figure is exactly at its limit', () => {
     expect(judgeRate('a', measured, guard)).toMatchObject({
       ratio: 15,
       againstOff: 3,
@@ -33,11 +33,23 @@ describe('the result of a rate', () => {
   });
 
   it.each<[string, string, Partial<Measurement>]>([
-    ['more CPU time than the reader allows', 'ratio', { reader: { ...reader, cpuMs: [49.5, 49.5] } }],
-    ['more CPU time than events alone allow', 'againstOff', { off: { ...off, cpuMs: [245, 245] } }],
-    ['a missing reference', 'againstOff', { off: undefined }],
-    ['more memory', 'peakMb', { exporter: { ...exporter, peakBytes: 16e7 } }],
-    ['more commands', 'addedCommandsPerLock', { exporter: { ...exporter, commands: 14_000 } }],
+    [
+      'too much CPU time relative to the minimal reader',
+      'ratio',
+      { reader: { ...reader, cpuMs: [49.5, 49.5] } },
+    ],
+    [
+      'too much CPU time relative to an exporter that only receives events',
+      'againstOff',
+      { off: { ...off, cpuMs: [245, 245] } },
+    ],
+    ['a missing reference measurement', 'againstOff', { off: undefined }],
+    ['peak memory above the limit', 'peakMb', { exporter: { ...exporter, peakBytes: 16e7 } }],
+    [
+      'too many Redis commands per lock',
+      'addedCommandsPerLock',
+      { exporter: { ...exporter, commands: 14_000 } },
+    ],
     [
       'a cheap exporter that misses holds',
       'countedShare',
@@ -45,8 +57,8 @@ describe('the result of a rate', () => {
     ],
     ['holds that are counted twice', 'countedShare', { exporter: { ...exporter, holds: 6000 } }],
     ['an unanswered scrape', 'countedShare', { exporter: { ...exporter, holds: Number.NaN } }],
-    ['a reader that misses holds', 'referenceCountedShare', { reader: { ...reader, holds: 0 } }],
-    ['a load that fell behind', 'locksPerSecond', { loadMs: 40_000 }],
+    ['a reference reader that misses holds', 'referenceCountedShare', { reader: { ...reader, holds: 0 } }],
+    ['a load generator that fell behind the target rate', 'locksPerSecond', { loadMs: 40_000 }],
   ])('fails for %s', (_, figure, change) => {
     expect(judgeRate('a', { ...measured, ...change }, guard)).toMatchObject({
       pass: false,
@@ -55,7 +67,7 @@ describe('the result of a rate', () => {
   });
 });
 
-describe('the load of a rate', () => {
+describe('the load generator of the lock rate benchmark', () => {
   it('holds distinct keys for 5 to 200 ms, renews one in 20, and contends for one in 20', () => {
     const plans = Array.from({ length: 1000 }, (_, number) => planHold(number));
     const times = plans.map(({ holdMs }) => holdMs);
@@ -86,7 +98,7 @@ describe('the load of a rate', () => {
   });
 });
 
-describe('the minimal reader', () => {
+describe('the benchmark’s minimal MONITOR reader', () => {
   function countsOf(...commands: (readonly [seconds: number, ...words: string[]])[]) {
     const counter = new HoldCounter();
     counter.read('+OK\r');
@@ -102,7 +114,7 @@ describe('the minimal reader', () => {
     };
   }
 
-  it('counts a renewed hold that refused a second caller', () => {
+  it('counts the calls, refusal, renewal and hold when a second caller is refused a renewed lock', () => {
     const counts = countsOf(
       [1, 'set', 'order:1', 'a', 'PX', '1000', 'NX'],
       [1.5, 'pexpire', 'order:1', '1000'],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { measureInRounds } from '../../bench/rounds.js';
 
-describe('rounds of a bench', () => {
+describe('benchmark rounds', () => {
   it('let each candidate take one turn a round, in changing order, after one round to warm up', async () => {
     const turns: string[] = [];
     const candidate = (name: string) => ({
@@ -40,7 +40,7 @@ describe('rounds of a bench', () => {
     expect(inside.size).toBe(0);
   });
 
-  it('fail with the candidate that fails: a wrong answer is not a fast one', async () => {
+  it('fail with the error of a candidate that throws', async () => {
     const run = async () => {
       throw new Error('no lock');
     };

@@ -43,14 +43,14 @@ describe.each(['deploy/kubernetes/exporter.yaml', 'deploy/kubernetes/sidecar.yam
   const { ports = [] } = exporter;
   const reading = readAsExporter([], env);
 
-  it('the exporter takes its variables, and its ports are those it listens on', () => {
+  it('sets only valid exporter variables, and declares the ports that the exporter listens on', () => {
     expect(exporterFaults([], env)).toEqual([]);
     const { metricsListen, localListen } = reading.ok ? reading.config.settings : expect.fail();
     const listened = [metricsListen.port, ...(localListen.kind === 'tcp' ? [localListen.port] : [])];
     expect(ports.map(({ containerPort }) => containerPort)).toEqual(listened);
   });
 
-  it('runs as nobody in particular, on a read-only root, with probes and limits', () => {
+  it('runs as non-root on a read-only file system, with probes and memory limits', () => {
     expect(pod.securityContext.runAsNonRoot).toBe(true);
     for (const { securityContext } of all) {
       expect(securityContext).toMatchObject({
@@ -70,13 +70,13 @@ describe.each(['deploy/kubernetes/exporter.yaml', 'deploy/kubernetes/sidecar.yam
     ]);
   });
 
-  it('is killed later than the exporter ends by itself', () => {
+  it('has a termination grace period longer than the exporter’s own shutdown time', () => {
     const settings = reading.ok ? reading.config.settings : expect.fail();
     const longestMs = Math.max(settings.shutdownGraceMs, settings.finalScrapeWaitMs) + END_MS;
     expect(pod.terminationGracePeriodSeconds * 1000).toBeGreaterThanOrEqual(longestMs);
   });
 
-  it('mounts volumes that there are, and every file in a variable lies in one', () => {
+  it('mounts only declared volumes, and every file path in a variable is inside a mount', () => {
     const volumes = pod.volumes.map(({ name }) => name);
     expect(
       all.flatMap(({ volumeMounts }) => volumeMounts).filter(({ name }) => !volumes.includes(name)),
@@ -88,11 +88,11 @@ describe.each(['deploy/kubernetes/exporter.yaml', 'deploy/kubernetes/sidecar.yam
   });
 });
 
-it('one exporter is one: two would each see half of the events', () => {
+it('exporter.yaml has one replica, because two would each receive half of the events', () => {
   expect(podOf('deploy/kubernetes/exporter.yaml').replicas).toBe(1);
 });
 
-it('in the sidecar’s pod both containers have the socket’s folder and its group', () => {
+it('in sidecar.yaml, both containers mount the socket’s folder, and the exporter runs in the pod’s fsGroup', () => {
   const { pod, all, exporter, env } = podOf('deploy/kubernetes/sidecar.yaml');
   expect(env.REDIS_LOCK_LOCAL_LISTEN).toBe('unix:/run/redis-lock/locks.sock');
   expect(exporter.securityContext.runAsGroup).toBe(pod.securityContext.fsGroup);
@@ -101,7 +101,7 @@ it('in the sidecar’s pod both containers have the socket’s folder and its gr
   }
 });
 
-it('the systemd unit starts the exporter with flags that it takes, and is hardened', () => {
+it('the systemd unit passes valid flags, is hardened, and allows enough time for shutdown', () => {
   const unit = readFileSync(join(ROOT, 'deploy/systemd/redis-lock-exporter.service'), 'utf8');
   const [, command = ''] = /^ExecStart=(.*)$/m.exec(unit) ?? [];
   const [program, ...args] = command.split(' ');
@@ -122,7 +122,7 @@ it('the systemd unit starts the exporter with flags that it takes, and is harden
   expect(Number(stopS) * 1000).toBeGreaterThanOrEqual(settings.finalScrapeWaitMs + END_MS);
 });
 
-it('Compose stops both exporters with SIGINT, which waits for no scrape', () => {
+it('Compose stops both exporters with SIGINT, so that they do not wait for a final scrape', () => {
   const { services } = parse(readFileSync(join(ROOT, 'docker-compose.yml'), 'utf8'), { merge: true });
   for (const name of ['exporter-demo', 'exporter-own-redis'])
     expect(services[name].stop_signal).toBe('SIGINT');

@@ -5,11 +5,11 @@ import { clientOptions } from '../../../docs/generator/client-options.js';
 import { fakeConnection } from '../client/fake-connection.js';
 import { readTables } from './option-tables.js';
 
-describe('the page of client options', () => {
+describe('the reference document of client options', () => {
   const tables = readTables(clientOptions());
   const cell = (table: string, option: string) => tables.get(table)?.get(option);
 
-  it('has the defaults that the code uses', () => {
+  it('states the defaults that acquire, retries and LockClient use', () => {
     const plan = planAcquire({ leaseMs: 1000 }, {});
     expect(cell('AcquireOptions', 'leaseMs')).toBe('required');
     expect(cell('AcquireOptions', 'waitMs')).toBe(String(plan.waitMs));
@@ -23,7 +23,7 @@ describe('the page of client options', () => {
     expect(cell('LockClientOptions', 'fenceTtlMs')).toBe(`${limits.fenceTtlMs / 3_600_000} h`);
   });
 
-  it('has the defaults that connections get', () => {
+  it('states the defaults that createLockConnection uses', () => {
     const { options } = createLockConnection({ lazyConnect: true });
     expect(cell('CommonConnectionOptions', 'commandTimeoutMs')).toBe(String(options.commandTimeout));
     expect(cell('CommonConnectionOptions', 'connectTimeoutMs')).toBe(String(options.connectTimeout));

@@ -3,7 +3,7 @@ import ts from 'typescript';
 import { assert, expect, it } from 'vitest';
 import { documentedFields, type Heading } from './http-fields.js';
 
-it('each table of the HTTP API has exactly the fields of its type', () => {
+it('each table in the HTTP API reference lists exactly the fields of its TypeScript type', () => {
   const path = fileURLToPath(new URL('http-fields.ts', import.meta.url));
   const program = ts.createProgram([path], { module: ts.ModuleKind.NodeNext, strict: true });
   const checker = program.getTypeChecker();

@@ -5,24 +5,24 @@ import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
 const marked = (part: string, text = 'stale') => `<!--generated:${part}-->${text}<!--end-->`;
 const figure = (part: string) => fillIn(marked(part)).replaceAll(/<!--.*?-->/g, '');
 
-describe('the page of limits', () => {
-  it('has the figures of the code, and the defaults of options', () => {
+describe('the generated reference document of limits', () => {
+  it('takes its numbers from constants in the code and from option defaults', () => {
     expect(figure('contract/wire/constants.ts:MAX_BATCH_EVENTS')).toBe('1,000');
     expect(figure('option:sample-max-keys')).toBe('250,000');
   });
 
-  it('keeps the markers and the text around them', () => {
+  it('keeps the markers and the surrounding text when a number is filled in', () => {
     const part = 'option:sample-max-keys';
     expect(fillIn(`a ${marked(part)} b`.repeat(2))).toBe(`a ${marked(part, '250,000')} b`.repeat(2));
   });
 
-  it('is not rewritten if an end marker is missing', () => {
+  it('fails to generate if an end marker is missing', () => {
     expect(() => fillIn(`<!--generated:reasons--> written text ${marked('reasons')}`)).toThrow(
       'add <!--end-->',
     );
   });
 
-  it('names no figure or option that is not there', () => {
+  it('fails to generate if a marker names an unknown constant or option', () => {
     expect(() => figure('contract/wire/batch.ts:MAX_NOTHING')).toThrow('has no number MAX_NOTHING');
     expect(() => figure('option:no-such-flag')).toThrow('--no-such-flag');
   });
@@ -38,7 +38,7 @@ describe('the page of limits', () => {
     expect(named.filter((name) => !known.has(`redis_lock_${name}`))).toEqual([]);
   });
 
-  it('has one limit of clients, which ingest and ledger share', () => {
+  it('can state one client limit, because ingest and ledger have the same maxProducers', () => {
     expect(figure('exporter/sources/client/ingest.ts:maxProducers')).toBe(
       figure('exporter/sources/client/ledger.ts:maxProducers'),
     );

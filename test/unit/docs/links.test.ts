@@ -46,11 +46,14 @@ function deadLinks(page: string, markdown: string): string[] {
   });
 }
 
-it.each(['README.md', 'README.zh.md', ...pages])('every link of %s leads somewhere', (page) => {
-  expect(deadLinks(page, read(page))).toEqual([]);
-});
+it.each(['README.md', 'README.zh.md', ...pages])(
+  'every relative link in %s points to an existing file and heading',
+  (page) => {
+    expect(deadLinks(page, read(page))).toEqual([]);
+  },
+);
 
-it('every path of the manual that the program, the alerts or the chart name leads somewhere', () => {
+it('every docs/ path mentioned in the program, the alerts or the chart points to an existing file and heading', () => {
   const paths = ['docker-compose.yml', ...product]
     .filter((path) => !path.endsWith('.md'))
     .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
@@ -58,7 +61,7 @@ it('every path of the manual that the program, the alerts or the chart name lead
   expect(deadLinks('README.md', paths.map((path) => `[](${path})`).join())).toEqual([]);
 });
 
-it('a link to a missing file or heading is found', () => {
+it('the link check reports a link to a missing file or heading', () => {
   const text =
     '# A b\n[1](#a-b) [2](#c) [3](docs/none.md) [4](docs/deploy.md#install) [5](docs/deploy.md#none)';
   expect(deadLinks('README.md', text)).toEqual(['#c', 'docs/none.md', 'docs/deploy.md#none']);
@@ -78,7 +81,7 @@ async function packedAmong(paths: readonly string[]): Promise<string[]> {
   return packed.files.map(({ path }: { path: string }) => path);
 }
 
-it('every link and picture of the packed manual leads to a packed file or folder', async () => {
+it('every link and image in the npm package’s docs points to a file or folder in the package', async () => {
   const others = [...product, ...filesIn('docs')].filter((path) => !/\.(md|ts)$/.test(path));
   const packed = await packedAmong(['README.md', 'README.zh.md', 'LICENSE', ...pages, ...others]);
   expect(packed).toContain('docs/client.md');

@@ -38,13 +38,13 @@ function faultOf({ name, labels }: { name: string; labels: string[] }): string |
   return wrong.length === 0 ? undefined : `${name} has no label ${wrong.join(', ')}`;
 }
 
-describe('metrics that our pages name', () => {
-  it.each(pages)('%s names no family and no label that is not in the catalogue', (page) => {
+describe('metric names in the documentation', () => {
+  it.each(pages)('%s mentions only metrics and labels that are in the catalogue', (page) => {
     const named = familiesOn(readFileSync(join(ROOT, page), 'utf8').replaceAll(RECORDED, ''));
     expect(named.flatMap((one) => faultOf(one) ?? [])).toEqual([]);
   });
 
-  it('are told apart from what is none', () => {
+  it('the check reports an unknown metric and an unknown label, and skips a name cut off by an ellipsis', () => {
     const text =
       '`redis_lock_up{reason="ok"}` `redis_lock_upp` `redis_lock_keys{key="a"}` redis_lock_exporter_events_…';
     expect(familiesOn(text).flatMap((one) => faultOf(one) ?? [])).toEqual([

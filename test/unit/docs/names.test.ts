@@ -90,8 +90,8 @@ function strangers(text: string): string[] {
   ];
 }
 
-describe('pages name only options that there are', () => {
-  it.each(pages)('%s', (page) => {
+describe('flags and environment variables in the documentation', () => {
+  it.each(pages)('%s mentions only ones that exist', (page) => {
     // Outside its command, a flag of the simulation is a mistake for one of the exporter's.
     const text = readFileSync(join(ROOT, page), 'utf8').replaceAll(/^npm run simulate .*/gm, (command) =>
       strangers(command)
@@ -101,7 +101,7 @@ describe('pages name only options that there are', () => {
     expect(strangers(text)).toEqual([]);
   });
 
-  it('a flag or variable that is none is found out', () => {
+  it('the check reports an unknown flag and an unknown variable', () => {
     expect(strangers('set `--stor` or REDIS_LOCK_STOR, not --store')).toEqual(['--stor', 'REDIS_LOCK_STOR']);
   });
 });

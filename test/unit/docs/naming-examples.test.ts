@@ -17,27 +17,33 @@ function rowsOf(page: string, head: string): string[][] {
   return rows.map((row) => row.split('|').slice(1));
 }
 
-describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
+describe.each(Object.entries(LAYOUTS))('resource names in the deployment layout "%s"', (_, layout) => {
   const nameOf = (key: string, given = {}) => namingSite(layout, given).nameOf(key);
 
-  it.each(rowsOf('client.md', '| key | without a rule'))('the guide names%s', (key, guess, rule, name) => {
-    expect(nameOf(codeOf(key))).toBe(codeOf(guess));
-    const rules = [codeOf(rule)].filter(Boolean);
-    const clientRules = rule.includes('resourceRules') ? rules : [];
-    expect(nameOf(codeOf(key), { rules, clientRules })).toBe(codeOf(name) || codeOf(guess));
-  });
+  it.each(rowsOf('client.md', '| key | without a rule'))(
+    'match the example in docs/client.md for the key%s',
+    (key, guess, rule, name) => {
+      expect(nameOf(codeOf(key))).toBe(codeOf(guess));
+      const rules = [codeOf(rule)].filter(Boolean);
+      const clientRules = rule.includes('resourceRules') ? rules : [];
+      expect(nameOf(codeOf(key), { rules, clientRules })).toBe(codeOf(name) || codeOf(guess));
+    },
+  );
 
-  it.each(rowsOf('reference/compatibility.md', '| key | before'))('an upgrade renames%s', (...cells) => {
-    const [key = '', before, now, , rule] = cells.map((cell) => codeOf(cell));
-    expect(nameOf(key)).toBe(now);
-    if (rule) expect(nameOf(key, { rules: [rule] })).toBe(before);
-  });
+  it.each(rowsOf('reference/compatibility.md', '| key | before'))(
+    'match the upgrade table in compatibility.md for the key%s',
+    (...cells) => {
+      const [key = '', before, now, , rule] = cells.map((cell) => codeOf(cell));
+      expect(nameOf(key)).toBe(now);
+      if (rule) expect(nameOf(key, { rules: [rule] })).toBe(before);
+    },
+  );
 
   // Rows about Java's keys and merged names need discovery, whose own tests cover them.
   const derived = ['reference/compatibility.md', 'reference/running.md']
     .flatMap((page) => rowsOf(page, '| key | resource'))
     .filter(([key = '']) => codeOf(key) && !/similar|eighth/.test(key));
-  it.each(derived)('the reference names%s', (key, name) => {
+  it.each(derived)('match the example in the reference for the key%s', (key, name) => {
     const example = codeOf(key).replace('ULID', ULID).replace('NANOID', 'V1StGXR8_Z5jdHi6B-myT');
     expect(nameOf(example)).toBe(codeOf(name));
   });
@@ -61,12 +67,12 @@ describe.each(Object.entries(LAYOUTS))('%s', (_, layout) => {
     ['user:ann:doc17', {}, 'user'],
     ['order17', {}, 'order'],
     ['locks:order17', {}, 'order'],
-  ])('%s with %j is %s', (key, given, name) => {
+  ])('the key %s with the settings %j gets the resource name %s', (key, given, name) => {
     expect(nameOf(key, given)).toBe(name);
   });
 });
 
-it("the chart's value selects and names both kinds of key", () => {
+it('the example settings in docs/kubernetes.md select both example keys and give them the expected resource names', () => {
   const [, text = ''] = /`settings: (\{ key-pattern.*?)`/.exec(read('kubernetes.md')) ?? [];
   const reading = loadConfig({ argv: ['--config', 'x.yml'], env: {}, readFile: () => text });
   if (!reading.ok) throw new Error(reading.problems.join('; '));

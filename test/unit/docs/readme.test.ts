@@ -30,7 +30,7 @@ function figuresIn(markdown: string): string[] {
 const proseOf = (markdown: string) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '');
 const linksIn = (markdown: string) => [...markdown.matchAll(/\]\(([^)]+)\)/g)].map(([, link]) => link);
 
-it('no page runs npx redis-lock-exporter before installing it, because npx would ask the registry', () => {
+it('no document runs npx redis-lock-exporter before installing it, because npx would query the registry', () => {
   const pages = readdirSync(`${ROOT}/docs`, { recursive: true, encoding: 'utf8' }).map(
     (name) => `docs/${name}`,
   );
@@ -41,14 +41,15 @@ it('no page runs npx redis-lock-exporter before installing it, because npx would
   }
 });
 
-describe('README.zh.md has what README.md has:', () => {
-  it('commands and code', () => expect(commandsIn(chinese)).toEqual(commandsIn(english)));
-  it('figures', () => expect(figuresIn(chinese)).toEqual(figuresIn(english)));
-  it('links and pictures', () =>
+describe('README.zh.md', () => {
+  it('has the same commands and code as README.md', () =>
+    expect(commandsIn(chinese)).toEqual(commandsIn(english)));
+  it('has the same numbers as README.md', () => expect(figuresIn(chinese)).toEqual(figuresIn(english)));
+  it('has the same links and images as README.md', () =>
     expect(linksIn(chinese).slice(1).toSorted()).toEqual(linksIn(english).slice(1).toSorted()));
 });
 
-it('other commands and figures are found', () => {
+it('the README comparison extracts commands without their comments, and numbers only from prose', () => {
   const text = 'About 30 MB, `npm start`\n```sh\nnpm test # checks 5 things\n```\n';
   expect(commandsIn(text)).toEqual(['npm test', '', '`npm start`']);
   expect(figuresIn(text)).toEqual(['30']);

@@ -27,8 +27,8 @@ function readFiles(): Map<string, string> {
   return new Map(names.map((name) => [name, readFileSync(join(REFERENCE, name), 'utf8')]));
 }
 
-describe('the reference', () => {
-  it('says what the code says', () => {
+describe('the reference documentation', () => {
+  it('matches what the generator produces from the code (fix: npm run docs)', () => {
     expect(differences(referencePages(), readFiles())).toEqual([]);
   });
 
@@ -49,12 +49,12 @@ describe('the reference', () => {
         `&${channelsOf(0, ['lock:'])} &${evictionChannelOf(0)}`,
       ],
     ],
-  ])('has the names of the code in the written text of %s', (name, texts) => {
+  ])('uses the code’s current constants in the handwritten text of %s', (name, texts) => {
     const page = readFiles().get(name);
     expect(texts.filter((text) => !page?.includes(text))).toEqual([]);
   });
 
-  it('has a meaning for every field, option and metric', () => {
+  it('has a description for every field, option and metric', () => {
     const rows = [...referencePages()].flatMap(([name, text]) =>
       text
         .split('\n')
@@ -65,7 +65,7 @@ describe('the reference', () => {
     expect(rows.filter((row) => row.endsWith('|  |') && !row.includes('| `"'))).toEqual([]);
   });
 
-  it('is found out when a page is stale, missing or left over', () => {
+  it('is reported as out of date when a document is stale, missing or left over', () => {
     const pages = new Map([
       ['a.md', 'new'],
       ['b.md', 'same'],

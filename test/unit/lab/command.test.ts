@@ -7,7 +7,7 @@ const names = (await loadScenarios()).map(({ name }) => name);
 const refuseInstall = (needs: ReadonlySet<string>) => Promise.reject([...needs]);
 afterEach(() => vi.restoreAllMocks());
 
-it('lists every scenario under a name of its own, and installs nothing', async () => {
+it('lab --list prints every scenario with a unique name, and installs nothing', async () => {
   const log = vi.spyOn(console, 'log').mockReturnValue();
   expect(await main(['--list', '--json'], refuseInstall)).toBe(0);
   expect(JSON.parse(log.mock.calls[0]?.[0])).toEqual(
@@ -15,7 +15,7 @@ it('lists every scenario under a name of its own, and installs nothing', async (
   );
 });
 
-it('installs only what the chosen scenarios need', async () => {
+it('the lab command installs only what the chosen scenarios need', async () => {
   await expect(main(['two-masters', 'stock-by-sql'], refuseInstall)).rejects.toEqual(['sqlite']);
 });
 
@@ -24,7 +24,7 @@ it.each([
   ['--jobs 0', '--jobs needs a whole number'],
   ['--jsn', '--jsn'],
   ['--write-docs two-masters', 'leave out the names'],
-])('refuses %s', async (line, message) => {
+])('the lab command rejects the arguments "%s" with a hint', async (line, message) => {
   const error = vi.spyOn(console, 'error').mockReturnValue();
   expect(await main(line.split(' '), refuseInstall)).toBe(2);
   expect(error).toHaveBeenCalledWith(expect.stringContaining(message));
@@ -33,10 +33,13 @@ it.each([
 it.each([
   [false, '[1/2] long-name FAILED in 3 s\n'],
   [true, '\r\x1b[Krunning: long\r\x1b[K[1/2] long-name FAILED in 3 s\n'],
-])('draws a progress line that fits, and only on a terminal (%s)', (isTTY, expected) => {
-  const written: string[] = [];
-  const progress = new Progress({ isTTY, columns: 14, write: (text) => written.push(text) }, 2);
-  progress.started('long-name');
-  progress.finished({ name: 'long-name', passed: false, seconds: 3 });
-  expect(written.join('')).toBe(expected);
-});
+])(
+  'the lab command draws a progress line, cut to the width, only on a terminal (isTTY: %s)',
+  (isTTY, expected) => {
+    const written: string[] = [];
+    const progress = new Progress({ isTTY, columns: 14, write: (text) => written.push(text) }, 2);
+    progress.started('long-name');
+    progress.finished({ name: 'long-name', passed: false, seconds: 3 });
+    expect(written.join('')).toBe(expected);
+  },
+);

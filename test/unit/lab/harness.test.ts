@@ -5,7 +5,7 @@ import { Lab } from '../../../lab/harness/lab.js';
 import type { ActiveAlert } from '../../../lab/harness/result.js';
 import { runScenario, type Scenario } from '../../../lab/harness/scenario.js';
 
-describe('a scenario', () => {
+describe('a lab scenario', () => {
   const play = (run: Scenario['run'], limitMs?: number) =>
     runScenario({ name: 'a', title: 'A', story: '', run }, limitMs);
 
@@ -17,9 +17,9 @@ describe('a scenario', () => {
   });
 
   it.each<[string, Scenario['run']]>([
-    ['sees another value', async (lab) => lab.expect('count', 1, 2)],
+    ['has a check that does not match', async (lab) => lab.expect('count', 1, 2)],
     ['throws', () => Promise.reject(new Error('broken'))],
-    ['cannot measure', async (lab) => lab.measure('wait', Number.NaN)],
+    ['measures NaN', async (lab) => lab.measure('wait', Number.NaN)],
     ['never ends', () => new Promise(() => {})],
     ['cannot stop a server', async (lab) => void (await lab.use({ stop: () => Promise.reject('stuck') }))],
   ])('fails and stops its servers when it %s', async (_, fault) => {
@@ -33,7 +33,7 @@ describe('a scenario', () => {
     expect(stop).toHaveBeenCalledOnce();
   });
 
-  it('gives its error and its failed checks in one line', async () => {
+  it('reports its error and its failed checks in one line', async () => {
     const { failure } = await play(async (lab) => {
       lab.expect('good', 1, 1);
       lab.expect<object>('findings', { lost: 1 }, {});
@@ -49,7 +49,7 @@ describe('a scenario', () => {
     });
   });
 
-  it('stops a server that gets ready after the end', async () => {
+  it('stops a server that becomes ready after the scenario has ended', async () => {
     const [lab, stop] = [new Lab(), vi.fn()];
     await lab.end();
     await expect(lab.use({ stop })).rejects.toThrow('has ended');
@@ -57,7 +57,7 @@ describe('a scenario', () => {
   });
 });
 
-describe('an expectation', () => {
+describe('a lab scenario’s expectation of metrics, findings and alerts', () => {
   const page = 'redis_lock_lost_total{resource="a"} 1\nredis_lock_lost_total{resource="b"} 2\n';
   const alert = (state: ActiveAlert['state']) => ({
     alerts: [{ name: 'X', state, severity: '', forSeconds: 0 }],
@@ -77,13 +77,17 @@ describe('an expectation', () => {
   it.each<[string, Partial<Expectation>, Partial<Shown>]>([
     ['a higher sum', { metrics: { lost_total: 2 } }, {}],
     ['a missing series instead of 0', { metrics: { overlaps_total: 0 } }, {}],
-    ['an unnamed finding', {}, { findings: [{ kind: 'lost', resource: 'a', cause: null, lengthMs: null }] }],
-    ['an unnamed pending alert', {}, alert('pending')],
+    [
+      'an unexpected finding',
+      {},
+      { findings: [{ kind: 'lost', resource: 'a', cause: null, lengthMs: null }] },
+    ],
+    ['an unexpected pending alert', {}, alert('pending')],
     ['a pending alert that must fire', { firing: ['X'] }, alert('pending')],
     ['a firing alert that may only be pending', { mayBePending: ['X'] }, alert('firing')],
   ])('is not met by %s', (_, wish, shown) => expect(isMet(wish, shown)).toBe(false));
 
-  it('refuses a selector that it would misread', () => {
+  it('rejects a metric selector with an unsupported operator', () => {
     expect(() => metricOf(page, 'lost_total{resource!="a"}')).toThrow('write the selector');
   });
 });

@@ -24,7 +24,7 @@ it('lab/experiments.md shows a run in which every scenario passed', () => {
   expect(page, REMEDY).not.toContain('**failed**');
 });
 
-it('a new run replaces the results of the page, marks failures and keeps the introduction', () => {
+it('a new lab run replaces the results in experiments.md, marks failures and keeps the introduction', () => {
   const scenario: ScenarioResult = {
     name: 'work-outlasts-lease',
     title: 'Title',
@@ -82,12 +82,12 @@ it('a new run replaces the results of the page, marks failures and keeps the int
   `);
 });
 
-it('the guide teaches the fenced statements that the lab runs', () => {
+it('docs/client.md shows the same fenced SQL statements that the lab runs', () => {
   for (const sql of Object.values(CLAIMED_AT_READ)) expect(read('docs/client.md')).toContain(`'${sql}'`);
 });
 
 it.each(['stock-by-lock', 'stock-by-sql', 'stock-by-script'])(
-  'the decision page has the results of %s',
+  'the comparison table in lab/README.md matches the recorded results of %s',
   (name) => {
     const rows = sections.find((section) => section.startsWith(`${name}\n`))?.split('\n');
     const cells = ['healthy', 'lock lost', 'buyer gives up', 'no lock'].map((condition) => {

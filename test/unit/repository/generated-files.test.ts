@@ -28,7 +28,7 @@ it('each pattern of .gitattributes matches a file', () => {
   expect(patterns.filter((pattern) => filesOf(pattern).length === 0)).toEqual([]);
 });
 
-it('.gitattributes marks exactly the rules and dashboards that are generated', () => {
+it('.gitattributes marks exactly the generated rules and dashboards as linguist-generated', () => {
   const generated = [
     ...inFolder('alerts', [...ruleFiles().keys(), 'starter-rules.yml']),
     'deploy/compose/alert-rules.yml',
@@ -38,6 +38,6 @@ it('.gitattributes marks exactly the rules and dashboards that are generated', (
   expect(new Set(marked.filter((path) => !/^(docs|test)\//.test(path)))).toEqual(new Set(generated));
 });
 
-it('.gitattributes marks no page that is written by hand', () => {
+it('.gitattributes marks no Markdown document as generated', () => {
   expect(marked.filter((path) => path.endsWith('.md'))).toEqual([]);
 });

@@ -19,10 +19,10 @@ const FOLDERS = [
   'docs/generator',
 ];
 
-describe('who may import whom', () => {
+describe('imports between the project’s source files', () => {
   const lines = readAllImports(ROOT, listSources(ROOT, FOLDERS));
 
-  it('every import is allowed by the table', () => {
+  it('every import is allowed by import-table.ts', () => {
     expect(lines.length).toBeGreaterThan(500);
     expect(lines.map(judgeImport).filter((fault) => fault !== undefined)).toEqual([]);
   });
@@ -32,7 +32,7 @@ describe('who may import whom', () => {
     expect(listSources(ROOT, FOLDERS).filter(isPrivate)).toEqual([]);
   });
 
-  it('there are no cycles, types included', () => {
+  it('there are no import cycles, including type-only imports', () => {
     expect(findCycles(lines)).toEqual([]);
   });
 
@@ -44,7 +44,7 @@ describe('who may import whom', () => {
   });
 });
 
-describe('the gate can fail', () => {
+describe('the import check', () => {
   const judge = (file: string, text: string) => readImports(file, text).map(judgeImport);
 
   it.each([
@@ -59,7 +59,7 @@ describe('the gate can fail', () => {
     ['exporter/store/a.ts', "import type { Tracing } from '../inference/trace/events.js'"],
     ['exporter/cli/a.ts', "const x = await import('../inference/plugin.js')"],
     ['elsewhere/a.ts', "import 'node:fs'"],
-  ])('%s: %s is refused', (file, text) => {
+  ])('in %s, rejects %s', (file, text) => {
     expect(judge(file, text)).toEqual([expect.stringContaining(file)]);
   });
 
@@ -67,11 +67,11 @@ describe('the gate can fail', () => {
     ['client/hold/lease.ts', "import type { Redis } from 'ioredis'"],
     ['client/redis/connection.ts', "import { Redis } from 'ioredis'"],
     ['exporter/main.ts', "import { Ingest } from './sources/client/ingest.js'"],
-  ])('%s: %s is allowed', (file, text) => {
+  ])('in %s, allows %s', (file, text) => {
     expect(judge(file, text)).toEqual([undefined]);
   });
 
-  it('a cycle is found, also one of types', () => {
+  it('detects a cycle that includes a type-only import', () => {
     const a = readImports('client/a.ts', "import './b.js'");
     const b = readImports('client/b.ts', "import type { A } from './a.js'");
     expect(findCycles([...a, ...b])).toEqual([['client/a.ts', 'client/b.ts', 'client/a.ts']]);

@@ -6,15 +6,18 @@ import { parse } from 'yaml';
 const FOLDERS = ['.', 'test/peers', 'test/package', 'dashboards/preview', 'lab/sqlite'];
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
-it.each(FOLDERS)('the lock file of %s names no registry, so that each user can have their own', (folder) => {
-  const { packages } = JSON.parse(read(`${folder}/package-lock.json`)) as {
-    packages: Record<string, object>;
-  };
-  expect(Object.keys(packages).length).toBeGreaterThan(10);
-  expect(Object.keys(packages).filter((name) => 'resolved' in (packages[name] ?? {}))).toEqual([]);
-});
+it.each(FOLDERS)(
+  'package-lock.json in %s has no registry URLs, so that users can use their own registry',
+  (folder) => {
+    const { packages } = JSON.parse(read(`${folder}/package-lock.json`)) as {
+      packages: Record<string, object>;
+    };
+    expect(Object.keys(packages).length).toBeGreaterThan(10);
+    expect(Object.keys(packages).filter((name) => 'resolved' in (packages[name] ?? {}))).toEqual([]);
+  },
+);
 
-it('Dependabot updates each lock file', () => {
+it('Dependabot covers every folder with a package-lock.json', () => {
   const updates: { 'package-ecosystem': string; directory?: string; directories?: string[] }[] = parse(
     read('.github/dependabot.yml'),
   ).updates;
@@ -24,6 +27,6 @@ it('Dependabot updates each lock file', () => {
   );
 });
 
-it('an application gets the newest ioredis of the major version', () => {
+it('package.json depends on ioredis by a caret range, so that applications get its newest minor version', () => {
   expect(JSON.parse(read('package.json')).dependencies.ioredis).toMatch(/^\^\d/);
 });

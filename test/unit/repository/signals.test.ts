@@ -23,14 +23,14 @@ function listFiles(folder: string): string[] {
   });
 }
 
-describe('signals by pid', () => {
-  it('go through the one helper that refuses 0 and -1: a missing pid once ended the whole CI run', () => {
+describe('process.kill calls for other processes', () => {
+  it('occur only in the helper that rejects the pids 0 and -1, which would signal whole process groups', () => {
     const files = FOLDERS.flatMap(listFiles).filter((file) => file !== HELPER && !file.includes('/layout/'));
     expect(files.length).toBeGreaterThan(200);
     expect(files.flatMap((file) => strayKills(file, readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
   });
 
-  it('the gate can fail', () => {
+  it('are detected by the check, which allows process.kill(process.pid)', () => {
     expect(strayKills('a.ts', "ok();\nprocess.kill(found?.pid ?? 0, 'SIGKILL');")).toEqual(['a.ts:2']);
     expect(strayKills('a.ts', "process.kill(process.pid, 'SIGTERM');")).toEqual([]);
   });

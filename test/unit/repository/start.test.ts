@@ -1,7 +1,7 @@
 import { build, stop } from 'esbuild';
 import { expect, it, onTestFinished } from 'vitest';
 
-it('the start of the program imports no inference, no command, no reader of settings files and no bcrypt', async () => {
+it('the program’s entry point does not statically import inference, commands, settings file readers or bcrypt', async () => {
   onTestFinished(stop);
   const entry = 'exporter/cli/bin.ts';
   const { metafile } = await build({

@@ -18,8 +18,8 @@ import { failuresText } from '../../simulation/score/report.js';
 const entriesOf = ({ redis, scenarios }: World): string[][] =>
   scenarios.map(({ use, recipe, connections, incident }) => [use, recipe, connections, redis, incident]);
 
-describe('the fixed set', () => {
-  it('has every pair of entries that go together, and no other', () => {
+describe('the simulation’s fixed set of worlds', () => {
+  it('covers every compatible pair of scenario parameters, and no incompatible pair', () => {
     const rows = PAIR_WORLDS.flatMap(entriesOf);
     const lists: readonly (readonly string[])[] = Object.values(LISTS);
     const pairs = lists.flatMap((list, at) =>
@@ -29,7 +29,7 @@ describe('the fixed set', () => {
     expect(pairs.filter((pair) => occurs(pair) === Boolean(conflictOf(pair)))).toEqual([]);
   });
 
-  it('names each world and each of its scenarios once, and has a resource for each', () => {
+  it('has unique world and scenario names, and enough resource names for each world', () => {
     const names = FIXED_SET.flatMap(({ name, scenarios }) =>
       scenarios.map((one) => `${name} | ${nameOf(one)}`),
     );
@@ -40,16 +40,16 @@ describe('the fixed set', () => {
     );
   });
 
-  it('has only scenarios that make sense', () => {
+  it('has no scenario with conflicting parameters', () => {
     expect(FIXED_SET.flatMap(entriesOf).flatMap((row) => conflictOf(row) ?? [])).toEqual([]);
   });
 
-  it('has no known failure in a control', () => {
+  it('lists no known failure for a control world', () => {
     expect(readKnownFailures().filter((id) => id.includes('-control |'))).toEqual([]);
   });
 });
 
-describe('the list of known failures', () => {
+describe('the simulation’s comparison with known failures', () => {
   const failure = (check: string) => ({
     world: 'quiet',
     scenario: 'store',
@@ -57,7 +57,7 @@ describe('the list of known failures', () => {
     story: ['0:01:00.000  it fires'],
   });
 
-  it('differs by a failure that it lacks, and by a line that passes', () => {
+  it('reports new failures, and known failures that now pass', () => {
     const known = ['quiet | store | old', 'quiet | store | fixed'];
     expect(compareWithKnown([failure('old'), failure('old'), failure('new')], known)).toEqual({
       added: [failure('new')],
@@ -65,15 +65,15 @@ describe('the list of known failures', () => {
     });
   });
 
-  it('prints a failure once, with its story and the command that repeats it', () => {
+  it('prints a repeated failure once, with its timeline and the command that reproduces it', () => {
     expect(failuresText([failure('new'), failure('new')], (world) => `simulate ${world}`)).toBe(
       'quiet | store | new (2 times)\n    0:01:00.000  it fires\n    repeat: simulate quiet\n\n',
     );
   });
 });
 
-describe('a drawn world', () => {
-  it('has only scenarios that make sense, and keeps what is pinned', () => {
+describe('a randomly generated simulation world', () => {
+  it('has no scenario with conflicting parameters, and keeps the pinned parameters', () => {
     const worlds = Array.from({ length: 50 }, (_, seed) =>
       drawWorld({ seed, hours: 1, locks: 16, use: 'leader' }),
     );
@@ -81,7 +81,7 @@ describe('a drawn world', () => {
     expect(new Set(worlds.map(({ redis }) => redis)).size).toBe(LISTS.redis.length);
   });
 
-  it('has every use among eight locks, and can be drawn for any two pins that go together', () => {
+  it('covers every lock use with eight locks, and can be generated for any two compatible pinned parameters', () => {
     const usesOf = (pins: object) =>
       drawWorld({ seed: 1, hours: 1, locks: 8, ...pins }).scenarios.map(({ use }) => use);
     expect(usesOf({ incident: 'deploy' }).sort()).toEqual([...LISTS.use].sort());
@@ -96,7 +96,7 @@ describe('a drawn world', () => {
             if (!conflictOf(Object.values(pins))) expect(usesOf(pins)).toHaveLength(8);
   });
 
-  it('begins the same whatever its length, and has its incidents again', () => {
+  it('has the same first day whatever its length, and repeats its incidents', () => {
     const [day, week] = [24, 168].map((hours) => drawWorld({ seed: 7, hours, locks: 3 }).scenarios);
     const firstDay = week?.map((one) => ({
       ...one,
@@ -107,7 +107,7 @@ describe('a drawn world', () => {
   });
 });
 
-it('the survey has every entry of each list, all data that looks like locks, and every habit', () => {
+it('the simulation’s survey covers every scenario parameter, every kind of lock-like data and every usage pattern', () => {
   const worlds = SURVEY.map(drawWorld);
   expect(new Set(worlds.flatMap(entriesOf).flat())).toEqual(new Set(Object.values(LISTS).flat()));
   expect(new Set(worlds.flatMap(({ lookAlikes }) => lookAlikes))).toEqual(new Set(LOOK_ALIKE_NAMES));
@@ -128,6 +128,6 @@ it.each([
   ['--survey --redis quiet', '--survey plays a fixed list of seeds'],
   ['--survey --update', '--update is for the fixed set'],
   ['--days 7', "Unknown option '--days'"],
-])('%s is refused with the reason', (args, message) => {
+])('the simulate command rejects "%s" and says why', (args, message) => {
   expect(() => readOptions(args.split(' '))).toThrow(message);
 });

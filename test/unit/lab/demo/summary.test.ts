@@ -22,13 +22,13 @@ const WATCHED: Figures = {
   leaseUseP99: { above: 2, atMost: 3 },
 };
 
-it('adds up the resources, and shows the worst use of a lease', () => {
+it('the demo’s summary line adds up all resources, and shows the worst P99 of lease use', () => {
   expect(summarise([STOCK, WATCHED])).toBe(
     'last 10s: 20.0 acquires/s, 20% refused, 5% failed, worst lease use P99 > 200%, 3.0 renewals/s, unlock returned 0: 3, locks lost: 4',
   );
   expect(summarise([STOCK])).toContain('P99 ≤ 50%');
 });
 
-it('has no line before the first call', () => {
+it('the demo prints no summary line before the first acquire call', () => {
   expect([summarise([]), summarise([WATCHED])]).toEqual([undefined, undefined]);
 });

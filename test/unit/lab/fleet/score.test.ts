@@ -60,8 +60,8 @@ const withAlert = (extra: Notification) => scoreWith({ notifications: [...PERFEC
 const otherPages = PERFECT.notifications.slice(1);
 const otherWorkers = PERFECT.workers.slice(1);
 
-describe('losses', () => {
-  it('a day passes if every loss pages', () => {
+describe('the fleet lab’s scoring of lost locks', () => {
+  it('passes a run in which every loss pages', () => {
     const score = scoreDay(PERFECT);
     expect(exitStatus(score)).toBe(0);
     const text = scoreText(PERFECT, score);
@@ -75,13 +75,13 @@ describe('losses', () => {
     ['a page without a finding', { findings: PERFECT.findings.slice(1) }],
     ['a ticket', { notifications: [...otherPages, alert('/ticket', 'LikelyLost', 'order')] }],
     ["a failover's page", { notifications: [...otherPages, alert('/page', 'Failover')] }],
-  ])('%s is not enough for a late holder', (_name, change) => {
+  ])('fails a run in which a late holder causes only %s', (_name, change) => {
     const score = scoreWith(change);
     expect(score.scriptedLosses.filter(({ page }) => !page)).toMatchObject([{ resource: 'order' }]);
     expect(exitStatus(score)).toBe(1);
   });
 
-  it("a failover's page covers a dropped lock only if it names the resource", () => {
+  it('accepts a page for a lock dropped in a failover only if the page names the resource', () => {
     const workers = [...otherWorkers, worker('order', ['acquire', 30], ['release', 35, 'gone'])];
     const notifications = [...otherPages, alert('/page', 'Failover')];
     expect(exitStatus(scoreWith({ workers, notifications, failoversMs: [32_000] }))).toBe(1);
@@ -89,7 +89,7 @@ describe('losses', () => {
     expect(exitStatus(scoreWith({ workers, notifications, failoversMs: [32_000] }))).toBe(0);
   });
 
-  it('a late holder that never comes back is a miss, but does not fail the day', () => {
+  it('counts a late holder that never comes back as missed, but does not fail the run', () => {
     const workers = [...otherWorkers, { ...worker('order', ['acquire', 30]), exitedMs: 50_000 }];
     const score = scoreWith({ workers, notifications: otherPages });
     expect(scoreText(PERFECT, score)).toContain('| 3 of 4 |');
@@ -97,16 +97,16 @@ describe('losses', () => {
   });
 
   it.each([
-    ['long after a loss is false', 0, 80_000, 1],
-    ['just after a loss is allowed', 0, 50_000, 0],
-    ['for a time without the loss is true', 45_000, 80_000, 0],
-  ])('Safe %s', (_name, sinceAtMs, atMs, status) => {
+    ['fails a run whose verdict is still safe long after a loss', 0, 80_000, 1],
+    ['accepts a verdict that is still safe just after a loss', 0, 50_000, 0],
+    ['accepts a safe verdict for a time range without the loss', 45_000, 80_000, 0],
+  ])('%s', (_name, sinceAtMs, atMs, status) => {
     const resources = [{ resource: 'lock:cart', answer: 'safe' }];
     expect(exitStatus(scoreWith({ verdicts: [{ sinceAtMs, atMs, resources }] }))).toBe(status);
   });
 });
 
-describe('a mass loss', () => {
+describe('in the fleet lab’s score, a RedisLockMassLost page', () => {
   const massPage = alert('/page', 'MassLost');
   const fifth = worker('seat', ['acquire', 30], ['release', 42, 'gone']);
   const day: Day = {
@@ -115,42 +115,42 @@ describe('a mass loss', () => {
     notifications: [...otherPages, massPage],
   };
 
-  it('has a cause only if five resources lost a lock shortly before', () => {
+  it('is justified only if five resources lost a lock shortly before', () => {
     expect(scoreDay(day).falseAlerts).toEqual([]);
     expect(withAlert(massPage).falseAlerts).toHaveLength(1);
     const longAfter = alert('/page', 'MassLost', undefined, 600);
     expect(scoreDay({ ...day, notifications: [longAfter] }).falseAlerts).toHaveLength(1);
   });
 
-  it('does not stand for the page of a loss', () => {
+  it('does not replace the page for an individual loss', () => {
     expect(scoreText(day, scoreDay(day))).toContain('| scripted losses that paged | 3 of 5 |');
     expect(exitStatus(scoreWith({ notifications: otherPages }))).toBe(1);
   });
 });
 
-describe('alerts', () => {
+describe('the fleet lab’s scoring of alerts', () => {
   it.each([
     ['a page before the loss', alert('/page', 'Lost', 'order', 35)],
     ['a page for a killed holder', alert('/page', 'Lost', 'sync')],
     ['a page for a resource that is no lock', alert('/page', 'Lost', 'session')],
-    ['a page for the job', alert('/page', 'AcquireFailing', 'cleanup-lock')],
-    ['a ticket for the leader', alert('/ticket', 'WatchdogRunaway', 'leader-lock')],
-    ['a ticket for the throttle', alert('/ticket', 'LocksExpired', 'resend')],
+    ['a page for the healthy clean-up job', alert('/page', 'AcquireFailing', 'cleanup-lock')],
+    ['a ticket for the healthy leader', alert('/ticket', 'WatchdogRunaway', 'leader-lock')],
+    ['a ticket for the throttle, which expires by design,', alert('/ticket', 'LocksExpired', 'resend')],
     ['a ticket about the exporter itself', alert('/ticket', 'NotTraced')],
-  ])('%s is false', (_name, extra) => {
+  ])('counts %s as a false alert', (_name, extra) => {
     expect(withAlert(extra).falseAlerts).toHaveLength(1);
     expect(exitStatus(withAlert(extra))).toBe(1);
   });
 
-  it("a ticket for a killed holder's lock has a cause", () => {
+  it('accepts a ticket for a killed holder’s expired lock', () => {
     expect(withAlert(alert('/ticket', 'LocksExpired', 'sync')).falseAlerts).toEqual([]);
   });
 
-  it('a repeated notification counts once', () => {
+  it('counts a repeated notification once', () => {
     expect(withAlert({ ...alert('/page', 'Lost', 'order'), atMs: 90_000 }).alerts).toHaveLength(4);
   });
 
-  it('a finding does not justify a page', () => {
+  it('counts both the finding and the page as false if the lock was not really lost', () => {
     const score = scoreWith({ findings: [finding('sync')], notifications: [alert('/page', 'Lost', 'sync')] });
     expect(score.falseAlerts).toHaveLength(1);
     expect(score.falseFindings).toHaveLength(1);
@@ -162,6 +162,6 @@ it.each<[string, Partial<Day>]>([
   ['a scripted loss did not happen', { workers: otherWorkers }],
   ['the throttle was never used', { workers: PERFECT.workers.slice(0, -1) }],
   ['the leader really lost its lock', { workers: [...otherWorkers, worker('leader', ['acquire', 0])] }],
-])('a day is invalid if %s', (_name, change) => {
+])('a fleet lab run exits with status 2, as invalid, if %s', (_name, change) => {
   expect(exitStatus(scoreWith(change))).toBe(2);
 });
