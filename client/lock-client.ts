@@ -59,11 +59,10 @@ export class LockClient extends Locks implements AsyncDisposable {
   }
 
   /**
-   * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until all
-   * locks are released, and flushes the events. Work of `withLock` that is still running then keeps its lock, may
-   * enter a reentrant lock again, and is still reported. Other leases are released with a warning, and their signals abort.
-   * Repeated calls share one promise, which never rejects.
-   * The connection stays open.
+   * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until
+   * all locks are released, and flushes the events. A `withLock` that is still running then keeps its lock, may
+   * re-enter a reentrant lock, and still sends events. Other leases are released with a warning, and their signals
+   * abort. Repeated calls share one promise, which never rejects. The connection stays open.
    * @throws RedisLockError `invalid_option`
    */
   close(options: CloseOptions = {}): Promise<void> {

@@ -25,7 +25,7 @@ export const ERRORS = {
     remedy: 'Raise waitMs, shorten the critical section, or split the lock by business id.',
   },
   acquire_aborted: {
-    meaning: 'The acquire was given up: by its signal, by load shedding, or because the client is closed.',
+    meaning: 'The call’s signal aborted, load shedding refused the call, or the client is closed.',
     remedy: 'Nothing to fix where the abort was meant; for load shedding, shorten the work or raise leaseMs.',
   },
   acquire_failed: {
@@ -35,7 +35,7 @@ export const ERRORS = {
   },
   acquire_unknown: {
     meaning:
-      'It is not known whether Redis granted the lock: the reply was lost, or the script failed part way. A clean-up for this call’s token was started.',
+      'It is not known whether Redis granted the lock: the reply was lost, or the script failed part way. The client releases the lock in the background.',
     remedy: 'Do not start the work. Try again; an orphaned key expires with its lease.',
   },
   client_closed: {
@@ -51,7 +51,7 @@ export const ERRORS = {
     remedy: 'Write PATTERN=NAME, for example bull:<queue>:*:lock=bull-$queue.',
   },
   config_invalid: {
-    meaning: 'The exporter’s configuration has faults; each is listed.',
+    meaning: 'The exporter’s configuration is invalid. The message lists each fault.',
     remedy: 'Correct each fault; --help shows all options, --check-config checks without starting.',
   },
   listen_failed: {

@@ -6,12 +6,15 @@ export interface SheddingOptions {
   startAt?: number;
   /**
    * Shedding ends when the average falls below this fraction. Keep it below `startAt`, so that shedding does not flap.
-   * Default 0.6, or three quarters of `startAt` if that is less.
+   * Default 0.6. If three quarters of `startAt` is less than 0.6, that is the default.
    */
   stopAt?: number;
-  /** Holds seen before anything is refused, 1 to 1000. Default 10. */
+  /** Number of holds to measure before refusing any call, 1 to 1000. Default 10. */
   minHolds?: number;
-  /** While refusing, one acquire in this time is let through to see how long a hold takes now: 1 to 600,000 ms. Default 1000. */
+  /**
+   * While shedding, the client admits one call in each such interval, to measure the hold time: 1 to 600,000 ms.
+   * Default 1000.
+   */
   probeEveryMs?: number;
   /** The resources whose acquires may be shed. Default: all. At most 500 are tracked. */
   resources?: readonly string[];

@@ -7,7 +7,7 @@ export interface RetryOptions {
    * Redis.
    */
   baseMs?: number;
-  /** Longest pause, `baseMs` to 60,000 ms: for this time a waiter may not notice a free lock. Default 500. */
+  /** Longest pause, `baseMs` to 60,000 ms. A waiter may take this long to notice a free lock. Default 500. */
   capMs?: number;
 }
 

@@ -23,10 +23,7 @@ export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 
 /** The queue limit for a slow sink, and the handler for its failures. */
 export interface InProcessEmitterOptions {
-  /**
-   * Maximum events kept while the sink is busy. Default 10,000. Without this option, two for each held lock are kept if
-   * that is more.
-   */
+  /** Maximum events kept while the sink is busy. Default 10,000. The default rises to two events for each held lock. */
   readonly queueLimit?: number;
   /** For tests. */
   readonly clock?: Clock;

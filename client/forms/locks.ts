@@ -49,8 +49,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   /**
    * Acquires a lock, waiting up to `waitMs`. Transient Redis errors are retried; permanent ones end the call at once.
    * @throws RedisLockError `invalid_option`, before anything is sent
-   * @throws AcquireError one of its subclasses, by outcome
-   * @throws LeaseLostError inside work that has lost this lock
+   * @throws AcquireError if the lock was not granted, with a subclass for each outcome
+   * @throws LeaseLostError if called from work that has lost this lock
    */
   acquire(key: Key, options?: Options): Promise<Held> {
     if (this.#form.tracer)
@@ -68,11 +68,10 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
 
   /**
    * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result, after
-   * Redis has replied to the release. If the lock was lost, it waits up to the emitter's `exitFlushMs` for the loss to
-   * reach the exporter before it rejects, because the error may end the process.
+   * Redis has replied to the release. After a loss, it waits up to `exitFlushMs` to report the loss before it rejects.
    * @throws any error of the work, even if the lease was also lost
-   * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and the
-   *   promise of the `release`, which is not awaited
+   * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and a
+   *   promise for the `release`
    * @throws AcquireError when the lock was not granted; the work was not started
    */
   async withLock<Result>(

@@ -10,8 +10,8 @@ import { type Form, scriptedForm } from './locks.js';
 export interface ReentrantOptions extends AcquireOptions {
   /**
    * Calls with the same owner may hold the lock together, from any process. Use a string that is unique to the task,
-   * such as a UUID. Default: the owner of the enclosing `withLock` of this key. Outside such a `withLock`, the call is
-   * a new owner.
+   * such as a UUID. Default: the owner of the enclosing `withLock` of this key. Without this option, a call outside any
+   * `withLock` of the key is a new owner.
    */
   owner?: string;
 }

@@ -61,9 +61,8 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Aborted, with a `LeaseLostError` as its reason, at the local deadline or as soon as a loss is known, whether or
-   * not Redis replies; with a `RedisLockError` `client_closed` when the closing client releases the lock. Not aborted by a
-   * release. Made on first use.
+   * Aborts with a `LeaseLostError` when the lease ends or a loss is detected, even if Redis is unreachable. Aborts with
+   * a `RedisLockError` `client_closed` if `close()` releases the lock. Your own release does not abort it.
    */
   get signal(): AbortSignal {
     this.#knowsLoss = true;
@@ -85,14 +84,14 @@ export class Lease implements AsyncDisposable {
     return isValid;
   }
 
-  /** Time until the local deadline, which is never later than Redis's; 0 when `isValid()` is false. */
+  /** Remaining lease, never more than in Redis; 0 when `isValid()` is false. */
   remainingMs(): number {
     return this.#hold.remainingMs();
   }
 
   /**
    * Asks Redis whether this lease still owns the lock. Call it before a commit, and roll back on anything but `held`.
-   * `held` is true only at the moment of the reply; a fenced write is the stronger guard. Never rejects.
+   * The lock can still be lost right after the reply, so a fencing token is safer. Never rejects.
    */
   async check(): Promise<CheckResult> {
     const result = await this.#hold.check();
@@ -101,8 +100,8 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Extends the lease once, from now. Never re-creates a key, and waits for a renewal in flight.
-   * @param leaseMs default: the lease last asked for
+   * Extends the lease once, from now. It waits for a renewal in flight, and never re-creates an expired key.
+   * @param leaseMs the new lease, by default the last one requested
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
   async renew(leaseMs?: number): Promise<RenewResult> {
@@ -122,7 +121,10 @@ export class Lease implements AsyncDisposable {
     return this.#hold.release();
   }
 
-  /** Reports the business commit. Call it right after the write, so that the exporter can show whether a late holder wrote. */
+  /**
+   * Reports that your write is committed. Call it right after the write, so that the exporter can show whether a late
+   * holder wrote.
+   */
   committed(): void {
     this.#hold.reportLossOfRunningWork(this.#hold.now());
     const sinceGrantMs = duration(this.#hold.now() - this.#hold.grant.sentMs);

@@ -35,31 +35,31 @@ export type { LockKey } from '../events/lock-name.js';
 export interface AcquireOptions {
   /**
    * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Required, here or in `defaults`. Begin
-   * with twice the P99 of the work; it is not the time to wait.
+   * with twice the P99 duration of the work.
    */
   leaseMs?: number;
   /**
-   * How long to wait for the lock, from the call: 0 to 1e10 ms. Default 0. With 0 there is one attempt. The last
-   * attempt is made at the limit; its reply may take `REPLY_GRACE_MS` more. Not used by `tryAcquire`. With the default
+   * How long to wait for the lock, from the call: 0 to 1e10 ms. Default 0. With 0 there is one attempt. The reply to
+   * the last attempt may take another 100 ms (`REPLY_GRACE_MS`). `tryAcquire` ignores this option. With the default
    * `retry`, each waiting caller asks Redis about four times a second.
    */
   waitMs?: number;
   /**
-   * Time after which the lock is no longer useful: a Date, or ms since 1970. Read once, at the call, and then kept on
-   * the monotonic clock. A lock granted later, or with less than `workTimeoutMs` left, is released, and the call fails
-   * with outcome `timeout` and reason `deadline`.
+   * Time after which the lock is no longer useful: a Date, or ms since 1970. Changes of the clock during the call do
+   * not move it. A lock granted later, or with less than `workTimeoutMs` left, is released, and the call fails with
+   * outcome `timeout` and reason `deadline`.
    */
   deadline?: Date | number;
   /**
-   * Ends the wait, with outcome `aborted` and reason `signal`. A lock granted meanwhile is released. Never stops a
-   * release.
+   * Ends the wait, with outcome `aborted` and reason `signal`. A lock granted meanwhile is released. The signal never
+   * cancels a release.
    */
   signal?: AbortSignal;
-  /** Pauses between attempts, of random length (full jitter): see `RetryOptions`. */
+  /** The random pauses between attempts: see `RetryOptions`. */
   retry?: RetryOptions;
   /**
-   * Renew at each third of the lease until the work finishes or `maxHoldMs` is reached. Default false. Each renewal is
-   * a round trip and an event. Work that hangs keeps its lock until `maxHoldMs`.
+   * Renew the lease whenever a third of it has passed, until the work finishes or `maxHoldMs` is reached. Default
+   * false. Work that hangs keeps its lock until `maxHoldMs`.
    */
   watchdog?: boolean;
   /**
@@ -72,9 +72,9 @@ export interface AcquireOptions {
    * lost. The default limits only the watchdog, and never cuts short a lease that you extended with `renew()`.
    */
   maxHoldMs?: number;
-  /** Ask for a fencing token. Default true. Costs a second key for each lock, and about 3 µs of Redis's time for each grant. */
+  /** Ask for a fencing token. Default true. It costs a second key for each lock. */
   fence?: boolean;
-  /** Longest time that the work may take by its own time-outs, 1 to 1e10 ms. Warns when it may outlive the lease; `deadline` leaves time for it. */
+  /** Your work's own time limit, 1 to 1e10 ms. The client warns if the work could outlive the lease. */
   workTimeoutMs?: number;
   /** Resource of the lock, instead of the one from the rules. Use only a few names: each has its own series in Prometheus. */
   resource?: string;
@@ -85,7 +85,10 @@ export type AcquireDefaults = Omit<AcquireOptions, 'signal' | 'deadline' | 'reso
 
 /** Options of a lock client. */
 export interface LockClientOptions {
-  /** ioredis `Redis` or `Cluster`: from `createLockConnection`, or your own, with one warning for each unsafe setting. The client never closes it. */
+  /**
+   * A connection from `createLockConnection`, or your own ioredis `Redis` or `Cluster`. The client warns of unsafe
+   * settings, and never closes it.
+   */
   redis: LockConnection;
   /**
    * Name of the Redis in metrics and lock ids: 1 to 64 of A-Z a-z 0-9 _ . -. Default `default`. Set it if you have
@@ -93,22 +96,30 @@ export interface LockClientOptions {
    * on two stores needs a client and an emitter for each.
    */
   store?: string;
-  /** Destination of the events: from `createHttpEmitter` to an exporter, from `createInProcessEmitter` to a function of yours. Default: nowhere. */
+  /**
+   * Where events go: `createHttpEmitter` sends them to an exporter, and `createInProcessEmitter` to your function.
+   * Default: nowhere.
+   */
   emitter?: Emitter;
   /**
    * With an HTTP emitter, also record each lost lock in a Redis stream, so that the central exporter pages even if this
-   * process or its sidecar ends. Default true. The record includes the lock's key. Nothing is written for locks that
-   * are not lost.
+   * process or its sidecar ends. Default true. The record includes the lock's key.
    */
   lossNotes?: boolean;
-  /** Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`; keys may have ioredis's `keyPrefix`. The first match applies. */
+  /**
+   * Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`. Patterns may include
+   * ioredis's `keyPrefix`. The first match applies.
+   */
   resourceRules?: readonly ResourceRule[];
   /**
    * Prefixes of lock keys. For a key that matches no rule, the segment after the prefix is the resource. Default
    * `lock:`. The client does not add these prefixes to keys.
    */
   keyPrefixes?: readonly string[];
-  /** Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. Checked once, when the client is made. */
+  /**
+   * Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. The constructor
+   * validates them.
+   */
   defaults?: AcquireDefaults;
   /**
    * Time limit of one command: 1 to 600,000 ms. Default 1000. With a higher value, a dead server and a lock that Redis
@@ -130,7 +141,10 @@ export interface LockClientOptions {
   onWarning?: OnWarning;
   /** An OpenTelemetry `Tracer`. Each call gets a span for its wait and one for its hold, and a loss carries its trace id to the exporter. */
   tracer?: LockTracer;
-  /** Called for each acquire; links its event to a trace. Triples the bytes sent for each lock, unlike `tracer`. 1 to 64 visible ASCII characters, else ignored. */
+  /**
+   * Returns the trace id of each acquire. The client ignores an id that is not 1 to 64 visible ASCII characters. Unlike
+   * `tracer`, this option makes every lock's events larger.
+   */
   traceId?: () => string | undefined;
   /** For tests. Default: the machine's clock. */
   clock?: Clock;
@@ -140,8 +154,8 @@ export interface LockClientOptions {
   fillRandom?: FillRandom;
   /**
    * Batches the acquires and releases of one turn of the event loop into one command. Default true. Turn it off behind
-   * a proxy that replies to INFO and spreads keys over several servers. With many callers, turning it off doubles the
-   * CPU time per lock.
+   * a proxy that replies to INFO and spreads keys over several servers. Without batching, concurrent calls use more
+   * CPU.
    */
   jointCommands?: boolean;
   /** For tests: the lock scripts. Default: the package's own. */
@@ -151,11 +165,14 @@ export interface LockClientOptions {
 /** How long `close()` waits. */
 export interface CloseOptions {
   /**
-   * Time for all locks to be released by their holders, in ms. Default 1000. A higher value lets more running work
+   * How long to wait for your code to release its locks, in ms. Default 1000. A higher value lets more running work
    * finish.
    */
   workMs?: number;
-  /** Time for the remaining releases, and once more for the last events, in ms. Default 1000. Anything not sent by then is lost. */
+  /**
+   * How long to wait for the remaining releases, and then again for the last events, in ms. Default 1000. Anything not
+   * sent by then is lost.
+   */
   timeoutMs?: number;
 }
 

@@ -30,8 +30,9 @@ const MAX_HOST_LENGTH = 50;
 /** The exporter's address, the sender's name, and the limits of the emitter. */
 export interface HttpEmitterOptions {
   /**
-   * The exporter: `http://host:port`, `https://host:port`, `host:port` or `unix:/path`; a path is put before
-   * `/v1/events`. Several addresses with commas between them are shards. Default: `127.0.0.1:9723`, where the exporter listens by default.
+   * The exporter: `http://host:port`, `https://host:port`, `host:port` or `unix:/path`. A URL's path is put before
+   * `/v1/events`. For shards, separate several addresses with commas. Default: `127.0.0.1:9723`, where the exporter
+   * listens by default.
    */
   readonly url?: string;
   /** The exporter's unix socket, an absolute path, instead of `url`: cheaper than loopback, and needs no token. */
@@ -41,24 +42,27 @@ export interface HttpEmitterOptions {
   /** Name of this process, 1 to 64 characters. Default: host name and process id. */
   readonly instance?: string;
   /**
-   * A token of the exporter's `--token-file`, or the text of that file, whose first token is sent. A function is called
-   * before each attempt. Never shown anywhere.
+   * A token of the exporter's `--token-file`, or the text of that file, whose first token is sent. If you pass a
+   * function, it is called before each request. The token is never logged or shown.
    */
   readonly token?: Token;
-  /** A web user of the exporter, instead of `token`. A web user may also read, so prefer a token. */
+  /**
+   * The login of one of the exporter's web users, instead of `token`. Prefer a token, because a web user may also read
+   * the exporter's data.
+   */
   readonly login?: EmitterLogin;
   /** Certificates for `https://` addresses. */
   readonly tls?: EmitterTls;
   /**
-   * Maximum events kept while the exporter is unavailable, 1 to 1,000,000, about 300 bytes each. Default 10,000. Without
-   * this option, two for each held lock are kept if that is more. Beyond it, ordinary events are dropped first, and counted.
+   * Maximum events kept while the exporter is unavailable, 1 to 1,000,000. Default 10,000. The default rises to two
+   * events for each held lock. A full queue drops losses last, and counts every drop.
    */
   readonly queueLimit?: number;
-  /** Time for one attempt to deliver, 1 to 600,000 ms. Default 5,000. */
+  /** Time limit of one request to the exporter, 1 to 600,000 ms. Default 5,000. */
   readonly requestTimeoutMs?: number;
   /**
-   * When the process has nothing left to do, its exit is delayed by up to this time to deliver the last events, 0
-   * (off) to 600,000 ms. Default 500. `process.exit()` and signals skip it: close the client first. After a loss,
+   * When the process has nothing left to do, its exit is delayed by up to this time to deliver the last events, 0 (off)
+   * to 600,000 ms. Default 500. `process.exit()` and signals skip this delay, so close the client first. After a loss,
    * `withLock` also waits up to this time before it rejects.
    */
   readonly exitFlushMs?: number;
