@@ -26,23 +26,23 @@ const MAX_DROPPED = 1_000_000_000_000;
 export const holdSchema = z.object({
   lock: field.digest.describe('Lock id'),
   owner: field.digest.describe('Digest of the owner token'),
-  resource: field.resource.describe('Bounded class of locks'),
+  resource: field.resource.describe('The lock’s group in the metrics'),
   fence: field.fence.optional().describe('Fencing token of the grant'),
   form: field.form,
   grantUs: field.redisUs.describe('Redis’s clock at the grant'),
-  serverId: field.serverId.optional().describe('Server of grantUs, where it differs from the envelope’s'),
+  serverId: field.serverId.optional().describe('The server that gave grantUs, if not the batch’s serverId'),
   leaseMs: field.leaseMs,
-  leftMs: field.durationMs.describe('Lease left by the holder’s own deadline; 0 once it has passed'),
+  leftMs: field.durationMs.describe('Remaining lease by the holder’s clock; 0 once it has ended'),
   renewals: field.count.describe('Confirmed extensions so far'),
   keyBase64: field.keyBase64
     .optional()
     .describe(
-      'The key’s bytes, so that the exporter can sample this key without a scan. Never logged; shown and saved only with --reveal-keys',
+      'The key’s bytes. The exporter never logs them, and shows or saves them only with --reveal-keys',
     ),
   isResourceGuessed: z
     .boolean()
     .optional()
-    .describe('Nobody chose the resource, so the exporter may name it by the key'),
+    .describe('The client guessed the resource, so the exporter may rename it'),
 });
 export type Hold = z.infer<typeof holdSchema>;
 
@@ -50,7 +50,7 @@ const batchKeySchema = z.object({
   keyBase64: field.keyBase64.describe('The key’s bytes'),
   guessedResource: field.resource
     .optional()
-    .describe('Nobody chose this resource, so the exporter may replace it in the events of this key'),
+    .describe('The resource that the client guessed. The exporter may replace it in this key’s events'),
 });
 export type BatchKey = z.infer<typeof batchKeySchema>;
 
@@ -66,28 +66,25 @@ const envelope = {
   producer: z
     .string()
     .regex(/^[A-Za-z0-9_-]{8,64}$/, 'must be 8 to 64 of A-Z a-z 0-9 _ -')
-    .describe('Random name of one client’s run; a restart makes a new one'),
+    .describe('Random id of the client, new after each restart'),
   startedAtMs: field.wallMs.describe('Wall time at which the producer began'),
-  seq: z
-    .int()
-    .min(1)
-    .describe('Number of this batch, from 1. A resend has the same number and the same body'),
+  seq: z.int().min(1).describe('Number of this batch, from 1. A resend keeps its number and body'),
   sentAtMs: field.wallMs.describe('Wall time at which the batch was built'),
-  store: storeSchema.describe('Configured name of the Redis (deployment and database) that the locks are in'),
-  isStoreSet: z.boolean().optional().describe('The user chose the store, so db does not change it'),
+  store: storeSchema.describe('Configured name of the Redis database with the locks'),
+  isStoreSet: z.boolean().optional().describe('The user set store explicitly, so db does not override it'),
   db: z
     .int()
     .min(0)
     .optional()
     .describe(
-      'Database of the locks. Above 0, a batch of the store default goes to the store of that database',
+      'Database of the locks. If it is above 0 and store is default, the exporter uses that database’s store',
     ),
   keys: z
     .array(batchKeySchema)
     .max(MAX_BATCH_EVENTS)
     .optional()
     .describe(
-      'Keys of the events whose store or resource the exporter may change, and of calls that met a holder, each as keyBase64. With guessedResource, it may replace that resource in the key’s events',
+      'The keyBase64 of each lock that a call found held, or whose store or resource the exporter may change. If an item has guessedResource, the exporter may replace that resource in the key’s events',
     ),
   serverId: field.serverId
     .optional()
@@ -95,32 +92,27 @@ const envelope = {
       'Run id of the Redis server that the events’ serverUs come from, unless an event says otherwise',
     ),
   app: name.describe('Name of the application'),
-  instance: name.describe('Which process of it: host and pid, or the pod’s name'),
+  instance: name.describe('Name of the process: host and pid, or the pod’s name'),
   commandTimeoutMs: z
     .int()
     .min(1)
     .max(MAX_COMMAND_TIMEOUT_MS)
     .optional()
     .describe(
-      `Longest time that the producer waits for a reply from Redis, ${DEFAULT_COMMAND_TIMEOUT_MS} when left out. For this time it may report a hold whose release Redis has carried out`,
+      `The producer’s timeout for Redis commands, ${DEFAULT_COMMAND_TIMEOUT_MS} by default. The producer may still report a hold for this long after Redis released it`,
     ),
   dropped: z
     .record(z.string().regex(/^[a-z_]{1,32}$/), z.int().min(0).max(MAX_DROPPED))
     .describe(
-      'Events emitted but never delivered, by reason, since startedAtMs. Reasons without drops may be left out; a reason that is not one of DROP_REASONS is counted as other',
+      'Number of events dropped since startedAtMs, by reason. Zeros may be left out. A reason outside DROP_REASONS counts as other',
     ),
   holds: z
     .array(holdSchema)
     .max(MAX_BATCH_HOLDS)
     .optional()
-    .describe(
-      'The full set of holds. Sent first, after the exporter’s epoch changed and after a drop; a batch without it says that the producer is alive and what it reported before still stands',
-    ),
-  holdsMore: z
-    .boolean()
-    .optional()
-    .describe('The set of holds is not complete yet: it continues in the next batch'),
-  holdsContinued: z.boolean().optional().describe('These holds continue the set of the previous batch'),
+    .describe('All locks that the producer holds. If it is absent, the earlier reports stay valid'),
+  holdsMore: z.boolean().optional().describe('The list of holds continues in the next batch'),
+  holdsContinued: z.boolean().optional().describe('These holds continue the list of the previous batch'),
   closing: z
     .boolean()
     .optional()
@@ -134,7 +126,7 @@ export const batchSchema = z.object({
     .array(z.union([eventSchema, pairSchema]))
     .max(MAX_BATCH_EVENTS)
     .describe(
-      'What happened, in order; may be empty (a heartbeat). An entry is an event, or a pair: two events as one list of values, for exporters whose response has pairs',
+      'The events in order; empty in a heartbeat. An entry may be a pair, if the exporter accepts pairs',
     ),
 });
 export type Batch = z.infer<typeof batchSchema>;
@@ -147,7 +139,9 @@ const rejectedSchema = z.object({
   index: z.int().min(0).describe('Position in events'),
   path: z
     .string()
-    .describe('Dotted path of the field, of a pair the column’s name; empty for the entry itself'),
+    .describe(
+      'Dotted path of the invalid field, or the name of a pair’s value. Empty if the whole entry is invalid',
+    ),
   message: z.string().describe('What is wrong'),
 });
 export type RejectedEvent = z.infer<typeof rejectedSchema>;
@@ -158,9 +152,7 @@ export const answerSchema = z.object({
     .string()
     .min(1)
     .max(MAX_EPOCH_LENGTH)
-    .describe(
-      'Random name of this exporter’s run. When it changes, the exporter has forgotten everything: send holds',
-    ),
+    .describe('Random id that changes when the exporter restarts. Send holds when it changes'),
   accepted: field.count.describe('Events accepted; a pair is two'),
   rejected: z
     .array(rejectedSchema)
@@ -169,20 +161,18 @@ export const answerSchema = z.object({
   wantsHolds: z
     .boolean()
     .optional()
-    .describe(
-      'This exporter does not know all that the producer holds, since batches or events were lost: send holds with the next batch',
-    ),
+    .describe('The exporter has missed events. Send holds with the next batch'),
   wantsBeat: z
     .boolean()
     .optional()
     .describe(
-      `Redis seems to have lost a lock that the producer reports as held: send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty, as long as anything is held`,
+      `Redis seems to have lost a lock that the producer reports as held. While you hold any lock, send the next batch within ${MIN_HEARTBEAT_MS} ms, even if it is empty`,
     ),
   pairs: z
     .boolean()
     .optional()
     .describe(
-      'This exporter reads pairs. false: it needs the key of a hot lock, so send whole events for now. Absent: it would reject pairs',
+      'If true, you may send pairs. If false, send whole events for now. If absent, the exporter rejects pairs',
     ),
 });
 export type Answer = z.infer<typeof answerSchema>;

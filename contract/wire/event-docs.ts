@@ -9,41 +9,40 @@ export interface EventDoc {
 
 export const EVENT_DOCS: Record<EventKind, EventDoc> = {
   acquire: {
-    tells: 'One call to acquire a lock, all its attempts together.',
+    tells: 'One call to acquire a lock, with all its attempts.',
     emitted:
-      'Once per call, when its outcome is known. A call for several locks has one for each key that it asked for.',
-    notEmitted: 'For a call refused for its arguments, and for the clean-up after an unknown outcome.',
+      'Once per call, when its outcome is known. A call for several locks emits one for each key that it tried.',
+    notEmitted: 'For a call with invalid arguments, or for the background release after an unknown outcome.',
   },
   renew: {
     tells: 'One attempt to extend a lease.',
     emitted:
-      'For each attempt, whatever its outcome; also for one that could not be sent (error) or had no reply (unknown) until the lease ended.',
-    notEmitted:
-      'After a loss, a release or maxHoldMs, since no renewal is sent then; and for a reply that comes after the hold ended.',
+      'For every attempt, even if it could not be sent (error) or got no reply (unknown) before the lease ended.',
+    notEmitted: 'After a loss, a release or maxHoldMs, or for a reply that arrives after the hold ended.',
   },
   check: {
-    tells: 'One pre-commit check asked of Redis.',
+    tells: 'The holder asked Redis whether it still has the lock.',
     emitted: 'For each check, when its reply arrives.',
-    notEmitted: 'For isValid(), which is a local check; and for a reply that comes after the work settled.',
+    notEmitted: 'For isValid(), which is local, or for a reply that arrives after the work ended.',
   },
   lost: {
     tells: 'The lease ended, or another owner got the key, while the work was running.',
     emitted:
-      'At once, once per hold, before the hold’s release. After max_hold once more, with isAfterMaxHold, if the work outlives the key.',
-    notEmitted: 'When the work settled first; and by a process that was killed.',
+      'Immediately, once per hold, before its release. If the work outlives the key after max_hold, a second event has isAfterMaxHold.',
+    notEmitted: 'If the work ended first, or the process was killed.',
   },
   release: {
-    tells: 'The work settled, and the lock was released or found gone.',
-    emitted: 'Exactly once per hold that began with an acquired, also after a loss.',
+    tells: 'The work ended, and the lock was released or found gone.',
+    emitted: 'Exactly once for each granted lock, even after a loss.',
     notEmitted: 'By a process that was killed, for a lease never released, and for a repeated release().',
   },
   commit: {
-    tells: 'The caller marked its business commit.',
-    emitted: 'For each mark.',
+    tells: 'The caller reported that it has committed its write.',
+    emitted: 'When the caller reports it.',
     notEmitted: 'Unless the caller reports it.',
   },
   fence: {
-    tells: 'A fenced store accepted or refused a write.',
+    tells: 'The application’s storage checked a fencing token, and accepted or refused a write.',
     emitted: 'When the caller reports it.',
     notEmitted: 'Unless the caller reports it.',
   },

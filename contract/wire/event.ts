@@ -57,21 +57,19 @@ export const field = {
 
 /** Fields of every event. */
 const common = {
-  atMs: field.wallMs.describe(
-    'Wall time at which it happened, for people; never used for a duration, an order or a rate',
-  ),
-  resource: field.resource.describe('Bounded class of locks; the exporter’s label'),
+  atMs: field.wallMs.describe('Wall time of the event, for display only'),
+  resource: field.resource.describe('The lock’s group in the metrics'),
   lock: field.digest.describe(
     'Lock id: first 16 hex digits of SHA-256 of store name, a zero byte and the key’s bytes',
   ),
   form: field.form,
   serverUs: field.redisUs
     .optional()
-    .describe('Redis’s clock when it replied, where a reply came. Comparable only within one serverId'),
+    .describe('Redis’s clock at its reply, if there was one. Comparable only within one serverId'),
   serverId: field.serverId
     .optional()
     .describe(
-      'The server that serverUs and the fencing tokens belong to, where it differs from the envelope’s (Cluster, failover)',
+      'The server that serverUs and the fencing tokens belong to, if not the batch’s serverId (Cluster, failover)',
     ),
 } as const;
 
@@ -86,9 +84,7 @@ const holdCommon = {
 const latestGrant = {
   latestFence: field.fence
     .optional()
-    .describe(
-      'Fencing token of the latest grant. Above this hold’s fencing token, it means another grant in the meantime',
-    ),
+    .describe('Fencing token of the latest grant. If it is above this hold’s, another holder got the lock'),
   latestGrantUs: field.redisUs.optional().describe('Redis’s clock at the latest grant'),
 } as const;
 
@@ -100,7 +96,7 @@ const failure = {
     .regex(/^[A-Z]{1,32}$/, 'must be 1 to 32 capital letters')
     .optional()
     .describe(
-      'First word of Redis’s error reply, such as MISCONF, where it is not just ERR. It distinguishes the errors whose reason is other',
+      'First word of Redis’s error reply, such as MISCONF, unless it is ERR. It distinguishes errors with the reason other',
     ),
 } as const;
 
@@ -112,9 +108,9 @@ function outcome<const Word extends string>(word: Word) {
 const acquireCommon = {
   ...common,
   kind: z.literal('acquire').describe('Kind of event'),
-  mode: z.enum(ACQUIRE_MODES).describe('try: the caller would not wait. wait: it would'),
-  waitMs: durationMs.describe('From the call to its outcome'),
-  attempts: count.describe('Commands sent to get the lock; 0 when it was given up before the first'),
+  mode: z.enum(ACQUIRE_MODES).describe('Whether the caller only tries once, or is willing to wait'),
+  waitMs: durationMs.describe('Time from the call to its outcome'),
+  attempts: count.describe('Commands sent to get the lock; 0 if the call ended before sending one'),
   leaseMs: field.leaseMs,
   watchdog: z.boolean().describe('The lease is renewed while the work runs'),
   traceId: field.traceId.optional().describe('Trace that the call belongs to'),
@@ -129,11 +125,11 @@ const acquireEvent = z.discriminatedUnion('outcome', [
     isPartial: z
       .boolean()
       .optional()
-      .describe('The call goes on to another key of this resource, so this grant does not count as a call'),
+      .describe('The call takes another key of this resource next, so this grant does not count as a call'),
     keyBase64: field.keyBase64
       .optional()
       .describe(
-        'The key’s bytes, so that the exporter can sample this key without a scan. Never logged; shown and saved only with --reveal-keys',
+        'The key’s bytes. The exporter never logs them, and shows or saves them only with --reveal-keys',
       ),
   }),
   z.object({ ...acquireCommon, outcome: outcome('contended') }),
@@ -158,10 +154,10 @@ const renewCommon = {
   ...holdCommon,
   kind: z.literal('renew').describe('Kind of event'),
   leaseMs: field.leaseMs,
-  leftMs: durationMs.describe('Lease left when the renewal was sent, or given up unsent'),
+  leftMs: durationMs.describe('Remaining lease when the client sent the renewal, or gave up sending it'),
   lateMs: durationMs
     .optional()
-    .describe('How much later than planned it was sent. Absent for a renewal that the caller asked for'),
+    .describe('How late the watchdog sent the renewal. Absent if the caller asked for it'),
 } as const;
 
 const renewEvent = z.discriminatedUnion('outcome', [
@@ -185,23 +181,23 @@ const lostEvent = z.object({
   ...holdCommon,
   ...latestGrant,
   kind: z.literal('lost').describe('Kind of event'),
-  by: z.enum(LOST_BY).describe('How the client detected it'),
+  by: z.enum(LOST_BY).describe('How the client detected the loss'),
   isAfterMaxHold: z
     .boolean()
     .optional()
-    .describe('The hold has reported max_hold before, and its work has now outlived the key. It counts once'),
-  sinceGrantMs: durationMs.describe('From the send of the granting command to the discovery'),
+    .describe(
+      'The hold was already reported with max_hold, and its work has now outlived the key. The loss counts once',
+    ),
+  sinceGrantMs: durationMs.describe('Time from sending the successful acquire to detecting the loss'),
   leaseMs: field.leaseMs,
-  loopDelayMs: durationMs.describe(
-    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
-  ),
+  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold'),
   traceId: field.traceId.optional().describe('Trace that the hold belongs to'),
 });
 
 const releaseCommon = {
   ...holdCommon,
   kind: z.literal('release').describe('Kind of event'),
-  holdMs: durationMs.describe('From the send of the granting command until the work settled'),
+  holdMs: durationMs.describe('Time from sending the successful acquire until the work ended'),
   leaseMs: field.leaseMs.describe('The lease last asked for'),
   renewals: count.describe('Confirmed extensions'),
   peakUse: z
@@ -209,17 +205,15 @@ const releaseCommon = {
     .min(0)
     .max(MAX_DURATION_MS)
     .describe(
-      'The largest share of a lease used: (confirmation of the next extension, or end of the work, minus send of the last confirmed one) ÷ its lease. Above 1: the lease had ended',
+      'The largest share of a lease that the hold used; above 1 if the lease ran out. Measure each lease from sending its command until the next renewal is confirmed or the work ends',
     ),
   lost: z.boolean().describe('A lost event was emitted for this hold'),
   settledUs: field.redisUs
     .optional()
     .describe(
-      'Redis’s clock when the work settled, as a lower bound: it errs by no more than one round trip. Left out when no reply came, and when another server than granted the lock may have replied and has no name; a latestGrantUs alone then proves nothing',
+      'Redis’s clock when the work ended, too early by at most one round trip. Leave it out if no reply came, or if a different, unidentified server may have replied. Without it, latestGrantUs proves no overlap',
     ),
-  loopDelayMs: durationMs.describe(
-    'Worst event-loop delay during the hold, to distinguish a pause from slow work',
-  ),
+  loopDelayMs: durationMs.describe('Worst event-loop delay during the hold'),
 } as const;
 
 const releaseEvent = z.discriminatedUnion('outcome', [
@@ -233,7 +227,7 @@ const releaseEvent = z.discriminatedUnion('outcome', [
 const commitEvent = z.object({
   ...holdCommon,
   kind: z.literal('commit').describe('Kind of event'),
-  sinceGrantMs: durationMs.describe('From the send of the granting command to the mark'),
+  sinceGrantMs: durationMs.describe('Time from sending the successful acquire to the commit'),
 });
 
 const fenceEvent = z.object({
@@ -242,7 +236,7 @@ const fenceEvent = z.object({
   outcome: z.enum(FENCE_OUTCOMES).describe('How it ended'),
   owner: field.digest.optional().describe('Digest of the owner token, where it is known'),
   fence: field.fence.describe('The fencing token of the write'),
-  seen: z.int().min(0).describe('The highest fencing token that the store had seen'),
+  seen: z.int().min(0).describe('The highest fencing token that the storage had seen'),
 });
 
 const duplicateEvent = z.object({

@@ -6,11 +6,11 @@ import { EVENT_SCHEMAS, field } from './event.js';
 export const noteSchema = envelopeSchema
   .pick({ v: true, store: true, isStoreSet: true, db: true, serverId: true, app: true, instance: true })
   .extend({
-    event: EVENT_SCHEMAS.lost.describe('The event that is also posted'),
+    event: EVENT_SCHEMAS.lost.describe('The lost event, as it is also sent in a batch'),
     keyBase64: field.keyBase64.optional().describe('The key’s bytes as stored. Absent if it is too long'),
     isResourceGuessed: holdSchema.shape.isResourceGuessed,
     grantUs: holdSchema.shape.grantUs,
     watchdog: z.boolean().describe('The lease was renewed while the work ran'),
-    delayMs: field.durationMs.describe('From the discovery of the loss until this note was sent'),
+    delayMs: field.durationMs.describe('Time from detecting the loss until this note was sent'),
   });
 export type Note = z.infer<typeof noteSchema>;

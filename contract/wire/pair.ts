@@ -13,29 +13,27 @@ const thousandths = z
 
 /** The values of a pair, in order. */
 const columns = {
-  resource: field.resource.describe('Bounded class of locks'),
+  resource: field.resource.describe('The lock’s group in the metrics'),
   lock: field.digest.describe('Lock id'),
   owner: field.digest.describe('Digest of the owner token'),
-  fenceOffset: offsetUs
-    .nullable()
-    .describe('fence minus grantUs: 0 as long as Redis’s clock runs on; null: taken without a fencing token'),
-  mode: z.enum(ACQUIRE_MODES).describe('try: the caller would not wait. wait: it would'),
-  waitUs: thousandths.describe('waitMs in µs: from the call to the grant'),
+  fenceOffset: offsetUs.nullable().describe('fence minus grantUs, normally 0. Null without a fencing token'),
+  mode: z.enum(ACQUIRE_MODES).describe('Whether the caller only tries once, or is willing to wait'),
+  waitUs: thousandths.describe('waitMs of the acquire, in µs'),
   attempts: field.count.describe('Commands sent to get the lock'),
   leaseMs: field.leaseMs,
-  watchdog: z.boolean().describe('The lease would have been renewed had the work gone on'),
+  watchdog: z.boolean().describe('Whether automatic renewal was on'),
   grantUs: z
     .int()
     .min(MIN_GRANT_US, 'must be microseconds since the epoch, after 2004')
     .max(MAX_GRANT_US)
-    .describe('serverUs of the grant, of the envelope’s server'),
+    .describe('serverUs of the grant'),
   grantOffsetMs: offsetMs.describe('atMs of the grant minus grantUs in whole ms, rounded down'),
-  holdUs: thousandths.describe('holdMs in µs: from the send of the granting command until the work settled'),
-  peakUseThousandths: thousandths.describe('The share of the lease that was used. Above 1000: it had ended'),
-  loopDelayUs: thousandths.describe('loopDelayMs in µs: worst event-loop delay during the hold'),
+  holdUs: thousandths.describe('holdMs of the release, in µs'),
+  peakUseThousandths: thousandths.describe('peakUse of the release, times 1000'),
+  loopDelayUs: thousandths.describe('loopDelayMs of the release, in µs'),
   releaseOffsetMs: offsetMs.describe('atMs of the release minus that of the grant'),
   settledOffsetUs: offsetUs.describe('settledUs minus grantUs'),
-  releasedOffsetUs: offsetUs.describe('serverUs of the release minus grantUs; of the envelope’s server'),
+  releasedOffsetUs: offsetUs.describe('serverUs of the release minus grantUs'),
 } as const;
 
 /** The columns of a pair, in their order. */
