@@ -25,20 +25,20 @@ export const CAUSES = {
   },
   slow_work: {
     meaning:
-      'The process ran, but the work took longer than the lease, or with a watchdog than `maxHoldMs`. From the trace: the holder came back after a lease that it had not renewed, which a pause can cause too.',
+      'The work took longer than the lease, or than `maxHoldMs` with a watchdog. In a finding from the trace, a pause of the process can look the same.',
     summary: 'the work took longer than the lease',
     explanation: 'probably slow work: the process ran, the work took longer than the lease',
     fix: LONGER_LEASE,
   },
   renewal_failed: {
     meaning:
-      'The process ran, and a watchdog was to renew the lease, but no renewal was confirmed in time: the network between that instance and Redis, or Redis itself.',
+      'The process was running, but Redis did not confirm the watchdog’s renewals in time. Suspect the network or Redis.',
     summary: 'renewals failed',
     explanation: 'probably renewals that failed: the process ran, no renewal was confirmed in time',
     fix: 'Check the connection between the holder and Redis. Raise `leaseMs` to outlast short outages.',
   },
   server_changed: {
-    meaning: 'Another server replied than the one that had granted: failover or restart.',
+    meaning: 'The Redis server changed after the grant, by a failover or a restart.',
     summary: 'another Redis server replied',
     explanation: 'another Redis server replied than the one that had granted',
     fix: 'A failover can lose locks, so let your storage check the fencing token.',
@@ -52,7 +52,7 @@ export const CAUSES = {
   },
   early_release: {
     meaning:
-      'The holder released the lock, and used its token again more than a second later, while another had the lock.',
+      'The holder released the lock, but used its token again over a second later, when another holder had the lock.',
     summary: 'the holder released it too early',
     explanation: 'probably released before the work was done',
     fix: 'Release once, after all the work: look for a nested unlock or a missing `await`. Stop the renewals before the release.',
@@ -77,20 +77,20 @@ export const CAUSES = {
   },
   eviction: {
     meaning:
-      'Redis evicted the lock because its memory was full. Redis named its key, or the key vanished among evictions and the trace showed no release.',
+      'Redis evicted the lock because its memory was full. Either Redis reported that eviction, or the key vanished during evictions without a traced release.',
     summary: 'Redis evicted the key',
     explanation: 'Redis evicted the key',
     fix: 'Set `maxmemory-policy noeviction`, or move the locks to a Redis without a cache.',
   },
   failover: {
-    meaning: 'The lock was held at a failover. The field `failover` says what that did to it.',
+    meaning: 'The lock was held during a failover. The field `failover` has the details.',
     summary: 'a failover',
     explanation: 'in a failover',
     fix: 'A failover can lose locks, so let your storage refuse stale writes.',
   },
   stall: {
     meaning:
-      'Redis did not answer for a second or more after the grant or the last renewal. A holder that came back was late by about that time at most.',
+      'Redis did not reply for a second or more after the grant or the last renewal. If the holder sent a late command, the stall accounts for its delay.',
     summary: 'Redis did not answer for a while',
     explanation: 'Redis did not answer for a while',
     fix: 'Find out why Redis did not answer: a slow command, a fork, a restart or the network.',
