@@ -5,7 +5,7 @@ import { POLICY_FIELDS } from '../../exporter/config/policy.js';
 import { code, table } from './markdown.js';
 
 const POLICY_ROWS = Object.entries(POLICY_FIELDS);
-const COUNTS = { one: 'one', optional: 'none or one', many: 'any number' } as const;
+const COUNTS = { one: 'one', optional: 'one', many: 'several' } as const;
 
 /** The generated parts of `options.md`. */
 export const OPTION_PARTS = {

@@ -25,13 +25,13 @@ export const DISCOVER: Command = {
   purpose: 'finds the locks in a Redis, and prints settings for them',
   help: `Watches every database of a Redis for a while, and prints a settings file for --config.
 Run it while the application works. With --discover the exporter does the same by itself, and keeps looking.
-Keys that may be locks, but did not prove it, are offered in comments.
-It writes nothing to Redis, and its reads take at most a quarter of Redis's time.
-The user needs permission to read all keys.
+Keys that are only possibly locks appear as comments.
+The command writes nothing to Redis, and its reads take at most a quarter of Redis's time.
+The Redis user needs permission to read all keys.
 
 ${flagsHelp(FLAGS)}
 
-Redis is named as for the exporter: by flags, variables or --config.
+Choose the Redis as for the exporter: with flags, variables or --config.
 `,
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);

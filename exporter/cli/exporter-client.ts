@@ -24,13 +24,13 @@ export const GROUP_FLAGS = {
   exporter: valueFlag('--exporter ADDRESS', EXPORTER_ADDRESS, {
     count: 'many',
     description:
-      'such as 127.0.0.1:9723 or unix:/path, or a list with commas for shards or sidecars; by default the value of --local-listen',
+      'the exporters to ask, such as 127.0.0.1:9723 or unix:/path, separated by commas; --local-listen by default',
   }),
 };
 
 /** Help on the exporter's options that apply to every command with {@link GROUP_FLAGS}. */
-export const GROUP_HELP = `${helpEntry('--store NAME', 'only this store, where an exporter has several')}
-${helpEntry('--ca-file FILE, --web-user NAME, --web-password-file FILE', 'for an exporter at https://host:port, and one with web users')}
+export const GROUP_HELP = `${helpEntry('--store NAME', 'only this store')}
+${helpEntry('--ca-file FILE, --web-user NAME, --web-password-file FILE', 'for an exporter with TLS or web users')}
 `;
 
 const PAGE_TIMEOUT_MS = 60_000;

@@ -22,10 +22,10 @@ import { troubleLines, warningLines } from './trouble-lines.js';
 
 const FLAGS = {
   resource: valueFlag('--resource NAME', anyText('name of a resource'), {
-    description: 'only those of one resource',
+    description: 'only findings of this resource',
   }),
-  timeline: switchFlag('--timeline', 'with an ID: each entry of the timeline around it'),
-  json: switchFlag('--json', "the exporter's own answer"),
+  timeline: switchFlag('--timeline', "with an ID: show the finding's whole timeline"),
+  json: switchFlag('--json', "print the HTTP API's response"),
   ...GROUP_FLAGS,
 };
 
@@ -37,8 +37,8 @@ export const FINDINGS: Command = {
   usage: '[ID [--timeline]] [--resource NAME] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists expired and lost locks, and holders that overlapped',
   help: `Lists the findings that a running exporter remembers, newest first. With an ID from that list or
-from the log, it shows who it was, what to change, and the holds around it. It also shows trouble
-that is no loss, such as a deadlock, a stuck holder or a Redis that refuses locks.
+from the log, it shows the holder, what to change, and the lock's other holds. It also shows other
+problems, such as a deadlock, a stuck holder or a Redis that refuses locks.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,

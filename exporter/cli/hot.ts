@@ -14,9 +14,9 @@ import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
 const FLAGS = {
   // The exporter checks the limit, and applies the default.
   limit: valueFlag('--limit COUNT', anyText(`1 to ${MAX_HOT_LIMIT}`), {
-    description: `up to ${MAX_HOT_LIMIT}; ${DEFAULT_HOT_LIMIT} by default`,
+    description: `locks to list, up to ${MAX_HOT_LIMIT}; ${DEFAULT_HOT_LIMIT} by default`,
   }),
-  json: switchFlag('--json', "the exporter's own answer"),
+  json: switchFlag('--json', "print the HTTP API's response"),
   ...GROUP_FLAGS,
 };
 
@@ -42,9 +42,9 @@ export const HOT: Command = {
   name: 'hot',
   usage: '[--limit COUNT] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists the busiest and the most used locks',
-  help: `Lists the locks of the last full minute that were held longest, used most or refused most, as running
-exporters saw them. One that is nearly always held, while callers fail or wait, is saturated.
-\`redis-lock-exporter timeline LOCK\` shows one of them.
+  help: `Asks running exporters which locks were held longest, used most or refused most in the last full
+minute. A lock that is nearly always held, while callers fail or wait, is saturated.
+\`redis-lock-exporter timeline LOCK\` shows one lock.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,

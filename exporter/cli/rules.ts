@@ -81,12 +81,12 @@ const FLAGS = {
   label: valueFlag('--label NAME=VALUE', LABEL, {
     count: 'many',
     keepsCommas: true,
-    description: 'a label for every alert; team, cluster and namespace only where the alert has none',
+    description: 'a label for every alert; it does not replace an alert’s own team, cluster or namespace',
   }),
   interval: valueFlag('--interval TIME', orEmpty(duration(1000, 120_000)), {
-    description: `one interval for all alerts, in place of ${THRESHOLDS.durations.evaluation}s and ${THRESHOLDS.durations.slowEvaluation}s; at most 2m`,
+    description: `evaluation interval of all alerts, instead of ${THRESHOLDS.durations.evaluation}s and ${THRESHOLDS.durations.slowEvaluation}s; at most 2m`,
   }),
-  noKeep: switchFlag('--no-keep-firing-for', 'for a service that does not know keep_firing_for'),
+  noKeep: switchFlag('--no-keep-firing-for', 'for a rule evaluator without keep_firing_for'),
 };
 
 /** Prints the rules for Prometheus. */
@@ -97,7 +97,7 @@ export const RULES: Command = {
   help: `Prints one file for rule_files of Prometheus 2.42 or later. It has the starter alerts: a lost lock,
 a lease that is too short or missing, failing calls, and an exporter that sees nothing.
 It also has the recording rules that the dashboards need.
-Each address becomes a link in the alerts. A link without an address is left out.
+Each URL that you give becomes a link in the alerts.
 
 ${flagsHelp(FLAGS)}
 `,

@@ -11,9 +11,9 @@ import { ExporterGroup, GROUP_FLAGS, GROUP_HELP } from './exporter-client.js';
 
 const FLAGS = {
   last: valueFlag('--last N', orEmpty(count(1, 1e6)), {
-    description: 'only the holds that the last N entries are about',
+    description: 'only the holds of the last N entries',
   }),
-  all: switchFlag('--all', 'all entries, also of a long timeline'),
+  all: switchFlag('--all', 'all entries, even of a long timeline'),
   ...GROUP_FLAGS,
 };
 
@@ -27,9 +27,9 @@ export const TIMELINE: Command = {
   name: 'timeline',
   usage: '<key or lock id> [--last N | --all] [--store NAME] [--exporter ADDRESS] [--token-file FILE]',
   purpose: 'shows what a running exporter remembers of one lock',
-  help: `Prints what a running exporter remembers of one lock: who was granted it, renewals, losses,
-releases and findings, in the order of Redis's clock, and a bar for each hold. Of a long timeline it
-prints the latest holds, and those around the latest loss or expiry.
+  help: `Prints what a running exporter remembers of one lock: grants, renewals, losses, releases and
+findings, ordered by Redis's clock, with a bar for each hold. A long timeline is shortened to the
+latest holds, and those around the latest loss or expiry.
 
 ${flagsHelp(FLAGS)}
 ${GROUP_HELP}`,

@@ -119,49 +119,45 @@ export const REDIS_OPTIONS = {
     env: ['REDIS_LOCK_REDIS_URL', 'REDIS_URL'],
     default: 'redis://127.0.0.1:6379',
     description:
-      'The Redis to sample: one server, the master that the Sentinels name, or a cluster. User and password in it ' +
-      'are percent-encoded; they are those of the servers, not of the Sentinels. Parameters after "?" are those of ' +
-      'client libraries: db and ssl=true count, others are ignored with a warning.',
+      'The Redis to monitor: a server, a Sentinel group or a cluster. Percent-encode user and password; ' +
+      'they are not sent to Sentinels. Parameters other than db and ssl=true are ignored with a warning.',
   }),
   redisUser: option('--redis-user', text(512, 'name of a Redis ACL user'), {
     count: 'optional',
     description:
-      'User to log in as. Wins over the user of --redis-url. Without a password it logs in with an empty one, ' +
-      'which is right for a user with nopass.',
+      'The Redis user, which overrides the one in --redis-url. A user with nopass needs no password.',
   }),
   redisPassword: option(null, PASSWORD, {
     env: ['REDIS_LOCK_REDIS_PASSWORD'],
     count: 'optional',
     description:
-      'Password of Redis. Wins over the password of --redis-url; --redis-password-file wins over it.',
+      'The Redis password. It overrides the one in --redis-url, and --redis-password-file overrides both.',
   }),
   redisPasswordFile: option('--redis-password-file', path(), {
     count: 'optional',
     description:
-      'File that holds the password of Redis and nothing else; one line end after it is dropped. Read again at ' +
-      'each reconnect, so that a changed password needs no restart.',
+      'File with only the Redis password; one final newline is ignored. Changing the file needs no restart.',
   }),
   redisSentinelPasswordFile: option('--redis-sentinel-password-file', path(), {
     count: 'optional',
-    description:
-      'File that holds the password of the Sentinels themselves, where they want one. Read again at each reconnect.',
+    description: 'File with the password of the Sentinels. It is read again at each reconnect.',
   }),
   redisCa: option('--redis-ca', path('path of a PEM file'), {
     count: 'optional',
     description:
-      'Certificates to trust for rediss:// instead of the usual ones. A server’s own certificate in it is pinned: ' +
-      'it is accepted under any name. Read again at each reconnect, as are --redis-cert and --redis-key.',
+      'Certificates to trust for rediss://, instead of the public authorities. If the file has a server’s ' +
+      'own certificate, that certificate is accepted under any name. All TLS files are read again at each ' +
+      'reconnect.',
   }),
   redisServerNames: option('--redis-server-name', SERVER_NAME, {
     count: 'many',
     description:
-      'Name that the certificate of Redis is for, if that is not the host in --redis-url or the one that Sentinels ' +
-      'or a cluster announce. Of several names, each certificate needs one. The first is sent as SNI.',
+      'The name to expect in Redis’s certificate, if it differs from the server’s host. With several names, ' +
+      'a certificate must have one of them. The first is sent as SNI.',
   }),
   redisCert: option('--redis-cert', path('path of a PEM file'), {
     count: 'optional',
-    description:
-      'Client certificate for rediss://, with --redis-key. Redis asks for one by default when TLS is on.',
+    description: 'Client certificate for rediss://, which Redis requires by default. It needs --redis-key.',
   }),
   redisKey: option('--redis-key', path('path of a PEM file, not encrypted'), {
     count: 'optional',
@@ -173,14 +169,13 @@ export const REDIS_OPTIONS = {
     {
       default: DEFAULT_STORE,
       description:
-        'Name of this Redis (deployment and database): the label store, and part of every lock id. It must be the ' +
-        'same as in the lock clients. Given to a command, it chooses one of several stores.',
+        'Name of this Redis database, used as the label store and in every lock id. Lock clients must use the ' +
+        'same name. For a command, it selects one of several stores.',
     },
   ),
   team: option('--team', TEAM, {
     count: 'optional',
-    description:
-      'The label team of the alerts about this store, and about its resources that have no team in their policy.',
+    description: 'The label team of this store’s alerts, unless a resource’s policy names another team.',
   }),
 };
 
@@ -195,7 +190,7 @@ function readStore(store: string): string {
 export const COMMAND_OPTIONS = {
   caFile: option('--ca-file', path(), {
     count: 'optional',
-    description: 'For commands: PEM file with the authority that signed the certificate of the exporter.',
+    description: 'For commands: PEM file of the authority that signed the exporter’s certificate.',
   }),
   clientCertFile: option('--client-cert-file', path(), {
     count: 'optional',
@@ -212,11 +207,11 @@ export const COMMAND_OPTIONS = {
   webPassword: option(null, PASSWORD, {
     env: ['REDIS_LOCK_WEB_PASSWORD'],
     count: 'optional',
-    description: 'For commands: password of --web-user; --web-password-file wins over it.',
+    description: 'For commands: password of --web-user; --web-password-file overrides it.',
   }),
   webPasswordFile: option('--web-password-file', path(), {
     count: 'optional',
-    description: 'For commands: file that holds the password of --web-user and nothing else.',
+    description: 'For commands: file with only the password of --web-user.',
   }),
 };
 
@@ -236,41 +231,46 @@ const ADDRESS: ValueType<ListenAddress> = {
 export const LISTENER_OPTIONS = {
   metricsListen: option('--metrics-listen', TCP_ADDRESS, {
     default: '0.0.0.0:9722',
-    description: 'Where Prometheus finds /metrics, /-/healthy and /-/ready, and nothing else.',
+    description: 'The address that serves only /metrics, /-/healthy and /-/ready.',
   }),
   localListen: option('--local-listen', ADDRESS, {
     default: DEFAULT_INGEST_ADDRESS,
     description:
-      'Where lock clients post events, and people find the web UI (/) and the HTTP API (/api/v1/). An address that other machines can ' +
-      'reach needs --token-file, or users in --web.config.file.',
+      'The address for lock clients’ events, the web UI (/) and the HTTP API (/api/v1/). If other machines ' +
+      'can reach it, you need --token-file or users in --web.config.file.',
   }),
   maxConnections: option('--max-connections', count(10, 100_000), {
     default: '10000',
     description:
-      'Maximum open connections of each listener. Each lock client keeps one. Further ones are closed at once and counted.',
+      'Maximum open connections of each port or socket. Each lock client keeps one open. Further ' +
+      'connections are closed and counted.',
   }),
   tokenFile: option('--token-file', path(), {
     count: 'optional',
     description:
-      'File with bearer tokens, one a line: any of them opens the local listener. Read again while running, so ' +
-      'that tokens can be changed one after the other. A missing or empty file changes nothing: to revoke a token, ' +
-      'write another, or comment it out. # starts a comment, at the beginning of a line or after a space.',
+      'File with the bearer tokens for --local-listen, one on each line. Changes need no restart. If the ' +
+      'file becomes missing or empty, the old tokens stay valid, so revoke a token by replacing it or ' +
+      'commenting it out. # starts a comment at the beginning of a line or after a space.',
   }),
   webConfigFile: option('--web.config.file', path(), {
     count: 'optional',
     description:
-      'YAML file with TLS and users for both listeners, in the format that Prometheus exporters share. It and its ' +
-      'certificates are read again when they change. A unix socket stays without TLS.',
+      'YAML file with TLS settings and users for both ports, in the format that Prometheus exporters share. ' +
+      'The file and its certificates are reloaded when they change.',
   }),
   revealKeys: option('--reveal-keys', SWITCH, {
     default: 'false',
     description:
-      'Show keys and holders in full, not as digests, in the web UI, the HTTP API and the commands findings, timeline and hot. Session ids in keys stay masked if only an address turns this on. It puts no key into metrics or logs.',
+      'Show keys and holders instead of their hashes in the web UI, the HTTP API and the commands findings, ' +
+      'timeline and hot, but not in metrics or logs. If only the ADDRESS shortcut turns this on, session ' +
+      'ids in keys stay masked.',
   }),
   publishHotKeys: option('--publish-hot-keys', RESOURCES, {
     count: 'many',
     description:
-      'Put the keys of these resources’ hot locks on /metrics, so that the dashboards and report --prometheus show them. Everybody who can read the metrics can then read these keys. A key appears after three minutes in a row among the ten hottest. Session ids stay masked.',
+      'Put the keys of these resources’ hot locks on /metrics, for the dashboards and report --prometheus. ' +
+      'Everybody who can read the metrics can then read these keys. A key appears after three minutes in a ' +
+      'row among the ten hottest. Session ids stay masked.',
   }),
 };
 
@@ -278,37 +278,37 @@ export const PROCESS_OPTIONS = {
   firstIncrementHoldMs: option('--first-increment-hold', duration(0, 600_000), {
     default: '60s',
     description:
-      'How long a new counter is shown as 0 before its first increments, so that increase() sees them. At ' +
-      'least two scrape intervals. The calls and releases that only the trace counts are 0 for one scrape, ' +
-      'and so is steady traffic with --sample-mode held.',
+      'How long a new counter shows 0, so that increase() sees its first increments. Use at least two ' +
+      'scrape intervals. Calls and releases that only the trace counts show 0 for just one scrape, as does ' +
+      'steady traffic with --sample-mode held.',
   }),
   finalScrapeWaitMs: option('--final-scrape-wait', duration(0, 600_000), {
     default: '45s',
     description:
-      'How long after SIGTERM an exporter stays up, at most, until its last counts are scraped. It ends as soon as they ' +
-      'are, but not before --shutdown-grace. The default is enough for a scrape every 30 s. ' +
-      'systemd, Kubernetes or Docker must give it 10 s more to end.',
+      'How long after SIGTERM the exporter waits, at most, for its last counts to be scraped. The default ' +
+      'is enough for a scrape every 30 s. Let systemd, Kubernetes or Docker wait 10 s longer.',
   }),
   shutdownGraceMs: option('--shutdown-grace', duration(0, 300_000), {
     default: '5s',
     description:
-      'How long events are still accepted and metrics served after SIGTERM, to receive the application’s last batch.',
+      'The minimum time for which the exporter keeps working after SIGTERM, to receive the application’s ' +
+      'last events.',
   }),
   traceLink: option('--trace-link', TRACE_LINK, {
     count: 'optional',
     description:
-      'Address of one trace in your tracing system, such as https://jaeger.example.com/trace/{traceId}. Findings of lock clients with a tracer link to it. Unrelated to --trace.',
+      'URL template of your tracing system, such as https://jaeger.example.com/trace/{traceId}. If a lock ' +
+      'client has a tracer, its findings link there. Unrelated to --trace.',
   }),
   stateDir: option('--state-dir', FOLDER, {
     count: 'optional',
     description:
-      'Folder in which findings, found locks and open holds are saved, so that they survive a restart. Each exporter needs ' +
-      'its own. Keys, holders and open holds are saved only with --reveal-keys, which an address alone turns on.',
+      'Folder that keeps findings and discovered locks across restarts. Each exporter needs its own. Keys, ' +
+      'holders and held locks are saved only with --reveal-keys, which the ADDRESS shortcut can turn on.',
   }),
   stateMaxAgeMs: option('--state-max-age', duration(1000, 31_622_400_000), {
     default: '168h',
-    description:
-      'Findings that are older than this, and found locks that were not in use for as long, are removed from --state-dir.',
+    description: 'How long --state-dir keeps findings, and discovered locks that are no longer used.',
   }),
   logLevel: option('--log-level', choice(...LOG_LEVELS), {
     default: 'info',
@@ -329,16 +329,16 @@ export const SAMPLING_OPTIONS = {
   discover: option('--discover', SWITCH, {
     default: 'false',
     description:
-      'Find the locks in Redis, at the start and later, and watch them besides those that you selected. They page once their library, ' +
-      'the trace or their releases show that they are locks. The user needs permission to read all keys.',
+      'Keep searching Redis for locks, and monitor them besides those that you selected. A discovered key ' +
+      'can page once its library, the trace or its releases show that it is a lock. The Redis user must be ' +
+      'allowed to read all keys.',
   }),
   ignore: option(
     '--ignore',
     { ...PATTERN, read: readKeyPattern },
     {
       count: 'many',
-      description:
-        'Keys that match it are never locks, whatever selects or finds them; * stands for any text.',
+      description: 'Never treat keys that match this pattern as locks, even if another option selects them.',
     },
   ),
   keyPrefixes: option(
@@ -347,52 +347,53 @@ export const SAMPLING_OPTIONS = {
     {
       count: 'many',
       default: DEFAULT_KEY_PREFIX,
-      description: 'Keys that begin with it are locks. Characters such as * and [ stand for themselves.',
+      description: 'Treat keys with this prefix as locks. Characters such as * and [ are literal.',
     },
   ),
+  // A leading `*` makes scans slower, because Redis then returns every key.
   keyPatterns: option(
     '--key-pattern',
     { ...PATTERN, read: readKeyPattern },
     {
       count: 'many',
       description:
-        'Keys that match it are locks too; * stands for any text. Their resource is the text before the first *, so order:* is order. ' +
-        'One that begins with * makes scans slower, because Redis then returns every key.',
+        'Also treat keys that match this pattern as locks. Their resource is the text before the first *, ' +
+        'such as order for order:*. A leading * makes scans slower.',
     },
   ),
   locksOf: option('--locks-of', choice(...LIBRARIES.map(({ id }) => id)), {
     count: 'many',
     description:
-      'Libraries whose locks are in this Redis. The exporter finds their keys, if the library names them itself, and leaves out helper keys. ' +
-      'docs/reference/libraries.md describes each; --discover finds yours.',
+      'The lock libraries that use this Redis. The exporter selects the keys that a library names itself, ' +
+      'except its helper keys. See docs/reference/libraries.md, or use --discover.',
   }),
   resourceRules: option('--resource-rule', RULE, {
     count: 'many',
     description:
-      'Keys that match PATTERN belong to the resource NAME, such as bull:<queue>:*:lock=bull-$queue. First match ' +
-      'wins. Without one it is the segment after the prefix when another follows (lock:stock:1 is stock). ' +
-      'lock:nightly-report is nightly-report when a rule or a policy has that name, else default: a last segment may ' +
-      'be an id.',
+      'Assign keys that match PATTERN to the resource NAME, as in bull:<queue>:*:lock=bull-$queue. The ' +
+      'first matching rule applies. Without a match, lock:stock:1 belongs to stock, and lock:nightly-report ' +
+      'belongs to default unless a rule or a policy is named nightly-report.',
   }),
   sampleMode: option('--sample-mode', choice('watch', 'sweep', 'held', 'off'), {
     default: 'watch',
     description:
-      'watch: scan, and have Redis name each lock key that changes, so that every grant, renewal and expiry is seen. ' +
-      'sweep: read all lock keys of Redis by SCAN, and every 5 s those that clients of this exporter hold. ' +
-      'held: only the latter, for one exporter beside each application. off: never connect to Redis; only events ' +
-      'are seen.',
+      'How the exporter reads Redis. held, for sidecars: read only the keys that this exporter’s clients ' +
+      'hold, every 5 s. sweep: also scan all lock keys. watch: also get change notifications, to see every ' +
+      'grant, renewal and expiry. off: never connect to Redis, and only receive events.',
   }),
   watchLimit: option('--watch-limit', count(1, 100_000), {
     count: 'optional',
     description:
-      'With --sample-mode watch: the most changes of lock keys a second, over ten seconds. Beyond it the exporter only scans, and tries again after 20 s. ' +
-      'Without it, watching may take a fifth of Redis’s time, and beyond that the busiest resource is only scanned.',
+      'Maximum changes of lock keys a second for --sample-mode watch, averaged over ten seconds. Above it, ' +
+      'the exporter only scans, and retries after 20 s. Without this option, the exporter stops ' +
+      'watching the busiest resource if watching takes over a fifth of Redis’s time.',
   }),
   watchAllKeys: option('--watch-all-keys', SWITCH, {
     default: 'false',
     description:
-      'Have Redis name every key that changes, if a --key-pattern begins with * or there are more than 32 prefixes. ' +
-      'The exporter then receives the names of all keys, such as those of sessions, and drops those that are no locks.',
+      'Get change notifications for all keys if a --key-pattern begins with *, or there are more than 32 ' +
+      'prefixes. The exporter then also receives the names of other keys, such as sessions, and discards ' +
+      'them.',
   }),
   watchNotifications: option('--watch-notifications', SWITCH, {
     default: 'false',
@@ -402,37 +403,39 @@ export const SAMPLING_OPTIONS = {
   watchConnections: option('--watch-connections', SWITCH, {
     default: 'false',
     description:
-      'Count an expired lock as lost if no client of Redis has gone away since its grant or last renewal. ' +
-      'Needs CLIENT LIST and --sample-mode watch. Leave it off behind a proxy that shares its connections among applications.',
+      'Count an expired lock as lost if no Redis client has disconnected since the lock’s grant or last ' +
+      'renewal. Needs CLIENT LIST and --sample-mode watch. Leave it off behind a proxy that shares ' +
+      'connections among applications.',
   }),
   sampleFrom: option('--sample-from', choice('master', 'replica'), {
     default: 'master',
     description:
-      'replica: scan a replica of each master, with Sentinels and clusters. It lags behind, so a scan may show ' +
-      'locks that are gone. Keys that clients hold are still sampled on the master.',
+      'With Sentinels or a cluster, replica scans a replica of each master. A lagging replica may show ' +
+      'locks that are gone. Keys that lock clients hold are still read on the master.',
   }),
   sampleSchedule: option('--sample-schedule', CRON, {
     default: '*/15 * * * * *',
-    description: 'When to scan.',
+    description: 'When to scan, as a cron expression.',
   }),
   sampleDuty: option('--sample-duty', percentage(0.01, 100), {
     default: '1%',
     description:
-      'The largest share of a Redis server’s time that scans may take; samples of held keys may take as much again, and so may samples of keys whose leases are about to end. ' +
-      'A tick of the schedule is skipped while it is spent.',
+      'Maximum share of a Redis server’s time for scans. A scan that is due is skipped while this budget is ' +
+      'spent. Reads of held keys, and reads of keys about to expire, each have another budget of this size.',
   }),
+  // `plain` exists because the proxy of Redis Enterprise sends a SCAN to all shards only if it is not inside a script.
   sampleCommands: option('--sample-commands', choice('auto', 'plain'), {
     default: 'auto',
     description:
-      'auto: sample by a script, and by plain commands (SCAN, PTTL, TYPE) where the server refuses scripts. plain: ' +
-      'always by plain commands, as behind the proxy of Redis Enterprise, which spreads only a plain SCAN over all ' +
-      'shards.',
+      'auto: read keys with a script, or with plain commands (SCAN, PTTL, TYPE) if the server refuses ' +
+      'scripts. plain: always use plain commands, as the proxy of Redis Enterprise requires.',
   }),
   sampleMaxKeys: option('--sample-max-keys', count(1000, 2_000_000), {
     default: '250000',
     description:
-      'Maximum number of lock keys tracked at a time; a cluster divides them among its masters. Beyond it a sample shows a ' +
-      'changing part of them, and redis_lock_sample_incomplete{reason="max_keys"} is 1. Memory grows with the keys: see docs/deploy.md#sizing.',
+      'Maximum number of lock keys tracked at a time, divided among a cluster’s masters. With more keys, ' +
+      'each scan shows a different subset, and redis_lock_sample_incomplete{reason="max_keys"} is 1. For ' +
+      'memory use, see docs/deploy.md#sizing.',
   }),
 };
 
@@ -482,33 +485,38 @@ export const TRACE_OPTIONS = {
     {
       default: 'off',
       description:
-        'Read the commands of your applications with MONITOR, which sends every value to the exporter and costs Redis CPU time: see docs/security.md. ' +
-        'auto: always where that adds at most 5% of a core, after-expiry within the same budget elsewhere, and off near Redis’s limits. ' +
-        'after-expiry: only from the end of a lease until its holder shows up, to find lost locks and late releases. ' +
-        'always: all the time, to count failed calls and waits too.',
+        'Read your applications’ commands with MONITOR, which sends every value to the exporter and costs ' +
+        'Redis CPU time: see docs/security.md. after-expiry: trace from the end of a lease until its holder ' +
+        'returns, to find lost locks. always: trace all the time, to count failed calls and waits too. auto: ' +
+        'use always if that costs at most 5% of a core, otherwise after-expiry within that budget, and stop ' +
+        'near Redis’s limits.',
     },
   ),
   traceAcceptRisk: option('--trace-accept-risk', SWITCH, {
     default: 'false',
     description:
-      'Trace a server that does not end MONITOR by itself, and shows no limit on a client’s output buffer. If the exporter then freezes, ' +
-      'the stream fills Redis’s memory, and Redis may evict locks or refuse writes.',
+      'Trace even if the server neither ends MONITOR by itself nor shows a limit on output buffers. A ' +
+      'frozen exporter can then fill Redis’s memory, so that Redis evicts locks or refuses writes.',
   }),
   traceBudgetBytesPerS: option('--trace-budget', BYTES_PER_SECOND, {
     default: '1MB',
     description:
-      'The most bytes a second that MONITOR may send from one server. Beyond it the stream is closed, and tried again later. ' +
-      'auto keeps to it only if you set it, and then traces all the time only below half of it.',
+      'Maximum bytes a second from one server’s MONITOR. Above it, the trace stops and retries later. ' +
+      '--trace auto normally ignores the default. If you set a budget, auto traces all the time only below ' +
+      'half of it.',
   }),
   traceWindowMs: option('--trace-window', duration(1000, 3_600_000), {
     default: '150s',
     description:
-      'How long a window waits for the holder of an expired lock. A trace that runs all the time still recognises a token for an hour.',
+      'How long the trace stays on after an expiry, to wait for the lock’s holder. A trace that runs all ' +
+      'the time recognises a late holder for an hour.',
   }),
   traceShare: option('--trace-share', percentage(0.1, 100), {
     default: '10%',
     description:
-      'The largest share of the time for which windows keep MONITOR open on a server. Unused time is saved for an hour, and half of it is kept for the first 30 s after each expiry. auto keeps to it only if you set it.',
+      'Maximum share of the time for which MONITOR runs on a server after expiries. Unused time is saved ' +
+      'for an hour, and half of it is reserved for the first 30 s after each expiry. --trace auto ignores ' +
+      'the default.',
   }),
 };
 
@@ -530,15 +538,16 @@ export const ACTIONS = {
   config: option('--config', path(), {
     count: 'optional',
     description:
-      'YAML file with settings; its keys are the flags without their dashes. Its list "stores" names several Redis servers or databases. SIGHUP reads it again.',
+      'YAML settings file, whose keys are the flags without the leading dashes. Its list "stores" names ' +
+      'several Redis servers or databases. SIGHUP reloads the file.',
   }),
   checkConfig: action(
     '--check-config',
-    'Check the configuration, report every fault, and exit: status 0 when there is none, else 2.',
+    'Check the settings, print all errors, and exit with status 0 if they are valid, or 2 if not.',
   ),
   printConfig: action(
     '--print-config',
-    'Print the effective settings and where each comes from, secrets masked, and exit.',
+    'Print the effective settings and their sources, with secrets masked, and exit.',
   ),
   version: action('--version', 'Print the version and exit.'),
   help: action('--help', 'Print this text and exit.'),

@@ -48,48 +48,60 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: choice('mutex', 'try', 'cron', 'leader', 'unknown'),
     default: DEFAULT_POLICY.kind,
     description:
-      'What the lock is for. cron and leader are contended by design, leader is held permanently, so the alerts on those conditions skip them. The expiries of cron are not judged. unknown: it was never seen released, so it pages only if a holder comes back with its token, and its expiries open a ticket only with page-on: overruns.',
+      'What the lock is for. The contention alert skips try, cron and leader. A leader may be held ' +
+      'permanently, and a cron lock may expire. unknown is for keys that were never seen released: they ' +
+      'page only if a late holder sends its token, and their expiries open a ticket only with page-on: ' +
+      'overruns.',
   },
   page: {
     type: SWITCH,
     default: String(DEFAULT_POLICY.page),
     description:
-      'false: alerts about this resource carry page="false", and the example routes open a ticket.',
+      'With false, this resource’s alerts carry page="false", and the example routes open a ticket instead ' +
+      'of paging.',
   },
   expiry: {
     type: choice('required', 'optional', 'none'),
     default: DEFAULT_POLICY.expiry,
     description:
-      'What a key without expiry means. required: it pages. optional: it opens a ticket, if the resource is listed or a lock client reports it. none: it is as intended.',
+      'Whether the lock’s key must have an expiry. required: a key without one pages. optional: such a key ' +
+      'opens a ticket, if the resource has a policy, was discovered or is reported by a lock client. none: ' +
+      'no alert fires.',
   },
   events: {
     type: choice('expected', 'none'),
     default: DEFAULT_POLICY.events,
     description:
-      'none: these locks do not use our lock client, so the alert on missing events leaves them out.',
+      'Set none if these locks do not use our lock client. The alert on missing events then skips them.',
   },
   'page-on': {
     type: choice('expiries', 'overruns'),
     default: DEFAULT_POLICY.pageOn,
     description:
-      'For locks that no lock client reports. expiries: three expired locks within 15 minutes page, also those of killed processes. overruns: they open one ticket for the store. With either value, one lock of a listed mutex that expired while its holder was alive pages.',
+      'What three expiries within 15 minutes cause, if no lock client reports the locks. expiries: a page, ' +
+      'even if the holders were killed. overruns: one ticket for the store. With either value, a configured ' +
+      'or discovered mutex pages if it expires while its holder is alive.',
   },
   interval: {
     type: { ...INTERVAL, range: `${INTERVAL.range}; only with kind cron` },
     default: '–',
-    description: 'Longest time between two acquires. Beyond it the job counts as not run.',
+    description:
+      'The longest expected time between two acquires. After a longer time, the job counts as not run.',
   },
   'hold-limit': {
     type: { ...HOLD_LIMIT, range: `${HOLD_LIMIT.range}; not with kind leader` },
     default: '–',
     description:
-      'A hold that lasts longer is trouble, and opens a ticket, even if the lock looks like a leader or a marker. Without it, the limit of a mutex is ten times the longest recent hold, and at least a minute.',
+      'A longer hold opens a ticket, even if the lock looks like a leader’s or a unique job’s. The default ' +
+      'for a mutex is ten times its longest recent hold, and at least a minute.',
   },
   team: {
     type: TEAM,
     default: '--team',
     description:
-      'The label team of the alerts about this resource. An entry with only this field changes nothing else, and its name may be a pattern in which * stands for any text. The name itself wins over patterns, and a longer pattern over a shorter one.',
+      'The label team of this resource’s alerts. An entry with only this field changes nothing else, and ' +
+      'its name may contain * for any text. An exact name overrides patterns, and a longer pattern ' +
+      'overrides a shorter one.',
   },
 };
 

@@ -39,7 +39,7 @@ const FLAGS = {
     count: 'many',
     keepsCommas: true,
     description:
-      'reads a saved "redis-cli monitor" instead, one for each master, without a connection; - is standard input',
+      'read saved output of "redis-cli monitor" instead, one file for each master; - is standard input',
   }),
   key: valueFlag('--key KEY', anyText('the name of a key'), {
     description: 'only this key, with each of its holds in order; it counts as a lock even without a release',
@@ -50,7 +50,7 @@ const FLAGS = {
   limit: valueFlag('--limit COUNT', count(1, 100_000), {
     description: `lost locks to list, or holds of --key; ${DEFAULT_LIMIT.text} and ${DEFAULT_KEY_HOLDS} by default, and ${DEFAULT_LIMIT.json} with --json`,
   }),
-  json: switchFlag('--json', 'for programs; null is unknown'),
+  json: switchFlag('--json', 'print JSON, with null for unknown values'),
 };
 
 /** Audits the locks of any library from MONITOR. */
@@ -62,10 +62,10 @@ export const TRACE: Command = {
 It stops by itself above --trace-budget. It prints keys and holders, but never tokens or other values.
 
 ${flagsHelp(FLAGS)}
-${helpEntry('--store NAME', 'the store, where the settings list several')}
+${helpEntry('--store NAME', 'the store to trace, if there are several')}
 
 Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks are found by how they are used, unless
---key-prefix, --key-pattern or --locks-of select some. The status is 0 if the audit ran, whatever it found.
+--key-prefix, --key-pattern or --locks-of select some. The exit status is 0 if the audit ran, whatever it found.
 `,
   run: async (argv, tools) => {
     const line = readCommandLine(argv, FLAGS);
