@@ -63,7 +63,7 @@ export const EVENT_FAMILIES = {
     ...OR_ALWAYS_TRACED,
     labels: [...RESOURCE, 'mode'],
     seeds: [['try'], ['wait']],
-    help: 'Calls to acquire a lock, whatever their outcome. All attempts of one call together count once. Traced calls have mode="unknown", and are absent where a library’s calls cannot be told from its retries.',
+    help: 'Calls to acquire a lock, whatever their outcome. A call with retries counts once. Traced calls have mode="unknown", and are not counted if a library’s retries look like new calls.',
     on: {
       acquire: (event, series) => {
         if (!('isPartial' in event && event.isPartial)) series.get(event.mode).inc();
@@ -83,7 +83,7 @@ export const EVENT_FAMILIES = {
       ['try', 'connection'],
       ['wait', 'connection'],
     ],
-    help: 'Calls to acquire a lock that ended without it. A contended try is a normal result, not a failure of service. A traced call counts as contended if it gave up after one attempt.',
+    help: 'Calls that did not get their lock. reason="contended" is a normal result: the lock was held, and the call gave up after one attempt.',
     on: {
       acquire: (event, series) => {
         if (event.outcome === 'acquired') return;
@@ -99,7 +99,7 @@ export const EVENT_FAMILIES = {
     type: 'counter',
     ...COUNT,
     ...OR_ALWAYS_TRACED,
-    help: 'Attempts to acquire beyond the first of each call.',
+    help: 'Attempts to acquire a lock, without the first attempt of each call.',
     on: {
       acquire: ({ attempts }, series) => {
         if (attempts > 1) series.get().inc(attempts - 1);
@@ -111,7 +111,7 @@ export const EVENT_FAMILIES = {
     ...SECONDS,
     ...OR_ALWAYS_TRACED,
     buckets: WAIT_SECONDS,
-    help: 'Time from the call to acquire until the lock was granted or the wait timed out. Contended tries, aborts and errors are left out: they say nothing about the wait.',
+    help: 'Time that a call waited until it got its lock or timed out. Contended tries, aborted calls and errors are left out.',
     on: {
       acquire: ({ outcome, waitMs }, series) => {
         if (outcome === 'acquired' || outcome === 'timeout') series.get().observe(waitMs / MS_PER_SECOND);
@@ -123,7 +123,7 @@ export const EVENT_FAMILIES = {
     ...SECONDS,
     ...OR_WATCHED,
     buckets: HOLD_SECONDS,
-    help: 'Time from the send of the granting command until the work settled, also after a loss. Of a watched lock: from its grant until its release, or until its expiry if its holder was seen alive afterwards. Of a traced lock: until its release, also a late one.',
+    help: 'Time from sending the command that got a lock until the work ended, even if the lock was lost. A traced hold ends at its release, even a late one. A watched hold ends at its release, or at its expiry if the holder was seen alive afterwards.',
     onAny: atEnd(({ holdMs }, series) => series.get().observe(holdMs / MS_PER_SECOND)),
   },
   hold_lease_ratio: {
@@ -133,7 +133,7 @@ export const EVENT_FAMILIES = {
     labels: [...RESOURCE, 'renewed'],
     seeds: [['false']],
     buckets: LEASE_RATIO,
-    help: 'Hold time divided by the lease. renewed="false": above 1 the work outlived its lease. renewed="true" (extended at least once): for how many leases it was held; above 1 is normal, judge it by redis_lock_lease_peak_use_ratio.',
+    help: 'Hold time divided by the lease. With renewed="false", a value above 1 means that the work outlasted its lease. With renewed="true", values above 1 are normal, so use redis_lock_lease_peak_use_ratio.',
     onAny: atEnd(({ renewals, holdMs, leaseMs }, series) => {
       if (leaseMs !== undefined) series.get(String(renewals > 0)).observe(holdMs / leaseMs);
     }),
@@ -143,7 +143,7 @@ export const EVENT_FAMILIES = {
     ...RATIO,
     ...OR_WATCHED,
     buckets: PEAK_USE_RATIO,
-    help: 'Largest share of a lease that a hold used before it was extended or its work settled; of a hold without renewals, hold time divided by lease. Above 1 the lease had ended.',
+    help: 'Largest share of a lease that a hold used before a renewal or the end of its work. A value above 1 means that the lease ran out.',
     onAny: atEnd(({ peakUse }, series) => {
       if (peakUse !== undefined) series.get().observe(peakUse);
     }),
@@ -152,7 +152,7 @@ export const EVENT_FAMILIES = {
     type: 'counter',
     ...COUNT,
     ...OR_ALWAYS_TRACED,
-    help: 'Holds whose work settled, whatever the release returned.',
+    help: 'Holds whose work ended, whatever the release returned.',
     onAny: { release: (_, series) => series.get().inc() },
   },
   release_not_owned_total: {
@@ -161,7 +161,7 @@ export const EVENT_FAMILIES = {
     ...OR_TRACED,
     labels: [...RESOURCE, 'cause'],
     seeds: NOT_OWNED_OUTCOMES.map((cause) => [cause]),
-    help: 'Releases that found the lock gone (expired) or another\'s (stolen): "unlock returned 0". A traced release counts only if it proves a loss; see also redis_lock_release_unmatched_total.',
+    help: 'Releases that found the lock gone (expired) or held by somebody else (stolen): "unlock returned 0". A traced release counts only if it proves a loss. See also redis_lock_release_unmatched_total.',
     on: {
       release: ({ outcome }, series) => {
         if (outcome === 'expired' || outcome === 'stolen') series.get(outcome).inc();
@@ -173,7 +173,7 @@ export const EVENT_FAMILIES = {
     ...COUNT,
     labels: [...RESOURCE, 'reason'],
     seeds: [['connection'], ['command_timeout']],
-    help: 'Releases that Redis did not answer, or refused with an error. The key, if still held, ends with its lease.',
+    help: 'Releases that got an error or no reply from Redis. The key may stay until its lease ends.',
     on: {
       release: (event, series) => {
         if (event.outcome === 'error' || event.outcome === 'unknown') series.get(event.reason).inc();
@@ -186,7 +186,7 @@ export const EVENT_FAMILIES = {
     sources: ['client', 'trace', 'watch'],
     labels: [...RESOURCE, 'detected_by'],
     seeds: [...LOST_BY, 'sample'].map((by) => [by]),
-    help: 'Holds whose lease ended, or whose key became another\'s, while the work went on. Once per hold. detected_by="max_hold": the client gave it up on purpose; detected_by="sample": a sample of Redis found it before the client did. A traced hold counts when its holder sends a command after the end of the lock, with its token or as the only possible sender. detected_by="watch": Redis dropped the lock by a flush, a restart or an eviction. detected_by="failover": a lock that no client reports was lost in a failover, by whatever evidence. detected_by="report": an application posted the loss. detected_by="note": a lock client left a note of the loss in Redis. These four series appear with their first loss; with the trace, "failover" appears earlier on a server that has replicas, and "note" appears with a resource of lock clients while notes can be read.',
+    help: 'Locks that were lost while their holder was working, counted once per hold. The label detected_by says how the loss was found.',
     on: {
       lost: (event, series) => {
         // Skip a second loss event after maxHoldMs, because the hold was already counted when it reached that limit.
@@ -199,7 +199,7 @@ export const EVENT_FAMILIES = {
   overlaps_total: {
     type: 'counter',
     ...COUNT,
-    help: 'Holds during which another was granted the same lock: mutual exclusion was violated. Once per hold.',
+    help: 'Holds during which a second holder got the same lock, counted once per hold.',
     on: { overlap: (_, series) => series.get().inc() },
   },
   last_acquired_timestamp_seconds: {
@@ -207,7 +207,7 @@ export const EVENT_FAMILIES = {
     ...COUNT,
     ...OR_WATCHED,
     unit: 'timestamp_seconds',
-    help: "When the exporter last heard of a grant, by the exporter's own clock.",
+    help: 'Time at which the exporter last learned that a lock was acquired, by its own clock.',
     onAny: {
       acquire: ({ outcome }, series, nowS) => {
         if (outcome === 'acquired') series.get().set(nowS());
@@ -218,7 +218,7 @@ export const EVENT_FAMILIES = {
     type: 'gauge',
     ...RATIO,
     ...OR_WATCHED,
-    help: 'Largest share of a lease that the hold released last used: its hold time divided by its lease, or, when it was renewed, its peak use. For locks too rare for a quantile.',
+    help: 'Largest share of a lease that the most recently released hold used. Use it for locks that are too rare for a quantile.',
     onAny: atEnd(({ renewals, peakUse, holdMs, leaseMs }, series) => {
       if (leaseMs !== undefined && peakUse !== undefined)
         series.get().set(renewals > 0 ? peakUse : holdMs / leaseMs);
@@ -229,7 +229,7 @@ export const EVENT_FAMILIES = {
     ...COUNT,
     ...OR_WATCHED,
     ...OF_RENEWALS,
-    help: 'Confirmed extensions of a lease.',
+    help: 'Successful renewals of a lease.',
     onAny: {
       renew: ({ outcome }, series) => {
         if (outcome === 'renewed') series.get().inc();
@@ -243,7 +243,7 @@ export const EVENT_FAMILIES = {
     ...OF_RENEWALS,
     labels: [...RESOURCE, 'reason'],
     seeds: [['expired'], ['stolen'], ['connection'], ['command_timeout']],
-    help: "Tries to extend a lease that found the lock gone (expired) or another's (stolen), or that Redis failed to answer.",
+    help: 'Renewals that found the lock gone (expired) or held by somebody else (stolen), or that failed in Redis.',
     on: {
       renew: (event, series) => {
         if (event.outcome === 'renewed') return;
@@ -258,7 +258,7 @@ export const EVENT_FAMILIES = {
     ...OR_WATCHED,
     ...OF_RENEWALS,
     buckets: RENEWALS,
-    help: 'Confirmed extensions of one hold, of the holds extended at least once.',
+    help: 'Successful renewals per hold. Holds without a renewal are left out.',
     onAny: atEnd(({ renewals }, series) => {
       if (renewals > 0) series.get().observe(renewals);
     }),
@@ -269,7 +269,7 @@ export const EVENT_FAMILIES = {
     ...OR_WATCHED,
     ...OF_RENEWALS,
     buckets: MARGIN_RATIO,
-    help: 'Lease left when a renewal was sent, divided by the lease it asked for. A watchdog at a third of the lease shows about 0.67.',
+    help: 'Time left on the lease when a renewal was sent, divided by the requested lease. Renewing after a third of the lease gives about 0.67.',
     onAny: {
       renew: ({ leftMs, leaseMs }, series) => {
         if (leftMs !== undefined && leaseMs !== undefined) series.get().observe(leftMs / leaseMs);
@@ -281,7 +281,7 @@ export const EVENT_FAMILIES = {
     ...SECONDS,
     ...OF_RENEWALS,
     buckets: LATENESS_SECONDS,
-    help: 'How much later than planned a renewal was sent: a busy event loop or a pause.',
+    help: 'How much later than planned a renewal was sent, for example because the event loop was busy.',
     on: {
       renew: ({ lateMs }, series) => {
         if (lateMs !== undefined) series.get().observe(lateMs / MS_PER_SECOND);
@@ -294,14 +294,14 @@ export const EVENT_FAMILIES = {
     ...LAZY,
     labels: [...RESOURCE, 'outcome'],
     seeds: CHECK_OUTCOMES.map((outcome) => [outcome]),
-    help: 'Pre-commit checks asked of Redis, by what it replied.',
+    help: 'Checks in Redis that a holder still has its lock, by their outcome.',
     on: { check: ({ outcome }, series) => series.get(outcome).inc() },
   },
   fence_rejections_total: {
     type: 'counter',
     ...COUNT,
     ...LAZY,
-    help: 'Writes that a fenced store refused because it had seen a later fencing token.',
+    help: 'Writes that your storage refused because it had seen a later fencing token.',
     // An accepted write adds 0: the series exists before the first rejection, which `increase()` then sees.
     on: { fence: ({ outcome }, series) => series.get().inc(outcome === 'rejected' ? 1 : 0) },
   },
@@ -311,7 +311,7 @@ export const EVENT_FAMILIES = {
     ...LAZY,
     labels: [...RESOURCE, 'absorbed'],
     seeds: [['true'], ['false']],
-    help: 'Business actions that ran twice. absorbed="false": nothing made the second one harmless.',
+    help: 'Actions that the application reported as run twice. absorbed="false" means that nothing made the second run harmless.',
     on: { duplicate: ({ outcome }, series) => series.get(String(outcome === 'absorbed')).inc() },
   },
 } as const satisfies FamilyTable;

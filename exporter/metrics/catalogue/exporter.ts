@@ -36,30 +36,30 @@ export const EXPORTER_FAMILIES = {
     ...GAUGE,
     unit: 'info',
     labels: ['version'],
-    help: 'Always 1; the version of the exporter is in the label.',
+    help: 'Always 1. The label shows the exporter’s version.',
   },
   exporter_sampling_info: {
     ...GAUGE,
     created: 'lazy',
     unit: 'info',
     labels: ['mode'],
-    help: 'Always 1; the label is the --sample-mode: sweep (also for watch), held or off. With several stores there is one series for each mode in use.',
+    help: 'Always 1, with one series for each --sample-mode in use: sweep (also for watch), held or off.',
   },
   exporter_config_last_reload_successful: {
     ...GAUGE,
     unit: 'boolean',
-    help: '0 if the settings had faults at the last SIGHUP, so that the earlier ones are still in force; else 1.',
+    help: '0 if the settings were invalid at the last SIGHUP, so that the earlier settings still apply. Otherwise 1.',
   },
   exporter_config_last_reload_success_timestamp_seconds: {
     ...GAUGE,
     unit: 'timestamp_seconds',
-    help: 'When the settings in force were read.',
+    help: 'Time at which the current settings were read.',
   },
   exporter_batches_total: {
     ...COUNTER,
     labels: ['result'],
     seeds: BATCH_RESULTS.map((result) => [result]),
-    help: 'Batches of events that were posted, by their response.',
+    help: 'Batches of events that lock clients posted, by result.',
   },
   exporter_requests_refused_total: {
     ...COUNTER,
@@ -67,11 +67,11 @@ export const EXPORTER_FAMILIES = {
     seeds: (['metrics', 'local'] as const).flatMap((listener) =>
       [...REFUSALS_OF[listener], ...REFUSALS_OF.both].map((reason) => [listener, reason]),
     ),
-    help: 'Requests and connections refused, by listener and reason. Batches that were read far enough to be known as such are in redis_lock_exporter_batches_total instead.',
+    help: 'Refused HTTP requests and connections. Refused batches of events count in redis_lock_exporter_batches_total instead.',
   },
   exporter_events_received_total: {
     ...COUNTER,
-    help: 'Events in batches that could be read. Equals accepted + rejected + duplicate events.',
+    help: 'Events in readable batches: the sum of accepted, rejected and duplicate events.',
   },
   exporter_events_total: {
     ...COUNTER,
@@ -81,35 +81,35 @@ export const EXPORTER_FAMILIES = {
   },
   exporter_events_duplicate_total: {
     ...COUNTER,
-    help: 'Events in batches that had been seen before. They were not counted again.',
+    help: 'Events that were ignored because their batch had arrived before.',
   },
   exporter_events_rejected_total: {
     ...COUNTER,
     labels: ['reason'],
     seeds: REJECT_REASONS.map((reason) => [reason]),
-    help: 'Events refused one by one because they break the contract.',
+    help: 'Events that were rejected because their format is invalid.',
   },
   exporter_producer_dropped_total: {
     ...COUNTER,
     labels: ['reason'],
     seeds: [...DROP_REASONS, 'other'].map((reason) => [reason]),
-    help: 'Events that clients had to drop and never delivered, as they report it.',
+    help: 'Events that lock clients say they dropped without delivering them.',
   },
   exporter_seq_gaps_total: {
     ...COUNTER,
-    help: 'Batches missing between two batches of one client.',
+    help: 'Batches missing from a lock client’s sequence.',
   },
   exporter_producers: {
     ...GAUGE,
-    help: 'Clients that posted within the last hour.',
+    help: 'Lock clients that posted within the last hour.',
   },
   exporter_producers_forgotten_total: {
     ...COUNTER,
-    help: 'Clients forgotten: silent for too long, or the least recent when there were too many.',
+    help: 'Lock clients that the exporter forgot, because they were silent for too long or there were too many.',
   },
   exporter_resources: {
     ...GAUGE,
-    help: 'Distinct pairs of store and resource seen since the start, those folded into "__other__" included (up to 50,000 of them).',
+    help: 'Distinct pairs of store and resource since the exporter started, up to 50,000. Resources counted as "__other__" are included.',
   },
   exporter_label_overflow_total: {
     ...COUNTER,
@@ -120,6 +120,8 @@ export const EXPORTER_FAMILIES = {
   exporter_ledger_evicted_total: {
     ...COUNTER,
     labels: ['table'],
+    // `overruns` has the expiries and processes that are kept to find lost locks, `finds` the discovered locks,
+    // `interrupted` the holds that wait for the watch to resume, and `connections` the expiries that wait for CLIENT LIST.
     seeds: [
       'holds',
       'ended',
@@ -133,25 +135,25 @@ export const EXPORTER_FAMILIES = {
       'interrupted',
       'connections',
     ].map((table) => [table]),
-    help: 'Entries evicted at a size limit, by table: running and ended holds, clients, timeline entries, findings, expiries and processes kept to find lost locks, keys and holds of the trace, records of resources, finds of the search, holds that wait for the watch to return, and expiries that wait for a list of connections. Findings may be missed.',
+    help: 'Entries that the exporter evicted from a full table in its memory. Findings may be missed as a result.',
   },
   exporter_values_refused_total: {
     ...COUNTER,
     created: 'lazy',
     labels: ['family'],
-    help: 'Values that are not finite or below 0 and were left out of a family.',
+    help: 'Values that were left out of a metric because they were negative or not finite.',
   },
   exporter_internal_errors_total: {
     ...COUNTER,
     labels: ['part'],
     seeds: PARTS.map((part) => [part]),
-    help: 'Bugs of the exporter that it has caught, by the part in which they happened. The log has the stack.',
+    help: 'Bugs that the exporter caught in its own code. The log has the stack traces.',
   },
   exporter_render_errors_total: {
     ...COUNTER,
     created: 'lazy',
     labels: ['family'],
-    help: 'Families left out of a page of metrics because they could not be rendered.',
+    help: 'Metrics that were left out of a /metrics response because they could not be rendered.',
   },
 } as const satisfies FamilyTable;
 
@@ -173,7 +175,7 @@ export const STORE_FAMILIES = {
     created: 'lazy',
     unit: 'info',
     labels: ['store', 'mode', 'team'],
-    help: 'Always 1; one series for each store of this exporter, with its --sample-mode: sweep (also for watch), held or off. The label team is absent without --team.',
+    help: 'Always 1, with one series for each store. mode is the --sample-mode: sweep (also for watch), held or off. team is absent without --team.',
   },
   verdict: {
     sources: [],
@@ -181,20 +183,20 @@ export const STORE_FAMILIES = {
     created: 'lazy',
     unit: 'rank',
     labels: ['store', 'resource', 'reason'],
-    help: 'The verdict of the web UI on the last 15 minutes, with one series for each reason. The value ranks the reason: from 500 unsafe, from 400 work is blocked, from 300 not known, from 200 at risk, from 100 safe, and 0 not judged. A reason that concerns no known resource lacks that label.',
+    help: 'The web UI’s status for the last 15 minutes, with one series for each reason. Values from 500 mean unsafe, from 400 work is blocked, from 300 not known, from 200 at risk, from 100 safe, and 0 not judged. The label resource is absent if a reason concerns no known resource.',
   },
   state_file_up: {
     ...GAUGE,
     created: 'lazy',
     unit: 'boolean',
     labels: ['store', 'reason'],
-    help: '1 with reason="ok" while findings are saved in --state-dir, else 0 with the reason: "disk_full", "not_writable", "not_readable" (the file cannot be read, or is not one of ours), "newer_format", "in_use" (another exporter has the file). Absent without --state-dir.',
+    help: '1 with reason="ok" while findings are saved in --state-dir. Otherwise 0, with the reason "disk_full", "not_writable", "not_readable" (also for another program’s file), "newer_format" or "in_use" (by another exporter). Absent without --state-dir.',
   },
   findings_unsaved_total: {
     ...COUNTER,
     created: 'lazy',
     labels: ['store'],
-    help: 'Findings that were evicted before they could be saved in --state-dir: in a storm, or while saving did not work. Absent without --state-dir.',
+    help: 'Findings that were evicted before they were saved in --state-dir, because too many came at once or saving failed. Absent without --state-dir.',
   },
 } as const satisfies FamilyTable;
 
@@ -210,60 +212,60 @@ export const POLICY_FAMILIES = {
     created: 'eager',
     unit: 'info',
     labels: [...RESOURCE, 'kind', 'page', 'expiry', 'events', 'team'],
-    help: 'Always 1; the policy of a resource is in the labels: what it is for, whether its alerts page, whether its keys must expire, whether clients report events about it, and its team if it has one. Every resource has it, by the configuration or by default.',
+    help: 'Always 1, for every resource. The labels show the resource’s policy, whether configured or default.',
   },
   resource_source_info: {
     ...POLICY,
     created: 'lazy',
     unit: 'info',
     labels: [...RESOURCE, 'source'],
-    help: 'Always 1; one series for each source that a resource has. "client": a lock client has reported it since the start. "trace": MONITOR looks for the holders of its expired locks. "trace_always": MONITOR shows all its commands. "watch": every change of its keys is seen now. "sweep": scans work, and have found its keys. A metric that none of these sources can know is absent.',
+    help: 'Always 1, with one series for each source of a resource. "client": a lock client has reported the resource since the exporter started. "trace": MONITOR looks for late holders. "trace_always": MONITOR shows all commands. "watch": the exporter sees every change of the keys. "sweep": scans work, and have found keys.',
   },
   refusals_expected: {
     ...POLICY,
     created: 'lazy',
     unit: 'boolean',
     labels: [...RESOURCE, 'mode'],
-    help: '1 if the traced calls that give up waiting do no harm, as with the standbys of a leader or the losers of a scheduled job. 0 while they give up on a mutex that is no longer released, or that changing holders keep nearly always busy. Its mode is that of those calls. Absent after 15 minutes without any.',
+    help: '1 if it is harmless that traced calls give up waiting, as for a leader’s standbys or a scheduled job. 0 if they give up on a mutex that is no longer released or is nearly always busy. Absent after 15 minutes without such calls.',
   },
   loss_would_page: {
     ...POLICY,
     created: 'lazy',
     unit: 'boolean',
     labels: [...RESOURCE, 'reason'],
-    help: `1 with reason="ok" if a holder that outlives its lock would page now, by the shipped alerts. Else 0, with "settings" if the settings ask for no page, or with the obstacle: ${Object.keys(
+    help: `1 with reason="ok" if a holder that outlives its lock would page now with the shipped alerts. Otherwise 0, with the reason "settings" (they ask for no page) or one of these obstacles: ${Object.keys(
       OBSTACLES,
     )
       .map((reason) => `"${reason}"`)
-      .join(', ')}. Absent until it is known whether the reports of the resource’s lock client arrive here.`,
+      .join(', ')}. Absent until the exporter knows whether the resource’s lock client reports to it.`,
   },
   resource_library_info: {
     ...POLICY,
     created: 'lazy',
     unit: 'info',
     labels: [...RESOURCE, 'library', 'guessed'],
-    help: 'Always 1; names the library of the last lock of a resource, for the texts of alerts. "guessed" is "true" if only the form of its tokens suggests the library. Absent if the library is not known, or a lock client reports the resource.',
+    help: 'Always 1. Names the library of the resource’s latest lock. guessed="true" means that only the token format suggests this library. Absent if the library is unknown, or a lock client reports the resource.',
   },
   resource_listed: {
     ...POLICY,
     created: 'lazy',
     unit: 'boolean',
     labels: RESOURCE,
-    help: '1 for each resource that has a policy of its own, from the settings or from discovery.',
+    help: '1 for each resource that has its own policy, from the settings or from discovery.',
   },
   resource_overruns_only: {
     ...POLICY,
     created: 'lazy',
     unit: 'boolean',
     labels: RESOURCE,
-    help: '1 for each resource whose policy has page-on: overruns, so that other expiries open a ticket.',
+    help: '1 for each resource with page-on: overruns. Its expiries page only if the holder was alive.',
   },
   resource_interval_seconds: {
     ...POLICY,
     created: 'lazy',
     unit: 'seconds',
     labels: RESOURCE,
-    help: 'Longest time between two acquires that the policy of a cron resource allows.',
+    help: 'Longest time between two acquisitions that a cron resource’s policy allows.',
   },
 } as const satisfies FamilyTable;
 
@@ -276,7 +278,7 @@ export const TRACE_FAMILIES = {
     ...TRACED,
     unit: 'boolean',
     labels: ['store', 'mode', 'reason'],
-    help: '1 with reason="ok" while the store is traced as --trace asks. With --trace auto, the mode is "always" where that is cheap and "after-expiry" elsewhere. Else 0, with the mode that it has fallen back to, and the reason: "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (too much traffic, or with auto too little CPU of Redis or slower replies), "overloaded" (the exporter is short of CPU), "connection" or "internal_error" (a bug of the exporter). Absent with --trace off.',
+    help: '1 with reason="ok" while the trace runs as --trace asks. Otherwise 0, with the reason "starting", "refused" (MONITOR is not allowed), "no_server_limit", "low_memory", "over_budget" (Redis is too busy), "overloaded" (the exporter is short of CPU), "connection" or "internal_error". The label mode is the mode now in use, so --trace auto shows "always" or "after-expiry". Absent with --trace off.',
   },
   trace_open_seconds_total: {
     type: 'counter',
@@ -288,13 +290,13 @@ export const TRACE_FAMILIES = {
     type: 'counter',
     ...TRACED,
     unit: 'bytes',
-    help: 'Bytes that MONITOR sent. Its cost for Redis grows with them.',
+    help: 'Bytes that MONITOR sent. The cost for Redis grows with this number.',
   },
   trace_cpu_seconds_total: {
     type: 'counter',
     ...TRACED,
     unit: 'seconds',
-    help: 'CPU time that MONITOR has added to Redis, on all masters together. It is estimated from the traffic, and corrected by the rise of used_cpu. Its rate is a share of a core.',
+    help: 'Estimated CPU time that MONITOR has cost Redis, on all masters together. Its rate is a share of a core.',
   },
   trace_unfollowed_expiries_total: {
     type: 'counter',
@@ -312,6 +314,6 @@ export const TRACE_FAMILIES = {
       'low_memory',
       'internal_error',
     ].map((reason) => [reason]),
-    help: 'Expiries whose holder was not waited for, without a gap, until the end of --trace-window, so that a loss may have been missed. "time_share": --trace-share was spent or short, or the resource is never released; not counted for the kind unknown. "moved": the slot of the key went to another master. Other reasons as in redis_lock_tracing.',
+    help: 'Expiries after which the trace did not run for the whole --trace-window, so a loss may have been missed. reason="time_share": too little of --trace-share was left, or the resource is never released (not counted for the kind unknown). "moved": the key’s slot moved to another master. The other reasons are those of redis_lock_tracing.',
   },
 } as const satisfies FamilyTable;
