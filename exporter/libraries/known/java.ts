@@ -23,7 +23,7 @@ export const JAVA: readonly Library[] = [
     advice: {
       fix: 'Raise `lockAtMostFor` of the job far above its slowest run.',
     },
-    note: 'After the work the key stays until lockAtLeastFor is over. An expiry counts only if the hold was watched from its grant and never written again.',
+    note: 'The key stays after the work until lockAtLeastFor has passed. So an expiry counts only if the key was watched from its grant and never rewritten.',
     unlock: { ...PLAIN, does: 'Deletes the key, also before `lockAtLeastFor` is over.', ranWith: '6.10.0' },
   },
   {

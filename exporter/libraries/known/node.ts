@@ -38,7 +38,7 @@ export const NODE: readonly Library[] = [
       fixIfRenewed:
         'No extension came in time, so look for a blocked event loop, and raise the `duration` of the lock.',
     },
-    note: 'A lock on several resources is one key for each of them.',
+    note: 'A lock on several resources has one key for each.',
     discover: { fits: (seen) => !isRedisPy(seen) },
     unlock: PLAIN,
   },
@@ -55,7 +55,7 @@ export const NODE: readonly Library[] = [
     // A Mutex or Semaphore object keeps its identifier for all its holds.
     isTokenReused: true,
     shows: ['name', 'start'],
-    expiry: '10 s, renewed at four fifths of it',
+    expiry: '10 s, renewed every 8 s',
     advice: {
       logs: {
         goneOrTaken: [
@@ -111,7 +111,7 @@ export const NODE: readonly Library[] = [
     },
     // The field `pb` (`processedBy`) of the job's hash contains the worker's `name` option.
     processName: { keyOf: (key) => key.replace(/:lock$/, ''), field: 'pb' },
-    note: 'With another prefix of the queue, select its locks with `--key-pattern "myprefix:*:lock"`.',
+    note: 'If the queue has another prefix, use `--key-pattern "myprefix:*:lock"`.',
     unlock: { ...JOB_LOCK, ranWith: '6.9.0' },
   },
   {
@@ -134,7 +134,7 @@ export const NODE: readonly Library[] = [
       logs: { gone: ['Missing lock for job'], taken: ['Lock mismatch for job'] },
       fix: 'Raise `settings.lockDuration` of the queue, or move work that blocks the event loop into a sandboxed processor.',
     },
-    note: 'The process is one Queue object. With another prefix, as for BullMQ.',
+    note: 'Each Queue object counts as a process. If the queue has another prefix, use `--key-pattern "myprefix:*:lock"`.',
     unlock: { ...JOB_LOCK, ranWith: '4.16.5' },
   },
 ];

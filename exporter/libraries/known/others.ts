@@ -84,7 +84,7 @@ export const OTHERS: readonly Library[] = [
     advice: {
       fix: 'Raise `KeyValidity` of the `LockerOption` above the longest pause of the process or its connection.',
     },
-    note: 'A lock is several keys with a number each. They count as one lock, if the prefix ends in `rueidislock`.',
+    note: 'A lock has several numbered keys, which count as one lock if their prefix ends in `rueidislock`.',
     unlock: {
       does: 'Deletes each numbered key that has the same token, one after the other.',
       writes: removeHolder,
@@ -115,7 +115,7 @@ export const OTHERS: readonly Library[] = [
     advice: {
       fix: 'Raise `expiryInSeconds` above the slowest work, and log the status of each unlock: a late one gets `LockDoesNotExist`, or `LockBelongsToOthers` if another holder has the lock.',
     },
-    note: 'The resource is the id of the application. The sidecar holds the connection, so only the trace shows a late holder.',
+    note: 'The resource is the application id. The connection belongs to Dapr’s sidecar, so only the trace shows a late holder.',
     unlock: PLAIN,
   },
   {
@@ -130,7 +130,7 @@ export const OTHERS: readonly Library[] = [
     name: /^redlock:(?<resource>[^:]+):/s,
     read: valueLike(new RegExp(`^${UUID}$`)),
     trace: { retakesOnRenewal: true, cleansUp: true },
-    expiry: 'given by the caller, renewed at half of it',
+    expiry: 'given by the caller, renewed halfway',
     advice: {
       // A lock that is merely gone causes no error, because RedLock.net's renewal recreates a missing key.
       logs: { gone: [], taken: ['Failed to extend lock'] },
@@ -177,7 +177,7 @@ export const OTHERS: readonly Library[] = [
     advice: {
       fix: 'Raise the expiry above the slowest work: the seconds of `Cache::lock`, `expireAfter` of the `WithoutOverlapping` middleware, the minutes of a task’s `withoutOverlapping`, or `uniqueFor` of a unique job, which includes its time in the queue.',
     },
-    note: 'Locks of `Cache::lock` have the names of cache entries, so select them with `--key-pattern`. The resource of a job is its class, or `laravel` if the key has only a hash of its name.',
+    note: 'Keys of `Cache::lock` are named like cache entries, so select them with `--key-pattern`. A job’s resource is its class, or `laravel` if the key has only a hash of the class name.',
     discover: {
       fits: ({ shape }) => /laravel|[_-](?:database|cache)/.test(shape),
       // `onOneServer` adds the hour and minute to the task's hash, and keeps the key so that no other server runs it.

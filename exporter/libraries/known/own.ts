@@ -13,7 +13,7 @@ const COMMON = {
   keys: [],
   isDistinct: true,
   isOwnClient: true,
-  expiry: 'given by the caller; renewed at each third of it with `watchdog`',
+  expiry: 'given by the caller; `watchdog` renews after a third',
   advice: {
     fix: 'Raise `leaseMs` above the slowest work, or `maxHoldMs` if the lock has a `watchdog`.',
     fixIfRenewed:
@@ -51,11 +51,11 @@ const UNLOCKS: Readonly<Record<LockForm, Unlock>> = {
 };
 
 const NOTES: Readonly<Record<LockForm, string>> = {
-  reentrant: 'Each entry of the owner is a holder.',
-  multi: 'One key for each lock of the set.',
-  fair: 'Waiters are not known under an ioredis `keyPrefix`.',
-  read: 'Each reader is a holder. Waiters are known as for fair locks.',
-  write: 'Waiters are known as for fair locks.',
+  reentrant: 'Each nested acquisition counts as a holder.',
+  multi: 'Each lock of the set has its own key.',
+  fair: 'With an ioredis `keyPrefix`, waiters are unknown.',
+  read: 'Each reader is a holder. With an ioredis `keyPrefix`, waiters are unknown.',
+  write: 'With an ioredis `keyPrefix`, waiters are unknown.',
   redlock: 'An exporter or a command sees only the master that it is connected to.',
 };
 
@@ -75,7 +75,7 @@ export const OWN: readonly Library[] = [
       roleOf: ({ keys, args: [verb] }) =>
         keys.some((key) => key.includes(FENCE_MARKER)) ? VERBS.find((one) => one === verb) : undefined,
     },
-    note: 'Recognised when the client has an emitter, even if its events do not arrive.',
+    note: 'The locks are recognised if the client has an emitter, even if no events arrive.',
     unlock: { ...PLAIN, ...THIS_VERSION },
   },
 ];

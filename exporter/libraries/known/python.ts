@@ -77,7 +77,7 @@ export const PYTHON: readonly Library[] = [
     // A Lock object keeps its id for all its holds, and applications give their host as the id.
     isTokenReused: true,
     shows: ['name'],
-    expiry: 'none unless the caller gives expire; renewed at two thirds of it with auto_renewal',
+    expiry: 'none unless the caller gives expire; auto_renewal renews after two thirds',
     advice: {
       logs: { goneOrTaken: ['is not acquired or it already expired'] },
       fix: 'Raise `expire` of the lock above the slowest work, or set `auto_renewal=True`.',
@@ -116,7 +116,7 @@ export const PYTHON: readonly Library[] = [
       logs: { goneOrTaken: ['LockNotOwnedError'] },
       fix: 'Raise `redbeat_lock_timeout` above the longest time between two ticks of beat.',
     },
-    note: 'One scheduler holds it for good, so it is taken for a leader.',
+    note: 'One scheduler holds the lock permanently, so it counts as a leader.',
     discover: { isLeader: true },
     unlock: { ...PLAIN, ranWith: '2.4.2' },
   },
@@ -137,7 +137,7 @@ export const PYTHON: readonly Library[] = [
     advice: {
       fix: 'Raise `timeout` in the task’s `once` options, or `default_timeout`, above the longest time from enqueueing to the end of the work.',
     },
-    note: 'The resource is the task up to its first underscore, because arguments follow it without a mark.',
+    note: 'The resource is the task’s name up to its first underscore.',
     unlock: { ...PLAIN, ranWith: '3.0.1' },
   },
   {
@@ -175,7 +175,7 @@ export const PYTHON: readonly Library[] = [
     advice: {
       fix: 'Raise `unacked_mutex_expire` in the transport options above the time that restoring messages takes.',
     },
-    note: 'A worker holds it for a moment, while it restores messages that were not acknowledged.',
+    note: 'A worker holds the lock briefly, while it restores unacknowledged messages.',
     unlock: { ...PLAIN, ranWith: '5.7.0' },
   },
   {
@@ -191,7 +191,7 @@ export const PYTHON: readonly Library[] = [
     helpers: [{ name: /^dramatiq:(?:__|.*\.(?:msgs|DQ|XQ)$)/s }],
     expiry: '15 minutes, from the last acquire or release',
     advice: { fix: 'Raise `ttl` of the `ConcurrentRateLimiter` above the slowest work.' },
-    note: 'The value counts the holders, and 0 is free. `distributed-mutex` is the name in its cookbook; select other names with `--key-pattern`.',
+    note: 'The value is the number of holders. Dramatiq’s cookbook uses the name `distributed-mutex`; select other names with `--key-pattern`.',
     unlock: {
       does: 'Lowers the count from 1 to 0. Refuses any other count.',
       isHeld: async (held) => (await countOf(held)) > 0,
@@ -225,7 +225,7 @@ export const PYTHON: readonly Library[] = [
     hasNoExpiry: true,
     expiry: 'none, unless ttl is given',
     advice: { fix: 'Raise `ttl` of `lock_task` above the slowest work.' },
-    note: 'The locks of an application are fields of one hash, which counts as one key and expires with its last lock. Beside about a thousand stored results, or large ones, the hash is shown as too large to read.',
+    note: 'An application’s locks are fields of one hash, which counts as one key and expires with its last lock. If the hash also holds large results, or about a thousand, it is too large to read.',
     unlock: {
       does: 'Removes the field of the lock, or its key. Results and other locks stay.',
       lease: async (held) => {
@@ -252,11 +252,11 @@ export const PYTHON: readonly Library[] = [
     helpers: [{ name: RQ_DATA }],
     isTokenReused: true,
     shows: ['process'],
-    expiry: 'its interval and 60 s, renewed at each interval',
+    expiry: 'the scheduler’s interval plus 60 s, renewed every interval',
     advice: {
       fix: 'Find what stalled the scheduler for over a minute, because its lease is always the `interval` of `RQScheduler` plus 60 s.',
     },
-    note: 'One scheduler holds it for good. The process is a pid, or since RQ 3 the name of the scheduler.',
+    note: 'One scheduler holds the lock permanently. The process is a pid or, since RQ 3, the scheduler’s name.',
     discover: { isLeader: true },
     unlock: { ...PLAIN, ranWith: '3.1.0' },
   },
@@ -274,11 +274,11 @@ export const PYTHON: readonly Library[] = [
     isTokenReused: true,
     staysAfterRelease: true,
     trace: { triesOnce: true, releasesByDelete: true, hidesCalls: true },
-    expiry: 'the longest job timeout and 10 s, never renewed',
+    expiry: 'the longest job timeout plus 10 s, never renewed',
     advice: {
       fix: 'Find what blocked the event loop of the worker, because arq cancels a job at `job_timeout` only while that runs.',
     },
-    note: 'The claim of a job. If it expires, a second worker runs the same job. That of a cron job stays for a minute after its end.',
+    note: 'If a job’s key expires, a second worker runs the job. A cron job’s key stays for a minute after the job ends.',
     unlock: PLAIN,
   },
   {

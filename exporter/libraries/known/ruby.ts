@@ -49,7 +49,7 @@ export const RUBY: readonly Library[] = [
     advice: {
       fix: 'Raise `lock_ttl` in the job’s `sidekiq_options` above the longest time from enqueueing to the end of the work.',
     },
-    note: 'The lock ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
+    note: 'The key ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
     unlock: {
       does: 'Removes the job, the keys beside the lock and its entry in `uniquejobs:digests`, and wakes a waiter.',
       writes: async (held) => {
@@ -141,7 +141,7 @@ export const RUBY: readonly Library[] = [
     read: valueLike(new RegExp(`^${UUID}$`)),
     expiry: 'given by the caller, renewed by hand',
     advice: { fix: 'Raise `timeout` of the `ExclusiveLease` above the slowest work.' },
-    note: 'GitLab also throttles with it: then nobody releases the key.',
+    note: 'GitLab also uses these keys as throttles, which nobody releases.',
     unlock: PLAIN,
   },
   {
@@ -162,7 +162,7 @@ export const RUBY: readonly Library[] = [
       },
     ],
     shows: ['host', 'process'],
-    expiry: 'kept in a key of its own, which other callers check',
+    expiry: 'stored in a separate key, which other callers check',
     advice: { fix: 'Raise `life` of the lock above the slowest work.' },
     unlock: {
       does: 'Deletes the key of the owner and the key of the expiry.',
