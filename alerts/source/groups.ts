@@ -1,3 +1,7 @@
+// `pint lint` warns of three things that are intended: tickets read the series of an earlier group (`rule/dependency`),
+// the verdict of a whole store has no `resource` (`promql/impossible`), and the sums for reviews are recorded seldom
+// (`group/interval`).
+
 import { ALERT_GROUPS, groupOf, NO_PAGE_GROUP } from './alert-groups.js';
 import { alertRecordingRules, alertSpecs, isStarter, toRules } from './alert-rules.js';
 import { teamRules, withTeam } from './policy.js';

@@ -82,6 +82,7 @@ function publishedTeams(scope: Owned, window: number): string {
 /**
  * Joins the label `team` to a condition. Two matching teams would fail the whole rule, so `topk` picks one. A `topk` in
  * the recording rule would not be enough, because that rule's old series lingers after Prometheus restarts.
+ * Joining the team in the recording rules instead would double their number, and make vmalert page later.
  */
 export function withTeam(condition: string, { scope, extraLabels }: AlertSpec, group: string): string {
   if (scope !== 'resource' && scope !== 'store') return condition;
