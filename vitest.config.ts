@@ -72,6 +72,8 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 120_000 } },
+    // Vitest would cut the names of a table's cases in their titles at 40 characters.
+    chaiConfig: { truncateThreshold: 200 },
     retry: 0,
     passWithNoTests: false,
     dangerouslyIgnoreUnhandledErrors: false,

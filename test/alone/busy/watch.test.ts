@@ -132,7 +132,8 @@ it('watching stops, and turns CLIENT TRACKING off, when the rate of changes exce
 it('without the ACL permissions for change notifications, the exporter does not keep retrying on one connection', async () => {
   const connection = { user: 'sweeper', readPassword: () => 'word' };
   const { seen } = await watch({ connection }, 'refused');
-  const refusals = async () => ((await redis.call('ACL', 'LOG')) as unknown[]).length;
+  // Redis merges repeated refusals into one entry, whose first field is their count.
+  const refusals = async () => ((await redis.call('ACL', 'LOG')) as unknown[][]).map(([, count]) => count);
   const before = await refusals();
   await sleep(1500);
   expect([seen.reason, await refusals()]).toEqual(['refused', before]);

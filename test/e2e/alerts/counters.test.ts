@@ -12,7 +12,7 @@ import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
 
 // The real exporter writes the series that the other alert tests script, and not for what only looks like the fault.
-// ledger-stories.test.ts has overlaps, lost leases and killed holders.
+// ../client/reported-holds.test.ts has overlaps, lost leases and killed holders.
 
 /** Longer than any test: such a lease never ends by itself. */
 const LONG_MS = 600_000;

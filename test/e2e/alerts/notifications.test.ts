@@ -4,7 +4,7 @@ import { AlertScript, series } from '../../support/alert-script.js';
 import { TARGET_LABELS } from '../../support/monitoring.js';
 import { waitFor } from '../../support/wait-for.js';
 
-// Prometheus and Alertmanager are real. alerts-counters.test.ts shows that the exporter writes such series.
+// Prometheus and Alertmanager are real. counters.test.ts shows that the exporter writes such series.
 
 const PAGE = { severity: 'critical', page: 'true' };
 const TICKET = { severity: 'warning', page: 'false' };

@@ -62,9 +62,11 @@ const GOOD = {
 };
 
 describe('publishing a sample of Redis to the metrics', () => {
-  it('is possible through the SamplePort interface', () => {
-    const port: SamplePort = makeMetrics();
-    expect(typeof port.publishSample).toBe('function');
+  it('is possible through the SamplePort interface', async () => {
+    const metrics = makeMetrics();
+    const port: SamplePort = metrics;
+    port.publishSample(report([STOCK]));
+    expect(await sampled(metrics)).not.toEqual(await sampled(makeMetrics()));
   });
 
   it('sets the key counts and sample metrics, with times in seconds', async () => {
