@@ -2,7 +2,7 @@
 // is installed from a git address: whatever is packed has its dist/.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBuilt, fail, ROOT, requireNode, run } from './setup.mjs';
+import { ensureBuilt, fail, ROOT, requireNode } from './setup.mjs';
 
 requireNode();
 const isNpmsClone = ROOT.includes('/_cacache/tmp/');
@@ -10,8 +10,6 @@ const isNpmsClone = ROOT.includes('/_cacache/tmp/');
 if (process.env.npm_config_global === 'true' && isNpmsClone) {
   fail('npm cannot build for --global. Pack first: npm install --global "$(npm pack --silent GIT_ADDRESS)"');
 }
-// The chart gets its dashboards here, because npm packs a git address without running `prepack`.
-if (isNpmsClone) await run(process.execPath, [join(ROOT, 'scripts', 'chart-dashboards.mjs'), 'copy']);
 // Types are checked by `npm test`; whoever installs need not wait for that.
 if (existsSync(join(ROOT, 'node_modules', 'typescript'))) await ensureBuilt(['--noCheck']);
 else if (!existsSync(join(ROOT, 'dist'))) {

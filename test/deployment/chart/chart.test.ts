@@ -18,7 +18,7 @@ const ANNOTATIONS_LIMIT = 262_144;
 /** Helm keeps each release in a Secret, compressed. */
 const SECRET_LIMIT = 1_048_576;
 
-/** Lists the files below a folder. It follows symbolic links, as Helm does. */
+/** Lists the files below a folder. */
 function filesIn(folder: string): string[] {
   const paths = readdirSync(folder).map((name) => join(folder, name));
   return paths.flatMap((path) => (statSync(path).isDirectory() ? filesIn(path) : path));

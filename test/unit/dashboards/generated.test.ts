@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -24,6 +24,17 @@ function differences(made: ReadonlyMap<string, string>, found: ReadonlyMap<strin
 describe('the generated dashboards', () => {
   it('are up to date with their sources (if not, run npm run dashboards)', () => {
     expect(differences(dashboardFiles(), filesOnDisk())).toEqual([]);
+  });
+
+  it('are the same in the Helm chart, as real files (if not, run npm run dashboards)', () => {
+    const folder = join(DASHBOARDS, '../deploy/helm/redis-lock-exporter/dashboards');
+    const entries = readdirSync(folder, { withFileTypes: true });
+    expect([lstatSync(folder), ...entries].filter((entry) => entry.isSymbolicLink())).toEqual([]);
+    const found = new Map(
+      entries.map(({ name }) => [`generated/${name}`, readFileSync(join(folder, name), 'utf8')]),
+    );
+    const made = new Map([...dashboardFiles()].filter(([name]) => name.startsWith('generated/')));
+    expect(differences(made, found)).toEqual([]);
   });
 
   it('are identical each time they are generated', () => {

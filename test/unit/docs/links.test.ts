@@ -8,10 +8,10 @@ import { makeTempDir } from '../../support/temp-dir.js';
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
-/** The files below a folder, without installed packages and symbolic links. */
+/** The files below a folder, without installed packages. */
 function filesIn(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
-    if (entry.name === 'node_modules' || entry.isSymbolicLink()) return [];
+    if (entry.name === 'node_modules') return [];
     return entry.isDirectory() ? filesIn(join(folder, entry.name)) : join(folder, entry.name);
   });
 }

@@ -34,6 +34,7 @@ it('.gitattributes marks exactly the generated rules and dashboards as linguist-
     'deploy/compose/alert-rules.yml',
     ...inFolder(`${CHART}/rules`, chartFiles().keys()),
     ...inFolder('dashboards', dashboardFiles().keys()),
+    ...inFolder(`${CHART}/dashboards`, readdirSync(new URL('dashboards/generated', ROOT))),
   ];
   expect(new Set(marked.filter((path) => !/^(docs|test)\//.test(path)))).toEqual(new Set(generated));
 });

@@ -4,7 +4,7 @@
 {{- range $name := list "capacity" "exporter" "overview" "resource" }}
 {{- $path := printf "dashboards/redis-lock-%s.json" $name }}
 {{- if not ($.Files.Get $path) }}
-{{- fail (printf "The chart lacks %s. Replace its link \"dashboards\" with a copy of the folder dashboards/generated, or set dashboards.enabled to false." $path) }}
+{{- fail (printf "The chart lacks %s. Copy the whole folder of the chart again, or set dashboards.enabled to false." $path) }}
 {{- end }}
 {{- $dashboard := $.Files.Get $path | mustFromJson }}
 {{- range $dashboard.templating.list }}
