@@ -28,10 +28,10 @@ const LINE_WITHOUT_CODE = /^ *(?:--.*)?\n/gm;
 
 /**
  * Prepares a script for Redis: removes its comment lines, and computes the SHA-1 for EVALSHA. Exporters recognise some
- * of our scripts in MONITOR output by their SHA-1, so editing a comment must not change it.
+ * of our scripts in MONITOR output by their SHA-1, so neither a comment nor CRLF line endings may change it.
  */
 export function nameScript(text: string): Script {
-  const source = text.replace(LINE_WITHOUT_CODE, '');
+  const source = text.replaceAll('\r\n', '\n').replace(LINE_WITHOUT_CODE, '');
   return { source, sha: createHash('sha1').update(source).digest('hex') };
 }
 

@@ -10,6 +10,10 @@ it('comment lines are stripped from a Lua script, so that they do not change its
   expect(nameScript(commented)).toEqual({ source: code, sha: nameScript(code).sha });
 });
 
+it.each(Object.entries(TEXTS))('the Lua script %s is the same from a checkout with CRLF', (_, text) => {
+  expect(nameScript(text.replaceAll('\n', '\r\n'))).toEqual(nameScript(text));
+});
+
 it.each(Object.entries(TEXTS))(
   'the Lua script %s has no block comment or multi-line string, which comment stripping could corrupt',
   (_, text) => {
