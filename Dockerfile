@@ -17,6 +17,8 @@ COPY --from=build /app/package.json ./package.json
 COPY --from=build /app/dist/bundle/exporter ./dist/bundle/exporter
 # For the commands of the runbooks, by `docker exec` or `kubectl exec`.
 RUN ln -s /app/dist/bundle/exporter/bin.js /usr/local/bin/redis-lock-exporter
+# For commands and health checks that name the program by its path in the npm package.
+RUN mkdir /app/dist/exporter && ln -s /app/dist/bundle/exporter /app/dist/exporter/cli
 # This user owns no file in the image.
 USER 65532:65532
 # Only /metrics and health listen beyond the container; ingest listens on its loopback.

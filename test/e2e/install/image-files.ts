@@ -23,6 +23,12 @@ export function copyImage(folder: string, target?: string): ImagePrograms {
   mkdirSync(binFolder);
   for (const [, file = '', name = ''] of text.matchAll(/^RUN ln -s \/app\/(\S+) \/usr\/local\/bin\/(\S+)$/gm))
     symlinkSync(join(folder, file), join(binFolder, name));
+  for (const [, parent = '', from = '', to = ''] of text.matchAll(
+    /^RUN mkdir \/app\/(\S+) && ln -s \/app\/(\S+) \/app\/(\S+)$/gm,
+  )) {
+    mkdirSync(join(folder, parent));
+    symlinkSync(join(folder, from), join(folder, to));
+  }
   const program = (instruction: string) => {
     const [, script = ''] =
       [...text.matchAll(new RegExp(`${instruction} \\["node", "(.+)"\\]`, 'g'))].at(-1) ?? [];

@@ -142,3 +142,10 @@ it('the container image’s health check works over TLS, also when client certif
   expect(await check(200, { requestCert: true })).toBe(0);
   expect(await check(200, { requestCert: true, maxVersion: 'TLSv1.2' })).toBe(0);
 });
+
+it('the image also has the program and its health check at their paths in the npm package', async () => {
+  const cli = join(image().path, 'dist/exporter/cli');
+  const child = await spawnChild(process.execPath, { args: [join(cli, 'bin.js'), '--version'] });
+  expect((await child.exited).code, child.stderr.text()).toBe(0);
+  expect(existsSync(join(cli, 'healthcheck.js'))).toBe(true);
+});
