@@ -15,7 +15,13 @@ defaults:
     shell: bash
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
+
   build:
+    needs: ci
     strategy:
       matrix:
         # Each architecture builds on its own machine, because the executable contains the Node.js that builds it.
@@ -69,6 +75,12 @@ jobs:
           cp -r test/package/projects/client "$RUNNER_TEMP/client"
           npm install --prefix "$RUNNER_TEMP/client" "$RUNNER_TEMP/out/files/redis-lock-exporter-client-$VERSION.tgz"
           node "$RUNNER_TEMP/client/locks.mjs"
+
+      - name: Take the notes from the upgrade guide, with absolute links
+        if: matrix.arch == 'x64'
+        run: |
+          docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
+          sed -E "s|\]\(#|](upgrade.md#|g; s|\]\(([^):]+)\)|]($docs/\1)|g" docs/upgrade.md > "$RUNNER_TEMP/out/notes.md"
 
       - name: Build and test the executable
         run: |
@@ -128,11 +140,30 @@ jobs:
           done
           docker buildx imagetools create --tag "$image" "$image-x64" "$image-arm64"
 
+      - name: Publish the packages, if an owner has added the secret NPM_TOKEN
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          if [[ -z $NPM_TOKEN ]]; then
+            echo "::notice::The packages are not published to npm, because the secret NPM_TOKEN is not set."
+            exit 0
+          fi
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          version=${GITHUB_REF_NAME#v}
+          tag=latest
+          if [[ $version == *-* ]]; then tag=next; fi
+          for name in redis-lock-exporter redis-lock-exporter-client; do
+            # npm refuses a version twice, so a repeated run skips it.
+            if [[ -n $(npm view "$name@$version" version 2> /dev/null) ]]; then continue; fi
+            npm publish "./files/$name-$version.tgz" --ignore-scripts --tag "$tag"
+          done
+
       # Last, because the steps above can be repeated after a failure, and this one cannot after a success.
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          flags=(--repo "$GITHUB_REPOSITORY" --verify-tag --title "$GITHUB_REF_NAME" --notes '')
+          flags=(--repo "$GITHUB_REPOSITORY" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md)
           if [[ $GITHUB_REF_NAME == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$GITHUB_REF_NAME" "${flags[@]}" files/*

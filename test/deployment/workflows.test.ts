@@ -1,10 +1,12 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { spawnChild } from '../support/processes.js';
 import { requireBinary } from '../support/require-binary.js';
+import { makeTempDir } from '../support/temp-dir.js';
 
 const FOLDER = fileURLToPath(new URL('../../.github/workflows', import.meta.url));
 
@@ -32,4 +34,27 @@ it('CI has one job for each stage', async () => {
 it('actionlint finds a job without steps', async () => {
   const { code, output } = await actionlint('-', 'on: push\njobs:\n  test:\n    runs-on: ubuntu-latest\n');
   expect([code, output]).toEqual([1, expect.stringContaining('"steps" section is missing')]);
+});
+
+it('a release is built only after CI, and published only after its build', () => {
+  const { ci, build, publish } = parse(readFileSync(join(FOLDER, 'release.yml'), 'utf8')).jobs;
+  expect([ci.uses, build.needs, publish.needs]).toEqual(['./.github/workflows/ci.yml', 'ci', 'build']);
+});
+
+it('the notes of a release are the upgrade guide, with links that lead into the tagged repository', () => {
+  const { path, remove } = makeTempDir('notes');
+  onTestFinished(remove);
+  mkdirSync(join(path, 'out'));
+  const { steps } = parse(readFileSync(join(FOLDER, 'release.yml'), 'utf8')).jobs.build;
+  const { run } = steps.find(({ name = '' }) => name.includes('notes'));
+  const github = {
+    GITHUB_SERVER_URL: 'https://example.com',
+    GITHUB_REPOSITORY: 'a/b',
+    GITHUB_REF_NAME: 'v1',
+  };
+  const env = { ...process.env, ...github, RUNNER_TEMP: path };
+  execFileSync('bash', ['-ec', run], { cwd: join(FOLDER, '../..'), env });
+  const notes = readFileSync(join(path, 'out/notes.md'), 'utf8');
+  expect(notes).toContain('](https://example.com/a/b/blob/v1/docs/upgrade.md#roll-back)');
+  expect(notes.match(/\]\((?!https:)[^)]*/g)).toBeNull();
 });
