@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { expect, it, onTestFinished } from 'vitest';
@@ -9,7 +9,7 @@ import { seededUuid } from '../../support/ids.js';
 import { spawnChild } from '../../support/processes.js';
 import { startRedis } from '../../support/redis-server.js';
 import { makeTempDir } from '../../support/temp-dir.js';
-import { type KubernetesObject, render } from './helm.js';
+import { helm, type KubernetesObject, render } from './helm.js';
 import { inputsOf, type PodTemplate, podOf, readSettings } from './pods.js';
 import { schemaFaults } from './schema-faults.js';
 import { guideValues } from './values.js';
@@ -132,4 +132,28 @@ it('with the Kubernetes guide’s values, an alert’s link shows the lost lock 
 
   const { status, body } = await page(await start(), LOGIN);
   expect([status, body]).toEqual([200, expect.stringContaining('lock:order:4711')]);
+});
+
+const { version: VERSION } = JSON.parse(
+  readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
+);
+
+it('with the Kubernetes guide’s values, the Deployment and the sidecar patch name the image of this version', async () => {
+  const { pod } = await sidecarPatches();
+  for (const one of [podOf(await render(guideValues())), pod])
+    expect(JSON.stringify(one).match(/(?<="image":")[^"]+/g)).toEqual([
+      `registry.example.com/redis-lock-exporter:${VERSION}`,
+    ]);
+});
+
+it.each([
+  ['warn of the default tag', {}, true],
+  ['warn of an older tag', { image: { tag: '0.0.1' } }, true],
+  ['accept the chart’s version as the tag', { image: { tag: VERSION } }, false],
+  ['accept that tag with a digest', { image: { tag: `${VERSION}@sha256:${'0'.repeat(64)}` } }, false],
+  ['ignore the tag if no exporter is installed', { deployment: { enabled: false } }, false],
+])('the chart’s notes %s', async (_, values, warns) => {
+  const { ok, output, errors } = await helm(['install', 'locks', '--dry-run=client'], values);
+  expect(ok, errors).toBe(true);
+  expect(output.includes('WARNING: image.tag is')).toBe(warns);
 });

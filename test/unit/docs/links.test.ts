@@ -16,7 +16,7 @@ function filesIn(folder: string): string[] {
   });
 }
 
-const product = ['alerts', 'client', 'dashboards', 'deploy', 'exporter', 'lab'].flatMap(filesIn);
+const product = ['alerts', 'client', 'dashboards', 'deploy', 'examples', 'exporter', 'lab'].flatMap(filesIn);
 const pages = [...product, ...filesIn('docs'), ...filesIn('test')].filter((path) => path.endsWith('.md'));
 
 /** The headings of a page, as links name them. */
@@ -46,7 +46,7 @@ function deadLinks(page: string, markdown: string): string[] {
   });
 }
 
-it.each(['README.md', 'README.zh.md', ...pages])(
+it.each(['README.md', 'README.zh.md', 'SECURITY.md', ...pages])(
   'every relative link in %s points to an existing file and heading',
   (page) => {
     expect(deadLinks(page, read(page))).toEqual([]);
@@ -83,7 +83,14 @@ async function packedAmong(paths: readonly string[]): Promise<string[]> {
 
 it('every link and image in the npm package’s docs points to a file or folder in the package', async () => {
   const others = [...product, ...filesIn('docs')].filter((path) => !/\.(md|ts)$/.test(path));
-  const packed = await packedAmong(['README.md', 'README.zh.md', 'LICENSE', ...pages, ...others]);
+  const packed = await packedAmong([
+    'README.md',
+    'README.zh.md',
+    'SECURITY.md',
+    'LICENSE',
+    ...pages,
+    ...others,
+  ]);
   expect(packed).toContain('docs/client.md');
 
   const isPacked = (target: string) => packed.some((path) => `${path}/`.startsWith(join(target, '/')));

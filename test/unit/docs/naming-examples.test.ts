@@ -30,8 +30,8 @@ describe.each(Object.entries(LAYOUTS))('resource names in the deployment layout 
     },
   );
 
-  it.each(rowsOf('reference/compatibility.md', '| key | before'))(
-    'match the upgrade table in compatibility.md for the key%s',
+  it.each(rowsOf('upgrade.md', '| key | before'))(
+    'match the table in docs/upgrade.md for the key%s',
     (...cells) => {
       const [key = '', before, now, , rule] = cells.map((cell) => codeOf(cell));
       expect(nameOf(key)).toBe(now);

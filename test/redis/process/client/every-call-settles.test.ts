@@ -1,5 +1,4 @@
 // Each script runs in its own process, which nothing else keeps alive. Node fails one whose `await` never settles.
-import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../support/free-port.js';
 import { runNodeScript } from '../../../support/node-script.js';
@@ -74,9 +73,13 @@ test('idle work that ignores its aborted signal does not keep the process alive'
   expect(await run(script)).toEqual(['aborted']);
 });
 
-test('the leader election loop in the client guide ends in both leader and standby when the connection quits', async () => {
-  const guide = readFileSync(new URL('../../../../docs/client.md', import.meta.url), 'utf8');
-  const [loop] = /^while \(!isStopping.*?^}/ms.exec(guide) ?? [];
+test('a leader election loop that checks a flag ends in both leader and standby when the connection quits', async () => {
+  const loop = `while (!isStopping) {
+    await locks.withLock('lock:leader:main', { leaseMs: 15_000, watchdog: true, maxHoldMs: 1e10 }, lead).catch((error) => {
+      if (!(error instanceof AcquireError)) console.error(error);
+    });
+    await sleep(1000);
+  }`;
   const script = `const { setTimeout: sleep } = await import('node:timers/promises');
     let isStopping = false;
     const lead = ({ signal }) => {
