@@ -25,7 +25,7 @@ export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 export interface InProcessEmitterOptions {
   /** Maximum events kept while the sink is busy. Default 10,000. The default rises to two events for each held lock. */
   readonly queueLimit?: number;
-  /** For tests. */
+  /** A clock that replaces the machine's in tests. */
   readonly clock?: Clock;
   /** Called when the sink fails, at most once in ten minutes. Default: a process warning of type `RedisLockWarning`. */
   readonly onWarning?: (message: string) => void;

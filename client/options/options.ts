@@ -146,7 +146,7 @@ export interface LockClientOptions {
    * `tracer`, this option makes every lock's events larger.
    */
   traceId?: () => string | undefined;
-  /** For tests. Default: the machine's clock. */
+  /** A clock that a test controls. Default: the machine's clock. */
   clock?: Clock;
   /** For tests: random numbers for the pauses. Default `Math.random`. */
   random?: Random;

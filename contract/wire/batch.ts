@@ -142,7 +142,7 @@ const rejectedSchema = z.object({
     .describe(
       'Dotted path of the invalid field, or the name of a pair’s value. Empty if the whole entry is invalid',
     ),
-  message: z.string().describe('What is wrong'),
+  message: z.string().describe('Why the exporter rejected the entry'),
 });
 export type RejectedEvent = z.infer<typeof rejectedSchema>;
 

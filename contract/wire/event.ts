@@ -102,7 +102,7 @@ const failure = {
 
 /** Schema of the `outcome` field, which discriminates the variants of one kind of event. */
 function outcome<const Word extends string>(word: Word) {
-  return z.literal(word).describe('How it ended');
+  return z.literal(word).describe('The result of the call to Redis');
 }
 
 const acquireCommon = {
@@ -233,7 +233,7 @@ const commitEvent = z.object({
 const fenceEvent = z.object({
   ...common,
   kind: z.literal('fence').describe('Kind of event'),
-  outcome: z.enum(FENCE_OUTCOMES).describe('How it ended'),
+  outcome: z.enum(FENCE_OUTCOMES).describe('Whether the storage accepted the fencing token'),
   owner: field.digest.optional().describe('Digest of the owner token, where it is known'),
   fence: field.fence.describe('The fencing token of the write'),
   seen: z.int().min(0).describe('The highest fencing token that the storage had seen'),
@@ -242,7 +242,9 @@ const fenceEvent = z.object({
 const duplicateEvent = z.object({
   ...common,
   kind: z.literal('duplicate').describe('Kind of event'),
-  outcome: z.enum(DUPLICATE_OUTCOMES).describe('How it ended'),
+  outcome: z
+    .enum(DUPLICATE_OUTCOMES)
+    .describe('Whether the application’s idempotency check absorbed the repeated work'),
   owner: field.digest.optional().describe('Digest of the owner token, where it is known'),
 });
 

@@ -66,7 +66,7 @@ export interface HttpEmitterOptions {
    * `withLock` also waits up to this time before it rejects.
    */
   readonly exitFlushMs?: number;
-  /** For tests. */
+  /** A clock that replaces the machine's in tests. */
   readonly clock?: Clock;
   /** For tests: random numbers for the jitter of retries. Default `Math.random`. */
   readonly random?: Random;

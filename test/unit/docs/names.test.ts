@@ -16,6 +16,7 @@ const OTHERS = [
   '--storage',
   '--query',
   '--reuse-values',
+  '--no-git-tag-version',
   '--max-semi-space-size',
   '--max-old-space-size',
   '--cluster',
