@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { spawnChild } from '../../support/processes.js';
@@ -24,6 +24,16 @@ function makePackage(dir: TempDir): void {
   writeFileSync(join(dir.path, 'lua', 'texts.ts'), 'export const TEXTS = {};\n');
   writeFileSync(join(dir.path, 'contract', 'index.ts'), 'export const a: number = 1;\n');
   writeFileSync(join(dir.path, 'client', 'index.ts'), "export { TEXTS } from '../lua/texts.js';\n");
+  // The entry points of the images' bundles.
+  for (const name of [
+    'exporter/cli/bin',
+    'exporter/cli/healthcheck',
+    'exporter/inference/trace/drain-thread',
+    'lab/demo/worker',
+  ]) {
+    mkdirSync(join(dir.path, dirname(name)), { recursive: true });
+    writeFileSync(join(dir.path, `${name}.ts`), 'export {};\n');
+  }
 }
 
 describe('the build', () => {
@@ -46,9 +56,12 @@ describe('the build', () => {
     );
     expect(readdirSync(join(dir.path, 'dist')).sort()).toEqual([
       '.built',
+      'bundle',
       'client',
       'commonjs',
       'contract',
+      'exporter',
+      'lab',
       'lua',
     ]);
     expect(readdirSync(join(dir.path, '.cache'))).toEqual([]);

@@ -47,7 +47,8 @@ it('a deadlock is named in the metrics, the web UI and the commands, until a wai
   const plain = (page: string) => page.replace(/<[^>]*>/g, '');
   const cycle =
     /account:0 is held by billing-1 .*?thread 52 at 127\.0\.0\.1:\d+ for at least 1m\S*\. That thread waits for account:1/;
-  expect(plain(await get('/?resource=account'))).toMatch(cycle);
+  // A request for a holder without a name makes the exporter look the name up, for the next request.
+  await expect.poll(async () => plain(await get('/?resource=account')), { interval: 1000 }).toMatch(cycle);
   const { lock } = troubles[0].cycle.find(({ key }: { key: string }) => key === 'account:0');
   expect(plain(await get(`/lock/${lock}`))).toMatch(/At least 1 caller waiting[\s\S]*shop-1/);
 
