@@ -121,7 +121,7 @@ async function measureSteadyState(server: RedisServer): Promise<BenchResult[]> {
 
 function stallOf(name: string, costsUs: readonly number[]): BenchResult {
   const p99Us = quantile(costsUs, 0.99);
-  const details = { p99Us, p50Us: median(costsUs), maxUs: Math.max(...costsUs), steps: costsUs.length };
+  const details = { p99Us, p50Us: median(costsUs), maxUs: quantile(costsUs, 1), steps: costsUs.length };
   const size = costsUs.length / STALL_ROUNDS;
   const rounds = Array.from(
     { length: STALL_ROUNDS },
