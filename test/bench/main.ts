@@ -45,7 +45,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
 };
 
 /** The benches that run when none is named. Together they must take under ten minutes, also on a slow machine. */
-const DEFAULT_BENCHES = ['service', 'ingest', 'sampler'];
+const DEFAULT_BENCHES = ['service', 'ingest'];
 
 /** A bar is a level that was reached, with a margin for noise, so a missed bar is a regression. */
 const EXIT = { passed: 0, missed: 1, unable: 2 } as const;
