@@ -52,7 +52,7 @@ const BARS = {
 interface Entry {
   readonly name: string;
   readonly site: Site;
-  /** What each turn of the current step has added to the totals. */
+  /** Increase of the totals in each turn of the current step. */
   turns: Totals[];
 }
 

@@ -18,7 +18,14 @@ const hangUp = (admin: Redis) => admin.call('CLIENT', 'KILL', 'TYPE', 'normal', 
 const isUp = ({ sampler, records }: TestSampler, up: string) => sampler.tick().then(() => records.up === up);
 
 // For every state that a Redis can be in and come back from: nothing needs a restart of the exporter.
-it.each<[what: string, reason: string, spoil: (admin: Redis) => unknown, mend: (admin: Redis) => unknown]>([
+it.each<
+  [
+    what: string,
+    reason: string,
+    breakRedis: (admin: Redis) => unknown,
+    repairRedis: (admin: Redis) => unknown,
+  ]
+>([
   [
     'its Redis user is disabled',
     'no_auth',
@@ -49,7 +56,7 @@ it.each<[what: string, reason: string, spoil: (admin: Redis) => unknown, mend: (
   ['the scripts are flushed', 'ok', (admin) => admin.script('FLUSH'), () => {}],
 ])(
   'when %s, the sampler’s status is %s, and it recovers without a restart',
-  async (_, reason, spoil, mend) => {
+  async (_, reason, breakRedis, repairRedis) => {
     const server = await startRedis({ acl: [USER] });
     undo.push(() => server.stop());
     const admin = server.client();
@@ -59,9 +66,9 @@ it.each<[what: string, reason: string, spoil: (admin: Redis) => unknown, mend: (
     undo.push(() => made.stop());
     await made.sampler.tick();
     expect(made.records.up).toBe('ok');
-    await spoil(admin);
+    await breakRedis(admin);
     await waitFor(() => isUp(made, reason), { what: reason });
-    await mend(admin);
+    await repairRedis(admin);
     await waitFor(() => isUp(made, 'ok').then((up) => up && made.keys().length === 1), {
       what: 'a good sample',
     });
