@@ -19,7 +19,7 @@ import { httpPost } from './http.js';
 import { promtool } from './promtool.js';
 import { makeTempDir } from './temp-dir.js';
 import { waitFor } from './wait-for.js';
-import { startWebhookReceiver } from './webhook-receiver.js';
+import { type Notification, startWebhookReceiver } from './webhook-receiver.js';
 
 export interface PlayedLoss {
   readonly minute: number;
@@ -133,12 +133,25 @@ async function compareWithServer(
     for (const one of without(before.silences, silences)) await endSilence.get(one)?.();
     await beginAlerts(manager, without(firing, before.firing), firing.length);
     await untilFlushed(manager, firing.length);
-    const sent = pager.notifications
-      .slice(known)
-      .map(({ path, alerts }) => ({ path, alerts: alerts.map(({ labels }) => labels) }));
+    const sent = withoutHalfMuted(pager.notifications.slice(known)).map(({ path, alerts }) => ({
+      path,
+      alerts: alerts.map(({ labels }) => labels),
+    }));
     // No time passes for this model, because none passes for the server.
     expect(linesOf(sent), `minute ${minute}`).toEqual(linesOf(model.flush({ ...state, minute: 0 })));
   }
+}
+
+/**
+ * Drops a notification if a later one of its group has all its alerts and more. Alertmanager checks the silences for one
+ * alert after the other, so a silence that ends during a flush lets part of the group through, and the whole group follows.
+ */
+export function withoutHalfMuted(sent: readonly Notification[]): Notification[] {
+  const isPartOf = (part: Notification, whole: Notification) =>
+    part.groupKey === whole.groupKey &&
+    part.alerts.length < whole.alerts.length &&
+    part.alerts.every((alert) => whole.alerts.some(({ fingerprint }) => fingerprint === alert.fingerprint));
+  return sent.filter((one, at) => !sent.slice(at + 1).some((later) => isPartOf(one, later)));
 }
 
 /** Shortens the waits of the routes, but not their repeats, and sends all notifications to `pager`. */
@@ -170,7 +183,7 @@ export async function endAlerts(manager: AlertmanagerServer, alerts: readonly La
 }
 
 /** Waits until each firing alert has been in a whole flush of its group, which the start of the next flush shows. */
-async function untilFlushed(manager: AlertmanagerServer, firing: number): Promise<void> {
+export async function untilFlushed(manager: AlertmanagerServer, firing: number): Promise<void> {
   const flushes = flushesFromNow(manager);
   const repeated = () => new Set(flushes().filter((flush, at, all) => all.indexOf(flush) < at));
   await waitFor(() => count([...repeated()], '[active]') >= firing, { what: 'every group to flush' });

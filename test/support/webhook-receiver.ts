@@ -8,6 +8,8 @@ export interface NotifiedAlert {
   annotations: Record<string, string>;
   /** When the rule first held, by Prometheus's clock: ISO 8601. */
   startsAt: string;
+  /** Hash of the labels. */
+  fingerprint: string;
 }
 
 /** One notification as Alertmanager sends it, and where and when it came in. */
@@ -18,6 +20,7 @@ export interface Notification {
   atMs: number;
   status: 'firing' | 'resolved';
   receiver: string;
+  groupKey: string;
   alerts: NotifiedAlert[];
 }
 
@@ -51,8 +54,8 @@ async function take(request: IncomingMessage, response: ServerResponse, notifica
   const atMs = Date.now();
   let body = '';
   for await (const chunk of request.setEncoding('utf8')) body += chunk;
-  const { status, receiver, alerts } = JSON.parse(body) as Notification;
-  notifications.push({ path: request.url ?? '', atMs, status, receiver, alerts });
+  const { status, receiver, groupKey, alerts } = JSON.parse(body) as Notification;
+  notifications.push({ path: request.url ?? '', atMs, status, receiver, groupKey, alerts });
   // An idle connection would time out, possibly just when Alertmanager sends on it.
   response.setHeader('connection', 'close').end();
 }

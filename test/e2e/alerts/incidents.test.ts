@@ -9,6 +9,8 @@ import {
   type PlayedSilence,
   playHours,
   quickRoutes,
+  untilFlushed,
+  withoutHalfMuted,
 } from '../../support/alert-hours.js';
 import type { Page } from '../../support/alertmanager-model.js';
 import { startAlertmanager } from '../../support/alertmanager-server.js';
@@ -138,6 +140,29 @@ it.concurrent('a real Alertmanager notifies again when an alert that ended durin
   const before = pager.notifications.length;
   await beginAlerts(manager, lost, 1);
   await expect.poll(() => pager.notifications.length).toBeGreaterThan(before);
+});
+
+it.concurrent('a large group counts as one notification with all its alerts, even if a silence ends during its flush', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const pager = await startWebhookReceiver();
+  onTestFinished(() => pager.stop());
+  const routes = quickRoutes(readAlertsFile('alertmanager.yml'), pager.url);
+  const manager = await startAlertmanager(routes, ['--log.level=debug']);
+  onTestFinished(() => manager.stop());
+  const page = { severity: 'critical', page: 'true', signal: 'event', after_incident: 'true' };
+  for (const round of [1, 2, 3]) {
+    const lost = Array.from({ length: 400 }, (_, at) => ({
+      ...page,
+      alertname: 'RedisLockLost',
+      resource: `${round}-${at}`,
+    }));
+    await beginAlerts(manager, lost, lost.length);
+    await untilFlushed(manager, lost.length);
+    await endAlerts(manager, lost);
+  }
+  expect(withoutHalfMuted(pager.notifications).map(({ alerts }) => alerts.length)).toEqual([400, 400, 400]);
 });
 
 it.concurrent.for([1, 2, 3])(

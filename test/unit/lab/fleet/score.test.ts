@@ -16,7 +16,8 @@ function alert(path: string, name: string, resource?: string, second = 60): Noti
     atMs: second * 1000,
     status,
     receiver: '',
-    alerts: [{ status, labels, annotations: {}, startsAt: `${second}` }],
+    groupKey: '',
+    alerts: [{ status, labels, annotations: {}, startsAt: `${second}`, fingerprint: '' }],
   };
 }
 
