@@ -630,11 +630,12 @@ export class ChangeReader {
 
   /**
    * Whether the periodic SCAN last read this lock before this reader began to get its messages, so that a change may
-   * have been missed. Compares by Redis's clock, because the scan's reply may have arrived late.
+   * have been missed. A scan that was sent earlier is compared by Redis's clock, because its reply may have arrived late.
    */
   #isOutdated({ hold, lastSeen, resource }: KnownKey): boolean {
     const sinceMs = this.#resumedMs.get(resource) ?? this.#sinceMs;
-    return hold === undefined && lastSeen.serverUs < this.#serverClock.latestUsAt(sinceMs);
+    if (hold !== undefined || (lastSeen.sentMs ?? sinceMs) > sinceMs) return false;
+    return lastSeen.serverUs < this.#serverClock.latestUsAt(sinceMs);
   }
 
   #timeOf(change: Change, { serverUs, serverId, offset }: Reply, notBeforeUs?: number): ChangeTime {

@@ -95,6 +95,8 @@ export interface ReadingTime {
   /** Redis's clock; this machine's if Redis could not be asked. */
   readonly serverUs: number;
   readonly serverId?: string | undefined;
+  /** Monotonic time at which the command was sent. Only the periodic SCAN sets it. */
+  readonly sentMs?: number;
   /** The replication offset of a master that has replicas. It is read only after change notifications. */
   readonly offset?: number | undefined;
   /** Lower bound of the replication offset at the time of the change. Set only if `offset` was read long after it. */

@@ -83,6 +83,8 @@ class Sweep {
   readonly counts = { ...NO_COUNTS };
   readonly #options: SweepOptions;
   readonly #deadlineMs: number;
+  /** Time at which the step in flight was sent. */
+  #sentMs = 0;
 
   constructor(options: SweepOptions) {
     this.#options = options;
@@ -95,7 +97,7 @@ class Sweep {
     try {
       for (;;) {
         const reply = await pending;
-        const time = { monoMs: this.#options.clock.monoMs(), serverUs: reply.serverUs };
+        const time = { monoMs: this.#options.clock.monoMs(), serverUs: reply.serverUs, sentMs: this.#sentMs };
         this.#options.size.learn(reply.costUs);
         this.counts.steps += 1;
         this.counts.costUs += reply.costUs;
@@ -112,7 +114,8 @@ class Sweep {
   }
 
   #send(cursor: string): Promise<StepReply> {
-    const { step, lockKeys, size } = this.#options;
+    const { step, lockKeys, size, clock } = this.#options;
+    this.#sentMs = clock.monoMs();
     return step({ cursor, lockKeys, count: size.count });
   }
 

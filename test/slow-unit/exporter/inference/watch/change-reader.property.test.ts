@@ -80,10 +80,12 @@ async function play(holds: readonly Hold[], troubles: readonly Trouble[], isNoti
   };
   const sweep = async () => {
     const readings = redis.names().map((name) => [name, redis.read(name)] as const);
+    const sentMs = clock.monoMs();
     const serverUs = await replies.answer(redis.serverUs);
     swept.beginRound();
     for (const [name, reading] of readings)
-      if (reading.state === 'there') view.see(swept, name, reading, { monoMs: clock.monoMs(), serverUs });
+      if (reading.state === 'there')
+        view.see(swept, name, reading, { monoMs: clock.monoMs(), serverUs, sentMs });
     swept.end = { kind: 'done', serverUs, isExplained: false };
     view.endSweeps(clock.monoMs(), 10_000);
     for (const key of view.values()) if (!key.hold) reader?.adopt(key);
