@@ -2,7 +2,6 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
-import { waitFor } from '../../../support/wait-for.js';
 import { runCommand } from './run-command.js';
 
 let server: RedisServer;
@@ -106,14 +105,15 @@ describe('the release command', () => {
     expect(error).toContain('It ends by itself in <1s');
   });
 
-  it('does not free a lock whose holder differs from --owner, or changes while the command runs', async () => {
+  it('does not free a lock whose holder differs from --owner', async () => {
     await redis.hset('k', OTHER, 1);
     expect(await release('k', ONE)).toMatchObject({ status: 1, out: '' });
-    await redis.set('lock:k', ONE, 'PX', 60_000);
-    const changed = release('lock:k', ONE);
-    await waitFor(async () => /exists|get|eval/.test(await redis.info('commandstats')), { what: 'a look' });
-    await redis.set('lock:k', OTHER, 'PX', 60_000);
-    expect((await changed).status).toBe(1);
+  });
+
+  it('does not free a lock whose holder changes while the command waits for the "yes"', async () => {
+    await redis.set('lock:k', ONE);
+    const question = () => redis.set('lock:k', OTHER).then(() => 'yes');
+    expect(await runCommand(server.url, ['release', 'lock:k'], { question })).toMatchObject({ status: 1 });
     expect(await redis.get('lock:k')).toBe(OTHER);
   });
 

@@ -77,7 +77,8 @@ describe('listening on a TCP address', () => {
     expect((await failure(tcp(host))).message).toContain(words);
   });
 
-  it('throws its failures without also reporting them as internal errors', () => {
+  it('throws its failures without also reporting them as internal errors', async () => {
+    await failure(tcp('127.0.0.1', portOf(await open(tcp('127.0.0.1')))));
     expect(faults).toEqual([]);
   });
 });
