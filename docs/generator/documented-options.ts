@@ -22,6 +22,9 @@ export interface DocumentedOptions {
   readonly options: readonly DocumentedOption[];
 }
 
+/** Every call can throw this error, so the reference says that once instead of in each row. */
+const INVALID_OPTION_TAG = / @throws RedisLockError `invalid_option`(, before anything is sent)?(?= @|$)/;
+
 /** Reads the doc comments of an interface from a source file. */
 export function readDocumentedOptions(path: string, interfaceName: string): DocumentedOptions {
   const source = parse(path);
@@ -61,6 +64,7 @@ export function readDocumentedCalls(path: string, className: string): readonly D
         `${name.getText(source)}${questionToken || initializer ? '?' : ''}`,
     );
     const description = commentOf(member)
+      .replace(INVALID_OPTION_TAG, '')
       .replaceAll(/(?<![.:]) (?=@(param|throws))/g, '. ')
       .replaceAll(/@param (\w+)/g, '`$1`:')
       .replaceAll('@throws', 'Throws');
