@@ -34,10 +34,10 @@ export const EVENT_DOCS: Record<EventKind, EventDoc> = {
   release: {
     tells: 'The work ended, and the lock was released or found gone.',
     emitted: 'Exactly once for each granted lock, even after a loss.',
-    notEmitted: 'By a process that was killed, for a lease never released, and for a repeated release().',
+    notEmitted: 'By a process that was killed, for a lease never released, or for a repeated release().',
   },
   commit: {
-    tells: 'The caller reported that it has committed its write.',
+    tells: 'The caller has committed its write.',
     emitted: 'When the caller reports it.',
     notEmitted: 'Unless the caller reports it.',
   },

@@ -95,9 +95,7 @@ const failure = {
     .string()
     .regex(/^[A-Z]{1,32}$/, 'must be 1 to 32 capital letters')
     .optional()
-    .describe(
-      'First word of Redis’s error reply, such as MISCONF, unless it is ERR. It distinguishes errors with the reason other',
-    ),
+    .describe('First word of Redis’s error reply, such as MISCONF, unless it is ERR'),
 } as const;
 
 /** Schema of the `outcome` field, which discriminates the variants of one kind of event. */

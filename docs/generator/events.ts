@@ -66,7 +66,6 @@ function pairTable(): string {
 }
 
 function kindSection(kind: EventKind): string {
-  const { tells, emitted, notEmitted } = EVENT_DOCS[kind];
   const reasons = variantsOf(kind).flatMap((variant) => {
     const list = listOf(reasonsOf(variant));
     return list === '' || list === ERROR_REASONS
@@ -75,10 +74,19 @@ function kindSection(kind: EventKind): string {
   });
   return [
     `## ${kind}`,
-    `${tells} **Emitted:** ${emitted} **Not emitted:** ${notEmitted}`,
+    introduction(kind),
     ownFields(eventFields(kind), SHARED, '[Shared fields](#fields-that-events-share)'),
     ...reasons,
   ].join('\n\n');
+}
+
+/** Says what an event means, and when it is emitted. An exception that only negates the rule is left out. */
+function introduction(kind: EventKind): string {
+  const { tells, emitted, notEmitted } = EVENT_DOCS[kind];
+  const clause = (text: string) => text.charAt(0).toLowerCase() + text.slice(1);
+  return notEmitted.startsWith('Unless ')
+    ? `${tells} This event is emitted only ${clause(emitted)}`
+    : `${tells} This event is emitted ${clause(emitted)} No ${code(kind)} event is emitted ${clause(notEmitted)}`;
 }
 
 /** The fields that several kinds of event have alike. Of two such fields with one name, the first counts. */

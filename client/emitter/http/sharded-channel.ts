@@ -9,7 +9,8 @@ export type OpenChannel = (source: EmitterSource) => HttpEventChannel;
 
 /**
  * Sends each event to the shard of its lock. Every shard has its own channel, with its own queue, connection and backoff,
- * so a shard that is down or slow delays no other.
+ * so a shard that is down or slow delays no other. Its events wait for it, because another shard would not know the
+ * lock's other holders.
  */
 export class ShardedChannel implements HttpEventChannel {
   readonly #shards: readonly HttpEventChannel[];
