@@ -4,6 +4,7 @@ import { UNKNOWN_LIBRARY } from '../../exporter/libraries/unknown-unlock.js';
 import { code, table } from './markdown.js';
 
 const SORTED = LIBRARIES.toSorted((a, b) => a.title.localeCompare(b.title));
+const LOCK_TYPE_PREFIX = 'rle-';
 const HEAD = [
   'library',
   'language',
@@ -20,7 +21,12 @@ const HEAD = [
 
 /** The generated parts of `libraries.md` and `release.md`. */
 export const LIBRARY_PARTS = {
-  libraries: () => table(HEAD, SORTED.map(row)),
+  libraries: () => table(HEAD, SORTED.filter((library) => !isLockType(library)).map(row)),
+  'lock-types': () =>
+    table(
+      ['lock type', 'holder details', '`--locks-of`', 'note'],
+      SORTED.filter(isLockType).map(lockTypeRow),
+    ),
   unlocks: () =>
     table(
       ['library, and how it was checked', '`release`'],
@@ -39,17 +45,30 @@ function unlockRows(): string[][] {
   return [...namesByAction].map(([action, names]) => [names.join(', '), action]);
 }
 
-function row(library: Library): string[] {
-  const { title, language, id, keys, shows = [], companions = [], expiry, note = '', traced } = library;
+/** Whether this is one of the lock client's types besides the plain lock, whose row they would mostly repeat. */
+function isLockType({ id }: Library): boolean {
+  return id.startsWith(LOCK_TYPE_PREFIX);
+}
+
+function lockTypeRow(library: Library): string[] {
+  const { id, note = '' } = library;
+  return [id.slice(LOCK_TYPE_PREFIX.length), holderDetails(library), code(id), note];
+}
+
+function holderDetails({ shows = [], companions = [] }: Library): string {
   const waiters = companions.some(({ says }) => says === 'waiters') ? ['waiters'] : [];
-  const known = [...shows, ...waiters].join(', ');
+  return [...shows, ...waiters].join(', ') || '–';
+}
+
+function row(library: Library): string[] {
+  const { title, language, id, keys, expiry, note = '', traced } = library;
   const versions = Object.entries(library.checked).map(([how, version]) => `${how}: ${version}`);
   return [
     title,
     language,
     code(id),
     keys.map(code).join(', ') || 'yours',
-    known || '–',
+    holderDetails(library),
     expiry,
     note,
     versions.join('; '),

@@ -23,7 +23,7 @@ export const JAVA: readonly Library[] = [
     advice: {
       fix: 'Raise `lockAtMostFor` of the job far above its slowest run.',
     },
-    note: 'The key stays after the work until lockAtLeastFor has passed. So an expiry counts only if the key was watched from its grant and never rewritten.',
+    note: 'Because of lockAtLeastFor, an expiry counts only if the key was watched from its grant and never rewritten.',
     unlock: { ...PLAIN, does: 'Deletes the key, also before `lockAtLeastFor` is over.', ranWith: '6.10.0' },
   },
   {

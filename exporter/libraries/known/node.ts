@@ -38,7 +38,6 @@ export const NODE: readonly Library[] = [
       fixIfRenewed:
         'No extension came in time, so look for a blocked event loop, and raise the `duration` of the lock.',
     },
-    note: 'A lock on several resources has one key for each.',
     discover: { fits: (seen) => !isRedisPy(seen) },
     unlock: PLAIN,
   },

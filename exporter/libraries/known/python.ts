@@ -175,7 +175,6 @@ export const PYTHON: readonly Library[] = [
     advice: {
       fix: 'Raise `unacked_mutex_expire` in the transport options above the time that restoring messages takes.',
     },
-    note: 'A worker holds the lock briefly, while it restores unacknowledged messages.',
     unlock: { ...PLAIN, ranWith: '5.7.0' },
   },
   {
@@ -191,7 +190,7 @@ export const PYTHON: readonly Library[] = [
     helpers: [{ name: /^dramatiq:(?:__|.*\.(?:msgs|DQ|XQ)$)/s }],
     expiry: '15 minutes, from the last acquire or release',
     advice: { fix: 'Raise `ttl` of the `ConcurrentRateLimiter` above the slowest work.' },
-    note: 'The value is the number of holders. Dramatiq’s cookbook uses the name `distributed-mutex`; select other names with `--key-pattern`.',
+    note: 'Select names other than `distributed-mutex` with `--key-pattern`.',
     unlock: {
       does: 'Lowers the count from 1 to 0. Refuses any other count.',
       isHeld: async (held) => (await countOf(held)) > 0,
@@ -256,7 +255,7 @@ export const PYTHON: readonly Library[] = [
     advice: {
       fix: 'Find what stalled the scheduler for over a minute, because its lease is always the `interval` of `RQScheduler` plus 60 s.',
     },
-    note: 'One scheduler holds the lock permanently. The process is a pid or, since RQ 3, the scheduler’s name.',
+    note: 'One scheduler holds the lock permanently.',
     discover: { isLeader: true },
     unlock: { ...PLAIN, ranWith: '3.1.0' },
   },

@@ -28,6 +28,7 @@ export const RUBY: readonly Library[] = [
     language: 'Ruby',
     checked: { read: '6.0.25, 8.1.0, commit 76aa8c9 of version 9' },
     traced: { checked: 'read', losses: 'yes', failedCalls: 'no' },
+    // The key ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.
     keys: ['uniquejobs:*:LOCKED', 'uniquejobs:*:EXISTS'],
     hasUniqueNames: true,
     shape: /:[0-9a-f]{32}(?::RUN)?:(?:LOCKED|EXISTS)$/s,
@@ -49,7 +50,6 @@ export const RUBY: readonly Library[] = [
     advice: {
       fix: 'Raise `lock_ttl` in the job’s `sidekiq_options` above the longest time from enqueueing to the end of the work.',
     },
-    note: 'The key ends in `:EXISTS` in version 6, and in `:LOCKED` since version 7.',
     unlock: {
       does: 'Removes the job, the keys beside the lock and its entry in `uniquejobs:digests`, and wakes a waiter.',
       writes: async (held) => {
