@@ -161,7 +161,7 @@ export const EVENT_FAMILIES = {
     ...OR_TRACED,
     labels: [...RESOURCE, 'cause'],
     seeds: NOT_OWNED_OUTCOMES.map((cause) => [cause]),
-    help: 'Releases that found the lock gone (expired) or held by somebody else (stolen): "unlock returned 0". A traced release counts only if it proves a loss. See also redis_lock_release_unmatched_total.',
+    help: 'Releases that found the lock gone (expired) or held by somebody else (stolen): "unlock returned 0". A traced release counts only if it proves a loss.',
     on: {
       release: ({ outcome }, series) => {
         if (outcome === 'expired' || outcome === 'stolen') series.get(outcome).inc();
@@ -269,7 +269,7 @@ export const EVENT_FAMILIES = {
     ...OR_WATCHED,
     ...OF_RENEWALS,
     buckets: MARGIN_RATIO,
-    help: 'Time left on the lease when a renewal was sent, divided by the requested lease. Renewing after a third of the lease gives about 0.67.',
+    help: 'Time left on the lease when a renewal was sent, divided by the requested lease.',
     onAny: {
       renew: ({ leftMs, leaseMs }, series) => {
         if (leftMs !== undefined && leaseMs !== undefined) series.get().observe(leftMs / leaseMs);
@@ -281,7 +281,7 @@ export const EVENT_FAMILIES = {
     ...SECONDS,
     ...OF_RENEWALS,
     buckets: LATENESS_SECONDS,
-    help: 'How much later than planned a renewal was sent, for example because the event loop was busy.',
+    help: 'How much later than planned a renewal was sent.',
     on: {
       renew: ({ lateMs }, series) => {
         if (lateMs !== undefined) series.get().observe(lateMs / MS_PER_SECOND);

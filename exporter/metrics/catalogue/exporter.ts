@@ -219,7 +219,7 @@ export const POLICY_FAMILIES = {
     created: 'lazy',
     unit: 'info',
     labels: [...RESOURCE, 'source'],
-    help: 'Always 1, with one series for each source of a resource. "client": a lock client has reported the resource since the exporter started. "trace": MONITOR looks for late holders. "trace_always": MONITOR shows all commands. "watch": the exporter sees every change of the keys. "sweep": scans work, and have found keys.',
+    help: 'Always 1, with one series for each source that now monitors a resource. The source "client" stays from a lock client’s first report until the exporter restarts.',
   },
   refusals_expected: {
     ...POLICY,
@@ -290,13 +290,13 @@ export const TRACE_FAMILIES = {
     type: 'counter',
     ...TRACED,
     unit: 'bytes',
-    help: 'Bytes that MONITOR sent. The cost for Redis grows with this number.',
+    help: 'Bytes that MONITOR sent.',
   },
   trace_cpu_seconds_total: {
     type: 'counter',
     ...TRACED,
     unit: 'seconds',
-    help: 'Estimated CPU time that MONITOR has cost Redis, on all masters together. Its rate is a share of a core.',
+    help: 'Estimated CPU time that MONITOR has cost Redis, on all masters together.',
   },
   trace_unfollowed_expiries_total: {
     type: 'counter',

@@ -25,7 +25,7 @@ export const LEDGER_FAMILIES = {
     ...LAZY,
     unit: 'seconds',
     buckets: OVERLAP_SECONDS,
-    help: 'Time from the grant to a second holder until the first holder’s work ended, even if the second finished earlier. It is measured by Redis’s clock, and is approximate if an end time is unknown. An overlap is left out if a holder never reports its end.',
+    help: 'Time from the grant to a second holder until the first holder’s work ended, even if the second finished earlier. The time can be approximate. An overlap is left out if a holder never reports its end.',
     on: { overlap_end: ({ lengthMs }, series) => series.get().observe(lengthMs / MS_PER_SECOND) },
   },
   split_brains_total: {
@@ -46,20 +46,20 @@ export const LEDGER_FAMILIES = {
     type: 'counter',
     ...LAZY,
     sources: ['watch'],
-    help: 'Locks that expired while their holder seemed alive, and that no lock client reports. The evidence is that the holder’s process used a lock afterwards or, with --watch-connections, that no client disconnected. A lower bound. Absent if neither can be seen, and 0 for the kinds cron and unknown.',
+    help: 'Locks that expired while their holder seemed alive, and that no lock client reports. A lower bound. Absent if the exporter cannot tell whether holders are alive, and 0 for the kinds cron and unknown.',
   },
   likely_lost_total: {
     type: 'counter',
     ...LAZY,
     sources: ['trace', 'watch'],
-    help: 'Locks that were probably lost, which does not page. Either the lock was missing after a failover, a late command may have come from its holder, or the holder used its token after releasing. If the loss is proven later, it also counts in redis_lock_lost_total.',
+    help: 'Locks that were probably lost, which does not page. If the loss is proven later, it also counts in redis_lock_lost_total.',
   },
   release_unmatched_total: {
     type: 'counter',
     ...LAZY,
     sources: ['trace_always'],
     labels: ['store', 'resource', 'cause'],
-    help: 'Traced releases that returned 0 because of a bug in the application, although no lock was lost. They do not page. cause="wrong_token": the holder probably sent a different token than it stored. cause="not_holder": the caller did not have the lock. A library’s clean-up after a refused call does not count.',
+    help: 'Traced releases that returned 0 because of a bug in the application, although no lock was lost. They do not page. cause="wrong_token": the holder probably sent a different token than it stored. cause="not_holder": the caller did not have the lock.',
   },
   orphan_keys: {
     ...GAUGE,
@@ -69,7 +69,7 @@ export const LEDGER_FAMILIES = {
   zombie_renewals_total: {
     type: 'counter',
     ...LAZY,
-    help: 'Renewals of a lock after its holder had released it or shut down. A lower bound, which leaves out each lock’s first such renewal.',
+    help: 'Renewals of a lock after its holder had released it or shut down. A lower bound.',
     on: { zombie_renewal: (_, series) => series.get().inc() },
   },
   abandoned_total: {
@@ -77,13 +77,13 @@ export const LEDGER_FAMILIES = {
     ...COUNT,
     labels: [...RESOURCE, 'taken_over'],
     seeds: [['false'], ['true']],
-    help: 'Holds whose lock client stayed silent past the end of the lease, because it died or cannot reach the exporter. A hold does not count if it was released, its client shut down, or its key disappeared earlier. taken_over="true": a sample saw the key shortly before it expired, and another holder then got the lock. A hold can count under both values, so do not add them.',
+    help: 'Holds whose lock client stayed silent past the end of the lease, because it died or cannot reach the exporter. taken_over="true": a sample saw the key shortly before it expired, and another holder then got the lock. A hold can count under both values, so do not add them.',
     on: { abandoned: ({ takenOver }, series) => series.get(String(takenOver)).inc() },
   },
   fence_regressions_total: {
     type: 'counter',
     ...COUNT,
-    help: 'Grants whose fencing token was not higher than that of an earlier grant. The grants of one server are ordered by its clock.',
+    help: 'Grants whose fencing token was not higher than that of an earlier grant.',
     on: { fence_regression: (_, series) => series.get().inc() },
   },
   [LAST_EVENT_METRIC]: {
@@ -114,7 +114,7 @@ export const LEDGER_FAMILIES = {
   hot_busy_ratio: {
     ...HOT_OR_WATCHED,
     unit: 'ratio',
-    help: 'Share of the last full minute in which a hot lock was held, including unfinished holds. The ten hot locks are taken in turn from four rankings: this share, attempts or grants, refused attempts, and calls that gave up.',
+    help: 'Share of the last full minute in which a hot lock was held, including unfinished holds.',
     value: { hotLock: ({ busyRatio }) => busyRatio },
   },
   hot_key_info: {

@@ -19,7 +19,7 @@ export const SAMPLE_FAMILIES = {
     ...STORE_GAUGE,
     unit: 'boolean',
     labels: BY_REASON,
-    help: '1 with reason="ok" if the store’s last sample succeeded. Otherwise 0, and the reason is the Redis error, "starting" (no sample has finished yet) or "stale" (none has finished for too long). Each store has one series.',
+    help: '1 with reason="ok" if the store’s last sample succeeded. Otherwise 0, and the reason is the Redis error, "starting" (no sample has finished yet) or "stale" (none has finished for too long).',
     value: { sample: () => ({ ok: 1 }) },
   },
   watching: {
@@ -28,7 +28,7 @@ export const SAMPLE_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: BY_REASON,
-    help: '1 with reason="ok" while the exporter sees every change of a lock key as it happens. Otherwise 0, with the reason "starting", "refused" (no ACL permission, or Redis is too old), "lagging" (changes are read late), "overloaded" (the exporter is short of CPU, and skips the healthy holds of the busiest resources), "too_many_changes" (over --watch-limit or the budget), "patterns" (no key pattern has a fixed prefix), "partly" (some keys are only scanned) or "learned" (a pattern begins with *, so only the prefixes found so far are watched). The log names the skipped resources and keys. Scans always continue. Absent unless --sample-mode is watch.',
+    help: '1 with reason="ok" while the exporter sees every change of a lock key as it happens. Otherwise 0, with the reason "starting", "refused" (no ACL permission, or Redis is too old), "lagging" (changes are read late), "overloaded" (the exporter is short of CPU, and skips the healthy holds of the busiest resources), "too_many_changes" (over --watch-limit or the budget), "patterns" (no key pattern has a fixed prefix), "partly" (some keys are only scanned) or "learned" (a pattern begins with *, so only the prefixes found so far are watched). The log names the skipped resources and keys. Absent unless --sample-mode is watch.',
   },
   watching_since_timestamp_seconds: {
     ...STORE_GAUGE,
@@ -44,7 +44,7 @@ export const SAMPLE_FAMILIES = {
   },
   keys_without_expiry: {
     ...RESOURCE_GAUGE,
-    help: 'Lock keys without an expiry at the last sample. They stay until somebody releases or deletes them.',
+    help: 'Lock keys without an expiry at the last sample.',
     value: { resource: ({ withoutExpiry }) => withoutExpiry },
   },
   troubled_keys: {
@@ -83,7 +83,7 @@ export const SAMPLE_FAMILIES = {
   waiters: {
     ...RESOURCE_GAUGE,
     created: 'lazy',
-    help: 'Callers that were waiting for a lock at the last sample. A lower bound, from the libraries’ queues and channels and from the trace. Absent if none were seen.',
+    help: 'Callers that were waiting for a lock at the last sample. A lower bound. Absent if none were seen.',
     value: { blocked: ({ waiters }) => waiters },
   },
   earliest_expiry_timestamp_seconds: {
@@ -138,7 +138,7 @@ export const SAMPLE_FAMILIES = {
   observed_reporting_handovers_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'The part of redis_lock_observed_handovers_total whose new holder may report events. An acquire event is expected for each.',
+    help: 'The part of redis_lock_observed_handovers_total whose new holder may report events.',
     onObserved: {
       acquire: ({ isHandover, reports }, series) => series.get().inc(Number(isHandover && reports !== 'no')),
     },
@@ -152,13 +152,13 @@ export const SAMPLE_FAMILIES = {
   observed_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Lock keys that expired, because their holder died or took too long. Expiries after a Redis stall or a failover count as unknown ends instead. Unless redis_lock_watching is 1, a key counts only if it was last seen in the final tenth of its lease. Other expired keys then count neither here nor as released.',
+    help: 'Lock keys that expired, because their holder died or took too long. Expiries after a Redis stall or a failover count as unknown ends instead. Unless redis_lock_watching is 1, a key counts only if it was last seen in the final tenth of its lease.',
     onObserved: { expired: (_, series) => series.get().inc() },
   },
   observed_unknown_ends_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Holds whose outcome is unknown: the key was read too late, ended while it was not watched, may have been evicted or lost with Redis’s data, expired after a stall or a failover, or was deleted by somebody else. Holds that a lock client reports are left out.',
+    help: 'Holds whose outcome is unknown, for example because the key ended while it was not watched, may have been evicted, or was deleted by somebody else. Holds that a lock client reports are left out.',
     // The empty object only makes the series appear with its resource. The counter is incremented elsewhere, through
     // `countUnknownEnd`, because another source, such as MONITOR, may still show how the hold ended.
     onObserved: {},
@@ -174,7 +174,7 @@ export const SAMPLE_FAMILIES = {
   observed_unreported_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Expired locks that no lock client reports, including those that only the trace saw. Their holders died or kept working. ShedLock’s keys also expire by design, so they count only if they were watched from their grant and never rewritten.',
+    help: 'Expired locks that no lock client reports, including those that only the trace saw. ShedLock’s keys also expire by design, so they count only if they were watched from their grant and never rewritten.',
     onAny: { expired: ({ mayBeRelease }, series) => series.get().inc(Number(!mayBeRelease)) },
   },
   sample_timestamp_seconds: {
@@ -192,7 +192,7 @@ export const SAMPLE_FAMILIES = {
   sample_truncated: {
     ...STORE_GAUGE,
     unit: 'boolean',
-    help: '1 if the last sample did not read every key, because it reached a limit, continued an earlier sample, or partly failed.',
+    help: '1 if the last sample did not read every key.',
     value: { sample: ({ truncated }) => Number(truncated) },
   },
   sample_incomplete: {
