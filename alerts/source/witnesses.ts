@@ -14,7 +14,10 @@ export function unlessOnlyReading(on: string): string {
   return `unless on (${on}) (${sources} unless ignoring (source) ${sources}{source=~"client|application"})`;
 }
 
-/** Matches the name of a Deployment's pod, and captures the Deployment. Kubernetes may cut a long name within the hash. */
+/**
+ * Matches the name of a Deployment's pod, and captures the Deployment, so that an alert's command still works after the
+ * pod is replaced. Kubernetes may cut a long name within the hash.
+ */
 const POD_OF_DEPLOYMENT = '(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}';
 
 export function eventExporterRules({ durations: { eventWindow } }: Thresholds): RecordingRule[] {
