@@ -60,8 +60,9 @@ export class LockClient extends Locks implements AsyncDisposable {
 
   /**
    * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until
-   * all locks are released, and flushes the events. A `withLock` that is still running then keeps its lock, and other
-   * leases are released. Repeated calls share one promise, which never rejects. The connection stays open.
+   * all locks are released, and flushes the events. A `withLock` that is still running then keeps its lock, may
+   * re-enter a reentrant lock, and still sends events. Other leases are released with a warning, and their signals
+   * abort. Repeated calls share one promise, which never rejects. The connection stays open.
    * @throws RedisLockError `invalid_option`
    */
   close(options: CloseOptions = {}): Promise<void> {

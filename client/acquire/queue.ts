@@ -9,7 +9,7 @@ export interface QueueOptions {
   maxWaiters?: number;
   /**
    * A waiter that has not polled Redis for this time loses its position: 100 to 600,000 ms. Default 3000. With a higher
-   * value, a dead waiter blocks the queue for longer.
+   * value, a dead waiter blocks the queue for longer. With a lower value, a stalled waiter has to queue again sooner.
    */
   waiterTimeoutMs?: number;
 }

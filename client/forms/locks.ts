@@ -68,7 +68,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
 
   /**
    * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result, after
-   * Redis has replied to the release.
+   * Redis has replied to the release. After a loss, it waits up to `exitFlushMs` to report the loss before it rejects.
    * @throws any error of the work, even if the lease was also lost
    * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and a
    *   promise for the `release`

@@ -100,7 +100,7 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Extends the lease once, from now, but never re-creates an expired key.
+   * Extends the lease once, from now. It waits for a renewal in flight, and never re-creates an expired key.
    * @param leaseMs the new lease, by default the last one requested
    * @throws RedisLockError `invalid_option`, before anything is sent
    */

@@ -31,9 +31,12 @@ const MAX_FENCE_TTL_MS = 31_622_400_000;
 
 export type { LockKey } from '../events/lock-name.js';
 
-/** How one lock is taken. */
+/** How one lock is taken. A value outside its range is refused before anything is sent (`invalid_option`). */
 export interface AcquireOptions {
-  /** How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Required, here or in `defaults`. */
+  /**
+   * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Required, here or in `defaults`. Begin
+   * with twice the P99 duration of the work.
+   */
   leaseMs?: number;
   /**
    * How long to wait for the lock, from the call: 0 to 1e10 ms. Default 0. With 0 there is one attempt. The reply to
@@ -56,10 +59,13 @@ export interface AcquireOptions {
   retry?: RetryOptions;
   /**
    * Renew the lease whenever a third of it has passed, until the work finishes or `maxHoldMs` is reached. Default
-   * false.
+   * false. Work that hangs keeps its lock until `maxHoldMs`.
    */
   watchdog?: boolean;
-  /** Keep others out for this time from the grant, even if the work ends earlier: 0 ms to `leaseMs`. Default 0. */
+  /**
+   * Keep others out for this time from the grant, even if the work ends earlier: 0 ms to `leaseMs`. Default 0. For jobs
+   * that several servers start by their own clocks. The release then sets the key's expiry instead of deleting it.
+   */
   holdAtLeastMs?: number;
   /**
    * Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as
@@ -80,8 +86,8 @@ export type AcquireDefaults = Omit<AcquireOptions, 'signal' | 'deadline' | 'reso
 /** Options of a lock client. */
 export interface LockClientOptions {
   /**
-   * A connection from `createLockConnection`, or your own ioredis `Redis` or `Cluster`. The client never closes the
-   * connection.
+   * A connection from `createLockConnection`, or your own ioredis `Redis` or `Cluster`. The client warns of unsafe
+   * settings, and never closes it.
    */
   redis: LockConnection;
   /**
@@ -110,11 +116,15 @@ export interface LockClientOptions {
    * `lock:`. The client does not add these prefixes to keys.
    */
   keyPrefixes?: readonly string[];
-  /** Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. */
+  /**
+   * Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. The constructor
+   * validates them.
+   */
   defaults?: AcquireDefaults;
   /**
-   * Time limit of one command: 1 to 600,000 ms. Default 1000. With a higher value, a dead server is noticed later. With
-   * a lower value, more calls end as `unknown`.
+   * Time limit of one command: 1 to 600,000 ms. Default 1000. With a higher value, a dead server and a lock that Redis
+   * lost are noticed later. With a lower value, more calls end as `unknown`. A reply that takes longer than the lease
+   * never counts as a grant.
    */
   commandTimeoutMs?: number;
   /**
@@ -129,9 +139,12 @@ export interface LockClientOptions {
   queue?: QueueOptions;
   /** Called once for each kind of problem. Default: `process.emitWarning`. */
   onWarning?: OnWarning;
-  /** An OpenTelemetry `Tracer`, which gets a span for each wait and each hold. */
+  /** An OpenTelemetry `Tracer`. Each call gets a span for its wait and one for its hold, and a loss carries its trace id to the exporter. */
   tracer?: LockTracer;
-  /** Returns the trace id of each acquire. The client ignores an id that is not 1 to 64 visible ASCII characters. */
+  /**
+   * Returns the trace id of each acquire. The client ignores an id that is not 1 to 64 visible ASCII characters. Unlike
+   * `tracer`, this option makes every lock's events larger.
+   */
   traceId?: () => string | undefined;
   /** A clock that a test controls. Default: the machine's clock. */
   clock?: Clock;
@@ -140,8 +153,9 @@ export interface LockClientOptions {
   /** For tests: random bytes for the owner tokens. Default: the system's generator. */
   fillRandom?: FillRandom;
   /**
-   * Batches the acquires and releases of one turn of the event loop into one command. Default true. Batching saves CPU,
-   * but turn it off behind a proxy that replies to INFO and spreads keys over several servers.
+   * Batches the acquires and releases of one turn of the event loop into one command. Default true. Turn it off behind
+   * a proxy that replies to INFO and spreads keys over several servers. Without batching, concurrent calls use more
+   * CPU.
    */
   jointCommands?: boolean;
   /** For tests: the lock scripts. Default: the package's own. */
@@ -150,7 +164,10 @@ export interface LockClientOptions {
 
 /** How long `close()` waits. */
 export interface CloseOptions {
-  /** How long to wait for your code to release its locks, in ms. Default 1000. */
+  /**
+   * How long to wait for your code to release its locks, in ms. Default 1000. A higher value lets more running work
+   * finish.
+   */
   workMs?: number;
   /**
    * How long to wait for the remaining releases, and then again for the last events, in ms. Default 1000. Anything not

@@ -152,7 +152,7 @@ export const SAMPLE_FAMILIES = {
   observed_expired_total: {
     type: 'counter',
     ...RESOURCE_COUNTER,
-    help: 'Lock keys that expired, because their holder died or took too long. Expiries after a Redis stall or a failover count as unknown ends instead. Unless redis_lock_watching is 1, a key counts only if it was last seen in the final tenth of its lease.',
+    help: 'Lock keys that expired, because their holder died or took too long. Expiries after a Redis stall or a failover count as unknown ends instead. Unless redis_lock_watching is 1, a key counts only if it was last seen in the final tenth of its lease. Other expired keys then count neither here nor as released.',
     onObserved: { expired: (_, series) => series.get().inc() },
   },
   observed_unknown_ends_total: {
