@@ -14,7 +14,7 @@ it.each([
   { flags: ['--profile', 'own-redis'], env: {}, services: OWN_REDIS },
   { flags: [], env: { COMPOSE_PROFILES: 'own-redis' }, services: OWN_REDIS },
 ])(
-  'docker compose $flags with $env selects exactly the services of that profile',
+  'docker compose with the flags $flags and the environment $env selects exactly the services of the chosen profile (demo by default)',
   async ({ flags, env, services }) => {
     const args = [...flags, 'config', '--services'];
     const child = await spawnChild(requireBinary('docker-compose'), { args, env, cwd: ROOT });

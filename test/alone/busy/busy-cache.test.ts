@@ -22,7 +22,7 @@ describe('--trace auto on a Redis with heavy cache traffic', () => {
     stopLater({ stop: async () => clearInterval(timer) });
   }
 
-  it('falls back to running MONITOR only after an expiry, and may then exceed the default budget to find a loss', async () => {
+  it('stops running MONITOR constantly, restarts it when a lock expires, and then exceeds the default --trace-budget to detect the lost lock', async () => {
     const { redis, url } = await standalone();
     const store = await trace(url, '--trace=auto');
     await store.until('always');

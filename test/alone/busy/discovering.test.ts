@@ -100,7 +100,7 @@ it('discovery lists locks of other databases and uncertain candidates in the web
 const unwatchedDatabases = async (query = '') =>
   JSON.parse(await page(`/api/v1/verdict${query}`)).reasons.filter((one: object) => 'database' in one);
 
-it('locks in an unmonitored database count as unknown in the overall verdict, but not in the verdict of one resource', async () => {
+it('/api/v1/verdict answers "unknown" for an unmonitored database that has locks, but omits that database when asked about one resource', async () => {
   expect(await unwatchedDatabases()).toMatchObject([{ answer: 'unknown', database: 3 }]);
   expect(await unwatchedDatabases('?resource=order')).toEqual([]);
 });
@@ -121,7 +121,7 @@ it('a settings reload assigns teams to discovered resources by name or pattern, 
   });
 });
 
-it('a discovered resource that a reload adds to "ignore" leaves the metrics and the verdict, and the others stay', async () => {
+it('a discovered resource that a settings reload adds to "ignore" disappears from the metrics and /api/v1/verdict, while other resources stay', async () => {
   writeFileSync(SETTINGS, 'ignore: ["tmp:*", "settle:*", "seat:*"]\n');
   signalProcess(exporter.process.pid, 'SIGHUP');
   const sources = () => exporter.value('redis_lock_resource_source_info', { resource: 'settle' });

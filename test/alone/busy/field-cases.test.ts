@@ -179,7 +179,7 @@ describe('acquire events for 200,000 different keys', () => {
   }
 
   // prometheus/client_js#543, wippyai/runtime#426: a label with unbounded values grows without limit.
-  it('of one resource keep the /metrics response under 100 kB, and another 200,000 add less than a fifth to memory', async () => {
+  it('keep /metrics under 100 kB when all keys belong to one resource, and another 200,000 keys add less than a fifth to the exporter’s memory', async () => {
     const exporter = await startExporterProcess(
       ['--first-increment-hold=0s', '--sample-mode=off'],
       MEASURED_EXPORTER,
@@ -198,7 +198,7 @@ describe('acquire events for 200,000 different keys', () => {
     expect((await retainedBytes(exporter)) / before).toBeLessThan(1.2);
   });
 
-  it('with one resource each create series for only 200 resources, count the rest as __other__, and reset no counter', async () => {
+  it('create series for only 200 resources when every key has its own resource, count the rest as __other__, and reset no counter', async () => {
     const exporter = await start('--sample-mode=off');
     await post(exporter, [granted('lock:hot:1', 'hot')]);
     await flood(exporter, (at) => `r${at}`, 0);

@@ -60,7 +60,7 @@ it('change notifications report a grant, two renewals and a release of a lock', 
   expect(seen.counts).toEqual({ renewals: 2, handovers: 0, released: 1, expired: 0 });
 });
 
-it('change notifications measure a hold as at least the time from the observed grant to the release', async () => {
+it('a lock that is held for 300 ms gets a hold time of more than 290 ms when it is measured from Redis’s change notifications', async () => {
   const { seen } = await watch();
   // A hold whose grant or release was read late has no length, so the lock is taken until one has.
   const holdOnce = async () => {

@@ -24,24 +24,27 @@ function filesIn(folder: string): string[] {
   return paths.flatMap((path) => (statSync(path).isDirectory() ? filesIn(path) : path));
 }
 
-describe.each(Object.entries(CASES))('the chart with values: %s', (_, values) => {
-  it('passes helm lint, and the schemas accept every object', async () => {
-    const { ok, output } = await helm(['lint', '--strict'], values);
-    expect(ok, output).toBe(true);
-    const objects = await render(values);
-    expect(objects.length).toBeGreaterThan(0);
-    expect(objects.flatMap(schemaFaults)).toEqual([]);
-  });
+describe.each(Object.entries(CASES))(
+  'the Helm chart, rendered with the example values "%s",',
+  (_, values) => {
+    it('passes helm lint, and the schemas accept every object', async () => {
+      const { ok, output } = await helm(['lint', '--strict'], values);
+      expect(ok, output).toBe(true);
+      const objects = await render(values);
+      expect(objects.length).toBeGreaterThan(0);
+      expect(objects.flatMap(schemaFaults)).toEqual([]);
+    });
 
-  it('stays within the size limits of kubectl apply and of a Helm release', async () => {
-    const objects = await render(values);
-    const tooLarge = objects.filter((object) => JSON.stringify(object).length > ANNOTATIONS_LIMIT);
-    expect(tooLarge.map(({ metadata }) => metadata.name)).toEqual([]);
-    const chart = filesIn(CHART).map((path) => readFileSync(path, 'base64'));
-    const release = gzipSync(JSON.stringify({ chart, manifest: JSON.stringify(objects) }));
-    expect(release.toString('base64').length).toBeLessThan(SECRET_LIMIT);
-  });
-});
+    it('stays within the size limits of kubectl apply and of a Helm release', async () => {
+      const objects = await render(values);
+      const tooLarge = objects.filter((object) => JSON.stringify(object).length > ANNOTATIONS_LIMIT);
+      expect(tooLarge.map(({ metadata }) => metadata.name)).toEqual([]);
+      const chart = filesIn(CHART).map((path) => readFileSync(path, 'base64'));
+      const release = gzipSync(JSON.stringify({ chart, manifest: JSON.stringify(objects) }));
+      expect(release.toString('base64').length).toBeLessThan(SECRET_LIMIT);
+    });
+  },
+);
 
 it.each([
   [undefined, '250m'],
@@ -77,41 +80,47 @@ it('the chart accepts every example values file in the manual', async () => {
 });
 
 describe('the exporter of the chart', () => {
-  it.each(['default', 'all parts'] as const)('accepts its settings without a warning: %s', async (name) => {
-    const objects = await render(CASES[name]);
-    const pod = podOf(objects);
-    const reading = readSettings(pod, objects);
-    if (!reading.ok) expect.fail(reading.problems.join('\n'));
-    expect(reading.warnings).toEqual([]);
-    const { metricsListen, localListen } = reading.config.settings;
-    const isPublic = localListen.kind === 'tcp' && localListen.host === '0.0.0.0';
-    const listened = [metricsListen.port, ...(isPublic ? [localListen.port] : [])];
-    const ports = pod.spec.containers.flatMap((container) => container.ports ?? []);
-    expect(ports.map(({ containerPort }) => containerPort)).toEqual(listened);
-  });
+  it.each(['default', 'all parts'] as const)(
+    'accepts, without a warning, the settings rendered from the example values "%s"',
+    async (name) => {
+      const objects = await render(CASES[name]);
+      const pod = podOf(objects);
+      const reading = readSettings(pod, objects);
+      if (!reading.ok) expect.fail(reading.problems.join('\n'));
+      expect(reading.warnings).toEqual([]);
+      const { metricsListen, localListen } = reading.config.settings;
+      const isPublic = localListen.kind === 'tcp' && localListen.host === '0.0.0.0';
+      const listened = [metricsListen.port, ...(isPublic ? [localListen.port] : [])];
+      const ports = pod.spec.containers.flatMap((container) => container.ports ?? []);
+      expect(ports.map(({ containerPort }) => containerPort)).toEqual(listened);
+    },
+  );
 
   it.each([
     {},
     { finalScrapeWaitSeconds: 0 },
     { shutdownGraceSeconds: 5, finalScrapeWaitSeconds: 40 },
     { shutdownGraceSeconds: 60, finalScrapeWaitSeconds: 20 },
-  ])('has a termination grace period 10 s longer than its own shutdown time: %o', async (values) => {
-    const objects = await render(values);
-    const pod = podOf(objects);
-    const reading = readSettings(pod, objects);
-    const settings = reading.ok ? reading.config.settings : expect.fail();
-    expect(settings.finalScrapeWaitMs).toBe((values.finalScrapeWaitSeconds ?? 45) * 1000);
-    expect(pod.spec.terminationGracePeriodSeconds * 1000).toBe(
-      Math.max(settings.shutdownGraceMs, settings.finalScrapeWaitMs) + 10_000,
-    );
-  });
+  ])(
+    'has a termination grace period 10 s longer than its own shutdown time, with the Helm values %j',
+    async (values) => {
+      const objects = await render(values);
+      const pod = podOf(objects);
+      const reading = readSettings(pod, objects);
+      const settings = reading.ok ? reading.config.settings : expect.fail();
+      expect(settings.finalScrapeWaitMs).toBe((values.finalScrapeWaitSeconds ?? 45) * 1000);
+      expect(pod.spec.terminationGracePeriodSeconds * 1000).toBe(
+        Math.max(settings.shutdownGraceMs, settings.finalScrapeWaitMs) + 10_000,
+      );
+    },
+  );
 
   it.each([
     [{}, false, false],
     [{ discover: true, watchConnections: true }, true, false],
     [{ revealKeys: true }, false, true],
   ])(
-    'enables discovery and reveals keys only if the values ask for it: %o',
+    'enables discovery and reveals lock keys only when configured to, with the Helm values %j',
     async (values, discover, revealKeys) => {
       const objects = await render(values);
       expect(readSettings(podOf(objects), objects)).toMatchObject({
@@ -120,7 +129,7 @@ describe('the exporter of the chart', () => {
     },
   );
 
-  it('expects client events only if a token Secret lets clients report', async () => {
+  it('expects events from lock clients only if clients.tokenSecret is set', async () => {
     const eventsOf = async (values: object) => {
       const objects = await render(values);
       const reading = readSettings(podOf(objects), objects);
@@ -133,7 +142,7 @@ describe('the exporter of the chart', () => {
     expect(await eventsOf({ settings, clients })).toEqual(['expected', 'expected']);
   });
 
-  it('reads the teams of resources, patterns and stores, and creates no policy from a team alone', async () => {
+  it('reads the teams of resources, name patterns and stores, and creates no per-resource alert policy for a resource that sets only a team', async () => {
     const order = { 'page-on': 'overruns', team: 'shop' };
     const resources = { order, stock: { team: 'shop' }, 'report-*': { team: 'data' }, '*': { team: 'rest' } };
     const stores = [{ store: 'billing', team: 'money' }];

@@ -147,12 +147,20 @@ it('with the Kubernetes guide’s values, the Deployment and the sidecar patch n
 });
 
 it.each([
-  ['warn of the default tag', {}, true],
-  ['warn of an older tag', { image: { tag: '0.0.1' } }, true],
-  ['accept the chart’s version as the tag', { image: { tag: VERSION } }, false],
-  ['accept that tag with a digest', { image: { tag: `${VERSION}@sha256:${'0'.repeat(64)}` } }, false],
-  ['ignore the tag if no exporter is installed', { deployment: { enabled: false } }, false],
-])('the chart’s notes %s', async (_, values, warns) => {
+  ['warn when image.tag is left at its default', {}, true],
+  ['warn when image.tag is older than the chart’s version', { image: { tag: '0.0.1' } }, true],
+  ['do not warn when image.tag is the chart’s version', { image: { tag: VERSION } }, false],
+  [
+    'do not warn when image.tag is the chart’s version plus a digest',
+    { image: { tag: `${VERSION}@sha256:${'0'.repeat(64)}` } },
+    false,
+  ],
+  [
+    'do not warn about image.tag when the exporter’s Deployment is disabled',
+    { deployment: { enabled: false } },
+    false,
+  ],
+])('the chart’s install notes %s', async (_, values, warns) => {
   const { ok, output, errors } = await helm(['install', 'locks', '--dry-run=client'], values);
   expect(ok, errors).toBe(true);
   expect(output.includes('WARNING: image.tag is')).toBe(warns);

@@ -157,7 +157,7 @@ function byGroup(a: unknown, b: unknown): number {
 
 describe('the chart’s sidecar patch for an application', () => {
   it.each(['all parts', 'only a sidecar'] as const)(
-    'adds an exporter that accepts its settings: %s',
+    'adds an exporter that accepts the settings rendered from the example values "%s"',
     async (name) => {
       const deployment = await shopWithSidecar(CASES[name]);
       expect(schemaFaults(deployment)).toEqual([]);

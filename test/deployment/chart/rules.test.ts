@@ -32,24 +32,27 @@ it.each([
   [{ starterOnly: true }, []],
   [{ keepFiringFor: false }, ['--all', '--no-keep-firing-for']],
   [{ starterOnly: true, keepFiringFor: false }, ['--no-keep-firing-for']],
-])('the chart installs the same rules as the rules command prints: %o', async (alerts, flags) => {
-  await expectSameRules({ alerts }, flags);
-  const labels = {
-    team: 'R&D "east"',
-    cluster: 'eu\\1',
-    namespace: 'shop',
-    on: 'no',
-    cost_center: 12_000_000,
-    paid: false,
-    note: " it's #1: $1, 锁 ",
-  };
-  const links = { runbooks: 'https://wiki.example.net/locks', grafana: 'https://grafana.example.net' };
-  await expectSameRules({ job: 'my-locks', links, alerts: { ...alerts, labels, interval: '60s' } }, [
-    ...flags,
-    ...labelFlags(labels),
-    ...['--job=my-locks', '--interval=60s', `--runbooks=${links.runbooks}`, `--grafana=${links.grafana}`],
-  ]);
-});
+])(
+  'with the Helm values alerts=%j, the chart installs the same rules as the rules command prints with the flags %j',
+  async (alerts, flags) => {
+    await expectSameRules({ alerts }, flags);
+    const labels = {
+      team: 'R&D "east"',
+      cluster: 'eu\\1',
+      namespace: 'shop',
+      on: 'no',
+      cost_center: 12_000_000,
+      paid: false,
+      note: " it's #1: $1, 锁 ",
+    };
+    const links = { runbooks: 'https://wiki.example.net/locks', grafana: 'https://grafana.example.net' };
+    await expectSameRules({ job: 'my-locks', links, alerts: { ...alerts, labels, interval: '60s' } }, [
+      ...flags,
+      ...labelFlags(labels),
+      ...['--job=my-locks', '--interval=60s', `--runbooks=${links.runbooks}`, `--grafana=${links.grafana}`],
+    ]);
+  },
+);
 
 it.each(['1s', '1m30s', '1.5m', '30 Seconds', '2 min', '1500ms', ''])(
   'the chart parses the rule interval %j like the rules command',
@@ -81,7 +84,7 @@ it.each([
   [{ path: '/locks/' }, '', 'http://locks.example.net/locks'],
   [{}, 'https://edge.example.net', 'https://edge.example.net'],
 ])(
-  'the chart’s alerts link to the Ingress %o, unless links.exporter is set: %j',
+  'with the Ingress values %j and links.exporter=%j, the chart’s alerts link to %s',
   (ingress, exporter, address) => {
     const ui = { enabled: true, loginByProxy: true, ingress: { host: 'locks.example.net', ...ingress } };
     return expectSameRules({ ui, links: { exporter } }, ['--all', `--exporter=${address}`]);
@@ -96,7 +99,7 @@ it.each([
     'http://locks.example.net',
   ],
 ])(
-  'the chart’s dashboards have the same variables as those of the dashboards command: %j',
+  'with the Helm values %j, the chart’s dashboards have the same variables as those of the dashboards command',
   async (values, address) => {
     const written = new Map<string, string>();
     await runCli(['dashboards', '--out=.', `--exporter=${address}`], {

@@ -32,7 +32,7 @@ it.each([
   [false, { httpGet: { scheme: 'HTTPS' } }],
   [true, { tcpSocket: { port: 'lock-metrics' } }],
 ])(
-  'with TLS, the chart’s probes and PodMonitor are set up to reach the exporter; client certificates: %s',
+  'with TLS and web.clientCertificates=%s, the chart’s probes and PodMonitor are set up to reach the exporter',
   async (clientCertificates, probe) => {
     const objects = await render({ ...CASES.secrets, web: { ...CASES.secrets.web, clientCertificates } });
     expect(podOf(objects).spec.containers[0]).toMatchObject({

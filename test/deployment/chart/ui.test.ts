@@ -24,7 +24,7 @@ async function ingressOf(values: object): Promise<KubernetesObject> {
 
 describe('the chart’s web UI', () => {
   it.each([{}, { web: WEB }, { ui: { loginByProxy: true, ingress: { host: HOST } } }])(
-    'stays on loopback without ui.enabled: %o',
+    'listens only on 127.0.0.1 when the Helm values are %j, which do not set ui.enabled',
     async (values) => {
       const objects = await render(values);
       expect(uiParts(objects)).toEqual([]);

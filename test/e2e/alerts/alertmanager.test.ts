@@ -66,7 +66,7 @@ describe('Alertmanager routes', () => {
     }
   });
 
-  it('delay tickets and notes by more than one slow rule evaluation, so that an inhibiting alert can arrive', () => {
+  it('delay ticket and info notifications by more than the slower rule evaluation interval, so that an inhibiting alert can arrive first', () => {
     const waits = routes
       .filter(({ receiver }) => /ticket|note/.test(receiver))
       .map(({ group_wait = '30s' }) => toSeconds(group_wait));
@@ -167,7 +167,7 @@ describe('Alertmanager inhibition rules', () => {
     ['Lost', ['Overlap', 'Overrun']],
     ['FenceRegression', []],
     ['DuplicateExecution', ['Overlap']],
-  ])('the alert %s is muted only by the alerts %j', (target, sources) => {
+  ])('the list of alerts that can mute the alert %s is exactly %j', (target, sources) => {
     const names = new Set(alerts.map(({ alert }) => alert.replace('RedisLock', '')));
     expect([...names].filter((source) => source !== target && muted(source, target))).toEqual(sources);
   });

@@ -195,7 +195,7 @@ describe.concurrent('the alert metrics of one real exporter with several concurr
   });
 });
 
-it.concurrent('after an exporter restart, holds count in unsure_holders until their client gets a reply from the new exporter', async () => {
+it.concurrent('after an exporter restart, a client’s held locks count in the gauge unsure_holders until the new exporter’s reply reaches that client', async () => {
   const site = await startSite();
   const [keeper, { proxy, client }] = await Promise.all([site.holder(), startProxiedHolder(site)]);
   for (let n = 0; n < 6; n += 1) await keeper.ask({ op: 'acquire', key: `lock:shelf:${n}`, ...LONG });
@@ -243,7 +243,7 @@ it.concurrent('FLUSHALL counts every held lock as lost; a frozen Redis sets redi
   await client.ask({ op: 'halt' });
 });
 
-it.concurrent('expired Redisson locks of killed holders count as expiries, and as overruns only if the holder is seen again', async () => {
+it.concurrent('an expired Redisson lock counts only as an expiry if its holder was killed, and as an overrun if its holder later takes another lock', async () => {
   const site = await startSite(
     'locks-of: [redisson]\nkey-pattern: ["order:*"]\nresources:\n  order: { page-on: overruns }',
   );

@@ -27,7 +27,7 @@ async function reportLoss({ localUrl }: StillExporter): Promise<void> {
 
 // increase() misses the first event of a series that is born at 1
 // (prometheus/prometheus#1673, #13570; JiRaska/open-bank-oss#4396; aptible/supercronic#83; prometheus/client_js#63).
-it.concurrent('without event timestamp metrics, the first loss pages, also after an exporter restart, but a returning target does not', async (context) => {
+it.concurrent('with counters alone, the first lost lock pages, also after an exporter restart, but a scrape target that returns with its old count does not', async (context) => {
   const start = () => startStillExporter(context, `store: orders\nfirst-increment-hold: ${HOLD_MS}ms`);
   const first = await start();
   let scraped: StillExporter | undefined = first;

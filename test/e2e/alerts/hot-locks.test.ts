@@ -76,7 +76,7 @@ async function startHeatedExporter(context: TestContext) {
   return { localUrl: exporter.localUrl, page: async () => withTimestamps(text) };
 }
 
-it.concurrent('hot locks appear in the dashboard, a saturated lock raises a ticket, and one with most attempts an info alert', async (context) => {
+it.concurrent('the busiest locks appear in the dashboard; a saturated lock raises a ticket, and a lock that draws most acquire attempts raises an info alert', async (context) => {
   const exporter = await startHeatedExporter(context);
   const { body } = await httpGet(`${exporter.localUrl}/api/v1/hot`);
   const { locks, attempts, windowComplete } = JSON.parse(body) as {

@@ -101,7 +101,7 @@ it.concurrent.for([5, 6])(
   },
 );
 
-it.concurrent('a new loss pages at once after a silence ends, or at the next hour after an overlap alert; a single loss pages once', async (context) => {
+it.concurrent('a new loss pages at once after a silence has ended, but only in the next hour if an overlap alert has muted it; a single loss pages only once', async (context) => {
   const losses: PlayedLoss[] = [
     ...[5, 20, 67].flatMap((minute) => lose(minute, 'own', ['example-a'])),
     { minute: 5, cause: 'own', resource: 'shop-a', overlapAt: 6 },
@@ -187,7 +187,7 @@ it.concurrent.for([
   { cause: 'restart', ofStore: 'RedisLockMassLost' },
   { cause: 'failover', ofStore: 'RedisLockFailover' },
 ] as const)(
-  'losses in a Redis $cause page each team once, again for a second one an hour later, and not in between',
+  'locks lost in a Redis $cause page each team once, and once more when the same incident recurs an hour later',
   async ({ cause, ofStore }, context) => {
     const pages = await playHours(context, [...lose(5, cause, SIX), ...lose(65, cause, SIX)], 125);
     const each = [ofStore, 'example-a example-b', 'shop-a shop-b shop-c shop-d'];

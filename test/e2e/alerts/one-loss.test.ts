@@ -68,7 +68,7 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
   expect(Object.fromEntries(searchParams)).toEqual({ store: 'shop', resource: ODD_NAME });
 });
 
-it.concurrent('for resources that page only on overruns, the expiries of a deploy open one ticket, and one overrun pages', async (context) => {
+it.concurrent('for resources set to page only on overruns (a live holder outlasts its lease), many expired locks open one ticket, and a single overrun pages', async (context) => {
   const script = await AlertScript.start(context);
   for (const resource of ['cart', 'order'])
     await script.set({ ...listed(resource), [of(resource, 'resource_overruns_only')]: 1 });

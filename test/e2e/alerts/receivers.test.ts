@@ -261,7 +261,7 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
 });
 
 it.each(['slack', 'pagerduty'] as const)(
-  'a %s message has each detail annotation on its own line, and only the command that queries the sidecar',
+  'a %s message for an alert from a sidecar has each detail on its own line, and shows the kubectl exec command instead of the plain one',
   async (receiver) => {
     const notify = await install(receiver);
     const lines = [

@@ -95,7 +95,7 @@ it('a sidecar reports no ghost holder for a lock that an older client holds in a
   expect(await exporter.value('redis_lock_lost_total')).toBe(1);
 });
 
-it('the web UI says that clients probably report to sidecars, and warns of double counts only for a second central exporter', async () => {
+it('with a sidecar on the same Redis, the web UI says that clients probably report to it; only a second central exporter causes a double-count warning', async () => {
   await startSidecar();
   const exporter = await start(server.url);
   await connect(noEmitter()).locks.acquire('lock:stock:1', LONG);

@@ -61,7 +61,7 @@ it.each([
   ['write', 'read', 1],
   ['reentrant', 'reentrant', 1],
 ] as const)(
-  'a lost %s lock that another holder then takes as a %s lock counts one loss and %i overlaps',
+  'when a lost %s lock is taken by another holder as a %s lock, the exporter counts one loss, and the overlap count is %i',
   async (first, second, overlaps) => {
     const resource = `${first}-${second}`;
     const key = `lock:${resource}:1`;
@@ -83,7 +83,7 @@ it('a Redlock on three masters counts as one hold, and a second holder after its
   await until('overlaps_total', 'majority', 1);
 });
 
-it('the locks command and API list every lock type, and the command its holders and waiters, also without client events', async () => {
+it('without client events, the locks command and the API still list every lock type, and the command counts a read lock’s holders and waiters', async () => {
   await silent.fair.acquire('lock:shown:1');
   await silent.multi.acquire(['lock:shown:2']);
   await Promise.all([silent.read.acquire('lock:shown:3'), silent.read.acquire('lock:shown:3')]);

@@ -69,7 +69,7 @@ beforeAll(async () => {
 afterAll(() => prometheus?.stop());
 
 it.each(Object.keys(JOBS).flatMap((job) => ['1', '7'].map((days) => ({ job, days }))))(
-  'report --days $days on $job computes growth from the last two weeks, and none for a newer resource',
+  'report --days $days on data from $job computes each resource’s growth from the last two weeks, and omits it for a younger resource',
   async ({ job, days }) => {
     const { out } = await runCli(
       ['report', '--prometheus', prometheus.url, '--json', '--job', job, '--days', days],

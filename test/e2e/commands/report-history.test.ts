@@ -137,7 +137,7 @@ it('the report keeps its precise P99 hold time across an exporter restart withou
 });
 
 describe.each(Object.keys(MIXED))(
-  'history from exporter versions with coarse and with fine histogram buckets (%s)',
+  'Prometheus data that mixes an old exporter’s coarse histogram buckets with a new one’s fine buckets (exporters: %s)',
   (job) => {
     it('the report gives the same P99 bounds and lease advice as with coarse buckets only', async () => {
       const rowsOf = async (name: string) =>
@@ -170,11 +170,15 @@ describe.each(Object.keys(MIXED))(
     it.each([
       ['HoldNearLease', ['late', 'tight']],
       ['HoldBeyondLease', ['late']],
-    ])('the expression of the alert %s matches only the resources %s', async (alert, resources) => {
-      const { expr = '', reads = [] } = leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
-      const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
-      expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
-    });
+    ])(
+      'the expression of the alert %s matches only the test resources named %j',
+      async (alert, resources) => {
+        const { expr = '', reads = [] } =
+          leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
+        const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
+        expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
+      },
+    );
 
     it('the daily P99 hold time is the same as with coarse buckets only', async () => {
       const [hourly, daily] = dailyRules(300).rules.filter(({ record }) => record.includes('hold_seconds'));

@@ -143,23 +143,26 @@ function trueMean(key: string, fromMinute: number, toMinute: number): number {
 describe.each(Object.keys(LAYOUTS))('the report command on Prometheus data from %s', (job) => {
   it.each([
     ['after three minutes', 0, 3.5],
-    ['during the rush', 0, 15.9],
-    ['after the rush', 0, 22],
+    ['during a traffic peak', 0, 15.9],
+    ['after a traffic peak', 0, 22],
     ['after a restart', 0, 39.5],
-    ['in a period that begins during the rush', 7.6, 22],
-  ])('ranks the hot keys, with busy shares within 0.05 of the true values, %s', async (_, from, to) => {
-    const { hotLocks } = await json(job, to, ...(from > 0 ? ['--days', '0.01'] : []));
-    expect(hotLocks.slice(0, 3)).toMatchObject(
-      Object.keys(HOT).map((key) => ({
-        publishedKey: key,
-        // One digit allows a difference of 0.05.
-        meanBusyRatio: expect.closeTo(trueMean(key, from, to), 1),
-        busyRatio: expect.closeTo(Number(HOT[key]?.(0)), 1),
-      })),
-    );
-  });
+    ['in a period that begins during a traffic peak', 7.6, 22],
+  ])(
+    'ranks the busiest keys, and gives the share of time that each was held to within 0.05, %s',
+    async (_, from, to) => {
+      const { hotLocks } = await json(job, to, ...(from > 0 ? ['--days', '0.01'] : []));
+      expect(hotLocks.slice(0, 3)).toMatchObject(
+        Object.keys(HOT).map((key) => ({
+          publishedKey: key,
+          // One digit allows a difference of 0.05.
+          meanBusyRatio: expect.closeTo(trueMean(key, from, to), 1),
+          busyRatio: expect.closeTo(Number(HOT[key]?.(0)), 1),
+        })),
+      );
+    },
+  );
 
-  it('still shows published keys six days later, in publishedKey and not in the key field', async () => {
+  it('still shows key names from --publish-hot-keys six days later, in the JSON field publishedKey and not in the field key', async () => {
     const { hotLocks } = await json(job, 6 * 24 * 60);
     expect(hotLocks.slice(0, 3).map(({ publishedKey }) => publishedKey)).toEqual(Object.keys(HOT));
     expect(hotLocks.filter(({ key }) => key !== undefined)).toEqual([]);
@@ -191,10 +194,10 @@ describe.each(Object.keys(LAYOUTS))('the report command on Prometheus data from 
   });
 
   it.each([
-    ['is all of the data', [], 22],
-    ['is shorter than the data and the hold', ['--days', '0.005'], 22],
+    ['covers all data', [], 22],
+    ['is shorter than one hold', ['--days', '0.005'], 22],
   ])(
-    'bounds the P99 of an eight-minute hold by the length of the data, when the period %s',
+    'gives eight-minute holds a P99 between their true length and the time span of all data, when the report’s period %s',
     async (_, flags, minutes) => {
       const row = (await json(job, minutes, ...flags)).resources.find(
         ({ resource }) => resource === 'export',

@@ -158,33 +158,36 @@ async function json(job: string, days = '2') {
   return { rows: Object.fromEntries(resources.map((row) => [row.resource, row])), hotLocks };
 }
 
-describe.each(Object.keys(RULES))('the report command on sidecar data (recording rules: %s)', (job) => {
-  let shown: Awaited<ReturnType<typeof json>>;
-  beforeAll(async () => {
-    shown = await json(job);
-  });
-
-  it('counts the calls and holds of the whole period', () => {
-    expect(shown.rows.sale).toMatchObject({
-      // Within 50, where ten minutes have 200.
-      calls: expect.closeTo(20 * END, -2),
-      holds: expect.closeTo(20 * END, -2),
-      heldAtOnce: expect.closeTo(0.2, 2),
-      leaseAdvice: expect.stringContaining('in 2 days; the longest took over 1s'),
+describe.each(Object.keys(RULES))(
+  'the report command on sidecar metrics, when the history of Prometheus’s recording rules has %s,',
+  (job) => {
+    let shown: Awaited<ReturnType<typeof json>>;
+    beforeAll(async () => {
+      shown = await json(job);
     });
-  });
 
-  it('counts a loss or a call once, even if two sources saw it', () => {
-    expect(shown.rows).toMatchObject({ sale: { lost: LOSSES.length }, java: { calls: END } });
-  });
+    it('counts the calls and holds of the whole period', () => {
+      expect(shown.rows.sale).toMatchObject({
+        // Within 50, where ten minutes have 200.
+        calls: expect.closeTo(20 * END, -2),
+        holds: expect.closeTo(20 * END, -2),
+        heldAtOnce: expect.closeTo(0.2, 2),
+        leaseAdvice: expect.stringContaining('in 2 days; the longest took over 1s'),
+      });
+    });
 
-  it('lists a key that two pods together saturated for one minute', () => {
-    expect(shown.hotLocks).toMatchObject([
-      { lock: 'steady', meanBusyRatio: expect.closeTo(0.2, 2), holds: 20, isSaturated: false },
-      { lock: 'rush', busyRatio: 0.9, holds: 40, attempts: 42, contendedRatio: 0.5, isSaturated: true },
-    ]);
-  });
-});
+    it('counts a loss or a call once, even if two sources saw it', () => {
+      expect(shown.rows).toMatchObject({ sale: { lost: LOSSES.length }, java: { calls: END } });
+    });
+
+    it('lists a key that two pods together saturated for one minute', () => {
+      expect(shown.hotLocks).toMatchObject([
+        { lock: 'steady', meanBusyRatio: expect.closeTo(0.2, 2), holds: 20, isSaturated: false },
+        { lock: 'rush', busyRatio: 0.9, holds: 40, attempts: 42, contendedRatio: 0.5, isSaturated: true },
+      ]);
+    });
+  },
+);
 
 it('the report shows no growth for two days of data, and says that it needs two whole weeks', async () => {
   const { out } = await report('--job', 'all rules');
@@ -218,7 +221,7 @@ it('the report reads at most 20 minutes of raw series from sidecars whose sums a
 });
 
 it.each(['crowd', 'raw crowd'])(
-  'the report lists all saturated keys among hundreds of hot keys, and fetches at most 60 keys (job "%s")',
+  'the report lists all saturated keys among hundreds of hot keys, and fetches at most 60 keys (job "%s"; a "raw" job has no recording rules)',
   async (job) => {
     const { out, asked } = await report('--job', job);
     expect(out.match(/^saturated\d+ .* 90% .* saturated$/gm)).toHaveLength(15);

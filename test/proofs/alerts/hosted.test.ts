@@ -129,7 +129,7 @@ describe.each(FORMS.map((flags) => ({ flags })))(
   },
 );
 
-it('RedisLockLost and the median alert stay within 2,500 characters with their recording rules, none of which reads itself', async () => {
+it('RedisLockLost and the alert of median length have at most 2,500 characters of PromQL, recording rules included; no recording rule reads itself', async () => {
   const rules = (await groupsOf([])).flatMap((group) => group.rules);
   const [alerts, records] = [
     rules.filter((rule) => 'alert' in rule),
@@ -231,7 +231,7 @@ describe.each([{ flags: [] }, { flags: ['--no-keep-firing-for'] }])(
       ]);
     });
 
-    it('fire one alert for a loss that two exporters report, with the team and page labels of a pod scraped only once', () => {
+    it('fire one alert when two exporters report the same loss, and keep the team and page labels from the first, although it was scraped only once', () => {
       const series = {
         [timeOf('lost', 'stock', 'pod')]: '_x3 40 stale',
         [ofStock('resource_info', 'page="false", team="shop"', 'pod')]: '_x3 1 stale',
@@ -260,7 +260,7 @@ describe('the team label of alerts', () => {
     ],
   });
 
-  it('is right, on a single alert, when the team is missing, renamed or overridden, or its exporter is gone', () =>
+  it('names the resource’s current team, if any, without duplicating the alert, also after a rename, a clash with a target label or an exporter’s exit', () =>
     prove([], '60s', [
       story('no team', { [owner('page="true"')]: '1x48' }, '{}'),
       story('gone', { [owner('team="shop"')]: '1x8 stale' }, '{team="shop"}'),
@@ -343,6 +343,6 @@ it.each([
   [['--label', 'site={{ .Value }}'], 'without braces'],
   [['--label', 'site=a', '--label', 'site=b'], 'sets site twice'],
   [['--interval', '5m'], '2m'],
-])('the rules command rejects the flags %s and says why', async (flags, problem) => {
+])('the rules command rejects the flags %j and says why', async (flags, problem) => {
   expect((await runCli(['rules', ...flags])).error).toContain(problem);
 });

@@ -31,7 +31,7 @@ async function setUp(shards = 1) {
 
 test.each<[string, number, (lease: Lease) => unknown]>([
   ['resolves', 1, () => {}],
-  ['resolves, with shards', 2, () => {}],
+  ['resolves and the exporter has two shards', 2, () => {}],
   ['throws its own error', 1, () => Promise.reject(new Error('mine'))],
   ['throws on the aborted signal', 1, (lease) => lease.check().then(() => lease.signal.throwIfAborted())],
 ])(
@@ -65,7 +65,7 @@ test('withLock rejects after a lost lock without waiting for an exporter that is
   await expect(lose()).rejects.toMatchObject({ name: 'LeaseLostError' });
 });
 
-test('a withLock failure inside validly locked work does not wait for another lock’s loss event to be delivered', async () => {
+test('a nested withLock on a contended key rejects without waiting for a hung exporter to accept the lost event of an earlier lease', async () => {
   const { exporters, client, server } = await setUp();
   for (const exporter of exporters) exporter.misbehave = () => ({ kind: 'silence' });
   const lost = await client.acquire(KEY, { leaseMs: 1000 });

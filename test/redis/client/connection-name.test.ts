@@ -26,7 +26,7 @@ async function useLocks(redis: Redis | Cluster): Promise<void> {
 }
 
 it.each(['wait', 'connecting', 'connect', 'ready'])(
-  'the client names a lock connection that was in state %s after its app and instance, also after a reconnect',
+  'a client given a connection with the ioredis status "%s" sets the connection’s name to its app and instance, also after a reconnect',
   async (state) => {
     const redis = connect({ lazyConnect: state === 'wait' });
     if (redis.status !== state) await once(redis, state);
@@ -53,7 +53,11 @@ it('the client sets its connection name on every node of a cluster', async () =>
 
 it.each<[string, string | null, () => Redis | Promise<Redis>]>([
   ['created directly with ioredis', null, () => server.client()],
-  ['named like the default', 'redis-lock', () => connect({ connectionName: 'redis-lock' })],
+  [
+    'explicitly given the default name "redis-lock"',
+    'redis-lock',
+    () => connect({ connectionName: 'redis-lock' }),
+  ],
   ['named in its URL', 'mine', () => connect({ url: `${server.url}?connectionName=mine` })],
   [
     'named by a command',

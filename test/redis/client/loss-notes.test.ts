@@ -67,7 +67,7 @@ test('a lost lock writes one expiring loss note without the token to Redis, and 
 });
 
 test.each([{ lossNotes: false }, { emitter: noEmitter() }])(
-  'a lost lock writes no loss note with the options %j',
+  'a client with lossNotes: false or a no-op emitter writes no loss note to Redis for a lost lock (options: %j)',
   async (options) => {
     const { server, admin } = await setUp();
     const { client } = realClient(server, { ...CLIENT, ...options });

@@ -49,7 +49,7 @@ async function expectNotBehind(lease: Lease): Promise<void> {
 
 // redis/ioredis#2130, #2131; simstudioai/sim#7680
 test.each([true, false])(
-  'an acquire that failed during an outage takes no lock when Redis comes back (offline queue: %s)',
+  'with enableOfflineQueue=%s in ioredis, an acquire that failed during an outage takes no lock when Redis comes back',
   async (enableOfflineQueue) => {
     const redis = server.client({ commandTimeout: 200, enableOfflineQueue, retryStrategy: () => 50 });
     const { client, log } = realClient({ redis }, { commandTimeoutMs: 200 });

@@ -31,7 +31,7 @@ const WITHOUT_AUTH = ['--rename-command', 'AUTH', ''];
 it.each<[string, readonly string[], (port: number, onError: (error: Error) => void) => Redis | Cluster]>([
   ['a server', [], (port, onError) => createLockConnection({ port, password: SECRET, onError })],
   [
-    'a server that knows no AUTH',
+    'a server without the AUTH command',
     [...WITHOUT_AUTH, '--rename-command', 'HELLO', ''],
     (port, onError) => createLockConnection({ port, password: SECRET, onError }),
   ],
@@ -47,17 +47,20 @@ it.each<[string, readonly string[], (port: number, onError: (error: Error) => vo
     (port, onError) =>
       createLockConnection({ sentinels: [{ host: '127.0.0.1', port }], sentinelPassword: SECRET, onError }),
   ],
-])('no error of a lock connection shows the password that %s refused', async (_, args, connect) => {
-  const errors: unknown[] = [];
-  const keep = (error: unknown) => void errors.push(error);
-  const redis = connect(await start(args), keep);
-  cleanUps.push(() => redis.disconnect());
-  for (const event of ['error', 'node error', 'sentinelError']) redis.on(event, keep);
-  const { client } = realClient({ redis }, { commandTimeoutMs: 300 });
-  keep(await client.tryAcquire('lock:a', { leaseMs: 1000 }));
-  await waitFor(() => errors.length > 2, { what: 'errors of the connection' });
-  expect(errors.map(shown).join('\n')).not.toContain(SECRET);
-});
+])(
+  'the errors of a lock connection do not show the password when the login is refused by %s',
+  async (_, args, connect) => {
+    const errors: unknown[] = [];
+    const keep = (error: unknown) => void errors.push(error);
+    const redis = connect(await start(args), keep);
+    cleanUps.push(() => redis.disconnect());
+    for (const event of ['error', 'node error', 'sentinelError']) redis.on(event, keep);
+    const { client } = realClient({ redis }, { commandTimeoutMs: 300 });
+    keep(await client.tryAcquire('lock:a', { leaseMs: 1000 }));
+    await waitFor(() => errors.length > 2, { what: 'errors of the connection' });
+    expect(errors.map(shown).join('\n')).not.toContain(SECRET);
+  },
+);
 
 it('no error of the exporter’s Redis connection shows the password', async () => {
   const errors: Error[] = [];

@@ -27,9 +27,9 @@ it('every alert under "What pages" in docs/alerts.md is a paging alert of the st
 });
 
 it.each([
-  ['a late holder', ['Overrun', 'Lost']],
-  ['two holders', ['Overlap', 'Lost']],
-  ['an order that two holders charged', ['Overlap', 'Lost', 'DuplicateExecution']],
+  ['a holder that outlasts its lease', ['Overrun', 'Lost']],
+  ['two simultaneous holders of one lock', ['Overlap', 'Lost']],
+  ['two simultaneous holders that both did the same work', ['Overlap', 'Lost', 'DuplicateExecution']],
 ])('with the starter rules, inhibition leaves a single page for %s', (_, firing) => {
   const rules: Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;
   const isMuted = (target: string) =>

@@ -34,7 +34,7 @@ describe('the result of the lock rate benchmark', () => {
 
   it.each<[string, string, Partial<Measurement>]>([
     [
-      'too much CPU time relative to the minimal reader',
+      'too much exporter CPU time relative to a minimal MONITOR reader',
       'ratio',
       { reader: { ...reader, cpuMs: [49.5, 49.5] } },
     ],
@@ -51,13 +51,17 @@ describe('the result of the lock rate benchmark', () => {
       { exporter: { ...exporter, commands: 14_000 } },
     ],
     [
-      'a cheap exporter that misses holds',
+      'an exporter that uses little CPU time but misses holds',
       'countedShare',
       { exporter: { ...exporter, cpuMs: [0.5, 0.5], holds: 2900 } },
     ],
     ['holds that are counted twice', 'countedShare', { exporter: { ...exporter, holds: 6000 } }],
     ['an unanswered scrape', 'countedShare', { exporter: { ...exporter, holds: Number.NaN } }],
-    ['a reference reader that misses holds', 'referenceCountedShare', { reader: { ...reader, holds: 0 } }],
+    [
+      'a minimal MONITOR reader (the baseline) that misses holds',
+      'referenceCountedShare',
+      { reader: { ...reader, holds: 0 } },
+    ],
     ['a load generator that fell behind the target rate', 'locksPerSecond', { loadMs: 40_000 }],
   ])('fails for %s', (_, figure, change) => {
     expect(judgeRate('a', { ...measured, ...change }, guard)).toMatchObject({
@@ -133,7 +137,7 @@ describe('the benchmark’s minimal MONITOR reader', () => {
     expect(counts).toMatchObject({ late: 1, holds: 0 });
   });
 
-  it('counts a hold of our client, and not its fence key', () => {
+  it('counts one hold when this project’s lock client writes both a lock key and a fencing token key', () => {
     const counts = countsOf(
       [1, 'SET', 'fence:order:1', '7 1000000', 'PX', '60000'],
       [1, 'SET', 'lock:order:1', 'a', 'PX', '1000'],

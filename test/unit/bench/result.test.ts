@@ -28,12 +28,22 @@ describe('the result of a benchmark', () => {
 });
 
 it.each([
-  ['passes within the noise', [1.8, 2.1, 2.4], 'at_most', true],
-  ['passes within the noise', [1.6, 1.9, 2.2], 'at_least', true],
-  ['fails beyond the noise', [2.05, 2.1, 2.15], 'at_most', false],
-  ['fails beyond the noise', [1.85, 1.9, 1.95], 'at_least', false],
+  [
+    'passes when its median misses the threshold but its better quartile meets it',
+    [1.8, 2.1, 2.4],
+    'at_most',
+    true,
+  ],
+  [
+    'passes when its median misses the threshold but its better quartile meets it',
+    [1.6, 1.9, 2.2],
+    'at_least',
+    true,
+  ],
+  ['fails when even its better quartile misses the threshold', [2.05, 2.1, 2.15], 'at_most', false],
+  ['fails when even its better quartile misses the threshold', [1.85, 1.9, 1.95], 'at_least', false],
   ['fails in spite of one lucky round', [1, 3, 3, 3, 3], 'at_most', false],
-  ['fails without a spread', [1], 'at_most', false],
+  ['fails when it has only one round', [1], 'at_most', false],
 ] as const)('a timing benchmark %s: rounds %j, threshold %s 2', (_, rounds, direction, pass) => {
   expect(judgeTime('watch', 'a', rounds, 2, {}, direction).pass).toBe(pass);
 });

@@ -202,7 +202,7 @@ test('acquire reports a Redis error that lasts until waitMs as that error, not a
   expect(log.story).toEqual(['acquire error (loading)']);
 });
 
-test('a grant whose reply arrives after tryAcquire timed out triggers a second clean-up release', async () => {
+test('tryAcquire sends a release when it times out, and another one when a late reply shows that Redis granted the lock', async () => {
   const { client, clock, server } = makeBench({ commandTimeoutMs: 100 });
   server.fates.push({ kind: 'answer', replyMs: 300 });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 10_000 });

@@ -49,7 +49,7 @@ test('30 clients on one connection share one set of listeners, which the last cl
 });
 
 test.each([Number.NaN, -1, 7, Number.POSITIVE_INFINITY])(
-  'a random function that returns %o does not hang a waiting acquire',
+  'a waiting acquire still gets the lock when the client’s random number generator returns the invalid value %o',
   async (share) => {
     const { client, server, clock } = makeBench({ random: () => share });
     server.steal('lock:a', 300);
@@ -59,7 +59,7 @@ test.each([Number.NaN, -1, 7, Number.POSITIVE_INFINITY])(
   },
 );
 
-test('a client with invalid shedding options leaves no listener and opens no channel', () => {
+test('a LockClient constructor that throws for invalid load shedding options leaves no listener on the connection, and does not open the emitter', () => {
   const redis = fakeConnection();
   const emitter = new EventLog();
   expect(() => new LockClient({ redis, emitter, shedding: { startAt: 0 } })).toThrow('shedding.startAt');

@@ -62,10 +62,10 @@ test('a release that finds the lock stolen emits a lost event before the release
 });
 
 test.each([
-  ['reports a loss if the reply is from the granting server', false, ['lost by release']],
-  ['reports no loss after a reconnect, because the server clocks may differ', true, []],
+  ['reports a loss if the same server granted the lock', false, ['lost by release']],
+  ['reports no loss after a reconnect, as clocks may differ', true, []],
 ])(
-  'a timely release of a stolen lock, whose reply arrives after the lease, %s',
+  'a release that is sent in time, but finds the lock stolen and gets its reply after the lease, %s',
   async (_, reconnects, losses) => {
     const { grant, clock, server, redis, log } = makeBench();
     const lease = await grant();

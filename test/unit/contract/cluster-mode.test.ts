@@ -6,6 +6,9 @@ it.each([
   ['Redis 8.8', 'redis_version:8.8.0\r\nredis_mode:standalone\r\nos:Linux\r\n', false],
   ['Valkey 9.1', 'valkey_version:9.1.0\r\nserver_mode:cluster\r\nos:Linux\r\n', true],
   ['Valkey 9.1', 'valkey_version:9.1.0\r\nserver_mode:standalone\r\nos:Linux\r\n', false],
-])('isClusterNode reads the cluster mode from the INFO reply of %s: %j', (_server, info, expected) => {
-  expect(isClusterNode(info)).toBe(expected);
-});
+])(
+  'isClusterNode distinguishes a cluster node from a standalone server in the INFO reply of %s: %j',
+  (_server, info, expected) => {
+    expect(isClusterNode(info)).toBe(expected);
+  },
+);

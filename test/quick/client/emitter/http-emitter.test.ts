@@ -196,7 +196,7 @@ describe('createHttpEmitter', () => {
     expect(exporter.faults).toEqual([]);
   });
 
-  it('gives each channel its own producer id', async () => {
+  it('sends a different producer id for each channel opened on the same emitter', async () => {
     const exporter = await startExporter();
     const { channel, emitter } = open({ url: exporter.url, instance: 'pod-7' });
     const other = emitter.open(new TestSource());
@@ -323,7 +323,7 @@ describe('the HTTP emitter’s reporting of held locks', () => {
     ]);
   });
 
-  it('loses only the events of the first batch when the exporter keeps refusing the list', async () => {
+  it('loses only the events of the first batch when the exporter refuses every batch that lists held locks', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });
     exporter.misbehave = ({ holds, seq }) => {

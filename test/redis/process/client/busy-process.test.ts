@@ -40,7 +40,7 @@ async function readyClient() {
 }
 
 test.each(['known', 'flushed'])(
-  'an event loop stall beyond the command timeout fails no command and keeps the connection (scripts %s)',
+  'an event loop stall beyond the command timeout fails no command and keeps the connection (Lua scripts %s in Redis)',
   async (scripts) => {
     const { client, errors } = await readyClient();
     const [first, second, third] = await Promise.all(

@@ -135,7 +135,7 @@ describe('many callers on one connection', () => {
   });
 });
 
-it('concurrent callers on a non-cluster connection to a cluster node each get their own result, acquired or moved', async () => {
+it('on a plain connection to one Cluster node, concurrent callers either get their lock or fail with the reason "moved", and both results occur', async () => {
   const cluster = await startCluster();
   try {
     const port = cluster.masters[0]?.port;

@@ -39,16 +39,19 @@ describe('work that has lost its lock', () => {
     ['reentrant', 'came and went'],
     ['reentrant', 'holds'],
     ['read', 'came and went'],
-  ] as const)('detects the loss when it re-enters its %s lock (other holder: %s)', async (form, other) => {
-    const locks = newClient()[form];
-    const work = locks.withLock(KEY, LONG, async () => {
-      await server.client().del(KEY);
-      const lease = other === 'nobody' ? undefined : await newClient().write.acquire(KEY, LONG);
-      if (other === 'came and went') await lease?.release();
-      await Promise.all([1, 2].map(() => locks.withLock(KEY, LONG, mustNotRun)));
-    });
-    await expect(work).rejects.toMatchObject({ by: 'check', overlapped: other !== 'nobody' });
-  });
+  ] as const)(
+    'detects the loss when it re-enters its %s lock, and reports an overlap only if another client took the key (other client: %s)',
+    async (form, other) => {
+      const locks = newClient()[form];
+      const work = locks.withLock(KEY, LONG, async () => {
+        await server.client().del(KEY);
+        const lease = other === 'nobody' ? undefined : await newClient().write.acquire(KEY, LONG);
+        if (other === 'came and went') await lease?.release();
+        await Promise.all([1, 2].map(() => locks.withLock(KEY, LONG, mustNotRun)));
+      });
+      await expect(work).rejects.toMatchObject({ by: 'check', overlapped: other !== 'nobody' });
+    },
+  );
 
   test('cannot re-enter with an explicit owner until it has released the lost lease', async () => {
     const { reentrant } = newClient();

@@ -92,7 +92,7 @@ it('a contended call creates only a wait span, and the hold span of acquire() en
 it.each([
   [new RangeError('no stock'), 'RangeError'],
   ['no stock', '_OTHER'],
-])('work that throws %s marks the hold span as an error', async (error, type) => {
+])('work that throws "%s" marks the hold span as an error with error.type %s', async (error, type) => {
   const { locks, spans } = tracedClient();
   await expect(locks.withLock('lock:order:1', LONG, () => Promise.reject(error))).rejects.toBe(error);
   expect(spans('.hold')).toMatchObject([
@@ -134,7 +134,7 @@ it('a lost lock marks the hold span as an error, and the exporter’s finding li
 });
 
 it.each(['start', 'span', 'after the work began'])(
-  'locking still works with an OpenTelemetry tracer that throws (at: %s)',
+  'withLock still works when the OpenTelemetry tracer throws (failure point: %s)',
   async (where) => {
     const fail = () => {
       throw new Error('the tracer is broken');

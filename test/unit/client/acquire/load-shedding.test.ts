@@ -82,7 +82,7 @@ test('an acquire rejected by load shedding fails at once with reason shed, and s
   expect((await grant('lock:stock:2')).isValid()).toBe(true);
 });
 
-test('a call for two resources that load shedding rejects uses up neither resource’s probe', () => {
+test('when load shedding rejects a call for two overloaded resources, the call does not use up the periodic probe acquire of either', () => {
   const shedding = overloaded();
   for (let hold = 0; hold < 3; hold += 1) shedding.observe('order', 0.9, 500);
   const both = [{ resource: 'stock' }, { resource: 'order' }];

@@ -53,7 +53,7 @@ test.each([
   { callers: 3, holdMs: 200, waitMs: 2000 },
   { callers: 3, holdMs: 1000, waitMs: 10_000 },
 ])(
-  '$callers busy callers with holds of $holdMs ms do not starve another client that rarely wants the lock',
+  'a client that keeps retaking a lock (callers: $callers, hold: $holdMs ms) does not starve another client that rarely wants it',
   async ({ callers, holdMs, waitMs }) => {
     const { clock, addPod } = makePods(holdMs, waitMs);
     const busy = addPod(callers);
@@ -83,7 +83,7 @@ test.each([
   { callers: 10, holdMs: 20 },
   { callers: 1, holdMs: 1000 },
 ])(
-  'fairness cooldowns cost a lone client with $callers callers and holds of $holdMs ms under a tenth of its throughput',
+  'a client without competitors loses under a tenth of its throughput by pausing to give others a turn (callers: $callers, hold: $holdMs ms)',
   async ({ callers, holdMs }) => {
     const { clock, addPod } = makePods(holdMs, 30_000);
     const pod = addPod(callers);
@@ -92,7 +92,7 @@ test.each([
   },
 );
 
-test('a caller that pauses between its holds is never delayed by the fairness cooldown', async () => {
+test('a caller that pauses between its holds is never delayed by the cooldown that gives other clients a turn', async () => {
   const { clock, addPod } = makePods(20, 2000);
   const pod = addPod(1, 5);
   await clock.advance(5000);

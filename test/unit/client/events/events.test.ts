@@ -100,7 +100,7 @@ describe('the Redis server id of an event', () => {
     return Object.entries(event).filter(([field]) => /^(server|settled)/.test(field));
   };
 
-  it('is included only if it differs from the batch’s, and server times are omitted if the id is unknown', () => {
+  it('is encoded only if it differs from the server id of the event’s batch; an event from an unknown server has no Redis timestamps either', () => {
     const clock = [
       ['serverUs', 5],
       ['settledUs', 4],

@@ -26,7 +26,7 @@ function setUp() {
 }
 
 test.each([0, 200])(
-  'withLock reports a second loss when work runs past maxHoldMs until its key expires (reply delay %i ms)',
+  'withLock emits one lost event when the work reaches maxHoldMs, and a second if it still runs when the key expires (reply delay %i ms)',
   async (replyMs) => {
     const { client, clock, server, reported } = setUp();
     server.fate = { kind: 'answer', replyMs };
@@ -40,7 +40,7 @@ test.each([0, 200])(
   },
 );
 
-test('work that stops when maxHoldMs aborts its signal writes no loss note', async () => {
+test('no loss is recorded in Redis for work that stops as soon as maxHoldMs aborts its signal', async () => {
   const { client, clock, reported } = setUp();
   const work = client.withLock(KEY, OPTIONS, ({ signal }) => once(signal, 'abort')).catch(({ by }) => by);
   await clock.advance(3000);
@@ -54,7 +54,7 @@ test.each([
   ['release', 1800, OUTLIVED],
   ['release', 20_000, OUTLIVED],
 ] as const)(
-  'after maxHoldMs, calling %s() at %i ms writes a loss note only if the key has expired by then',
+  'after maxHoldMs, calling %s() at %i ms records a loss in Redis only if the key, which expires at 1800 ms, is gone by then',
   async (call, afterMs, expected) => {
     const { grant, clock, reported } = setUp();
     const lease = await grant(KEY, OPTIONS);
@@ -67,7 +67,7 @@ test.each([
   },
 );
 
-test('close() writes no loss note for a lease that its caller abandoned after maxHoldMs', async () => {
+test('close() records no loss in Redis for a lease that its caller abandoned after maxHoldMs', async () => {
   const { grant, client, clock, reported } = setUp();
   await grant(KEY, OPTIONS);
   await clock.advance(2000);
@@ -75,7 +75,7 @@ test('close() writes no loss note for a lease that its caller abandoned after ma
   expect(reported()).toEqual(GIVEN_UP);
 });
 
-test('a release after maxHoldMs writes a loss note when the key vanished before its expiry', async () => {
+test('a release after maxHoldMs records a loss in Redis when the key vanished before its expiry', async () => {
   const { grant, server, clock, reported } = setUp();
   const lease = await grant(KEY, OPTIONS);
   await clock.advance(1200);

@@ -28,7 +28,7 @@ describe('the built-in default of maxHoldMs', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('ends watchdog leases, with one warning for all of them', async () => {
+  test('ends leases that the watchdog keeps renewing, and warns only once for all of them', async () => {
     const { grant, clock, warnings } = makeBench({ defaults: { leaseMs: 100, watchdog: true } });
     const leases = [await grant(KEY, {}), await grant('lock:stock:2', {})];
     await clock.advance(1000);

@@ -172,7 +172,7 @@ test('a heartbeat reports 0 ms left for a lock that a check found lost before it
   expect([...(log.source?.holds() ?? [])]).toMatchObject([{ leaseMs: 5000, leftMs: 0 }]);
 });
 
-test('the emitter is notified of the first hold and of a shorter lease, but not of every lock', async () => {
+test('the client notifies its event emitter when it goes from no lock to one, or its shortest lease gets shorter, but not on every acquire or release', async () => {
   const { grant, log } = makeBench();
   const first = await grant('lock:a', { leaseMs: 1000 });
   expect(log.holdChanges).toBe(1);
@@ -187,7 +187,7 @@ test('the emitter is notified of the first hold and of a shorter lease, but not 
   expect(log.holdChanges).toBe(3);
 });
 
-test('after the shortest lease is released, the emitter sees the next shortest, and is notified of a new shorter one', async () => {
+test('after the shortest lease is released, the event emitter reads the shortest remaining lease, and is notified when a shorter one is acquired', async () => {
   const { grant, log } = makeBench();
   await grant('lock:a', { leaseMs: 5000 });
   const short = await grant('lock:b', { leaseMs: 1000 });

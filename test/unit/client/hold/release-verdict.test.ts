@@ -82,7 +82,7 @@ test.each([
   ['readonly', true],
   ['no_permission', false],
 ] as const)(
-  'whether a release that failed with %s is retried in the background: %s',
+  'a failed release is marked for a background retry only if its error is transient (error: %s)',
   (reason, needsCleanUp) => {
     const failure = { reason, notDone: true, cause: undefined };
     const failed = { ok: false, failure, sentMs: 500, offsetMs: 0, receivedMs: 600 } as const;

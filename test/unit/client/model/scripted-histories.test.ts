@@ -25,7 +25,7 @@ it('a release that gets no reply still settles after its client has closed', asy
 });
 
 // Too rare for random histories: the work settled in time, its release came late, and another was granted before it.
-it('a grant between the end of the work and its late release counts as an overlap only if the timestamps are removed', async () => {
+it('a lock taken by another client after the work ended, but before its slow release, is no overlap; without the event’s timestamps it looks like one', async () => {
   const slow = process({ fates: [carried(1, 1), carried(60, 1)], commandTimeoutMs: 1000 });
   const steps = [
     step(acquire({ leaseMs: 20 }), 10),

@@ -14,9 +14,12 @@ test.each([
   createLockConnection({ lazyConnect: true, url: 'redis://user:pass@127.0.0.1:1/3' }),
   createLockConnection({ lazyConnect: true, sentinels: [{ host: '127.0.0.1', port: 1 }] }),
   createLockConnection({ lazyConnect: true, cluster: [{ host: '127.0.0.1', port: 1 }] }),
-])('a connection from createLockConnection causes no configuration warning', (connection) => {
-  expect(codesOf(connection)).toEqual([]);
-});
+])(
+  'a standalone, Sentinel or Cluster connection from createLockConnection causes no configuration warning (case %$)',
+  (connection) => {
+    expect(codesOf(connection)).toEqual([]);
+  },
+);
 
 test('a default ioredis connection causes a warning for each unsafe setting, with a reason and a fix', () => {
   const redis = new Redis({ lazyConnect: true });

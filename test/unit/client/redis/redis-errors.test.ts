@@ -60,7 +60,7 @@ test.each<[Error, string, boolean]>([
   [new RedisLockError('invalid_option', 'The script refused leaseMs'), 'script', true],
   [named('TypeError', 'x is not a function'), 'other', false],
 ])(
-  'explainFailure gives the reason, and whether the command surely did not run, for %s',
+  'explainFailure maps "%s" to the reason %s, and says whether the command may have run',
   (error, reason, notDone) => {
     expect(explainFailure(error)).toMatchObject({ reason, notDone });
   },

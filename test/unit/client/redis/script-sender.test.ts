@@ -82,10 +82,13 @@ describe('ScriptSender, which batches lock script calls', () => {
   });
 
   it.each([
-    ['granted', () => Promise.resolve([released, released])],
-    ['failed', () => Promise.reject(new Error('Connection is closed.'))],
-    ['refused for a key, and then sent alone', () => Promise.reject(replyError('NOPERM No permissions'))],
-  ])('sends a single call immediately again after the calls of a batch were %s', async (_, answer) => {
+    ['has succeeded', () => Promise.resolve([released, released])],
+    ['has failed', () => Promise.reject(new Error('Connection is closed.'))],
+    [
+      'was refused with NOPERM and its calls were resent one by one',
+      () => Promise.reject(replyError('NOPERM No permissions')),
+    ],
+  ])('goes back to sending a single call immediately after a batch %s', async (_, answer) => {
     answers = [answer];
     const sender = make();
     await Promise.allSettled(['a', 'b', 'c'].map((key) => acquire(sender, key)));
@@ -123,7 +126,7 @@ describe('ScriptSender, which batches lock script calls', () => {
   });
 
   it.each<[string, { hasAllKeys?: boolean; hasTogether?: boolean; joins?: boolean }]>([
-    ['to a server that may have some of the keys only', { hasAllKeys: false }],
+    ['to a server that may own only some of the keys, such as a Cluster node', { hasAllKeys: false }],
     ['when the scripts have no batch variant', { hasTogether: false }],
     ['when jointCommands is false', { joins: false }],
   ])('does not batch calls %s', async (_, { hasAllKeys = true, hasTogether = true, joins = true }) => {

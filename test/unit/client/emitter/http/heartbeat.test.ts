@@ -46,7 +46,7 @@ describe('Heartbeat', () => {
     expect(beats).toEqual([1000, 5000, 9000]);
   });
 
-  it('sends one early beat, a second after the last hurry() request, while a lock is held', async () => {
+  it('sends one early heartbeat 1 s after the last of several hurry() calls, and ignores hurry() while no lock is held', async () => {
     const { clock, source, beats, heartbeat } = setUp();
     heartbeat.hurry();
     expect(clock.pendingTimers).toBe(0);

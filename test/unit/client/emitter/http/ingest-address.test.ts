@@ -72,7 +72,7 @@ describe('parseIngestAddresses', () => {
     ['unix:/run/a.sock,unix:/run/b.sock', ['unix:/run/a.sock', 'unix:/run/b.sock']],
     ['unix:/run/a,b.sock', ['unix:/run/a,b.sock']],
     ['https://gate/a,b', ['https://gate/a,b']],
-  ])('parses %j into the list of exporter addresses', (url, texts) => {
+  ])('parses the url option %j into the exporter addresses %j', (url, texts) => {
     expect(parseIngestAddresses(url, undefined).map(({ text }) => text)).toEqual(texts);
   });
 

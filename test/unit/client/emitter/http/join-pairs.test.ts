@@ -73,21 +73,24 @@ describe('joinPairs', () => {
     ['a trace id', { traceId: '4bf92f3577b34da6' }, {}],
     ['a grant by another server', { serverId: 'run2' }, {}],
     ['a release by another server', {}, { serverId: 'run2' }],
-    ['a grant without Redis’s clock', { serverUs: undefined }, {}],
-    ['a release without Redis’s clock', {}, { serverUs: undefined }],
-    ['an unknown end of the work', {}, { settledUs: undefined }],
+    ['a grant without a Redis timestamp', { serverUs: undefined }, {}],
+    ['a release without a Redis timestamp', {}, { serverUs: undefined }],
+    ['a release without the time at which the work ended', {}, { settledUs: undefined }],
     ['renewals', {}, { renewals: 1 }],
     ['a loss', {}, { lost: true }],
     ['a lock that was not released', {}, { outcome: 'expired' }],
     ['a Redis whose clock starts at 0', { serverUs: 5_000_000 }, {}],
-    ['a fence far from the clock', { fence: 7 }, {}],
-    ['clocks that are far apart', { atMs: GRANT.atMs + 2e10 }, {}],
-    ['a wall clock that was set', {}, { atMs: GRANT.atMs + 2e10 }],
+    ['a fencing token that is far from Redis’s clock', { fence: 7 }, {}],
+    ['a client clock that is far from Redis’s clock', { atMs: GRANT.atMs + 2e10 }, {}],
+    ['a jump of the wall clock between the two events', {}, { atMs: GRANT.atMs + 2e10 }],
     ['a fraction of a millisecond', { atMs: GRANT.atMs + 0.5 }, {}],
-    ['a long hold by Redis’s clock', {}, { settledUs: Number(GRANT.serverUs) + 2e12 }],
-    ['a late release', {}, { serverUs: Number(GRANT.serverUs) + 2e12 }],
-  ])('does not join a grant and a release that a pair cannot represent: %s', (_, ofGrant, ofRelease) => {
-    const events = [changed(GRANT, ofGrant), changed(RELEASE, ofRelease)];
-    expect(joinPairs(events)).toEqual(events);
-  });
+    ['a hold that lasted weeks on Redis’s clock', {}, { settledUs: Number(GRANT.serverUs) + 2e12 }],
+    ['a release weeks after the end of the work', {}, { serverUs: Number(GRANT.serverUs) + 2e12 }],
+  ])(
+    'keeps a grant event and its release event separate when the compact pair format cannot represent %s',
+    (_, ofGrant, ofRelease) => {
+      const events = [changed(GRANT, ofGrant), changed(RELEASE, ofRelease)];
+      expect(joinPairs(events)).toEqual(events);
+    },
+  );
 });
