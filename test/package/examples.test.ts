@@ -89,7 +89,7 @@ it('the examples pass a strict type check against the packed client', async () =
   expect(await run(process.execPath, [tsc, ...options, ...files], shop)).toBe('');
 });
 
-it('the web service finishes a running order on SIGTERM, and loses no lock', async () => {
+it('the example web service finishes a running order on SIGTERM, and loses no lock', async () => {
   const { service, order, untilClaimed, count } = await startShop(1000);
   const running = order();
   await untilClaimed();
@@ -99,7 +99,7 @@ it('the web service finishes a running order on SIGTERM, and loses no lock', asy
   expect(await count('lost_total', 'stock')).toBe(0);
 });
 
-it('the web service refuses the write of an order whose lock was deleted, and reports the loss', async () => {
+it('the example web service refuses the write of an order whose lock was deleted, and reports the loss', async () => {
   const { order, untilClaimed, deleteAsInGuide, admin, count } = await startShop(3000);
   const first = order();
   await untilClaimed();
@@ -110,7 +110,7 @@ it('the web service refuses the write of an order whose lock was deleted, and re
   await expect.poll(() => count('fence_rejections_total', 'stock')).toBe(1);
 });
 
-it('the scheduled job runs, and ends on SIGTERM without a loss', async () => {
+it('the example scheduled job runs, and ends on SIGTERM without losing its lock', async () => {
   const { start, count } = await setUp('scheduled-job.mjs');
   const job = await start({ EVERY_MS: '500', WORK_MS: '10' });
   await job.stdout.next(/^done$/);
@@ -119,7 +119,7 @@ it('the scheduled job runs, and ends on SIGTERM without a loss', async () => {
   expect(await count('lost_total', 'digest')).toBe(0);
 });
 
-it('a second copy of the scheduled job skips a running job, which stops when its lock is deleted', async () => {
+it('a second copy of the example scheduled job skips its run while the first is working, and the first fails when its lock is deleted', async () => {
   const { start, deleteAsInGuide, count } = await setUp('scheduled-job.mjs');
   const variables = { EVERY_MS: '500', WORK_MS: '600000' };
   const first = await start(variables);
@@ -132,7 +132,7 @@ it('a second copy of the scheduled job skips a running job, which stops when its
   await expect.poll(() => count('lost_total', 'digest')).toBe(1);
 });
 
-it('a standby takes over from a leader that stops, and only a deleted lock counts as lost', async () => {
+it('in the leader election example, a standby takes over when the leader stops, and only a deleted lock counts as lost', async () => {
   const { start, deleteAsInGuide, count } = await setUp('leader.mjs');
   const first = await start();
   await first.stdout.next(/^leading$/);

@@ -120,7 +120,7 @@ describe('the capacity dashboard’s panels of the busiest keys', () => {
     },
   );
 
-  it('add a briefly saturated key and one whose callers give up to the top ten, but no cold key, long job or leader lock', async () => {
+  it('list the top ten, plus a briefly saturated key and a key whose callers give up, but no rarely used key, long job or leader lock', async () => {
     const steady = Array.from({ length: 10 }, (_, n) => `stock-${n}`);
     const cold = Array.from({ length: 200 }, (_, n) =>
       hot(`stock-cold${n}`, 0.02, { from: n % 20, to: (n % 20) + 2 }),
@@ -248,7 +248,7 @@ it('the capacity dashboard advises for each resource whether to lengthen its lea
   await expectOf(series, shows(shown));
 });
 
-it('without recording rules, the tiles of keys to split and leases to lengthen show no data instead of "none"', async () => {
+it('without recording rules, the panels for keys to split and for leases to lengthen show no data, rather than "none"', async () => {
   const series = merged([holds('sale', 0.7), hot('sale-1', 0.96)]);
   const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
   await expectOfRules(input, shows({ [TO_SPLIT]: {}, [TO_LENGTHEN]: {} }), [], AT);

@@ -445,7 +445,7 @@ it('with outdated recording rules, the dashboard does not show the status as saf
 });
 
 it.each(['0x8 1x11', '0x9 1x10', '4x6 0x2 1x10', '_x8 1x12'])(
-  'the "Lost locks" graph draws one loss as one bar of height 1, for the counter values %s',
+  'the "Lost locks" graph draws one loss as one bar of height 1, for the counter series "%s" in promtool notation',
   async (values) => {
     const expr = queryOf('Lost locks')
       .all.map((bars) => `(${bars} or vector(0))`)
@@ -501,7 +501,7 @@ it('the overview and resource dashboards sum renewals over all pods, even when o
   await expectOfRules(inputOf(series), queries, ['recording-rules.yml']);
 });
 
-it('each verdict reason has a unique rank', () => {
+it('no two reasons for a resource’s safety verdict have the same rank', () => {
   const ranks = Object.values({ ...REASONS, ...PROMETHEUS_REASONS }).map(({ rank }) => rank);
   expect(ranks).toEqual([...new Set(ranks)]);
 });

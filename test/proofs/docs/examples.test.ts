@@ -13,7 +13,7 @@ describe('TypeScript examples in the documentation', () => {
     expect(blocks.length).toBeGreaterThan(0);
   });
 
-  it.each(blocks)('%s compiles', (name, text) => {
+  it.each(blocks)('the code block "%s" (file and block number) compiles', (name, text) => {
     expect(compileExample(ROOT, name.replaceAll(/\W/g, '-'), text)).toEqual([]);
   });
 

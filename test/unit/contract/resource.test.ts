@@ -44,7 +44,7 @@ describe('deriving the resource name from a lock key', () => {
     },
   );
 
-  it('a last segment is a resource only when a rule or the caller lists it', () => {
+  it('uses a key’s last segment, as in lock:nightly, only if a rule or the caller names it as a resource', () => {
     const classify = createResourceClassifier(
       [parseResourceRule('cron:*=jobs')],
       ['lock:', 'app:'],
@@ -109,7 +109,7 @@ describe('deriving the resource name from a lock key', () => {
     'lock:*=$missing',
     'lock:pre<a>=x',
     '<a><b>=x',
-  ])('refuses the rule %j', (rule) => {
+  ])('rejects the malformed key-to-resource rule %j', (rule) => {
     expect(() => parseResourceRule(rule)).toThrowError(RedisLockError);
   });
 
@@ -134,7 +134,7 @@ describe('resource names', () => {
     expect(names.every((name) => name.length <= MAX_RESOURCE_LENGTH)).toBe(true);
   });
 
-  it('beyond the cap are mapped to one overflow name, and the distinct names are still counted', () => {
+  it('share one overflow name once the cardinality limit is reached, and the distinct names are still counted', () => {
     const cap = new ResourceCap(2);
     expect(['a', 'b', 'c', 'd', 'a'].map((name) => cap.admit(name))).toEqual([
       'a',

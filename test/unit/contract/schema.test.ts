@@ -39,7 +39,7 @@ const OPTIONAL = [
 
 describe('the event schema', () => {
   it.each(ALL.map((event) => [event.kind, 'outcome' in event ? event.outcome : '', event] as const))(
-    'the example %s %s is valid and keeps every field',
+    'accepts the example event "%s %s", and keeps every field',
     (_kind, _outcome, event) => {
       expect(eventSchema.parse(event)).toEqual(event);
     },
@@ -68,7 +68,7 @@ describe('the event schema', () => {
   });
 
   it.each(ALL.map((event) => [event.kind, event] as const))(
-    'rejects a %s event that lacks any required field',
+    'rejects an event of kind %s when one of its required fields is missing',
     (_kind, event) => {
       for (const name of Object.keys(event).filter((key) => !OPTIONAL.includes(key))) {
         const { [name as keyof typeof event]: _, ...rest } = event;

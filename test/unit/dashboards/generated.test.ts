@@ -99,7 +99,7 @@ it.each(['overview', 'capacity'])(
   },
 );
 
-it('every graph query covers the interval between its points, except "Time since the last grant"', () => {
+it('every graph query uses $__interval or $__rate_interval, except the one of "Time since the last grant"', () => {
   const graphs = listQueries().filter(({ kind, instant }) => kind === 'panel' && !instant);
   const skipping = graphs.filter(({ expr }) => !/\$__(rate_)?interval/.test(expr));
   expect(skipping.map(({ where }) => where)).toEqual(['redis-lock-resource / Time since the last grant / A']);

@@ -38,7 +38,7 @@ describe('the generated reference document of limits', () => {
     expect(named.filter((name) => !known.has(`redis_lock_${name}`))).toEqual([]);
   });
 
-  it('can state one client limit, because ingest and ledger have the same maxProducers', () => {
+  it('can state a single limit on reporting clients, because maxProducers is equal in ingest.ts and ledger.ts', () => {
     expect(figure('exporter/sources/client/ingest.ts:maxProducers')).toBe(
       figure('exporter/sources/client/ledger.ts:maxProducers'),
     );

@@ -26,7 +26,7 @@ it.each([
   [415, {}, { 'content-type': 'text/plain' }],
   [503, { isClosing: () => true }, {}],
 ])(
-  'POST /v1/losses is rejected with %d under the same conditions as POST /v1/events, and logged (case %#)',
+  'POST /v1/losses is rejected with %d like POST /v1/events, and logged, given the listener options $1 and the headers $2',
   async (status, rules, headers) => {
     const { url, bodies, refusals, lines } = await serveLogged(rules);
     for (const path of ['/v1/losses', '/v1/events'])

@@ -118,7 +118,7 @@ describe('compression of /metrics', () => {
     ['br', undefined],
     ['', undefined],
   ])(
-    'for Accept-Encoding "%s", GET and HEAD respond with Content-Encoding %s',
+    'is used for GET and HEAD only if the client accepts gzip and does not prefer identity (Accept-Encoding: "%s")',
     async (accepted, encoding) => {
       const url = `${(await serveMetrics()).url}/metrics`;
       const options = { headers: { 'accept-encoding': accepted } };

@@ -103,7 +103,7 @@ it('discover finds a lock that is acquired after its first full scan', async () 
   expect(text).toContain('stock:* # 1 key');
 });
 
-it('discover lists other databases with locks as stores, and prints an ACL rule that permits only their lock keys', async () => {
+it('discover adds each other database that has locks to the "stores" setting, and prints an ACL rule that permits only lock keys', async () => {
   await server.client({ db: 1 }).hset('order:1', HOLDER, 1);
   await server.client({ db: 2 }).set('page:1', '<html>');
   await server.client({ db: 3 }).hset('my seat:1', HOLDER, 1);

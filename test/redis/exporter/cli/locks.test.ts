@@ -278,7 +278,7 @@ it.each([
   [`PHPREDIS_SESSION:${SESSION_ID}_LOCK`, /^PHPREDIS_SESSION:\[masked-\w+\]_LOCK$/],
   [asJavaString(`session:${SESSION_ID}`), /^session:\[masked-\w+\]$/],
 ])(
-  'the locks command shows the key %j as %s, and who and release accept that name',
+  'the locks command prints a readable name for the key %j, and the who and release commands accept it',
   async (name, expected) => {
     const token = Buffer.from(asJavaString(CLIENT), 'latin1');
     await redis.set(Buffer.from(name, 'latin1'), token);

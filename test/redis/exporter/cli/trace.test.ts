@@ -84,7 +84,7 @@ it.each([
   ['NOAUTH Authentication required.\n', 'refusal of the login'],
   [gzipSync(CAPTURE).subarray(0, 12), 'cut or damaged'],
 ])(
-  'trace --file explains why a file is not a MONITOR capture, without printing its content (case %#)',
+  'trace --file rejects a file that is not a MONITOR capture with the reason $1, and does not print its content',
   async (content, cause) => {
     const { status, out, error } = await traceFile(content);
     expect([status, out]).toEqual([1, '']);
@@ -93,7 +93,7 @@ it.each([
   },
 );
 
-it('trace --file highlights a stuck holder, a lock without expiry and a nearly used-up lease above its next step', async () => {
+it('trace --file highlights a stuck holder, a lock without expiry and a nearly used-up lease before it suggests what to do next', async () => {
   const at = (second: number, client: string, ...words: string[]) =>
     line('0.0', client, ...words).replace(/^\d+/, String(1_798_223_130 + second));
   const renewal = (seconds: number) => [

@@ -59,7 +59,7 @@ describe('the release command mirrors each library’s own unlock', () => {
   });
 
   it.each(UNLOCK_CASES.map((one) => [one.library, one.key, one.title ?? '', one] as const))(
-    'leaves the same keys and pub/sub messages as %s for the key %s %s',
+    'leaves the same keys and pub/sub messages as an unlock by %s, for the key "%s" %s',
     async (library, key, _, { token, before, after = {}, messages: expected = [], signal, endsAtMs }) => {
       await run(...before);
       const woken = signal && waiter.blpop(signal, 0);

@@ -145,7 +145,7 @@ describe('a problem with the state file is reported, and the exporter keeps work
     ['newer_format', '{"content":"redis-lock-exporter findings","format":2}\nanything\n'],
     ['not_readable', 'somebody else’s file\n'],
   ])(
-    'leaves the file untouched, and keeps findings in memory, when its state is %s',
+    'leaves a file that it cannot parse untouched, keeps findings in memory, and reports the reason %s',
     async (reason, text) => {
       mkdirSync(dir);
       writeFileSync(path, text);
@@ -308,7 +308,7 @@ describe('a state file that another process has locked', () => {
   }
 
   it.each(['EROFS', 'EACCES', 'EPERM'])(
-    'is restored with the watch state when the folder fails with %s, and saved once the folder is writable',
+    'is still restored if that process has ended and writes to the folder fail with %s, and is saved once the folder is writable',
     async (code) => {
       await saveExpiries('order:1');
       writeFileSync(`${path}.lock`, 'an ended process');

@@ -67,7 +67,7 @@ describe('a lock that is held far longer than its few earlier holds', () => {
     { trace: 'auto', isAskedFor: false, expected: [] },
     { trace: 'off', isAskedFor: true, expected: ['blocking'] },
   ] as const)(
-    'is reported as blocking unless MONITOR shows that no caller is refused: %j',
+    'is reported as blocking unless MONITOR shows that nobody else wants it (--trace $trace, other callers try to acquire it: $isAskedFor)',
     async ({ trace, isAskedFor, expected }) => {
       const { usual, take, hold, every, pass, verdict } = await start(trace);
       await usual(10, DAY_MS);

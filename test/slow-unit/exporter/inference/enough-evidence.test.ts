@@ -40,7 +40,7 @@ describe('an expired lock whose holder’s connection stays open', () => {
     expect(await total('lost_total')).toBe(1);
   });
 
-  it('counts as an overrun with --trace off', async () => {
+  it('counts in overruns_total (a lease that a live holder outlasted) with --trace off', async () => {
     const { send, pass, total } = await knownShop(...NO_TRACE);
     send('SET', 'lock:order:0', TOKEN, 'NX', 'PX', `${LEASE_MS}`);
     await pass(15 * SECOND);
@@ -97,7 +97,7 @@ describe('the verdict "No loss seen"', () => {
   });
 });
 
-it('an overdue hold counts in redis_lock_troubled_keys only while much of its lease is left, but stays in the verdict', async () => {
+it('a lock held far longer than usual counts in redis_lock_troubled_keys only while much of its lease is left, but stays listed as overdue', async () => {
   const { hold, pass, total, verdict } = await knownShop();
   hold('lock:order:0', 4 * MINUTE, { leaseMs: 5 * MINUTE });
   await pass(100 * SECOND);

@@ -44,7 +44,7 @@ describe('command-line flag parsing', () => {
     expect(readCommandLine(argv, FLAGS).problems).toEqual([problem]);
   });
 
-  it('marks a flag with an invalid value as given, but not a flag that has its default', () => {
+  it('records in isGiven that a flag was passed even if its value is invalid, but not a flag left at its default', () => {
     expect(readCommandLine(['--last', '0'], FLAGS).isGiven).toMatchObject({ last: true, forMs: false });
   });
 

@@ -51,11 +51,14 @@ describe('a Redis address as a positional argument', () => {
     [['redis://a', '--redis-url=redis://b'], 'Redis is named twice'],
     [['http://user:hidden-word@cache'], 'the address must be redis://'],
     [['--redis.addr=cache:6379'], 'did you mean --redis-url?'],
-  ])('is rejected in %j with the cause, and without printing a password', async (argv, cause) => {
-    const { status, error } = await runCli(argv);
-    expect({ status, error }).toEqual({ status: 2, error: expect.stringContaining(cause) });
-    expect(error).not.toContain('hidden-word');
-  });
+  ])(
+    'is rejected with an explanation, and without printing a password, when the arguments are %j',
+    async (argv, cause) => {
+      const { status, error } = await runCli(argv);
+      expect({ status, error }).toEqual({ status: 2, error: expect.stringContaining(cause) });
+      expect(error).not.toContain('hidden-word');
+    },
+  );
 });
 
 describe('the exporter’s startup output', () => {
@@ -90,7 +93,7 @@ describe('the exporter’s startup output', () => {
     [['cache:6379'], undefined, /--reveal-keys/],
     [['--redis-url=cache:6379'], 80, /listening/],
   ])(
-    'is JSON lines without a terminal or with --redis-url: %j, terminal width %s',
+    'is JSON lines when there is no terminal or --redis-url is used, here with the arguments %j',
     async (argv, width, first) => {
       const lines = (await runCli(argv, { start, width })).out.trimEnd().split('\n');
       expect(lines[0]).toMatch(first);

@@ -6,7 +6,7 @@ it.each([
   [120_000, []],
   [1_000_000, ['renewed_without_end']],
 ])(
-  'the locks command judges whether a hold of %i ms is renewed endlessly by its lease, not by its remaining TTL',
+  'the locks command uses the full lease, not the remaining TTL, to decide whether to flag a lock held for %i ms as endlessly renewed',
   (heldMs, trouble) => {
     const lock = { name: 'lock:a', holders: [], companions: [], leftMs: 2000 } as unknown as FoundLock;
     const known = { lock: '', owner: null, heldMs, renewals: 4, longestLeftMs: 30_000 };

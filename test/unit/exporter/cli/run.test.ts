@@ -73,15 +73,18 @@ describe('the command line', () => {
     ['SIGTERM', true, 'after-scrape'],
     ['SIGINT', false, 'after-grace'],
     ['SIGINT', true, 'at-once'],
-  ])('%s (in a terminal: %s) stops the exporter in the mode %s', async (signal, isTerminal, how) => {
-    const asked: string[] = [];
-    const start = async () => ({
-      reload: async () => {},
-      stop: async (given: string) => void asked.push(given),
-    });
-    await runCli([], { start, isTerminal, untilAsked: async () => signal });
-    expect(asked).toEqual([how]);
-  });
+  ])(
+    'shutdown waits for a final scrape on SIGTERM, and on SIGINT only for the grace period, which a terminal skips (%s, terminal: %s)',
+    async (signal, isTerminal, how) => {
+      const asked: string[] = [];
+      const start = async () => ({
+        reload: async () => {},
+        stop: async (given: string) => void asked.push(given),
+      });
+      await runCli([], { start, isTerminal, untilAsked: async () => signal });
+      expect(asked).toEqual([how]);
+    },
+  );
 
   it('a port in use prints a one-line error, and exits with 1', async () => {
     const start = () => Promise.reject(new RedisLockError('listen_failed', 'Cannot listen on 127.0.0.1:1'));

@@ -413,7 +413,7 @@ describe('redis-lock-exporter timeline', () => {
 });
 
 it.each(['report:daily', LOCK])(
-  'the timeline command for %s shows the current holder when the lock has no history',
+  'the timeline command, given the key or lock id %s, shows the current holder when the lock has no history',
   async (name) => {
     const locks = [{ lock: LOCK, owner: A.owner, library: 'redis-py', heldMs: 90_000, leftMs: null }];
     const ask = async ({ path }: ExporterRequest) => ({

@@ -341,7 +341,7 @@ describe('a configuration error', () => {
     { env: { REDIS_LOCK_REDIS_SENTINEL_PASSWORD_FILE: CANARY } },
     { argv: ['--config', 'c'], files: { c: `redis-key: '${CANARY}'\n` } },
     { argv: ['--config', 'c'], files: { c: `redis-password: ${encodeURIComponent(CANARY)}\n` } },
-  ])('does not reveal the password in %j', (given) => {
+  ])('does not reveal the password when the invalid input is %j', (given) => {
     const found = problems(given);
     expect(found.length).toBeGreaterThan(0);
     expect(found.join('\n')).not.toMatch(/p@ss|p%40ss|%25d|w\/o/);

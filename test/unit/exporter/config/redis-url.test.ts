@@ -22,9 +22,12 @@ it.each([
   ['rediss://cache/2#insecure', true],
   ['redis+sentinel://a:26379/main/0', true],
   ['unix:/run/redis.sock?db=0', true],
-])('whether the Redis URL %s names a database explicitly is %s', (url, isNamed) => {
-  expect(namesDatabase(url)).toBe(isNamed);
-});
+])(
+  'detects whether a Redis URL has an explicit database number: namesDatabase(%j) returns %s',
+  (url, isNamed) => {
+    expect(namesDatabase(url)).toBe(isNamed);
+  },
+);
 
 function read(text: string) {
   const warnings: string[] = [];

@@ -57,7 +57,7 @@ it.each([
   ['redis-user: u\nredis-password-file: top', 'redis-url: "redis://v:own@b"', 'v', 'own'],
   ['redis-user: u\nredis-password-file: top', 'redis-password-file: own', 'u', 'own-file'],
 ])(
-  'with the top-level settings %j, a store with %j inherits or overrides the Redis user and password',
+  'a store inherits the top-level Redis login unless it sets its own (top level: %j, store: %j)',
   (top, own, user, password) => {
     const logins = stores(`${top}\nstores:\n  - { store: a, ${own} }`).map((one) =>
       redisLogin(one, (path) => FILES[path] ?? ''),

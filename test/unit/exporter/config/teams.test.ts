@@ -30,7 +30,7 @@ it.each([
   ['axb', 'platform'],
   ['order', 'platform'],
 ])(
-  'the resource %s belongs to the team %s, also after a round trip through --print-config',
+  'the team settings assign the resource "%s" to the team "%s", also after a round trip through --print-config',
   (resource, team) => {
     const config = configOf(FILE);
     expect(teamOf(resource, config.settings)).toBe(team);

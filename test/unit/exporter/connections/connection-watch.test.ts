@@ -138,7 +138,7 @@ it.each([
   ['a replica', { flags: 'S' }, 'open'],
   ['any other process', {}, 'closed'],
 ])(
-  'the connection watch counts only application disconnects as a possible holder death: %s disconnects',
+  'the connection watch suspects that a holder died only if an application’s connection closes (here, %s disconnects)',
   async (_, more, evidence) => {
     const { overrun, connect, clock } = await bench();
     const other = connect('10.0.0.2', more);
@@ -180,7 +180,7 @@ it.each([
   ['a reset of the statistics', 'received', 0, 'ok'],
   ['too many clients', 'others', 2000, 'too_many_clients'],
 ] as const)(
-  'the connection watch reports a holder’s connection as "unseen" after %s',
+  'the connection watch cannot tell whether a holder stayed connected, and reports "unseen", after %s',
   async (_, field, value, state) => {
     const { overrun, server, watch } = await bench();
     expect(await overrun(() => void Object.assign(server, { [field]: value }))).toEqual(['unseen']);
@@ -269,7 +269,7 @@ it.each([
   ['replica', { role: 'slave' }],
   ['incomplete_list', { others: 1 }],
 ])(
-  'the connection watch warns and reports "unseen" in the state %s, and recovers afterwards',
+  'the connection watch warns and cannot judge a holder while CLIENT LIST is unusable (reason: %s), and recovers afterwards',
   async (state, change) => {
     const { overrun, server, watch, warnings, clock } = await bench();
     Object.assign(server, change);
@@ -303,7 +303,7 @@ it.each([
   ['0', undefined],
   [new Error('NOPERM no'), undefined],
 ])(
-  'the connection watch derives Redis’s idle timeout from the CONFIG GET reply %s',
+  'the connection watch takes Redis’s idle timeout from CONFIG GET, and assumes none for 0 or an error (reply: %s)',
   async (timeout, idleTimeoutMs) => {
     const { server, watch, clock } = await bench();
     server.timeout = timeout;
@@ -327,7 +327,7 @@ it.each([
   },
 );
 
-it('the connection watch reports "unseen" for expiries beyond its limit of 1,000 pending ones, and counts them', async () => {
+it('with 1,000 expiries already pending, the connection watch does not judge the holders of further ones, and counts them as dropped', async () => {
   const { ask, lastWrite, server } = await bench();
   const answers = Array.from({ length: 1002 }, () => ask(lastWrite()));
   expect([answers.flat(), server.dropped]).toEqual([['unseen', 'unseen'], 2]);

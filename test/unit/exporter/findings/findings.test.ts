@@ -61,7 +61,7 @@ const end: OverlapEnd = {
 };
 const more: OverlapOther = { kind: 'overlap_other', ...window(5_000, [B], 3), owner: A, other: B };
 
-it('an overlap finding has no length until its end is reported, and the length then follows its suspect window', () => {
+it('an overlap of two holders has no duration until its end is reported, and the duration grows if an earlier start is reported', () => {
   const findings = makeFindings();
   const shown = () => findings.shown()[0];
   findings.add(overlap, 1);
@@ -73,14 +73,14 @@ it('an overlap finding has no length until its end is reported, and the length t
   expect(findings.total).toBe(1);
 });
 
-it('an overlap finding names an earlier holder that is reported later as the other party, and keeps the rest listed', () => {
+it('when a late report reveals an earlier overlapping holder, the finding names it as the other holder, and still lists the rest', () => {
   const findings = makeFindings();
   findings.add(overlap, 1);
   findings.add(more, 2);
   expect(findings.shown()[0]).toMatchObject({ other: B, others: [B, D], moreOthers: 3 });
 });
 
-it('timestamps from another server do not change an overlap’s suspect window', () => {
+it('timestamps from another Redis server do not change the start or end time of an overlap', () => {
   const findings = makeFindings();
   findings.add(overlap, 1);
   findings.add({ ...more, serverId: 's2' }, 2);
@@ -97,7 +97,7 @@ const loss = (owner = A, lock: string = LOCK.lock): Loss => ({
   cause: 'slow_work',
 });
 
-it('an overlap on an unknown server takes both ends of its suspect window from the same update', () => {
+it('an overlap on an unidentified Redis server takes its start and end time from the same update', () => {
   const findings = makeFindings();
   const unnamed = { serverId: undefined, others: [] } as const;
   findings.add({ ...overlap, ...unnamed, fromUs: 50 }, 1);
@@ -135,7 +135,7 @@ const ghost: GhostHolder = {
   cause: 'deleted',
 };
 
-it('ends the suspect window of a loss or ghost holder when the work ends, and adds the loss details to a ghost holder', () => {
+it('a finding of a lost lock, noticed by its holder or not, ends when the work ends, and an unnoticed one gains the details of a later loss report', () => {
   const findings = makeFindings();
   findings.add(ghost, 1);
   findings.join(loss(), undefined);
@@ -151,7 +151,7 @@ it('ends the suspect window of a loss or ghost holder when the work ends, and ad
   expect([findings.total, findings.shown().length]).toEqual([3, 3]);
 });
 
-it('lists a zombie renewal once, however often the watchdog renews', () => {
+it('lists one finding for a lock that is renewed after its release, however often the watchdog renews it', () => {
   const findings = makeFindings();
   const zombie = { kind: 'zombie_renewal', ...LOCK, holder: ghost.holder } as const;
   for (let at = 0; at < 5; at += 1) findings.add(zombie, at);

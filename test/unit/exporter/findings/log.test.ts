@@ -114,7 +114,7 @@ const overlap: Overlap = {
 };
 const regression: PlainFinding = { ...about, kind: 'fence_regression', other: holder };
 
-it('still logs overlaps and fence regressions after fifty ghost holders have hit the log’s rate limit', () => {
+it('still logs an overlap and a decreased fencing token after fifty findings of holders unaware of their loss have hit the log’s rate limit', () => {
   const { write, told } = logged();
   for (let at = 0; at < 50; at += 1) write(ghost, at);
   write(overlap, 50);

@@ -20,7 +20,7 @@ it.each([
   ['just above --max-connections', 12_000, { metrics: 1900, local: 10_000 }],
   ['far below --max-connections', 1024, { metrics: 93, local: 831 }],
 ])(
-  'the connection limits of both listeners fit the open-file limit when that is %s',
+  'the metrics and local listeners get connection limits that fit the open-file limit, when the open-file limit is %s',
   (_, maxFiles, limits) => {
     expect(make(10_000, maxFiles).connections.limits).toEqual(limits);
   },

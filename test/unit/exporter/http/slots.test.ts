@@ -15,7 +15,7 @@ function startIn(slots: Slots) {
   return { work, finish: () => finish() };
 }
 
-it('when all slots are taken, new work evicts the oldest work, but only after its minimum time in the slot', async () => {
+it('at the concurrency limit, a new task aborts the oldest task, but only once that task has run for its guaranteed time', async () => {
   const clock = new FakeClock();
   const slots = new Slots({ clock, limit: 2, turnMs: 1000 });
   const first = startIn(slots);

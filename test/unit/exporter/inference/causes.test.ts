@@ -26,7 +26,7 @@ it.each([
   { stallMs: 3000, lateMs: 500, cause: 'stall', advice: /why Redis did not answer/ },
   { stallMs: 3000, lateMs: 20_000, cause: 'unknown', advice: /the slowest work/ },
 ])(
-  'a loss whose holder is $lateMs ms late, after a Redis stall of $stallMs ms, gets the cause $cause',
+  'a lock released $lateMs ms after its lease ended, with Redis stalled for $stallMs ms during the hold, is reported as lost with the cause $cause',
   async (row) => {
     const { hold, network, pass, losses, total } = await start();
     hold(KEY, LEASE_MS + row.lateMs);
@@ -40,7 +40,7 @@ it.each([
   },
 );
 
-it('a Redis stall is the cause of a loss that happened before the key could be read, but not of the next loss', async () => {
+it('blames a Redis stall for a lock that expired before the exporter could read its key, but not for the next lost lock', async () => {
   const { hold, network, pass, losses } = await start();
   hold(KEY, 2100, { leaseMs: 1500 });
   await pass(300);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { TraceReach } from '../../../../exporter/inference/holds/trace-reach.js';
 import { makeStore } from '../store/make-store.js';
 
-it('after a loss proven by a token, a resource counts as using tokens for an hour, despite releases without one', () => {
+it('once a holder’s token has proved a lost lock, the resource is assumed for an hour to unlock by token, even if some unlocks carry none', () => {
   const { coverage, metrics } = makeStore().store.state;
   let nowMs = 0;
   const reach = new TraceReach({ coverage, metrics, monoMs: () => nowMs, needsNoWindow: () => false });

@@ -51,7 +51,7 @@ describe('the output buffer limit for MONITOR, on a Redis that cannot end the st
     [0, `normal ${2000 * MB} 0 0`, '0', 'no_server_limit'],
     [55, `normal ${MB} 0 0`, '0', 'low_memory'],
   ])(
-    'with 50 of %d MB used, the limit "%s" and maxmemory-clients %s, has the refusal reason %s',
+    'is accepted only as a hard limit well within free memory (50 MB used, maxmemory %d MB, limit "%s", maxmemory-clients %s)',
     (maxMb, buffers, clients, reason) => {
       const info = `used_memory:${50 * MB}\r\ntotal_system_memory:${1000 * MB}\r\nmaxmemory:${maxMb * MB}\r\n`;
       expect(
@@ -83,7 +83,7 @@ it.each([
   [10, 39, 'low_memory'],
   [10, 41, undefined],
 ])(
-  'with %d MB of traffic in one MONITOR lease and %d MB of free memory, the reason to refuse tracing is %s',
+  'tracing is refused unless free memory amply covers the MONITOR output that could pile up (%d MB of output, %d MB free)',
   (leaseMb, freeMb, reason) => {
     const info = `used_memory:${50 * MB}\r\nmaxmemory:${(50 + freeMb) * MB}\r\n`;
     expect(judgeMemory(roomIn(info), { leaseBytes: leaseMb * MB })?.reason).toBe(reason);
@@ -103,7 +103,7 @@ it.each([
   ['volatile-ttl', 1, 90, 0],
   ['noeviction', 1, 90, 0],
 ])(
-  'a Redis at maxmemory with %s, %d evictions and %d of 100 keys with a TTL leaves %d MB for MONITOR’s buffer',
+  'on a Redis at maxmemory with the policy %s, evicted_keys:%d and a TTL on %d of its 100 keys, MONITOR’s buffer may use %d MB',
   (policy, evicted, expires, roomMb) => {
     const memory = `used_memory:${100 * MB}\nmaxmemory:${100 * MB}\nmaxmemory_policy:${policy}`;
     const room = roomIn(`${memory}\nevicted_keys:${evicted}\ndb0:keys=100,expires=${expires}`);
@@ -142,7 +142,7 @@ it('the load of a real server with I/O threads is the lower of its CPU time and 
   expect((await readTotals(node))?.cpuMs).toBeCloseTo(seconds * 1000, 6);
 });
 
-it('MONITOR does not start if the output that could pile up during its lease exceeds Redis’s free memory', async () => {
+it('MONITOR does not start if the output that could pile up before Redis ends the stream exceeds Redis’s free memory', async () => {
   const server = await testServer({ args: ['--maxmemory', '16mb'] });
   const options = monitorOptions(await testNode(server.port), NO_BUDGET);
   expect(await checkServer(options)).toBeUndefined();

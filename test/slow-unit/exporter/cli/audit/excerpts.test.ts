@@ -90,7 +90,7 @@ function play(callers: readonly Caller[], { take, release }: (typeof RECIPES)[st
 
 describe('the audit of a random excerpt of a MONITOR capture in which no lock was lost', () => {
   it.each(Object.entries(RECIPES))(
-    'reports no loss, and no mistake that the code does not make, for locks that use %s',
+    'reports no loss, and only locking mistakes that the application really makes, for locks that use %s',
     async (_, recipe) => {
       const excerpts = fc.record({
         callers: fc.array(caller, { minLength: 2, maxLength: 12, size: 'max' }),

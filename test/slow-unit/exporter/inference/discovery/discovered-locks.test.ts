@@ -146,12 +146,15 @@ describe('policies of discovered locks', () => {
     ['upload:1:lock', { released: 3 }, 0, 'mutex'],
     ['upload:1:lock', { released: 8, expired: 1 }, 0, 'unknown'],
     ['upload:1:lock', { released: 3 }, 40, 'unknown'],
-  ])('the key %s with the outcomes %j and %i open holds gets the kind %s', (key, ends, open, kind) => {
-    const { see, end, state } = start();
-    see((story) => story.use([key], handWritten(story)));
-    state.open = open;
-    expect(end('upload', ends)).toBe(kind);
-  });
+  ])(
+    'a key like %s, whose holds ended as %j with %i still held, is classified as "%s"',
+    (key, ends, open, kind) => {
+      const { see, end, state } = start();
+      see((story) => story.use([key], handWritten(story)));
+      state.open = open;
+      expect(end('upload', ends)).toBe(kind);
+    },
+  );
 
   it('a resource confirmed as a mutex stays one after many expiries', () => {
     const { see, end, discovery } = start();
@@ -181,7 +184,7 @@ describe('policies of discovered locks', () => {
     [{ released: 40, expired: 3 }, true],
     [{ released: 400, expired: 3 }, false],
   ])(
-    'after the outcomes %j, further expiries of an unconfirmed lock create no findings: %s',
+    'a key not yet confirmed as a lock is taken as meant to expire only if it expires often (holds ended as %j, expected: %s)',
     (ends, isAsked) => {
       const { see, end, discovery } = start();
       see(using('tick:1'));
@@ -228,7 +231,7 @@ describe('discovery with evidence from MONITOR', () => {
     expect([resourceOf('digest:2'), policyOf('digest')?.kind]).toEqual(['digest', 'mutex']);
   });
 
-  it('selects the lock of a late holder at once, unless it is ignored', () => {
+  it('monitors a key at once when a late holder proves that it is a lock, unless the "ignore" setting matches it', () => {
     const { prove, resourceOf } = start('ignore: ["tmp:*"]');
     for (const key of ['digest:1', 'tmp:1']) prove(key, 1);
     expect(['digest:1', 'tmp:1'].map(resourceOf)).toEqual(['digest', undefined]);
@@ -260,19 +263,22 @@ describe('discovered keys that differ only in one word', () => {
     ['export:NAME:17', 'export'],
     ['lock:NAME:cart', 'cart'],
     ['NAME:cart:lock', 'cart'],
-  ])('%s is merged into the one resource %s once eight names are seen', (form, name) => {
-    expect(namesOf(form, 7)).toHaveLength(7);
-    expect(namesOf(form, 8)).toEqual([name]);
-  });
+  ])(
+    'keys of the form %s are merged into the resource "%s" once eight different words are seen for NAME',
+    (form, name) => {
+      expect(namesOf(form, 7)).toHaveLength(7);
+      expect(namesOf(form, 8)).toEqual([name]);
+    },
+  );
 
   it.each(['lock:NAME:17', 'NAME:17', 'NAME:17:pay', 'shop:lock:NAME:17', 'laravel_database_NAME:17'])(
-    '%s keeps a separate resource for each name',
+    'keys of the form %s keep a separate resource for each word in place of NAME',
     (form) => {
       expect(namesOf(form, 9)).toHaveLength(9);
     },
   );
 
-  it('share one resource with the first few keys, which had their own names before a wider pattern covered the rest', () => {
+  it('all end up in one resource when found one by one, including the first few, which began as separate resources', () => {
     const { see, resourceOf } = start();
     const keys = NAMES.map((name) => `sync-${name.slice(0, 5)}`);
     for (const count of range(keys.length)) see(using(...keys.slice(0, count + 1)));
@@ -397,7 +403,7 @@ describe('discovery with very many different key names', () => {
     expect(resourceOf('order:2:total')).toBeUndefined();
   });
 
-  it('still distinguishes data from locks by MONITOR after thousands of other key patterns', () => {
+  it('still uses MONITOR to tell data keys from locks after it has seen thousands of other key patterns', () => {
     const { see, discovery, resourceOf } = start();
     discovery.uses.written('seat:1', 'if_missing');
     for (const key of [...keysOf('NAME', 6000), 'version:1', 'seat:1'])
@@ -607,15 +613,18 @@ describe('discovery of keys that are set with NX and later deleted', () => {
     ],
     ['a token comparison before the DEL', 'job:*', compared, true],
     ['"lock" in their name', 'job:*:lock', () => ({}), true],
-  ])('monitors those with %s, and keeps its paging decision after a restart', (_, shape, how, page) => {
-    const first = hold(start(), shape, how);
-    for (const world of [first, restart(first)]) {
-      world.end('job', { released: 100 });
-      expect(world.resourceOf(shape.replace('*', '77'))).toBe('job');
-      expect(world.policyOf('job')?.page).toBe(page);
-      expect(settingsOf(world.discovery.settingsText()).policies.get('job')?.page).toBe(page);
-    }
-  });
+  ])(
+    'monitors keys with %s, and remembers after a restart whether their loss should page',
+    (_, shape, how, page) => {
+      const first = hold(start(), shape, how);
+      for (const world of [first, restart(first)]) {
+        world.end('job', { released: 100 });
+        expect(world.resourceOf(shape.replace('*', '77'))).toBe('job');
+        expect(world.policyOf('job')?.page).toBe(page);
+        expect(settingsOf(world.discovery.settingsText()).policies.get('job')?.page).toBe(page);
+      }
+    },
+  );
 
   it.each([
     ['are seldom used', 'job:*', () => ({}), 9],
@@ -693,7 +702,7 @@ it.each([
   ['sms:1', undefined, true],
   ['sms_lock:1', '341932', false],
 ])(
-  'for the key %s, discovered by its deletions, the holder name taken from a numeric value is %s',
+  'a numeric value is used as the holder’s name only if the discovered key has "lock" in its name (key: %s)',
   (key, name, isLikeData) => {
     const { discovery, selection, see, resourceOf } = start();
     for (const _ of range(12)) {

@@ -22,12 +22,15 @@ describe('the tracing mode that --trace auto chooses', () => {
     [1_050_000, false, WINDOWS],
     [450_000, true, ALWAYS],
     [550_000, true, WINDOWS],
-  ])('at %d bytes a second, with --trace-budget set: %s, is %o', async (bytesPerS, isBudgetSet, state) => {
-    const { seen, redis, pass } = await auto({ bytesPerS }, { isBudgetSet });
-    await pass(10 * MINUTE);
-    expect(seen.states).toEqual([STARTING, state]);
-    expect(redis.attempts).toBe(Number(state === ALWAYS));
-  });
+  ])(
+    'is "always" only below 1 MB/s of Redis traffic, or half of that if --trace-budget is explicit (%d bytes a second, explicit: %s)',
+    async (bytesPerS, isBudgetSet, state) => {
+      const { seen, redis, pass } = await auto({ bytesPerS }, { isBudgetSet });
+      await pass(10 * MINUTE);
+      expect(seen.states).toEqual([STARTING, state]);
+      expect(redis.attempts).toBe(Number(state === ALWAYS));
+    },
+  );
 
   it('ignores the traffic burst of the exporter’s own startup', async () => {
     const { seen, redis, pass } = await start({ mode: 'auto' });
@@ -63,7 +66,7 @@ describe('the tracing mode that --trace auto chooses', () => {
     [1.6e6, ALWAYS],
     [2.4e6, WINDOWS],
   ])(
-    'at %d bytes a second is %o while it waits for an expired lock’s holder, and "after-expiry" afterwards',
+    'stays "always" up to twice the budget while an expired lock’s holder is awaited, and is "after-expiry" afterwards (%d bytes a second)',
     async (bytesPerS, state) => {
       const { tracing, redis, pass, expire } = await auto();
       redis.bytesPerS = bytesPerS;
@@ -88,12 +91,15 @@ describe('the tracing mode that --trace auto chooses', () => {
   it.each([
     [4e6, ALWAYS],
     [6e6, WINDOWS],
-  ])('is, once a short MONITOR run has measured %d bytes a second as cheap, %o', async (bytesPerS, state) => {
-    const { tracing, pass, expire } = await auto({ bytesPerS, msPerMb: 5 });
-    await expire('job:1');
-    await pass(4 * MINUTE);
-    expect(tracing.state()).toEqual(state);
-  });
+  ])(
+    'is "always" up to about 5 MB/s once a short MONITOR run has shown a low CPU cost per byte (%d bytes a second)',
+    async (bytesPerS, state) => {
+      const { tracing, pass, expire } = await auto({ bytesPerS, msPerMb: 5 });
+      await expire('job:1');
+      await pass(4 * MINUTE);
+      expect(tracing.state()).toEqual(state);
+    },
+  );
 
   it('stays "always" when Redis’s CPU use rises for reasons other than MONITOR', async () => {
     const { seen, redis, pass } = await auto({ bytesPerS: 100_000 });
@@ -176,7 +182,7 @@ describe('the CPU budget of --trace auto, where MONITOR adds 20 % of a core to R
     [undefined, 0.05, 'no_cpu', 'over_budget'],
     [0.1, 0.02, 'no_time', 'time_share'],
   ])(
-    'with --trace-share %s, limits the mean added CPU to %d of a core, and reports when it is spent',
+    'limits the mean added CPU to $1 of a core, and reports when the budget is spent (--trace-share: %s)',
     async (share, mean, reach, reason) => {
       const { tracing, seen, redis, pass, expire } = await auto(COSTLY, { share });
       for (let round = 0; round < 120; round += 1) {
@@ -191,7 +197,7 @@ describe('the CPU budget of --trace auto, where MONITOR adds 20 % of a core to R
     },
   );
 
-  it('spends only a tenth of itself on keys that seem meant to expire', async () => {
+  it('allows only a tenth of the budget for keys that seem meant to expire', async () => {
     const { tracing, redis, pass, expire } = await auto(COSTLY);
     for (let round = 0; round < 120; round += 1) {
       await expire(`throttle:${round}`);

@@ -27,7 +27,7 @@ const CASES = Object.entries(GRANTS).flatMap(([how, take]) =>
 );
 
 it.each(CASES)(
-  'the MONITOR audit reports losses as unknown when all callers share the token %s and acquire by %s',
+  'the MONITOR audit reports losses as unknown when all callers use the same token "%s" and acquire by %s',
   async (token, _, take) => {
     const lines = capture(take, () => token);
     expect((await auditJson(lines)).resources).toMatchObject([{ lossesKnown: false }]);

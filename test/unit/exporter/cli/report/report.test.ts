@@ -126,7 +126,7 @@ describe('the report command against one exporter', () => {
     expect(out).not.toContain('=a');
   });
 
-  it('lists the keys without an id of the "default" resource, and resource rules that separate them', async () => {
+  it('lists keys without an id, such as lock:payroll, that fall under the "default" resource, and suggests a rule to name each', async () => {
     const unnamed = serving(PAGE.replaceAll('"stock"', '"default"'));
     expect((await runCli(['report'], unnamed)).out).toContain('For "default" it also lists the keys');
     const { out } = await runCli(['report', '--resource', 'default'], unnamed);
@@ -138,7 +138,7 @@ describe('the report command against one exporter', () => {
     ['ab', '  - "stock:b=stock:b"'],
     ['abcdefghi', '9 keys without an id share the figures and alerts of: stock.'],
   ])(
-    'says in the overview that keys without an id share a resource, or how to separate them (keys: %s)',
+    'suggests naming rules when a few keys without an id share a resource, and gives their count when many do (one key per letter of "%s")',
     async (names, text) => {
       const fixedNames = [...names].map((name) => ({ ...PAYROLL, key: `stock:${name}` }));
       const resources = [{ store: 'default', resource: 'stock', fixedNames }];

@@ -171,7 +171,7 @@ describe('the report’s lease advice', () => {
     { periodMs: DAY_MS },
     { measuredMs: new Map([[rowKey(AT), DAY_MS]]) },
     { warnings: ['partial response'] },
-  ])('does not shorten a lease when the data is short or partial: %o', (more) => {
+  ])('does not shorten a lease when the data covers only one day or is incomplete, given %o', (more) => {
     expect(report(MANY, more)?.suggestedLeaseMs).toBeNull();
   });
 });
@@ -258,7 +258,7 @@ describe('the report’s figures from several sources', () => {
 
   it.each<[string, CountedSample[], object]>([
     [
-      'count a loss once when both trace and watch saw it',
+      'count a loss once when both MONITOR and the key watch saw it',
       [...WATCHED, ...from('trace'), one('lost_total', 3)],
       { lost: 4, calls: null, overlaps: null },
     ],
@@ -306,7 +306,7 @@ describe('the report’s figures from several sources', () => {
       { expired: 4, lostWhileAlive: null },
     ],
     [
-      'count an overrun as the loss of a live holder',
+      'count an overrun (a lease that expired while its holder was alive) as a lock lost by a live holder',
       [...WATCHED, one('overruns_total', 3)],
       { expired: 4, lostWhileAlive: 3 },
     ],

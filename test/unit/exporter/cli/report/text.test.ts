@@ -55,7 +55,7 @@ describe('the hot locks in the text report', () => {
     [{ holds: 0, advice: 'long_hold' as const }, 'Long holds'],
     [{ holds: 1, advice: 'long_hold' as const }, 'Long holds'],
   ])(
-    'mention a permanently held lock with %o in a note, not in the table, and do not advise splitting it',
+    'mention a permanently held lock in the note $1 instead of the table, and do not advise splitting it (%j)',
     (more, words) => {
       const lines = linesOf([hot('lock:leader', 1, more), hot('lock:top', 0.03)]);
       expect(keysOf(lines)).toEqual(['top']);
@@ -86,7 +86,7 @@ it.each([
   [180_000, new Map(), false],
   [36_000, undefined, false],
 ])(
-  'the text report warns that losses may be missing only for a short Prometheus history: %i ms, spans %o',
+  'the text report warns "losses may be missing" only if its data is from Prometheus and very short (%i ms of data, warning expected: $2)',
   (periodMs, spans, warns) => {
     const numbers = {
       source: 'a test',
@@ -104,7 +104,7 @@ it.each([
   [0, null],
   [2, 2],
 ])(
-  'with %i loss notes and no other loss counter, the report’s count of live holders that lost a lock is %s',
+  'the report counts locks lost by live holders from clients’ loss notes, and leaves the count unknown if there are none (%i notes)',
   (notes, lostWhileAlive) => {
     const lost = sample('lost_total', notes, { detected_by: 'note' });
     expect(reportOf(sample('observed_unreported_expired_total', 2), lost)).toMatchObject({ lostWhileAlive });

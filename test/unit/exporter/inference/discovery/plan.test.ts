@@ -82,7 +82,7 @@ describe('the settings file that discovery generates', () => {
     [['jobs:ann', 'jobs:bob'], 'page:1', 'jobs:*', 'jobs'],
     [['17:import'], '17:cart', '*:import', 'import'],
   ])(
-    'has one pattern and one resource for the locks %s that exclude the data key %s',
+    'covers the lock keys %s with one pattern and one resource, without matching the data key %s',
     (locks, other, pattern, resource) => {
       const story = new Story();
       story.set(other, '{}', 60_000);
@@ -204,14 +204,17 @@ it.each([
     'cache:laravel_unique_job:Invoice',
     { kind: 'unknown', pageOn: 'overruns' },
   ],
-])('discovery picks the policy for a lock that always expires by its key: %s', (_, key, policy) => {
-  const story = new Story();
-  for (const token of ['aB3dE5gH7jK9mN1p', 'qR3tU5wX7zA9cD1f']) {
-    story.set(key, token, 1000);
-    story.gone(key, 1000);
-  }
-  expect([...story.file().policies.values()]).toMatchObject([policy]);
-});
+])(
+  'when a lock is always left to expire, discovery uses its key name to choose the policy for %s',
+  (_, key, policy) => {
+    const story = new Story();
+    for (const token of ['aB3dE5gH7jK9mN1p', 'qR3tU5wX7zA9cD1f']) {
+      story.set(key, token, 1000);
+      story.gone(key, 1000);
+    }
+    expect([...story.file().policies.values()]).toMatchObject([policy]);
+  },
+);
 
 it.each([
   [6, []],

@@ -17,10 +17,10 @@ const changedAt = (monoMs: number) => ({
 });
 
 it.each([
-  ['a change notification reveals', false],
-  ['a scan finds just before the change notification', true],
+  ['a change notification', false],
+  ['a scan just before the notification', true],
 ])(
-  'a Redisson hold left on the old master is reported as dropped after a grant on the new master that %s',
+  'a Redisson lock still held on the old master is reported as dropped when the new master grants it, as seen by %s',
   (_, isSwept) => {
     const reply = [`${seededUuid()}:1`, '1'].map((text) => Buffer.from(text));
     const held: LiveKey = { state: 'there', type: 'hash', leftMs: 30_000, owner: null, reply };

@@ -114,15 +114,30 @@ async function afterTracedGrant() {
 
 describe('a lock whose grant only MONITOR has seen, and that is missing on the new master after a failover', () => {
   it.each([
-    ['has replicated it', 'release', server('a master', { id: 'old', offset: AFTER }), AFTER],
-    ['has not replicated it', 'dropped', server('a master', { id: 'old', offset: AFTER }), AFTER - 1],
-    ['steps down in sync', 'release', server('a slave', { id: 'old', offset: AFTER }), AFTER],
-    ['already follows its successor', 'release', server('a slave', successorAt(AFTER)), AFTER],
-    ['shows a grant of its successor', 'release', server('a slave', successorAt(BEFORE)), BEFORE],
-    ['steps down ahead of its successor', 'dropped', server('a slave', { id: 'old', offset: AFTER }), BEFORE],
+    ['has replicated the grant', 'release', server('a master', { id: 'old', offset: AFTER }), AFTER],
+    ['has not replicated the grant', 'dropped', server('a master', { id: 'old', offset: AFTER }), AFTER - 1],
+    [
+      'steps down with the new master fully caught up',
+      'release',
+      server('a slave', { id: 'old', offset: AFTER }),
+      AFTER,
+    ],
+    ['already replicates from the new master', 'release', server('a slave', successorAt(AFTER)), AFTER],
+    [
+      'shows a grant that it replicated from the new master',
+      'release',
+      server('a slave', successorAt(BEFORE)),
+      BEFORE,
+    ],
+    [
+      'steps down with writes that the new master lacks',
+      'dropped',
+      server('a slave', { id: 'old', offset: AFTER }),
+      BEFORE,
+    ],
     ['has needed a full sync', 'dropped', server('a slave', { id: 'new', offset: BEFORE }), BEFORE],
     ['has lost its address to a replica', 'dropped', server('c slave', successorAt(BEFORE)), BEFORE],
-  ])('if the old master %s, its end is reported as %s', async (_, end, data, inherited) => {
+  ])('if the old master %s, the hold ends with a "%s" event', async (_, end, data, inherited) => {
     const { clock, master, watch, endOnSuccessor } = await afterTracedGrant();
     master.data = data;
     watch.readPostponed();

@@ -9,10 +9,13 @@ it.each([
   ['a master was a replica meanwhile', { replication: { id: 'b', parent: { id: 'c', offset: 9 } } }, false],
   ['a replica gets another master', { isReplica: true, replication: { id: 'b' } }, false],
   ['the server restarts', { name: 'other' }, false],
-])('decides whether a server still has the same data set after %s (%j): %s', (_, change, isSame) => {
-  const before = { name: 'run', replication: { id: 'a' } } as DataSet;
-  expect(isSameData(before, { ...before, ...change })).toBe(isSame);
-});
+])(
+  'isSameData, which checks that a Redis server has kept its data set, returns $2 when %s',
+  (_, change, isSame) => {
+    const before = { name: 'run', replication: { id: 'a' } } as DataSet;
+    expect(isSameData(before, { ...before, ...change })).toBe(isSame);
+  },
+);
 
 it.each([
   ['granted', 100, 100, 100, 'yes'],
@@ -23,7 +26,7 @@ it.each([
   ['granted', undefined, undefined, 100, 'unknown'],
   ['granted', undefined, undefined, 200, 'yes'],
 ])(
-  'whether a hold that was %s at replication offset %s and renewed at %s reached a replica at offset %s is: %s',
+  'wasReplicated returns $4 for a lock %s at replication offset %s and last written at %s, if the new master had reached %s',
   (state, grant, offset, inheritedOffset, answer) => {
     const key = { hold: { state, offset }, heldSince: { offset: grant } };
     const interruption = { data: { replication: { offset: 200 } } };
@@ -38,7 +41,7 @@ it.each([
   [{ stall: 7000 }, undefined],
   [{ stall: 30_000, failover: 20_000 }, 'failover'],
 ])(
-  'a hold last renewed at 10 s, with stalls or failovers that ended at %j ms, is attributed to: %s',
+  'an expiry is blamed on a stall or failover only if that ended near or after the last renewal at 10000 ms (end times: %j)',
   (ended, cause) => {
     expect(disturbedBy({ facts: {}, hold: { extendedMs: 10_000 } } as KnownKey, ended)).toBe(cause);
   },

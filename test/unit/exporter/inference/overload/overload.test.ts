@@ -40,7 +40,7 @@ it.each([
   [10_000, 3],
   [50_000, 4],
 ])(
-  'at %d changes a second, overload control sheds only as many kinds of work as needed: %d',
+  'at %d key changes a second, overload control sheds %d kinds of work, which is just enough to keep up',
   async (rate, count) => {
     const { run, givenUp } = processOf(CAPACITIES);
     await run(rate, MINUTE);

@@ -26,21 +26,24 @@ it.each([
   ['has the grant time and address that MONITOR showed', holdOf('next', GRANT), GRANT],
   ['is not replaced by a later holder that MONITOR showed', holdOf('later', GRANT), { grantedUs: undefined }],
   ['is named even if MONITOR showed no grant', undefined, { grantedUs: undefined }],
-])('in a loss, the next holder that was read from the key %s', (_, next, expected) => {
-  const { awaited, hold, emit } = awaitHolder();
-  awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [holdOf('next')] });
-  const lapse = { by: 'expired', atUs: EXPIRY_US } as const;
-  awaited.take(
-    { kind: 'lost', by: 'release', proof: 'token', isTaken: true, atUs: 2 * EXPIRY_US, hold, lapse, next },
-    { sinceUs: 0, endsBy: undefined },
-  );
-  expect(emit.mock.lastCall).toMatchObject([{ kind: 'lost', next: { owner: 'next', ...expected } }]);
-});
+])(
+  'when a lost lock is reported, the next holder, as read from the key in Redis, %s',
+  (_, next, expected) => {
+    const { awaited, hold, emit } = awaitHolder();
+    awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [holdOf('next')] });
+    const lapse = { by: 'expired', atUs: EXPIRY_US } as const;
+    awaited.take(
+      { kind: 'lost', by: 'release', proof: 'token', isTaken: true, atUs: 2 * EXPIRY_US, hold, lapse, next },
+      { sinceUs: 0, endsBy: undefined },
+    );
+    expect(emit.mock.lastCall).toMatchObject([{ kind: 'lost', next: { owner: 'next', ...expected } }]);
+  },
+);
 
 describe.each([
   ['is not restarted', false],
   ['is restarted', true],
-])('a wait for a late holder, when MONITOR ends and %s,', (_, reopens) => {
+])('when MONITOR stops during the wait for an expired lock’s holder, and %s,', (_, reopens) => {
   it.each([
     ['over_budget', 'over_budget', true],
     ['time_share', 'time_share', true],
@@ -52,7 +55,7 @@ describe.each([
     ['over_budget', undefined, undefined],
     ['short_wait', undefined, undefined],
   ] as const)(
-    'ends as "unfollowed"; with the stop reason %s and the later state %s, wasTraceOff is %s',
+    'the hold is reported as no longer tracked, with wasTraceOff set only if tracing was disallowed (stop reason: %s, then: %s)',
     async (endsBy, whyNoStream, wasTraceOff) => {
       const { awaited, emit, clock } = awaitHolder();
       const read = () => awaited.read(key, { key, atUs: EXPIRY_US + 2000, holds: [] });

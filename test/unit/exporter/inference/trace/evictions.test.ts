@@ -59,7 +59,7 @@ describe('a lock that vanishes while Redis evicts keys', () => {
     expect(losses()).toMatchObject(EVICTED);
   });
 
-  it('is not reported as lost if MONITOR shows its release, even after the change notification and twice', async () => {
+  it('is not reported as lost if MONITOR shows its release just after the change notification, even if the release is sent again', async () => {
     const { vanish, pass, release, kinds } = await cache();
     vanish();
     release(KEY);
@@ -76,7 +76,7 @@ describe('a lock that vanishes while Redis evicts keys', () => {
   });
 });
 
-describe('after a value that is too large for Redis’s free memory stops tracing', () => {
+describe('when tracing stops because a written value is too large for Redis’s free memory,', () => {
   it.each(['long before', 'just before'])(
     'MONITOR runs one last time to catch the holder of a lock that vanished %s the stop',
     async (when) => {
@@ -115,7 +115,7 @@ describe('after a value that is too large for Redis’s free memory stops tracin
     expect([tracing.state(), seen.openMs]).toEqual([OFF, openMs]);
   });
 
-  it('a second such value ends the last MONITOR run', async () => {
+  it('a second oversized value also stops the final MONITOR run, which was waiting for the holder of a vanished lock', async () => {
     const { tracing, redis, vanish, largeValue, pass } = await cache();
     vanish();
     largeValue();
@@ -132,7 +132,7 @@ describe('after a value that is too large for Redis’s free memory stops tracin
     ['every night', [24], 48],
     ['once more after a week', [24, 168], 2],
   ])(
-    'the value’s size is remembered for a time that depends on how often it came: %s',
+    'the value’s size is remembered for $2 hours if such a value is written %s',
     (_, gaps: number[], hours) => {
       const clock = new FakeClock();
       const values = new LargeValues(clock);
