@@ -92,7 +92,7 @@ it('the exporter logs cluster_down when a master without a replica dies, even wi
   await exporter.process.stdout.next(/"msg":"sampling works","after":"cluster_down"/);
 });
 
-it('resources with a policy get series beyond the limit of 200, and the exporter warns at startup that the limit is used up', async () => {
+it('with 201 configured resources, the exporter exceeds its limit of 200 to export them, and warns at startup that the limit is used up', async () => {
   const dir = makeTempDir('policies');
   undo.push(() => dir.remove());
   const lines = Array.from({ length: 201 }, (_, at) => `  r${at}: { kind: leader }`);

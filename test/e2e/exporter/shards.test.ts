@@ -110,7 +110,7 @@ async function expectInBoth(query: string, expected: number): Promise<void> {
 
 const total = (family: string) => `sum by (namespace) (redis_lock_${family}{resource="stock"})`;
 
-it('two shards find all overlaps between eight clients, count nothing twice, and page as one exporter does', async () => {
+it('two shards find all overlaps between eight clients, count nothing twice, and fire the same paging alerts as a single exporter', async () => {
   const redis = servers[0].client();
   await expectInBoth('sum by (namespace) (redis_lock_watching)', 1);
 

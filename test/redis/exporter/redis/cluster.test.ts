@@ -105,7 +105,7 @@ it('a slot migration marks the sample as truncated until it ends, and the moved 
 });
 
 it.each(['sweep', 'held'] as const)(
-  'with one cluster node configured as a standalone server, a %s sample has only its keys and is marked truncated',
+  'with one cluster node configured as a standalone server, a sample in %s mode has only that node’s keys and is marked truncated',
   async (mode) => {
     // oliver006/redis_exporter#979, redis/redis#4810: a node lists keys it must not answer for.
     await setAll();

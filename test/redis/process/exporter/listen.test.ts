@@ -55,7 +55,7 @@ describe('listening on a TCP address', () => {
     [itNeeds('IPv6'), '::', '[::]', '127.0.0.1'],
     [it, '0.0.0.0', '0.0.0.0', '127.0.0.1'],
   ] as const) {
-    test(`serves ${host} as ${shown}, on a port that the system chooses`, async () => {
+    test(`serves requests on ${host} at a port that the system chooses, and reports its address as ${shown}`, async () => {
       const listener = await open(tcp(host));
       const port = portOf(listener);
       expect(listener.address).toBe(`${shown}:${port}`);

@@ -44,7 +44,7 @@ describe('library-specific advice for a lost lock', () => {
     expect(libraryAdvice('redlock-net')).toMatch(/another holder had the lock.*only gone causes no error\.$/);
   });
 
-  it('for redis-semaphore names its semaphore error as well', () => {
+  it('for redis-semaphore names the error "Lost semaphore for key"', () => {
     expect(libraryAdvice('redis-semaphore')).toContain('`Lost semaphore for key`');
   });
 
@@ -67,7 +67,10 @@ describe('library-specific advice for a lost lock', () => {
     expect(libraryAdvice('redisson', { renewals: null })).toContain('leaseTime');
   });
 
-  it.each([null, undefined, 'of-a-newer-exporter'])('is omitted for the unknown library %s', (library) => {
-    expect(libraryAdvice(library)).toBeUndefined();
-  });
+  it.each([null, undefined, 'of-a-newer-exporter'])(
+    'is omitted when the library id is missing or unknown (%s)',
+    (library) => {
+      expect(libraryAdvice(library)).toBeUndefined();
+    },
+  );
 });

@@ -73,7 +73,7 @@ it.each([
   [['dapr'], 'lock:report', 'worker-7', undefined],
   [['dapr', 'redsync'], 'report:1', 'worker-7', undefined],
 ])(
-  'with the libraries %j selected, the lock %s = %s is attributed to %s',
+  'a lock is attributed to the selected library that fits it best, or else to none (selected %j, lock %s = %s)',
   (selected, name, value, library) => {
     expect(recognise(name, value, selected)).toMatchObject({ library: library && { id: library } });
   },
@@ -102,7 +102,7 @@ it.each([
   ['laravel', 'shop_database_shop_cache_:podcast:1', 'x7Kq0mPzYt3LwB9c', 'laravel'],
   ['laravel', 'order:1', 'x7Kq0mPzYt3LwB9c', undefined],
 ])(
-  'with %s discovered but not selected, the lock %s = %s is attributed to %s',
+  'with %s discovered but not selected, a lock is attributed to it only if distinctive of it (%s = %s)',
   (found, name, value, library) => {
     const lock = new LockRecognizer([], [found]).recognise(name, {
       type: 'string',
@@ -126,7 +126,7 @@ it.each([
   ['shop:job-lock:default:nightly', 'shedlock', 'shop:job-lock:*', 'nightly'],
   ['{job-lock}:default:büro', 'shedlock', '{job-lock}:*', 'büro'],
 ])(
-  'the resource name of %s follows the key format of %s, unless that would give an id',
+  'the resource name of %s is the key part that %s uses as a name, unless that part is an id',
   (key, library, pattern, resource) => {
     expect(resourceOf(key, library, pattern)).toBe(resource);
   },
@@ -137,7 +137,7 @@ it.each([
   ['shop:bull:mail:1:lock', ['shop:bull:', ':lock']],
   ['{bull}:mail:1:lock', ['{bull}:', ':lock']],
 ])(
-  'the extra key pattern for the BullMQ lock %s keeps its namespace, and is absent if it has none',
+  'a BullMQ lock gives an extra key pattern, which includes its namespace, only if its key has a namespace (%s)',
   (name, pattern) => {
     const [names] = LIBRARIES.filter(({ id }) => id === 'bullmq').map((library) => new LibraryNames(library));
     expect(names?.patternOf(name)).toEqual(pattern);

@@ -35,12 +35,12 @@ it('scans of a lock with a per-hold token count its renewals and measure its age
 });
 
 it.each([
-  ['a thread of Redisson', 'hash', [], 'order:1'],
-  ['a registry of Spring', 'string', ['spring-integration'], 'order:1'],
-  ['a Mutex of redis-semaphore', 'string', [], 'mutex:order:1'],
-  ['an id of python-redis-lock', 'string', ['python-redis-lock'], 'lock:order:1'],
+  ['a Redisson thread id', 'hash', [], 'order:1'],
+  ['a Spring lock registry id', 'string', ['spring-integration'], 'order:1'],
+  ['a redis-semaphore Mutex id', 'string', [], 'mutex:order:1'],
+  ['a python-redis-lock id', 'string', ['python-redis-lock'], 'lock:order:1'],
 ] as const)(
-  'scans do not infer one long renewed hold from the token of %s, which is reused across holds',
+  'scans do not infer one long renewed hold from a token that is reused across holds: %s',
   (_, type, locksOf, name) => {
     const { changes, resource } = sampleRenewed(type, locksOf, name);
     expect(changes).toEqual([]);

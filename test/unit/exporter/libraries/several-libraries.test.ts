@@ -11,7 +11,7 @@ it.each([
   [['python-redis-lock', 'redlock'], 'host-1', 'python-redis-lock'],
   [['redis-py', 'redlock'], HEX, undefined],
 ])(
-  'with the libraries %j selected, a lock with the value %s is attributed to %s',
+  'a lock’s value decides its library, and an ambiguous value gives none (selected %j, value %s)',
   (selected, value, library) => {
     const lock = new LockRecognizer(selected).recognise('lock:a', {
       type: 'string',

@@ -51,7 +51,7 @@ function close(socket: Socket): void {
 }
 
 describe('an exporter that is shutting down', () => {
-  it('waits for one scrape of the counts that it was holding back, and for no further scrape', async () => {
+  it('waits for exactly one more scrape when a new counter has so far been scraped only as 0', async () => {
     const { clock, scrape, end, lose } = makeBench();
     const prometheus = connection();
     lose();
@@ -190,7 +190,7 @@ describe('a stopping central exporter', () => {
     return { ...bench, state };
   }
 
-  it("shows a new counter's true value in the next scrape, and then ends", async () => {
+  it("shows a new counter's true value instead of 0 in the next scrape, and then exits", async () => {
     const prometheus = connection();
     const { clock, scrape, state } = await stopWith(prometheus);
     expect(await scrape(prometheus)).toBe('1');
@@ -253,7 +253,7 @@ describe('during shutdown, a counter created after the last scrape', () => {
 describe.each([
   { sidecar: 'that is scraped every 30 s', scrapes: 2, idleMs: 0, usualMs: 45_000 },
   { sidecar: 'in its first seconds', scrapes: 0, idleMs: 0, usualMs: 8000 },
-  { sidecar: 'whose Prometheus is away', scrapes: 2, idleMs: 600_000, usualMs: 0 },
+  { sidecar: 'that was last scraped ten minutes ago', scrapes: 2, idleMs: 600_000, usualMs: 0 },
 ])('on shutdown, a sidecar $sidecar', ({ scrapes, idleMs, usualMs }) => {
   async function makeSidecar() {
     const [bench, prometheus] = [makeBench(), connection()];

@@ -55,7 +55,7 @@ describe('recording a finding in the metrics', () => {
     expect(series.get(of('overlap_seconds_count'))).toBe(1);
   });
 
-  it('starts from counters that the resource’s first event created at 0, so that alerts see the increase', async () => {
+  it('uses counters that are created at 0 on a resource’s first event, so that alerts see the first increase', async () => {
     const metrics = makeMetrics();
     metrics.recordEvent(acquired());
     const series = await readSeries(metrics);

@@ -32,7 +32,7 @@ it.each<[string, string, (metrics: Metrics) => void]>([
     (metrics) => metrics.recordFinding({ kind: 'split_brain', resource, certain: true }),
   ],
 ])(
-  'when %s detects "%s", the very first scrape has the last-event timestamp and the resource’s policy',
+  'when %s detects an event of the kind "%s", the very first scrape has the last-event timestamp and the resource’s policy',
   async (_, kind, act) => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });

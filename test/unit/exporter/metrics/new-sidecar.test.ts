@@ -24,7 +24,7 @@ it.each<[string, string, string, (LockEvent | undefined)[], number[]]>([
     [0, 0, 0],
   ],
 ])(
-  'in its first minute, an exporter %s with --sample-mode %s',
+  'while new series are held at 0 in its first minute, an exporter %s (--sample-mode %s)',
   async (_, sampleMode, series, events, expected) => {
     const metrics = makeMetrics({ sampleMode, firstIncrementHoldMs: 60_000 });
     const shown = [];

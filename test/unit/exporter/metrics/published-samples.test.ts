@@ -62,7 +62,7 @@ const GOOD = {
 };
 
 describe('publishing a sample of Redis to the metrics', () => {
-  it('is possible through the SamplePort interface', async () => {
+  it('changes the sampled series when called through the SamplePort interface', async () => {
     const metrics = makeMetrics();
     const port: SamplePort = metrics;
     port.publishSample(report([STOCK]));

@@ -84,7 +84,7 @@ describe('the first-increment hold, which shows a new series as 0 for a while', 
     expect(series.get('redis_lock_exporter_events_total{kind="release"}')).toBe(1);
   });
 
-  it('starts no timer: a page decides by the clock alone', async () => {
+  it('leaves no timer pending after an event and a scrape', async () => {
     const clock = new FakeClock();
     const metrics = makeMetrics({ clock, firstIncrementHoldMs: 60_000 });
     metrics.recordEvent(of(LOST, 'stock'));
@@ -161,7 +161,7 @@ describe('NaN, negative or infinite values from a release event', () => {
 });
 
 describe('the exporter’s own metrics', () => {
-  it('each change only their own series', async () => {
+  it('change only the series being counted or set, and no other', async () => {
     const metrics = makeMetrics();
     const before = await readSeries(metrics);
     metrics.count('exporter_batches_total', 1, 'accepted');

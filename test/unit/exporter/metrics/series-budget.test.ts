@@ -49,7 +49,7 @@ it('a resource with every example event, including all failures, has at most 214
 
 // A watched resource without a policy has the fewest other series. The trace only adds some, and a scan has no buckets.
 it.each([0, 1])(
-  'the fine histogram buckets add at most a third to the series of an idle watched resource, after %d renewals',
+  'the fine histogram buckets add at most a third to the series of a watched resource after one hold (renewals: %d)',
   async (renewals) => {
     const { clock, server, metrics } = simulatedStore();
     const lock = ['lock:stock:1', 'a'.repeat(32)] as const;

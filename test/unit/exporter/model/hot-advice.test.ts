@@ -6,8 +6,8 @@ const FULL = { busyRatio: 0.9, isSaturated: true, gaveUpCalls: 50 };
 
 it.each([
   ['"room" (spare capacity) for a healthy key', {}, 'room'],
-  ['"room" (spare capacity) when only four calls gave up', { gaveUpCalls: 4 }, 'room'],
-  ['"giving_up" when five calls gave up beside 100 holds', { gaveUpCalls: 5 }, 'giving_up'],
+  ['"room" (spare capacity) when only four acquire calls gave up', { gaveUpCalls: 4 }, 'room'],
+  ['"giving_up" when five acquire calls gave up and 100 succeeded', { gaveUpCalls: 5 }, 'giving_up'],
   ['"room" (spare capacity) when five calls in 500 gave up', { gaveUpCalls: 5, holds: 495 }, 'room'],
   ['"nearly_full" for a key that is 70% busy', { busyRatio: 0.7 }, 'nearly_full'],
   [

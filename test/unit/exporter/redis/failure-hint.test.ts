@@ -36,7 +36,7 @@ it.each([
     '--redis-server-name',
   ],
   ['certificate has expired', 'ca.pem', 'renew it'],
-])('the hint for the TLS error "%s" with --redis-ca %s says what to change', (error, redisCa, expected) => {
+])('the hint for the TLS error "%s" says what to change', (error, redisCa, expected) => {
   expect(failureHint('connection', { ...settings, keyPrefixes: [], redisCa }, { error })).toContain(expected);
 });
 

@@ -14,7 +14,7 @@ it.each([
   [['maxmemory:', 'evicted_keys'], 'volatile-lru', 'unknown'],
   [['cmdstat_'], undefined, 'unknown'],
 ])(
-  'fields %j missing from INFO are treated as unknown, not as 0, when checking whether Redis dropped keys',
+  'whether Redis dropped keys is unknown only if INFO lacks a counter that the check needs (omitted fields: %j)',
   async (missing, evictionPolicy, continuity) => {
     const lines = WHOLE.filter((line) => !missing.some((name) => line.startsWith(name)));
     const text = ['run_id:a', ...lines].join('\r\n');
@@ -35,7 +35,7 @@ it.each([
   ['role:master\r\nredis_mode:cluster', 60_000, 'failover'],
   ['role:master\r\nredis_mode:cluster\r\nmaster_replid:b', 60_000, 'unknown'],
 ])(
-  'a new run id with only %j in INFO and an uptime of %d ms is classified as: %s',
+  'when the run id changes and the rest of INFO is only %j, at an uptime of %d ms, the cause is "%s"',
   async (role, uptimeMs, continuity) => {
     const read = (...lines: string[]) =>
       dataSetReader({ connections: () => 1 }, infoReaderOf(lines.join('\r\n')), 0)();
@@ -53,7 +53,7 @@ it.each([
   ['instantaneous_ops_per_sec:20000', false],
   ['', false],
 ])(
-  'without total_net_input_bytes and with %j in INFO, --trace auto considers the server quiet: %s',
+  'without total_net_input_bytes, --trace auto considers a server quiet only if INFO shows a low rate (%j)',
   async (stats, isQuiet) => {
     const node = { info: infoReaderOf(`total_commands_processed:9\r\n${stats}`) };
     const [auto, cost] = [new AutoMode(), new StreamCost()];
@@ -73,7 +73,7 @@ it.each([
   ['valkey_version:8.1.0 io_threads_active:0 io_threaded_reads_processed:0', undefined, 'overloaded'],
   ['redis_version:8.8.0 io_threads_active:1', undefined, 'overloaded'],
 ])(
-  'with --trace auto, a server whose main thread uses a full core, with %s and an active share of %s, is %s',
+  '--trace auto treats a full core as overload unless Valkey may only be polling I/O threads (%s, active time share %s: %s)',
   async (fields, active, result) => {
     const [auto, cost] = [new AutoMode(), new StreamCost()];
     for (let second = 0; second < 6; second += 1) {

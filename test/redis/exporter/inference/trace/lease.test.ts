@@ -31,7 +31,7 @@ it.each([
   ['a login with the documented ACL permissions', '+wait +reset +client|reply'],
   ['a login that may not name its connection or skip a reply', '+wait +reset -client|setname'],
 ])(
-  'with %s, MONITOR delivers each command once and in order across renewals of its lease',
+  'with %s, MONITOR delivers each command once and in order while it is repeatedly reset and restarted',
   async (_, rights) => {
     const user = `${aclLine(['trace'], [prefixPattern('lock:')]).replace('ACL SETUSER ', '')} ${rights}`;
     const server = await testServer({ args: NO_CONFIG, ...(rights && { password: 'other', acl: [user] }) });
@@ -54,7 +54,7 @@ describe.each([
   ['without a login', ''],
   ['with a login', 'secret'],
 ])('a frozen MONITOR reader %s', (_, password) => {
-  it('is cut off before Redis evicts any key, without a buffer limit, and reports a lost connection on resume', async () => {
+  it('stops being sent commands, so Redis evicts no key even with no output buffer limit, and reports a lost connection on resume', async () => {
     const args = ['--maxmemory', '32mb', '--maxmemory-policy', 'volatile-lru', ...NO_CONFIG];
     const server = await testServer({ args, ...(password && { password }) });
     const client = server.client();

@@ -119,7 +119,7 @@ describe.each(['after-expiry', 'always', 'auto'])(
     // On a quiet server `auto` has the stream of `always`, so the slowest case is not repeated.
     if (mode === 'auto') return;
 
-    it('when the lock’s cluster slot moves before the expiry, while a moved lock that is released in time has no expiry', async () => {
+    it('when the lock’s cluster slot moves before the expiry, but a moved lock released in time is not reported as expired', async () => {
       const cluster = stopLater(await startCluster());
       const store = await trace(`redis+cluster://127.0.0.1:${cluster.masters[0]?.port}`, `--trace=${mode}`);
       await store.until(working);

@@ -119,7 +119,7 @@ describe.each(['tracking with REDIRECT', 'tracking over RESP3', 'notifications']
       },
     );
 
-    it('forgets all followed locks when it stops for too many changes', async () => {
+    it('forgets all followed locks when it stops because key changes exceed the watch limit', async () => {
       const { seen, view } = await watch(way, { limit: 1 });
       await grant(seen, 'one');
       for (let at = 0; at < 30; at += 1) await redis.set(`lock:${at}`, 'x');
@@ -173,7 +173,7 @@ describe('watching locks by keyspace notifications', () => {
     },
   );
 
-  it('stops as refused at the first end of a lock if notifications are declared as enabled but never arrive', async () => {
+  it('stops with the reason "refused" when a known lock ends without a notification, although the user declared them enabled', async () => {
     const { seen, view, watch: live } = await watch('declared notifications', { flags: '' });
     const part = new KeyspacePart();
     part.beginRound();

@@ -66,7 +66,7 @@ const BREAK: Record<string, (started: Started) => Promise<unknown>> = {
 
 describe('detecting a Redis that refuses lock writes', () => {
   it.each(Object.keys(BREAK))(
-    'reports the cause %s, and for how long refusals have risen since the last grant',
+    'reports the cause %s and how long writes have kept being refused, and restarts that time at a grant',
     async (cause) => {
       const started = await start();
       const { node, clock, redis, readFor } = started;

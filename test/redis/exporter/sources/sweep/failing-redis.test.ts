@@ -198,7 +198,7 @@ it('a malformed script reply fails the sample with bad_reply, without crashing t
 });
 
 it.each(['x', undefined])(
-  'every sample reports max_clients while Redis has too many clients, with password %s',
+  'every sample reports max_clients while Redis has too many clients, with or without a password (password: %s)',
   async (password) => {
     const server = await start(password === undefined ? {} : { password });
     const admin = server.client();

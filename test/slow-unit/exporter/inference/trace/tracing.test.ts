@@ -74,7 +74,7 @@ describe('--trace after-expiry', () => {
     expect(kinds()).toEqual(['ended', 'lost', 'release']);
   });
 
-  it('runs MONITOR for no more than its share of the time, plus one hour’s saved share', async () => {
+  it('with a 1% time budget and constant expiries, runs MONITOR for at most 1% of the elapsed time plus 1% of an hour', async () => {
     const { seen, pass, expire } = await start({ share: 0.01 });
     await expire('job:1');
     await pass(11_000);
@@ -179,7 +179,7 @@ describe('--trace after-expiry', () => {
     ['locked', ['blind_spot']],
     [TOKEN, []],
   ])(
-    'decides without starting MONITOR whether the token %s is random enough to prove a loss',
+    'reports a blind spot, without starting MONITOR, only if a lock’s token is not random (token "%s")',
     async (token, expected) => {
       const { redis, lease, pass, kinds } = await start();
       await pass(500);
@@ -194,7 +194,7 @@ describe('--trace after-expiry', () => {
     ['gone', 'not_seen', []],
     ['elsewhere', 'unfollowed', ['moved']],
   ] as const)(
-    'in a cluster, reports a silent holder whose key is %s as %s',
+    'in a cluster, if an expired lock’s holder sends no release and its key is %s, marks the holder "%s"',
     async (state, holder, reasons) => {
       const { seen, redis, pass, expire } = await start({}, { isCluster: true });
       await expire('job:1');
@@ -224,36 +224,33 @@ describe('--trace always', () => {
     "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end";
 
   it.each([
-    ['Redis has refused its write', 60_000, ['renew', 'release']],
-    ['the lock is gone', 0, ['ended', 'lost', 'renew', 'release']],
-  ])(
-    'reads the key to decide whether the lock is lost when a renewal writes nothing because %s',
-    async (_, leftMs, expected) => {
-      const { redis, expiries, pass, release, kinds, now } = await start({ mode: 'always' });
-      const send = async (name: string, args: string[], inner: { name: string; args: string[] }[] = []) => {
-        redis.stream?.onCommand({ atUs: now(), db: 0, client: 'a:1', name, args, inner });
-        await pass(1000);
-      };
-      const renew = ({ writes }: { writes: boolean }) =>
-        send(
-          'eval',
-          [RENEW, '1', 'job:1', TOKEN, '60000'],
-          [
-            { name: 'get', args: ['job:1'] },
-            ...(writes ? [{ name: 'pexpire', args: ['job:1', '60000'] }] : []),
-          ],
-        );
-      await pass(500);
-      await send('set', ['job:1', TOKEN, 'NX', 'PX', '60000']);
-      await renew({ writes: true });
-      const before = kinds().length;
-      expiries.set('job:1', now() / 1000 + leftMs);
-      await renew({ writes: false });
-      await renew({ writes: leftMs > 0 });
-      release('job:1');
-      expect(kinds().slice(before)).toEqual(expected);
-    },
-  );
+    ['no loss if the key still has time left, as when Redis refused the write', 60_000, ['renew', 'release']],
+    ['a loss if the key is gone', 0, ['ended', 'lost', 'renew', 'release']],
+  ])('when a renewal script writes nothing, reports %s', async (_, leftMs, expected) => {
+    const { redis, expiries, pass, release, kinds, now } = await start({ mode: 'always' });
+    const send = async (name: string, args: string[], inner: { name: string; args: string[] }[] = []) => {
+      redis.stream?.onCommand({ atUs: now(), db: 0, client: 'a:1', name, args, inner });
+      await pass(1000);
+    };
+    const renew = ({ writes }: { writes: boolean }) =>
+      send(
+        'eval',
+        [RENEW, '1', 'job:1', TOKEN, '60000'],
+        [
+          { name: 'get', args: ['job:1'] },
+          ...(writes ? [{ name: 'pexpire', args: ['job:1', '60000'] }] : []),
+        ],
+      );
+    await pass(500);
+    await send('set', ['job:1', TOKEN, 'NX', 'PX', '60000']);
+    await renew({ writes: true });
+    const before = kinds().length;
+    expiries.set('job:1', now() / 1000 + leftMs);
+    await renew({ writes: false });
+    await renew({ writes: leftMs > 0 });
+    release('job:1');
+    expect(kinds().slice(before)).toEqual(expected);
+  });
 
   it('reports the loss of a late holder whose grant it missed, even after another holder has had the lock', async () => {
     const { redis, watch, lease, pass, release, kinds, now } = await start({
@@ -291,7 +288,7 @@ describe('--trace always', () => {
     [59, 'a gap', ['lost', 'release']],
     [61, 'no gap', []],
   ])(
-    'for a late release %d minutes after the wait ended, with %s in MONITOR, reports %j',
+    'reports a late release as a loss only within an hour after it stopped waiting for the holder (%d minutes, %s in MONITOR)',
     async (minutes, gap, expected) => {
       const { seen, redis, pass, expire, release, kinds } = await start({ mode: 'always' });
       await expire('job:1');

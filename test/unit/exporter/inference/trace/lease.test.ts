@@ -18,7 +18,7 @@ const steps = (countAfterSeam: number, atSeam: string[] = []) => [
   ...[...atSeam, ...info(countAfterSeam), line('b')],
 ];
 
-it('the MONITOR lease filter passes on traced commands, without its own replies, across a renewal that missed no command', () => {
+it('when MONITOR is renewed with RESET and misses no command, traced commands are passed on and the renewal’s replies are dropped', () => {
   expect(read(steps(15))).toEqual({ passed: [line('a'), line('b')], causes: [] });
 });
 

@@ -156,7 +156,7 @@ it('the MONITOR parser does not report progress beyond a script that it is still
 });
 
 it.each([1000, Number.POSITIVE_INFINITY])(
-  'the MONITOR parser truncates a long value and keeps what follows, in chunks of %d bytes',
+  'the MONITOR parser truncates a long value and keeps the later arguments and commands (chunk size limit: %d)',
   (size) => {
     const text = line(CLIENT, 'SET', 'lock:a', `a${'\xff'.repeat(MAX_ARGUMENT)}`, 'NX') + PING;
     const { units } = read(text, { sizes: [size] });

@@ -11,7 +11,7 @@ it.each([
   [[RANDOM, NAME, RANDOM, NAME], 0],
   [[RANDOM, NAME, NAME], 1],
 ])(
-  'for the successive tokens %j, the token check reports %d times that tokens are not random enough',
+  'a name-like lock token is reported as not random, unless the previous token was random (tokens %j, reports: %d)',
   async (tokens, expected) => {
     const clock = new FakeClock(0);
     let unfit = 0;

@@ -47,11 +47,14 @@ it('the watch does not mistake a backlog of delayed notifications for a high rat
 it.each([
   [5000, ['batch']],
   [50, []],
-])('when the watch keeps lagging at %i changes a second, it suspends the resources %j', (batch, setAside) => {
-  const run = start();
-  run({ order: 10, batch }, { isLagging: true });
-  expect(run({ order: 10, batch }, { isLagging: true })).toEqual({ ...CALM, setAside });
-});
+])(
+  'a watch that keeps lagging suspends a resource only if that resource changes often (%i changes a second)',
+  (batch, setAside) => {
+    const run = start();
+    run({ order: 10, batch }, { isLagging: true });
+    expect(run({ order: 10, batch }, { isLagging: true })).toEqual({ ...CALM, setAside });
+  },
+);
 
 it('the watch stops entirely when receiving the notifications alone exceeds its CPU budget', () => {
   expect(start()({ batch: 110_000 })).toBe('stop');

@@ -27,7 +27,7 @@ it('holds too short to read are not counted while another database is in use, ev
   expect(holds.take(5000)).toEqual([]);
 });
 
-it('a short hold is marked as read late if its grant was read late, even if its end was read in time', () => {
+it('a hold too short to read is marked as noticed late if the notification of its grant was delayed, even if that of its end was not', () => {
   const holds = new ShortHolds();
   holds.gone('k', { ...heard(0, 1), notBeforeUs: -3_000_000 });
   holds.gone('k', heard(10, 1));

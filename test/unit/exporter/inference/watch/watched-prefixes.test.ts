@@ -33,7 +33,7 @@ it.each([
   ['*:lock', ['']],
   ['order:*', ['order:']],
 ])(
-  'when watching all keys is allowed, the key pattern %s is watched under the prefixes %j',
+  'when watching all keys is allowed, the key pattern %s is fully covered by its literal prefix, even an empty one',
   (pattern, watched) => {
     expect(new WatchedPrefixes([readPattern(pattern)], true)).toMatchObject({ watched, coverage: 'ok' });
   },

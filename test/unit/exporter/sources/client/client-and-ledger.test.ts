@@ -198,7 +198,7 @@ describe('a real client channel reporting to the ledger', () => {
     expect(client.holders).toEqual({ holders: 90, unsure: 0 });
   });
 
-  it('does not count locks released while a multi-batch set of holds is being sent, but counts all others', async () => {
+  it('counts as holders all locks except those released while the client’s list of holds is being sent in several batches', async () => {
     const client = new ReportingClient(10_000);
     const holds = MAX_BATCH_HOLDS + 500;
     for (let number = 1; number <= holds; number += 1) client.acquire(number);
@@ -215,7 +215,7 @@ describe('a real client channel reporting to the ledger', () => {
     expect(client.found).toEqual([]);
   });
 
-  it('keeps the holders marked unsure when the first part of a set of holds was refused, until it is resent', async () => {
+  it('marks the holder count as unsure while the first batch of the client’s list of holds is refused, until it is resent', async () => {
     const client = new ReportingClient(10_000);
     client.spoil = (batch) => (batch.holdsMore ? { ...batch, app: 7 } : batch);
     const holds = MAX_BATCH_HOLDS + 500;

@@ -13,11 +13,11 @@ function held(limits = {}) {
 }
 
 it.each([
-  ['the first of two releases', ['one'], ['lock:a']],
-  ['the second releases', ['two'], ['lock:a']],
-  ['both release', ['two', 'one'], []],
-  ['a non-holder releases', ['three', 'three'], ['lock:a']],
-])('a held key is sampled until all its holders have released it: %s', (_, releasing, left) => {
+  ['is still sampled after only the first has released it', ['one'], ['lock:a']],
+  ['is still sampled after only the second has released it', ['two'], ['lock:a']],
+  ['is no longer sampled after both have released it', ['two', 'one'], []],
+  ['is still sampled after a release by a non-holder', ['three', 'three'], ['lock:a']],
+])('a key with two holders %s', (_, releasing, left) => {
   const { ledger, keys } = held();
   for (const owner of ['one', 'two', 'one']) holdKey(ledger, 'lock:a', owner);
   for (const owner of releasing) releaseKey(ledger, 'lock:a', owner);

@@ -49,8 +49,8 @@ describe('an overlap, when Redis replies that the lock is no longer owned and ha
   it.each([
     ['a renewal that found the key gone', renewal({ latestFence: 101 }), 'renew'],
     ['a check that found another owner', check({ latestFence: 101 }), 'check'],
-    ['a loss', lost({ latestFence: 101 }), 'lost'],
-    ['a loss at maxHoldMs', lost({ by: 'max_hold', latestFence: 101 }), 'lost'],
+    ['a "lost" event', lost({ latestFence: 101 }), 'lost'],
+    ['a "lost" event caused by reaching maxHoldMs', lost({ by: 'max_hold', latestFence: 101 }), 'lost'],
     ['a release without timestamps', release({ latestFence: 101 }), 'release'],
   ])('is proven by %s', (_, event, provenBy) => {
     expect(findAll([event])).toEqual([expect.objectContaining({ kind: 'overlap', provenBy })]);
@@ -124,31 +124,28 @@ describe('overlap detection from the reports of two holders', () => {
   const second = (grantUs: number, change = {}) => acquired({ ...B, serverUs: grantUs, ...change });
 
   it.each([
-    ['granted 1 µs before the work ended', 8_999, 1],
-    ['granted as the work ended', 9_000, 0],
-    ['granted after the work ended', 9_001, 0],
-    ['granted before the first holder', 500, 0],
-  ])(
-    'finds an overlap, in any report order, only if the second grant falls within the first one’s work: %s',
-    (_, grantUs, count) => {
-      const fence = grantUs < 1_000 ? 99 : 101;
-      const inOrder = [...first, second(grantUs, { fence })];
-      for (const events of [
-        inOrder,
-        inOrder.toReversed(),
-        [...first.toReversed(), second(grantUs, { fence })],
-      ]) {
-        const found = findAll(events).filter(({ kind }) => kind === 'overlap');
-        expect(found).toHaveLength(count);
-        if (count > 0)
-          expect(found[0]).toMatchObject({
-            provenBy: 'reports',
-            holder: { owner: HOLD.owner },
-            fromUs: 8_999,
-          });
-      }
-    },
-  );
+    ['an overlap if the second grant came 1 µs before the first holder’s work ended', 8_999, 1],
+    ['no overlap if the second grant came exactly as the first holder’s work ended', 9_000, 0],
+    ['no overlap if the second grant came after the first holder’s work ended', 9_001, 0],
+    ['no overlap if the other grant came before the late holder’s own grant', 500, 0],
+  ])('in any report order, finds %s', (_, grantUs, count) => {
+    const fence = grantUs < 1_000 ? 99 : 101;
+    const inOrder = [...first, second(grantUs, { fence })];
+    for (const events of [
+      inOrder,
+      inOrder.toReversed(),
+      [...first.toReversed(), second(grantUs, { fence })],
+    ]) {
+      const found = findAll(events).filter(({ kind }) => kind === 'overlap');
+      expect(found).toHaveLength(count);
+      if (count > 0)
+        expect(found[0]).toMatchObject({
+          provenBy: 'reports',
+          holder: { owner: HOLD.owner },
+          fromUs: 8_999,
+        });
+    }
+  });
 
   it.each([
     ['by another server', { serverId: 's2' }],
@@ -201,7 +198,7 @@ describe('overlap detection from the reports of two holders', () => {
     });
   });
 
-  it('finds no overlap from a release that a new master handled, because its grant time may be by the old one’s clock', () => {
+  it('finds no overlap from a release that a new master handled, because the grant time in its reply may come from the old master’s clock', () => {
     const answered = release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 9_000, serverId: 's2' });
     expect(findAll([grant(1_000), answered])).toEqual([]);
     expect(findAll([grant(1_000), { ...answered, serverId: 's1' }])).toHaveLength(1);
@@ -217,7 +214,7 @@ describe('the length of an overlap', () => {
   };
   const endOfA = release({ latestFence: 101, latestGrantUs: 5_000, settledUs: 9_000 });
 
-  it('equals the suspect window, and is reported after a delay for the other holders’ reports', () => {
+  it('runs from the next holder’s grant to the end of the late holder’s work, and is reported after a wait for other holders’ reports', () => {
     const bench = overlap();
     expect(kindsOf(bench.send('producer-a', { events: [endOfA] }))).toEqual(['overlap']);
     expect(bench.wait(1000)).toEqual([]);
@@ -300,10 +297,18 @@ describe('a loss that a lock client reports', () => {
   });
 
   it.each([
-    ['the event loop was blocked', { by: 'deadline', loopDelayMs: 2000 }, 'pause'],
-    ['the key was gone before its lease was over', { by: 'renew', serverUs: 1_500_000 }, 'deleted'],
-    ['another server replied', { by: 'check', serverUs: 9_000_000, serverId: 's2' }, 'server_changed'],
-  ] as const)('is given the matching cause when %s', (_, change, cause) => {
+    ['has the cause pause when the event loop was blocked', { by: 'deadline', loopDelayMs: 2000 }, 'pause'],
+    [
+      'has the cause deleted when the key was gone before its lease was over',
+      { by: 'renew', serverUs: 1_500_000 },
+      'deleted',
+    ],
+    [
+      'has the cause server_changed when another server replied',
+      { by: 'check', serverUs: 9_000_000, serverId: 's2' },
+      'server_changed',
+    ],
+  ] as const)('%s', (_, change, cause) => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
     expect(lossOf(lost(change), bench)).toMatchObject({ cause });
@@ -445,18 +450,23 @@ describe('an overlap between a late holder and several later holders', () => {
   });
 
   it.each([
-    ['a clock-based token matches', 5_001, other(2).owner],
-    ['a counter-based token does not match', 102, undefined],
-  ])(
-    'matches a holder with no known grant by its fencing token only if the token is unique: %s',
-    (_, fence, owner) => {
-      const bench = new LedgerBench();
-      bench.send('producer-b', { events: [lost({ ...other(2), fence, by: 'deadline' })] });
-      const late = renewal({ latestFence: fence, latestGrantUs: 5_000, serverUs: 7_000 });
-      const found = bench.send('producer-a', { events: [grant(1_000), late] });
-      expect(found.find(({ kind }) => kind === 'overlap')).toMatchObject({ other: { owner, fence } });
-    },
-  );
+    [
+      'identifies a holder with no known grant by a clock-based fencing token, which is unique',
+      5_001,
+      other(2).owner,
+    ],
+    [
+      'does not identify a holder with no known grant by a counter-based fencing token, which may repeat',
+      102,
+      undefined,
+    ],
+  ])('%s', (_, fence, owner) => {
+    const bench = new LedgerBench();
+    bench.send('producer-b', { events: [lost({ ...other(2), fence, by: 'deadline' })] });
+    const late = renewal({ latestFence: fence, latestGrantUs: 5_000, serverUs: 7_000 });
+    const found = bench.send('producer-a', { events: [grant(1_000), late] });
+    expect(found.find(({ kind }) => kind === 'overlap')).toMatchObject({ other: { owner, fence } });
+  });
 
   it('has an approximate length when the late holder’s grant time is unknown', () => {
     const bench = overlapped(3, []);
@@ -490,7 +500,7 @@ describe('an overlap is reported once per hold', () => {
     expect(found).toMatchObject([{ provenBy: 'renew' }]);
   });
 
-  it('so two late holds of one lock give two overlaps', () => {
+  it('when two different holders of one lock are late, which gives two overlaps', () => {
     const other = { owner: B.owner, fence: 101, latestFence: 102 };
     expect(findAll([renewal({ latestFence: 101 }), renewal(other)])).toHaveLength(2);
   });
@@ -668,7 +678,7 @@ describe('a ghost holder (a client that still claims a lock it no longer has in 
       return bench.send('producer-a', sent);
     }).flat();
 
-  it('is reported once, when two batches certainly built after the sample still show no release', () => {
+  it('is reported once, after a sample finds its key gone and two batches that its client certainly built later contain no release', () => {
     const bench = suspect();
     expect(hear(bench, 3)).toEqual([]);
     expect(hear(bench, 1)).toMatchObject([
@@ -1094,24 +1104,21 @@ describe('the ledger’s classification of a sampled key', () => {
   });
 
   it.each([
-    ['fresh samples', 0, 'zombie_renewal'],
-    ['samples that are two seconds old', 2000, undefined],
-  ])(
-    'counts toward zombie_renewal only samples certainly taken after the client closed: %s',
-    (_, ageMs, expected) => {
-      const bench = new LedgerBench();
-      bench.send('producer-a', { events: [grant()], closing: true });
-      const startMs = bench.nowMs;
-      const found = [0, 2, 4, 5, 6].map((s) => {
-        const expiresUs = (s + 6) * 1_000_000;
-        const seen = { owner: HOLD.owner, seenUs: s * 1_000_000, expiresUs, leftMs: 6000 - ageMs };
-        bench.nowMs = startMs + s * 1000;
-        return bench.ledger.judgeKey(seen, bench.nowMs).finding?.kind;
-      });
-      expect(found.slice(0, 4)).toEqual([undefined, undefined, undefined, undefined]);
-      expect(found.at(-1)).toBe(expected);
-    },
-  );
+    ['is zombie_renewal if the samples are fresh', 0, 'zombie_renewal'],
+    ['is not zombie_renewal if the samples are two seconds old and may predate the close', 2000, undefined],
+  ])('after its client closed and while its expiry keeps rising, %s', (_, ageMs, expected) => {
+    const bench = new LedgerBench();
+    bench.send('producer-a', { events: [grant()], closing: true });
+    const startMs = bench.nowMs;
+    const found = [0, 2, 4, 5, 6].map((s) => {
+      const expiresUs = (s + 6) * 1_000_000;
+      const seen = { owner: HOLD.owner, seenUs: s * 1_000_000, expiresUs, leftMs: 6000 - ageMs };
+      bench.nowMs = startMs + s * 1000;
+      return bench.ledger.judgeKey(seen, bench.nowMs).finding?.kind;
+    });
+    expect(found.slice(0, 4)).toEqual([undefined, undefined, undefined, undefined]);
+    expect(found.at(-1)).toBe(expected);
+  });
 });
 
 describe('zombie renewal detection with more abandoned keys than its table can track', () => {
@@ -1154,19 +1161,26 @@ describe('a fencing token regression', () => {
   ];
 
   it.each([
-    ['a lower fence', { fence: 100 }, { fence: 99 }, 1],
-    ['the same fence', { fence: 100 }, { fence: 100 }, 1],
-    ['a higher fence', { fence: 100 }, { fence: 101 }, 0],
-    ['no fence', { fence: 100 }, { fence: undefined }, 0],
-    ['another server', { fence: 100 }, { fence: 99, serverId: 's2' }, 0],
-  ])(
-    'is reported only if a later grant on the same server has no higher token (%s: %o then %o)',
-    (_, earlier, later, count) => {
-      for (const events of [pair(earlier, later), pair(earlier, later).toReversed()]) {
-        expect(kindsOf(findAll(events)).filter((kind) => kind === 'fence_regression')).toHaveLength(count);
-      }
-    },
-  );
+    ['is reported when a later grant on the same server has a lower token', { fence: 100 }, { fence: 99 }, 1],
+    [
+      'is reported when a later grant on the same server has the same token',
+      { fence: 100 },
+      { fence: 100 },
+      1,
+    ],
+    ['is not reported when a later grant has a higher token', { fence: 100 }, { fence: 101 }, 0],
+    ['is not reported when a later grant has no token', { fence: 100 }, { fence: undefined }, 0],
+    [
+      'is not reported when a later grant with a lower token comes from another server',
+      { fence: 100 },
+      { fence: 99, serverId: 's2' },
+      0,
+    ],
+  ])('%s', (_, earlier, later, count) => {
+    for (const events of [pair(earlier, later), pair(earlier, later).toReversed()]) {
+      expect(kindsOf(findAll(events)).filter((kind) => kind === 'fence_regression')).toHaveLength(count);
+    }
+  });
 
   it('is not reported when the tokens show that Redis’s clock was set back', () => {
     const before = grant(2_000_000, { fence: 2_000_000 });

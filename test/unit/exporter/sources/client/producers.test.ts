@@ -15,7 +15,7 @@ const BATCH = {
   receivedMonoMs: 0,
 };
 
-it('a client’s unfinished set of holds never tracks more holds than existed when the set began', () => {
+it('while a client sends its list of holds in parts, the exporter tracks only entries for holds that it knew when the list began', () => {
   const producer = new Producer(BATCH);
   producer.beginSet(3);
   for (let order = 1; order <= 10_000; order += 1) producer.nameInSet({ order });

@@ -34,20 +34,24 @@ it('reports renewals but no hold time for a hold that began before the watch', (
 
 it.each([
   [
-    'notified as changed before its expiry, and read after it',
+    'a release if a change was notified before its expiry, although the key was read only after it',
     { ...between(980, 1005), heardUs: 995_000 },
     'release',
   ],
-  ['unchanged until shortly before its expiry', between(960, 1020), 'expired'],
-  ['unchanged until its expiry, and read much later', between(1010, 30_000), 'expired'],
-  ['gone at some time around its expiry', between(890, 1020), 'unwatched'],
-  ['gone after a pause of the exporter', between(500, 30_000), 'unwatched'],
+  ['an expiry if the key was unchanged until shortly before its expiry', between(960, 1020), 'expired'],
   [
-    'notified as changed in time, but read after a pause',
+    'an expiry if the key was unchanged until its expiry, and read much later',
+    between(1010, 30_000),
+    'expired',
+  ],
+  ['unknown if the key disappeared at some time around its expiry', between(890, 1020), 'unwatched'],
+  ['unknown if the key was found gone after a pause of the exporter', between(500, 30_000), 'unwatched'],
+  [
+    'unknown if a change was notified in time, but the key was read only after a pause',
     { ...between(500, 30_000), heardUs: 510_000 },
     'unwatched',
   ],
-])('classifies a watched lock’s end as release, expiry or unknown when it was %s', (_, time, kind) => {
+])('a watched lock’s end counts as %s', (_, time, kind) => {
   const { view, part, events } = follow();
   view.follow(part, 'k', held(), at(0));
   view.follow(part, 'k', GONE, time);
@@ -83,10 +87,10 @@ it('the watch reports an expiry even when a sweep finds the key gone first', () 
 
 describe('a watched ShedLock key', () => {
   it.each([
-    ['was watched from its grant and never rewritten has certainly expired', at(0), false],
-    ['had two writes before its first reading may have been released', { ...at(0), writes: 2 }, true],
-    ['was read late may have been released', between(-600, 0), true],
-  ])('is judged at its expiry: a hold that %s', (_, grant, mayBeRelease) => {
+    ['a certain expiry if it was watched from its grant and never rewritten', at(0), false],
+    ['possibly released if it was written twice before it was first read', { ...at(0), writes: 2 }, true],
+    ['possibly released if its grant was read late', between(-600, 0), true],
+  ])('that expires is reported as %s', (_, grant, mayBeRelease) => {
     const { view, part, events } = follow();
     view.follow(part, 'k', shedLock(1000), grant);
     view.follow(part, 'k', GONE, at(1020));

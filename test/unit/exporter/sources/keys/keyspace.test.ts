@@ -110,7 +110,7 @@ describe('the known keys after a sweep', () => {
   it.each([
     [2, ['lock:a', 'lock:b', 'found:2', 'found:3']],
     [1, ['found:2', 'found:3']],
-  ])('limit discovered keys and user-selected keys separately, to %d each', (maxKeys, kept) => {
+  ])('apply the key limit (%d) separately to discovered keys and to user-selected keys', (maxKeys, kept) => {
     const { made, at, names, part, keyspace } = view();
     made.begin(true);
     for (const name of ['lock:a', 'lock:b', 'found:1']) made.see(key(name), at(0));

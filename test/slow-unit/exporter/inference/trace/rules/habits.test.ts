@@ -112,14 +112,14 @@ describe('acquire calls inferred from MONITOR', () => {
   const UNKNOWN = { granted: 0, failed: 0, isUnknown: true };
 
   it.each<Name>(['redisPyTryLock', 'redissonTryLock'])(
-    'are counted under sustained contention: %s',
+    'are counted as granted or failed when other callers keep trying the held lock (scenario %s)',
     (name) => {
       expect(callsOf([name], times(600, name))).toEqual({ granted: 600, failed: 2400, isUnknown: false });
     },
   );
 
   it.each<Name>(['tokenPerRetry', 'tokenPerProcess', 'spinLock', 'subscribedBeforeStream'])(
-    'stay unknown while separate calls cannot be distinguished from retries: %s',
+    'are reported as unknown while separate calls cannot be distinguished from retries (scenario %s)',
     (name) => {
       expect(callsOf(times(3, name), times(600, name))).toEqual(UNKNOWN);
     },
@@ -135,7 +135,7 @@ describe('acquire calls inferred from MONITOR', () => {
   });
 });
 
-it('one unusual hold, followed by hours of normal use, does not change the events that the tracer reports later', () => {
+it('one hold with a different command pattern, followed by hours of the usual pattern, does not change what the tracer reports later', () => {
   const anyStory = fc.constantFrom(...(Object.keys(STORIES) as Name[]));
   const healthy = fc.constantFrom<Name>(
     'uncontended',

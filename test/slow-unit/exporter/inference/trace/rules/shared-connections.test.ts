@@ -85,7 +85,7 @@ it('the tracer proves no loss for holders that merely skip their release, whatev
 });
 
 it.each(['del', 'get', 'script'] as const)(
-  'the tracer proves more than half of the real losses, and no more than occurred, for holders that release by %s',
+  'the tracer proves more than half of the real losses, and no more than occurred, for holders whose release starts with a %s call',
   (release) => {
     for (const connections of ['own', 'two'] as const) {
       const { losses, proven } = play(

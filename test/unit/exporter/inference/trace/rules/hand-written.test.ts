@@ -112,20 +112,25 @@ describe('the tracer, on a release without a random token after a lock has expir
   });
 
   it.each<[string, string[], string]>([
-    ['the lock is free', ['2000 1 watch k', '2000 1 get k', '2001 1 unwatch'], PROVEN],
-    ['another holder has the lock', [`1500 2 ${take(B)}`, '2000 1 watch k', '2000 1 get k'], PROVEN],
     [
-      'a later holder on the same connection may have sent the GET',
+      'a proven loss if it directly follows a GET and the lock is free',
+      ['2000 1 watch k', '2000 1 get k', '2001 1 unwatch'],
+      PROVEN,
+    ],
+    [
+      'a proven loss if it directly follows a GET and another holder has the lock',
+      [`1500 2 ${take(B)}`, '2000 1 watch k', '2000 1 get k'],
+      PROVEN,
+    ],
+    [
+      'no loss if a later holder on the same connection may have sent the GET before it',
       [`1500 1 ${take(B)}`, '2000 1 get k'],
       '',
     ],
-    ['the GET is missing', [], ''],
-  ])(
-    'decides whether a GET followed at once by an attempt with the old token proves a loss when %s',
-    (_, lines, expected) => {
-      expect(play(BY.watch, [GRANT, ...lines, `2002 1 ${take(A)}`])).toBe(expected);
-    },
-  );
+    ['no loss if no GET precedes it', [], ''],
+  ])('treats a new acquire with the old token as %s', (_, lines, expected) => {
+    expect(play(BY.watch, [GRANT, ...lines, `2002 1 ${take(A)}`])).toBe(expected);
+  });
 
   it('attributes a DEL to the current holder, and reports no loss, if connections are pooled', () => {
     expect(play(BY.del, [GRANT, `1500 2 ${take(B)}`, '2000 1 del k'], { token: '1', isPooled: true })).toBe(
@@ -134,18 +139,13 @@ describe('the tracer, on a release without a random token after a lock has expir
   });
 
   it.each([
-    ['is outstanding', [], 2500, LIKELY],
-    ['is outstanding long after the refusal', [], 20_000, LIKELY],
-    ['has already arrived', ['201 1 get k'], 20_000, PROVEN],
-  ])(
-    'proves a loss only if no refused caller can have sent it: that caller’s release %s',
-    (_, lines, ms, expected) => {
-      const refusals = [1, 2, 3].flatMap((n) => [`${n}0 2 ${take(B + n)}`, `${n}1 2 get k`]);
-      expect(play(BY.get, [GRANT, ...refusals, `200 1 ${take(B)}`, ...lines, `${ms} 1 get k`])).toBe(
-        expected,
-      );
-    },
-  );
+    ['only a likely loss while that caller’s own release is outstanding', [], 2500, LIKELY],
+    ['only a likely loss if that caller’s own release is still outstanding after 20 s', [], 20_000, LIKELY],
+    ['a proven loss once that caller’s own release has arrived', ['201 1 get k'], 20_000, PROVEN],
+  ])('reports a late GET on a connection shared with a refused caller as %s', (_, lines, ms, expected) => {
+    const refusals = [1, 2, 3].flatMap((n) => [`${n}0 2 ${take(B + n)}`, `${n}1 2 get k`]);
+    expect(play(BY.get, [GRANT, ...refusals, `200 1 ${take(B)}`, ...lines, `${ms} 1 get k`])).toBe(expected);
+  });
 
   it('reports only a likely loss if the application also deletes locks that are free', () => {
     expect(play(BY.del, ['-500 2 del k', GRANT, '2000 1 del k'])).toBe(`not_holder ${LIKELY}`);
@@ -183,28 +183,29 @@ describe('the tracer, on a release without a random token after a lock has expir
 });
 
 it.each([
-  ['the connection of the grant, as Spring does in a transaction', 1, true],
-  ['another connection', 2, false],
-])(
-  'the tracer reports whether it could recognise a late holder by its connection, if holders read the key on %s',
-  (_, reader, isKnownByConnection) => {
-    const { events, finish } = tracing();
-    const hold = (n: number) => [
-      `${n}000 1 ${take(A + n)}`,
-      `${n}100 2 watch k`,
-      `${n}101 ${reader} get k`,
-      `${n}102 2 del k`,
-    ];
-    finish([1, 2, 3, 4, 5, 6].flatMap(hold));
-    expect(events.at(-1)).toMatchObject({ kind: 'released', isKnownByConnection });
-  },
-);
+  [
+    'can be recognised by its connection if holders read the key on the connection of the grant, as Spring does in a transaction',
+    1,
+    true,
+  ],
+  ['cannot be recognised by its connection if holders read the key on another connection', 2, false],
+])('the tracer reports that a late holder %s', (_, reader, isKnownByConnection) => {
+  const { events, finish } = tracing();
+  const hold = (n: number) => [
+    `${n}000 1 ${take(A + n)}`,
+    `${n}100 2 watch k`,
+    `${n}101 ${reader} get k`,
+    `${n}102 2 del k`,
+  ];
+  finish([1, 2, 3, 4, 5, 6].flatMap(hold));
+  expect(events.at(-1)).toMatchObject({ kind: 'released', isKnownByConnection });
+});
 
 describe('a traced lock that another client deletes', () => {
   const WAYS = [['100 9 get k', '101 9 del k'], ['100 1 del k'], ['100 9 del k']];
 
   it.each(WAYS)(
-    'with "%s" is reported as lost once its holder’s unlock returns 0, even much later',
+    'is reported as lost only once its holder’s unlock returns 0, even much later (the deletion starts with "%s": ms, connection, command)',
     (...lines) => {
       for (const ms of [500, 40_000, 300_000])
         expect(play(BY.script, [GRANT, ...lines, `${ms} 1 ${vainScript(A)}`])).toBe('lost:release:token');
@@ -217,7 +218,7 @@ describe('a traced lock that another client deletes', () => {
   });
 
   it.each(['del', 'get'] as const)(
-    'is reported as lost only once its holder sends its usual release by %s',
+    'is reported as lost only once its holder sends "%s", the command that starts its usual release',
     (recipe) => {
       expect(play(BY[recipe], [GRANT, '100 9 del k', `500 1 ${recipe} k`])).toBe(PROVEN);
       expect(play(BY[recipe], [GRANT, '100 9 del k'])).toBe('');
@@ -342,7 +343,7 @@ describe('the tracer, when a holder uses its token again after its own release,'
       'early_release',
     ],
     [
-      'nothing after more holds than the tracer remembers',
+      'nothing if so many other holds came in between that the token is forgotten',
       [NEXT, ...elsewhere(5000), `2000 1 ${vainRenewal}`],
       '',
     ],
@@ -389,7 +390,11 @@ describe('the tracer, when the value of a held lock is rewritten,', () => {
 
   it.each<[string, number, string[]]>([
     ['replaces its own placeholder value', 1, [PLACEHOLDER, ...on(3, 1, swap('pid-1'))]],
-    ['is interrupted by a waiter', 1, [PLACEHOLDER, ...on(3, 1, swap('pid-1')).toSpliced(2, 0, '3 2 get k')]],
+    [
+      'replaces its own placeholder value while a waiter reads the key',
+      1,
+      [PLACEHOLDER, ...on(3, 1, swap('pid-1')).toSpliced(2, 0, '3 2 get k')],
+    ],
     ['wins the race for a placeholder', 2, [PLACEHOLDER, '1 2 setnx k none', ...on(3, 2, swap('pid-2'))]],
     ['writes the same name again', 1, [`0 1 ${take('pid-1')}`, ...on(500, 1, swap('pid-1'))]],
     ['changes its random token', 1, [GRANT, ...on(500, 1, swap(B))]],

@@ -44,7 +44,7 @@ describe('tracing Laravel locks', () => {
   ];
   readsWithAndWithoutSelection([
     [
-      'a background task is released by the DEL of another process',
+      'a DEL by another process counts as the release of a scheduled background task’s lock',
       deletedByAnother(`laravel_cache:framework/schedule-${A}01234567`),
       'granted released granted plain_del released',
     ],
@@ -76,7 +76,7 @@ describe('tracing DistributedLock', () => {
       'granted released',
     ],
     [
-      'a reader is not late while a later reader has extended the shared key',
+      'a reader that outlasts its own lease is not reported as lost if a later reader has extended the shared key',
       [`0 1 ${read(one)}`, `800 2 ${read(two)}`, `1500 1 ${leave(one)}`, `1600 2 ${leave(two)}`],
       'granted granted released released',
     ],

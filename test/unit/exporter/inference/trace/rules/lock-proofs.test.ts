@@ -55,7 +55,7 @@ it.each([
   expect(play(lines)).toMatchObject({ proofs: [], losses: [] });
 });
 
-it('a late release at the very first use proves both the lock and its loss', () => {
+it('a release after the expiry, on a key’s first traced hold, proves both that the key is a lock and that it was lost', () => {
   expect(play([take(0), inVain(2000)])).toMatchObject({ proofs: ['late'], losses: ['lost:release:token'] });
 });
 

@@ -19,17 +19,17 @@ function randomShareOf(make: (draw: Draw) => string): number {
 }
 
 it.each<[string, number, (draw: Draw) => string]>([
-  ['the time and base 36', 0.95, (draw) => `redis_${TIME}_${draw(BASE_36, 11)}`],
-  ['the time and short base 36', 0.9, (draw) => `lock-${TIME}-${draw(BASE_36, 7)}`],
-  ['base 36 and the time', 0.95, (draw) => `job:${draw(BASE_36, 9)}:${TIME}`],
-  ['base 36', 0.85, (draw) => `lock_${draw(BASE_36, 11)}`],
-  ['a process id and base 62', 0.85, (draw) => `web-7:4711:${draw(BASE_62, 16)}`],
+  ['a timestamp and 11 base-36 digits', 0.95, (draw) => `redis_${TIME}_${draw(BASE_36, 11)}`],
+  ['a timestamp and 7 base-36 digits', 0.9, (draw) => `lock-${TIME}-${draw(BASE_36, 7)}`],
+  ['9 base-36 digits and a timestamp', 0.95, (draw) => `job:${draw(BASE_36, 9)}:${TIME}`],
+  ['11 base-36 digits', 0.85, (draw) => `lock_${draw(BASE_36, 11)}`],
+  ['a process id and 16 base-62 digits', 0.85, (draw) => `web-7:4711:${draw(BASE_62, 16)}`],
   ['a Nano ID', 0.85, (draw) => `owner:${draw(`${BASE_62}_-`, 21)}`],
-  ['base 64', 0.85, (draw) => `worker:${draw(`${BASE_62}+/`, 22)}==`],
+  ['22 base-64 digits', 0.85, (draw) => `worker:${draw(`${BASE_62}+/`, 22)}==`],
   ['a ULID', 0.85, (draw) => `run_01JG${draw(CROCKFORD, 22)}`],
   ['a cuid', 0.85, (draw) => `c${draw(BASE_36, 24)}:worker`],
   ['a uniqid', 1, (draw) => `lock_${draw('0123456789abcdef', 14)}.${draw('0123456789', 8)}`],
-])('a lock token made of a word and %s is nearly always classified as random', (_, share, make) => {
+])('a lock token that combines a word with %s is nearly always classified as random', (_, share, make) => {
   expect(randomShareOf(make)).toBeGreaterThanOrEqual(share);
 });
 

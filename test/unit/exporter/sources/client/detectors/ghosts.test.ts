@@ -5,7 +5,7 @@ import { Producer } from '../../../../../../exporter/sources/client/producers.js
 import { LedgerBench } from '../batches.js';
 import { acquired, HOLD, release } from '../events.js';
 
-it('clears the ghost-holder suspicion on an evicted hold when its client is forgotten', () => {
+it('an evicted hold whose key was found gone stops being a suspected ghost holder when its client is forgotten', () => {
   const producer = new Producer(new LedgerBench().batch('producer-a'));
   const limits = { maxHolds: 1, maxEnded: 1, maxProducers: 1 };
   const table = new HoldTable(limits, { holds: 0, ended: 0, producers: 0 });
@@ -21,7 +21,7 @@ it('clears the ghost-holder suspicion on an evicted hold when its client is forg
   expect(hold.suspicion).toBeUndefined();
 });
 
-it('reports no ghost holder for a suspected hold that was evicted and then released', () => {
+it('reports no ghost holder for a hold whose key was found gone, if the ledger evicts the hold and its release then arrives', () => {
   const bench = new LedgerBench({ maxHolds: 1 });
   bench.send('producer-a', { events: [acquired({ serverUs: 1_000_000 })] });
   bench.sample({ ...HOLD, serverUs: 2_000_000, serverId: 's1', state: 'gone' });

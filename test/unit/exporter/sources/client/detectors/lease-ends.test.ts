@@ -47,12 +47,15 @@ describe('sampling the key of a silent client shortly before its lease ends', ()
   it.each([
     ['whose server is known', 's1'],
     ['whose server is not known', undefined],
-  ])('creates no finding for a key %s that disappears before the lease ends', (_, serverId) => {
-    const client = new SilentClient(serverId);
-    client.lookAt(2800, true);
-    client.lookAt(2900, false);
-    expect(client.replaced()).toEqual([]);
-  });
+  ])(
+    'reports no abandoned hold or other finding if the key disappears before the lease ends, for a client %s',
+    (_, serverId) => {
+      const client = new SilentClient(serverId);
+      client.lookAt(2800, true);
+      client.lookAt(2900, false);
+      expect(client.replaced()).toEqual([]);
+    },
+  );
 
   it('reports a key that stays until the end as abandoned, and as taken over after the next grant', () => {
     const client = new SilentClient('s1');
