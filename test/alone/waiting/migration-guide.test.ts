@@ -116,7 +116,7 @@ it.each([
   },
 );
 
-it('the migration guide’s leader takes over from redlock; leader and job run for ten leases and stop without a loss', async () => {
+it('in the migration guide’s examples, the new leader takes over from redlock, and it and a job outlast ten leases and shut down without a lost lock', async () => {
   const [old, leader, worker] = await Promise.all([
     startService('old'),
     startService('new'),

@@ -71,7 +71,7 @@ afterAll(async () => {
   dir.remove();
 });
 
-it('a sidecar logs exactly one loss and one overlap warning, with the lock id instead of the key', () => {
+it('when a pod works past its lease and another gets the lock, its sidecar logs one loss and one overlap warning, with the lock id instead of the key', () => {
   const log = sidecar.process.stdout.lines.map((line) => JSON.parse(line));
   expect(log.filter(({ level }) => level === 'warn')).toMatchObject([
     { msg: expect.stringMatching(/^lost/) },

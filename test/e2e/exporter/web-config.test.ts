@@ -92,7 +92,7 @@ it.each([
   ],
   [`${TLS}  max_version: TLS10\n`, 'supported: TLS12, TLS13'],
   ['tls_server_config:\n\tcert_file: a\n', 'line 2 is indented with a tab'],
-])('--web.config.file with the invalid content %j is rejected with a one-line reason', async (web, words) => {
+])('an invalid --web.config.file is rejected with a one-line reason that contains $1', async (web, words) => {
   const { status, error } = await command('--web.config.file', write('bad.yml', web));
   expect([status, error.trim().split('\n').slice(1)]).toEqual([2, [expect.stringContaining(words)]]);
   expect(error).not.toContain('hunter2');

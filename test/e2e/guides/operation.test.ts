@@ -105,7 +105,7 @@ describe('the ACL permissions in docs/reference/redis-rights.md', () => {
     ['KEA', `${WATCH} -client|tracking ${EVICTIONS}`, []],
     ['Ke', `${WATCH} ${DISCOVER_RIGHTS} ${FOUND_EVICTIONS}`, ['--discover', '--key-prefix=lock:']],
   ])(
-    'are enough to count an evicted lock as lost with notify-keyspace-events %s (%#)',
+    'are enough to count an evicted lock as lost with notify-keyspace-events %s (extra flags: $2)',
     async (events, line, flags) => {
       const { url, admin } = await startCache(line, events);
       const exporter = await start('--redis-url', url, ...flags);

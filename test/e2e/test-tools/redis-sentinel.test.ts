@@ -3,7 +3,7 @@ import { startSentinel } from '../../support/redis-sentinel.js';
 import { waitFor } from '../../support/wait-for.js';
 
 describe('startSentinel', () => {
-  it('fails over on command, and a client follows', async () => {
+  it('promotes a replica when a failover is requested, and a connected client then writes to the new master', async () => {
     const setup = await startSentinel({ replicas: 2, sentinels: 1 });
     const client = setup.client();
     const [first] = setup.servers;

@@ -64,7 +64,7 @@ describe('the leak checks after each test file', () => {
     expect(failureOf(run, name)).toMatch(reason);
   });
 
-  it('pass a clean file, kill leftover processes, and fail the run', async () => {
+  it('pass the one clean file among leaking ones, kill the leftover processes, and make the test run exit with status 1', async () => {
     expect(failureOf(run, 'clean')).toBe('');
     expect(run.stdout.text()).toMatch(/Test Files +9 failed \| 1 passed/);
     expect(await run.exited).toEqual({ code: 1, signal: null });

@@ -180,7 +180,7 @@ it.each([
     },
   ],
 ])(
-  'with CI=%j, a skipped test counts as a failure, unless it names a platform need and runs outside CI',
+  'a skipped test counts as a failure, except outside CI when its title names a need such as "(needs IPv6)" (CI=%j)',
   (ci, expected) => {
     vi.stubEnv('CI', ci);
     const assertionResults = [

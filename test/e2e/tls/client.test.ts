@@ -66,7 +66,7 @@ test.each([
   { kind: 'Sentinel' },
   { kind: 'Cluster' },
 ])(
-  'a process that exits on its first lost lease still writes one loss note for each lease that a pause expired: %j',
+  'when a pause expires all leases and the process exits at the first loss, it still writes one loss note per lease ($kind, case %#)',
   async ({
     kind,
     losses = 3,

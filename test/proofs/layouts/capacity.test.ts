@@ -180,21 +180,24 @@ describe.each(['central', 'sidecar'] as const)(
       seen = await review(played.series);
     }, 1_800_000);
 
-    it.each(ALL)('both give the key of the workload $name the advice $advice', ({ name, advice }) => {
-      const { shown, reports } = seen;
-      expect(shown.advice[name]).toBe(advice && adviceText(advice));
-      expect([name in shown.toSplit, name in shown.factor]).toEqual([
-        advice === 'saturated',
-        advice === 'room',
-      ]);
-      for (const { hotLocks } of reports) {
-        const hot = hotLocks.find(({ resource }) => resource === name);
-        expect(hot?.advice).toBe(advice);
-        if (advice === undefined) continue;
-        expect(hot?.busyRatio).toBeCloseTo(Number(shown.peak[name]));
-        expect(hot?.gaveUpRatio).toBeCloseTo(Number(shown.gaveUp[name]));
-      }
-    });
+    it.each(ALL)(
+      'both give the capacity advice $advice for the lock key of the simulated workload $name',
+      ({ name, advice }) => {
+        const { shown, reports } = seen;
+        expect(shown.advice[name]).toBe(advice && adviceText(advice));
+        expect([name in shown.toSplit, name in shown.factor]).toEqual([
+          advice === 'saturated',
+          advice === 'room',
+        ]);
+        for (const { hotLocks } of reports) {
+          const hot = hotLocks.find(({ resource }) => resource === name);
+          expect(hot?.advice).toBe(advice);
+          if (advice === undefined) continue;
+          expect(hot?.busyRatio).toBeCloseTo(Number(shown.peak[name]));
+          expect(hot?.gaveUpRatio).toBeCloseTo(Number(shown.gaveUp[name]));
+        }
+      },
+    );
 
     it.each(ALL.filter(({ lease }) => lease !== 'none'))(
       'both give the expected lease advice for the workload $name',
@@ -243,7 +246,7 @@ describe.each(['central', 'sidecar'] as const)(
       { older: 'exporters', without: [] },
       { older: 'exporters and rules', without: NEW_RULES },
     ])(
-      'with data from older $older, both still show a saturated key, and no key is said to have spare capacity',
+      'with metrics from older versions of the $older, both still show a saturated key, and no key is said to have spare capacity',
       async ({ without }) => {
         const { shown, reports } = await review(
           played.series.filter(({ labels }) => !/gave_up|longest_hold/.test(String(labels.__name__))),

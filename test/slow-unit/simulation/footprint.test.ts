@@ -11,7 +11,7 @@ async function commandsPerS(redis: World['redis']): Promise<number> {
 }
 
 it.each(['quiet', 'no-monitor'] as const)(
-  'the exporter sends an idle Redis at most 15 commands a second: %s',
+  'the exporter sends an idle Redis at most 15 commands a second, whether or not MONITOR is allowed (simulated Redis: %s)',
   async (redis) => {
     const rate = await commandsPerS(redis);
     expect(rate).toBeGreaterThan(1);

@@ -46,7 +46,7 @@ describe('decoding of lock script replies', () => {
       `expired ${US} - -`,
       { word: 'expired', serverUs: 1700000000123456, latestFence: null, latestGrantUs: null },
     ],
-  ])('%o parses the reply "%s" into its fields', (decode, reply, value) => {
+  ])('parses the reply $1 into its fields', (decode, reply, value) => {
     expect(decode(reply)).toEqual(value);
   });
 });
@@ -82,7 +82,7 @@ describe('decoding of invalid lock script replies', () => {
   });
 
   it.each([decodeAcquire, decodeRenew, decodeRelease, decodeCheck])(
-    '%o throws invalid_option with the name of the argument that the script rejected',
+    'throws invalid_option with the name of the argument that the script rejected (decoder %#)',
     (decode) => {
       const error = thrown(() => decode('bad_argument leaseMs'));
       expect(error.id).toBe('invalid_option');

@@ -30,7 +30,7 @@ describe('process.kill calls for other processes', () => {
     expect(files.flatMap((file) => strayKills(file, readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
   });
 
-  it('are detected by the check, which allows process.kill(process.pid)', () => {
+  it('are found by this file’s source scan, which ignores process.kill(process.pid)', () => {
     expect(strayKills('a.ts', "ok();\nprocess.kill(found?.pid ?? 0, 'SIGKILL');")).toEqual(['a.ts:2']);
     expect(strayKills('a.ts', "process.kill(process.pid, 'SIGTERM');")).toEqual([]);
   });

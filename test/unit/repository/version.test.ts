@@ -37,7 +37,7 @@ it('the lock file has the version of package.json', () => {
   });
 });
 
-it('the upgrade guide leads to this minor version', () => {
+it('the title of the upgrade guide names the minor version of package.json as its target', () => {
   const [title] = read(ROOT, 'docs/upgrade.md').split('\n');
   expect(title?.split(' to ')[1]).toBe(version.split('.', 2).join('.'));
 });

@@ -8,7 +8,7 @@ const form: { body: { id?: string; attributes: { options?: string[] } }[] } = pa
 );
 
 it.each(Object.entries(LISTS))(
-  'the bug report form offers exactly the entries of the simulation’s list "%s"',
+  'the bug report form’s field "%s" offers exactly the values of the simulation’s scenario parameter of the same name',
   (list, entries) => {
     const options = form.body.find(({ id }) => id === list)?.attributes.options ?? [];
     expect(options.flatMap((option) => option.match(/\(([\w-]+)\)$/)?.[1] ?? [])).toEqual(entries);

@@ -18,7 +18,7 @@ import { failuresText } from '../../simulation/score/report.js';
 const entriesOf = ({ redis, scenarios }: World): string[][] =>
   scenarios.map(({ use, recipe, connections, incident }) => [use, recipe, connections, redis, incident]);
 
-describe('the simulation’s fixed set of worlds', () => {
+describe('the fixed set of simulation runs ("worlds": lock scenarios that share one Redis and one exporter)', () => {
   it('covers every compatible pair of scenario parameters, and no incompatible pair', () => {
     const rows = PAIR_WORLDS.flatMap(entriesOf);
     const lists: readonly (readonly string[])[] = Object.values(LISTS);
@@ -29,7 +29,7 @@ describe('the simulation’s fixed set of worlds', () => {
     expect(pairs.filter((pair) => occurs(pair) === Boolean(conflictOf(pair)))).toEqual([]);
   });
 
-  it('has unique world and scenario names, and enough resource names for each world', () => {
+  it('has unique run and scenario names, and no run with more scenarios than there are resource names', () => {
     const names = FIXED_SET.flatMap(({ name, scenarios }) =>
       scenarios.map((one) => `${name} | ${nameOf(one)}`),
     );
@@ -44,7 +44,7 @@ describe('the simulation’s fixed set of worlds', () => {
     expect(FIXED_SET.flatMap(entriesOf).flatMap((row) => conflictOf(row) ?? [])).toEqual([]);
   });
 
-  it('lists no known failure for a control world', () => {
+  it('lists no known failure for a control run, the healthy counterpart of a run with a fault', () => {
     expect(readKnownFailures().filter((id) => id.includes('-control |'))).toEqual([]);
   });
 });
@@ -72,7 +72,7 @@ describe('the simulation’s comparison with known failures', () => {
   });
 });
 
-describe('a randomly generated simulation world', () => {
+describe('a randomly generated simulation run', () => {
   it('has no scenario with conflicting parameters, and keeps the pinned parameters', () => {
     const worlds = Array.from({ length: 50 }, (_, seed) =>
       drawWorld({ seed, hours: 1, locks: 16, use: 'leader' }),
@@ -81,7 +81,7 @@ describe('a randomly generated simulation world', () => {
     expect(new Set(worlds.map(({ redis }) => redis)).size).toBe(LISTS.redis.length);
   });
 
-  it('covers every lock use with eight locks, and can be generated for any two compatible pinned parameters', () => {
+  it('covers every kind of lock use when it has eight locks, and can be generated with any two compatible parameters pinned', () => {
     const usesOf = (pins: object) =>
       drawWorld({ seed: 1, hours: 1, locks: 8, ...pins }).scenarios.map(({ use }) => use);
     expect(usesOf({ incident: 'deploy' }).sort()).toEqual([...LISTS.use].sort());
@@ -107,7 +107,7 @@ describe('a randomly generated simulation world', () => {
   });
 });
 
-it('the simulation’s survey covers every scenario parameter, every kind of lock-like data and every usage pattern', () => {
+it('the simulation runs behind the published score cover every scenario parameter, every kind of lock-like data and every usage pattern', () => {
   const worlds = SURVEY.map(drawWorld);
   expect(new Set(worlds.flatMap(entriesOf).flat())).toEqual(new Set(Object.values(LISTS).flat()));
   expect(new Set(worlds.flatMap(({ lookAlikes }) => lookAlikes))).toEqual(new Set(LOOK_ALIKE_NAMES));

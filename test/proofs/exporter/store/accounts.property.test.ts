@@ -132,7 +132,7 @@ it('the verdict is safe for any set of holds that are all released in time', asy
   );
 });
 
-it('the verdict never calls a period with a loss safe, whenever discovery finds the locks or the exporter restarts', async () => {
+it('the verdict is never safe for a period with a lost lock, no matter when the locks are discovered or the exporter restarts', async () => {
   const config = '{ discover: true, reveal-keys: true }';
   const seen = { safe: 0, safeAfterLoss: 0, other: 0 };
   const stories = fc.record({

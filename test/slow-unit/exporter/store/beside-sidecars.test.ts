@@ -62,7 +62,7 @@ describe.each([[[]], [['--trace', 'auto']]])(
 );
 
 it.each(['--watch-connections', '--watch-connections=false'])(
-  'with %s, missing client reports give a hint about sidecars if other exporters are connected, and a warning if not',
+  'with %s, the web UI attributes missing client reports to sidecars if other exporters are connected, and otherwise warns',
   async (flag) => {
     const beside = await fleet(flag);
     const alone = await busyShop(flag);

@@ -94,7 +94,7 @@ it.each([
   ['cart_ID:lock', 'cart'],
   ['billing:cus_ID', 'billing:cus'],
 ])(
-  'keys with prefixed ids like %s get the resource name %s, with at most 2 in 100 misnamed per id',
+  'keys like %s get the resource name %s, with an error rate of at most 2 in 100 for each random id in the key',
   (form, name) => {
     const { nameOf } = pod();
     for (const id of [IDS.ULID, IDS.KSUID, IDS.nanoid, () => draw(BASE62, 14)]) {

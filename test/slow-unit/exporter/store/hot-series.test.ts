@@ -31,18 +31,42 @@ const times = (count: number, holds: (n: number) => Timed[]) =>
   Array.from({ length: count }, (_, n) => holds(n)).flat();
 
 it.each([
-  ['one short hold', hold('a', 0, 40), [0, 0]],
-  ['one long hold that has ended', hold('a', 0, 20_000), [0, 0]],
-  ['one hold that may have stalled other pods', hold('a', 0, 30_000), [1, 0]],
-  ['one short hold across two minutes', hold('a', MINUTE - 500, 1000), [0, 0]],
-  ['five short holds', times(5, (n) => hold('a', n * 1000, 200)), [0, 0]],
-  ['more one-off keys than the table can count', times(20_000, (n) => hold(`${n}`, n * 5, 20)), [0, 0]],
-  ['six short holds', times(6, (n) => hold('a', n * 1000, 1)), [1, 0]],
-  ['three short holds in each minute', times(6, (n) => hold('a', n * 20_000, 1)), [0, 1]],
-  ['two long holds', times(2, (n) => hold('a', n * 25_000, 20_000)), [1, 0]],
-  ['a hold that was waited for', hold('a', 0, 40, 2), [1, 0]],
-  ['one hold of 90 s', hold('a', 0, 90_000), [1, 1]],
-])('decides in which of two minutes a lock gets hot-lock series, given %s', (_, events, counts) => {
+  ['in neither minute for a lock with one short hold', hold('a', 0, 40), [0, 0]],
+  ['in neither minute for a lock with one hold of 20 s', hold('a', 0, 20_000), [0, 0]],
+  [
+    'in the first minute only for a lock with one hold of 30 s, which may have stalled other pods',
+    hold('a', 0, 30_000),
+    [1, 0],
+  ],
+  ['in neither minute for a lock with one short hold that spans both', hold('a', MINUTE - 500, 1000), [0, 0]],
+  ['in neither minute for a lock with five short holds', times(5, (n) => hold('a', n * 1000, 200)), [0, 0]],
+  [
+    'in neither minute for 20,000 keys that are each used once and overflow the table',
+    times(20_000, (n) => hold(`${n}`, n * 5, 20)),
+    [0, 0],
+  ],
+  [
+    'in the first minute only for a lock with six short holds in that minute',
+    times(6, (n) => hold('a', n * 1000, 1)),
+    [1, 0],
+  ],
+  [
+    'in the second minute only for a lock with three short holds in each minute',
+    times(6, (n) => hold('a', n * 20_000, 1)),
+    [0, 1],
+  ],
+  [
+    'in the first minute only for a lock with two long holds in that minute',
+    times(2, (n) => hold('a', n * 25_000, 20_000)),
+    [1, 0],
+  ],
+  [
+    'in the first minute only for a lock with one short hold that a caller had to wait for',
+    hold('a', 0, 40, 2),
+    [1, 0],
+  ],
+  ['in both minutes for a lock with one hold of 90 s', hold('a', 0, 90_000), [1, 1]],
+])('over two minutes, hot-lock series are exported %s', (_, events, counts) => {
   expect(play(events, 2).map(({ length }) => length)).toEqual(counts);
 });
 

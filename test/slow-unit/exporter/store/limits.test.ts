@@ -21,11 +21,14 @@ it.each([
     [90, 90, 90],
     [30, 30, 30],
   ],
-])('stores that use %j of a shared quota of 90 get the limits %j', (used, limits) => {
-  const quota = new Quota();
-  const shares = used.map((amount) => quota.join(() => amount, 90));
-  expect(shares.map((share) => share.limit())).toEqual(limits);
-});
+])(
+  'when three Redis stores share a quota of 90 and currently use %j of it, their individual limits are %j',
+  (used, limits) => {
+    const quota = new Quota();
+    const shares = used.map((amount) => quota.join(() => amount, 90));
+    expect(shares.map((share) => share.limit())).toEqual(limits);
+  },
+);
 
 it('a store flooded with findings gives up capacity to another store, down to an equal share', async () => {
   const memory = new MemoryLimits();

@@ -98,7 +98,7 @@ describe('a long-running hold', () => {
     expect(kinds()).toEqual(['stuck']);
   });
 
-  it('is reported only as blocking, not overdue, until enough holds have ended to learn a limit', async () => {
+  it('is reported as blocking, not overdue, when only ten earlier holds have ended, too few to learn a hold-time limit', async () => {
     const { usual, hang, kinds } = await start();
     await usual(10);
     await hang(600_000);
@@ -117,7 +117,7 @@ describe('a long-running hold', () => {
   });
 
   it.each(['before', 'after'])(
-    'does not raise the learned limit when an operator releases it, and announces that %s the release is read',
+    'does not raise the learned hold-time limit if released manually, when the exporter is notified of that %s it sees the release',
     async (when) => {
       const { usual, hang, server, store, clock, kinds } = await start();
       await usual();

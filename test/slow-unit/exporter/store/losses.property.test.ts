@@ -16,7 +16,7 @@ function ordersOf(steps: string[]): string[][] {
 }
 
 it.each(EVIDENCE)(
-  'a lost lock is counted and listed once in every order of evidence that begins with the %s',
+  'a lost lock is counted and listed once, in whatever order its six kinds of evidence arrive (first to arrive: "%s")',
   async (first) => {
     for (const order of ordersOf(EVIDENCE).filter(([step]) => step === first)) {
       const { play, metrics, findings } = await bench({ argv: ['--resource-rule', 'stock:*=stock'] });
@@ -67,7 +67,7 @@ async function restart(first: Awaited<ReturnType<typeof bench>>, minutes: number
   return next;
 }
 
-describe.each(PROOFS)('a loss that was proven by its %s', (proof) => {
+describe.each(PROOFS)('a lost lock that was first proven by evidence of the kind "%s"', (proof) => {
   it('keeps its original event time after a restart, and is not counted or listed again for other evidence', async () => {
     const first = await bench(SETTINGS);
     await first.play(proof);
@@ -97,7 +97,7 @@ describe.each(PROOFS)('a loss that was proven by its %s', (proof) => {
 });
 
 it.each(['trace', 'report'])(
-  'a loss that the %s counted under its key’s resource also pages, once, under the resource in its loss note',
+  'a loss already counted from a %s pages once more, without a second count, when its loss note names a different resource',
   async (proof) => {
     const first = await bench(SETTINGS);
     await first.play(proof);

@@ -42,9 +42,12 @@ it.each([
   [['--reveal-keys'], []],
   [['--publish-hot-keys', 'stock'], ['lock:stock:1']],
   [['--publish-hot-keys', 'us*,order'], ['lock:user:1']],
-])('with flags %j, the hot keys published on /metrics are %j', async (flags, published) => {
-  expect(await keysAfterThreeMinutes(flags, ['lock:stock:1', 'lock:user:1'])).toEqual(published);
-});
+])(
+  '/metrics publishes hot keys only for the resources that --publish-hot-keys names: flags %j publish %j',
+  async (flags, published) => {
+    expect(await keysAfterThreeMinutes(flags, ['lock:stock:1', 'lock:user:1'])).toEqual(published);
+  },
+);
 
 it('hot key labels mask session ids even with --reveal-keys, truncate long keys, and escape special characters', async () => {
   const keys = [`lock:cart:${'a:'.repeat(100)}session:${SESSION}`, 'lock:cart:"a"\n\\', 'lock:cart:\xff'];

@@ -27,15 +27,18 @@ describe('the key of a hot lock in a sidecar’s API', () => {
     ['lock:sale:1', {}],
     ['stock:1', {}],
     ['seat-17', { resource: 'booking' }],
-  ])('is shown from the first minute, although holds are short: %s %j', async (key, options) => {
-    const { every, take, pass, answers, wishes } = await podWithSidecar('--reveal-keys');
-    every(1000, () => take(key, 2, options));
-    for (let minute = 0; minute < 3; minute += 1) {
-      await pass(MINUTE);
-      expect(answers().hot(1).locks).toMatchObject([{ key }]);
-    }
-    expect(wishes.filter((pairs) => !pairs).length).toBeLessThanOrEqual(1);
-  });
+  ])(
+    'is shown from the first minute, although holds are short (key %s, acquire options %j)',
+    async (key, options) => {
+      const { every, take, pass, answers, wishes } = await podWithSidecar('--reveal-keys');
+      every(1000, () => take(key, 2, options));
+      for (let minute = 0; minute < 3; minute += 1) {
+        await pass(MINUTE);
+        expect(answers().hot(1).locks).toMatchObject([{ key }]);
+      }
+      expect(wishes.filter((pairs) => !pairs).length).toBeLessThanOrEqual(1);
+    },
+  );
 
   it('is shown by a sidecar whose pod never gets the lock', async () => {
     const { every, hold, take, pass, answers } = await podWithSidecar('--reveal-keys');

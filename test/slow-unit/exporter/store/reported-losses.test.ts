@@ -278,7 +278,7 @@ it.each([
   [{ key: KEY, Store: 3 }, 'it has orders'],
   [{ key: KEY, store: 'order' }, 'it has orders'],
   [{ key: 'lock:test:1' }, '--ignore'],
-])('refuses invalid loss report %#, and names the cause', (body, message) => {
+])('refuses an invalid loss report with an error that contains $1 (case %#)', (body, message) => {
   const { store } = makeStore({ argv: ['--ignore', 'lock:test:*'] });
   expect(() => post(body, store)).toThrow(message);
 });

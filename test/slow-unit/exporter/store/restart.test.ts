@@ -51,7 +51,7 @@ it.each<[string, Restart, string, (boolean | null)[]]>([
     [],
   ],
 ])(
-  'after an exporter restart, gives the right verdict and findings, without paging, for a hold that %s',
+  'after an exporter restart, a hold that %s gives the verdict $2 and no finding that pages',
   async (_, story, answer, certainties) => {
     const { answers, store } = await restart(story);
     const { findings } = answers().findings();
@@ -69,7 +69,7 @@ it.each([
   [CONFIG, true],
   ['{}', false],
 ])(
-  'the saved watch state never contains a token, and the key only if keys are revealed (settings %s: %s)',
+  'the saved watch state never contains a lock’s token, and contains its key only with reveal-keys (settings: %s)',
   async (config, hasKey) => {
     const { earlier, store } = await restart({ heldMs: 2000, leaseMs: 4000, config });
     expect([earlier.watch.includes(TOKEN), earlier.watch.includes(KEY)]).toEqual([false, hasKey]);

@@ -72,19 +72,19 @@ interface Story {
 const ONE_EXPIRY = { observed_expired_total: 1, observed_unreported_expired_total: 1, hold_seconds_count: 1 };
 
 const STORIES: Readonly<Record<string, Story>> = {
-  'a silent holder': {
+  'an expiry whose holder never returns': {
     watch: EXPIRY,
     trace: [LAPSED, SILENT],
     totals: { lost_total: 0, overruns_total: 0, hold_seconds_count: 0 },
     finding: { kind: 'expired', other: null, trace: { holder: 'not_seen', untilUs: at(31_000) } },
   },
-  'a holder that is still awaited': {
+  'an expiry whose late release may still come': {
     watch: EXPIRY,
     trace: [LAPSED],
     totals: { lost_total: 0, hold_seconds_count: 0 },
     finding: { kind: 'expired', other: null, trace: { holder: 'awaited' } },
   },
-  'an unfollowed holder': {
+  'an expiry whose holder the trace stopped waiting for': {
     watch: EXPIRY,
     trace: [LAPSED, { kind: 'unfollowed', ...ENDED, atUs: at(4000) }],
     totals: { lost_total: 0, hold_seconds_count: 0 },
@@ -108,7 +108,7 @@ const STORIES: Readonly<Record<string, Story>> = {
     totals: { lost_total: 1, renewal_failures_total: 1, release_not_owned_total: 0, hold_seconds_sum: 1 },
     finding: { kind: 'lost', provenBy: 'renew', suspectUntilUs: null, trace: { holder: 'came_back' } },
   },
-  'a loss that a read with the token shows': {
+  'a loss revealed by the holder’s check of its token': {
     watch: EXPIRY,
     trace: [LAPSED, { kind: 'lost', by: 'check', ...BACK }, SILENT],
     totals: { lost_total: 1, release_not_owned_total: 0 },

@@ -92,7 +92,7 @@ describe('a leader lock that is renewed continuously', () => {
   const RENEWING = { leaseMs: 6000, renewMs: 2000 };
 
   it.each(['', 'resources: { default: { kind: mutex } }'])(
-    'is not reported as stuck after a kill and a deploy, with the settings "%s"',
+    'is not reported as stuck after its holder is killed and a deploy causes several short holds (settings: "%s")',
     async (config) => {
       const { keep, hold, clock, troubles, answers } = await start(config);
       await keep(LEADER, MINUTE_MS, RENEWING);
@@ -142,7 +142,7 @@ describe('a leader lock that is renewed continuously', () => {
     { leaseMs: 25 * MINUTE_MS, renewMs: 5 * MINUTE_MS, expected: [] },
     { leaseMs: 3 * MINUTE_MS, renewMs: 5000, expected: [] },
   ])(
-    'is reported as left over only if renewals stop for unusually long and its lease is long: %j',
+    'is reported as left_over after 2 idle minutes only if its lease is long and a renewal is overdue (lease $leaseMs ms, renewed every $renewMs ms)',
     async ({ expected, ...how }) => {
       const { keep, clock, troubles } = await start();
       await keep(LEADER, 10 * how.renewMs, how);
@@ -155,7 +155,7 @@ describe('a leader lock that is renewed continuously', () => {
 describe('a lock without expiry', () => {
   const ENDLESS = { leaseMs: Infinity };
 
-  it('gives one constant warning while its holds are short, and is reported as overdue when held for long', async () => {
+  it('causes only a warning about the missing expiry while its holds are short, and is reported as overdue once a hold runs long', async () => {
     const { usual, keep, clock, troubles, warnings } = await start();
     await usual(KEY, { ...ENDLESS, times: 5 });
     const steady = [[], [expect.stringContaining('without an expiry')]];
@@ -166,7 +166,7 @@ describe('a lock without expiry', () => {
     expect(troubles()).toEqual(['overdue']);
   });
 
-  it('gives only a warning when it is an unusually old marker of a queued job', async () => {
+  it('causes a warning, but is not reported as overdue, when it marks a queued Laravel job and is far older than usual', async () => {
     const { usual, keep, troubles, warnings, uses } = await start('locks-of: [laravel]');
     await usual(MARKER, ENDLESS);
     await keep(MARKER, 10 * MINUTE_MS, ENDLESS);
@@ -247,7 +247,7 @@ describe('the learned usage pattern of a resource', () => {
     };
   }
 
-  it('flags the same problems after one unusual hold followed by two healthy hours as without that hold', async () => {
+  it('is not skewed by one hold of random length, lease and ending: after two healthy hours, the same problems are flagged as without it', async () => {
     const expected = await judgementsAfter();
     expect(expected.troubles).toEqual(['stuck', 'overdue', 'no_expiry']);
     await fc.assert(

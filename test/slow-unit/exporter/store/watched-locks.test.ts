@@ -56,7 +56,7 @@ describe('the finding for an expired lock of another library', () => {
     ['{ kind: mutex, page: false }', true, { pages: false, text: expect.stringContaining('page: false') }],
     ['{ kind: leader }', true, { pages: false, text: expect.stringContaining('kind: mutex') }],
   ])(
-    'says whether it pages, with the policy %s and holder seen alive: %s',
+    'says whether it pages, and by which alert or why not (resource settings: %s, holder seen alive after the expiry: %s)',
     async (policy, isAlive, paging) => {
       const { answers, clock, expire, watch } = makeStore({ config: `resources: { order: ${policy} }` });
       await expire('order:1', `${PROCESS}:52`);
@@ -194,7 +194,7 @@ describe('a hold seen by both a lock client and the watch counts once', () => {
     expect(bench.answers.findings().findings).toEqual([]);
   });
 
-  it('the watch records no hold time for a lock with an unread token if clients report its resource', async () => {
+  it('the watch records no hold time for a lock whose owner it could not read, if clients report that lock’s resource', async () => {
     const bench = makeStore();
     bench.store.clientEvents.applyEvents([acquired()], BATCH);
     for (const key of ['stock:1', 'order:1']) {

@@ -52,7 +52,7 @@ function createBench() {
   return { release, figuresAt };
 }
 
-it('resource figures show counts at once while /metrics still holds them at 0, and null where no source knows them', () => {
+it('a resource’s statistics count new holds at once, and are null for values that no source measures', () => {
   const { release, figuresAt } = createBench();
   for (const peakUse of [0.05, 0.05, 0.6]) release(peakUse);
   expect(figuresAt(1000)).toMatchObject({
@@ -73,7 +73,7 @@ it('resource figures drop holds after 15 minutes, and keep a bounded history aft
   expect(figuresAt(100 * RECENT_MS)?.steps).toHaveLength(STEPS);
 });
 
-it('a resource’s followed time excludes the period in which it was only swept, not watched', () => {
+it('a resource’s monitored time (followedMs) excludes the period in which its keys were only scanned, not watched', () => {
   const { figuresAt } = createBench();
   expect(figuresAt(50_000, 'sweep')).toMatchObject({ followedMs: 0, holds: null, renewals: null });
   figuresAt(51_000);
@@ -83,8 +83,11 @@ it('a resource’s followed time excludes the period in which it was only swept,
 it.each([
   ['that the settings select', 2000, 58_000],
   ['that was discovered late', null, 10_000],
-])('the followed time of a resource %s starts when watching of its keys began', (_, sinceMs, followedMs) => {
-  const { figuresAt } = createBench();
-  figuresAt(50_000, 'watch', sinceMs);
-  expect(figuresAt(60_000, 'watch', sinceMs)?.followedMs).toBe(followedMs);
-});
+])(
+  'the monitored time (followedMs) of a resource %s starts when the exporter began to watch its keys',
+  (_, sinceMs, followedMs) => {
+    const { figuresAt } = createBench();
+    figuresAt(50_000, 'watch', sinceMs);
+    expect(figuresAt(60_000, 'watch', sinceMs)?.followedMs).toBe(followedMs);
+  },
+);

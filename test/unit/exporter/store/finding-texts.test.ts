@@ -15,7 +15,7 @@ async function withOverruns(pauseMs: number) {
   return { first, second, answers };
 }
 
-it('a finding says that it joins the page still open for an earlier finding of its resource', async () => {
+it('a finding says that it shares the page of an earlier finding of its resource while that alert is still firing', async () => {
   const { first, second } = await withOverruns(500);
   expect(first.paging).toEqual({ pages: true, text: 'RedisLockOverrun' });
   expect(Object.fromEntries(findingFacts(second, 0)).Alert).toContain(
@@ -23,7 +23,7 @@ it('a finding says that it joins the page still open for an earlier finding of i
   );
 });
 
-it('a finding joins no earlier page when the previous finding is 36 minutes old', async () => {
+it('a finding pages on its own, without referring to the previous finding, when that finding is 36 minutes old', async () => {
   expect((await withOverruns(36 * 60_000)).second.paging).toEqual({ pages: true, text: 'RedisLockOverrun' });
 });
 

@@ -117,7 +117,7 @@ describe('hot lock tracking', () => {
     expect(hot.report().locks).toMatchObject([{ busyRatio: 0.1, meanHoldMs: 30_000 }]);
   });
 
-  it('gives a lock that replaces an evicted one only the old count, as its error, and no other statistics', () => {
+  it('lets a lock that evicts another from the full table inherit only its attempt count, which is also reported as the error margin', () => {
     const hot = new HotKeys(0, { ...OPTIONS, capacity: 1 });
     hot.applyEvent(acquired({ ...hold(1), attempts: 20 }), 0);
     hot.applyEvent(acquired({ ...hold(2), attempts: 10, resource: 'cart' }), 0);
@@ -161,7 +161,7 @@ describe('hot lock tracking', () => {
     expect(attempts).toBe(0);
   });
 
-  it('selects the hottest locks for series in the same window in which they are hottest', () => {
+  it('selects each window’s hottest locks for /metrics as soon as that window ends, without lagging a window behind', () => {
     const hot = new HotKeys(0, OPTIONS);
     const shown = [[1, 2], [3, 4], [5], [1, 2]].map((hottest, window) => {
       for (const n of [...hottest, ...hottest, ...hottest, 1, 1, 2, 6]) {

@@ -58,7 +58,7 @@ describe('evidence that the holder of an expired lock was still alive (an overru
     },
   );
 
-  it('is ignored for a hold whose grant was not observed, while the trace still waits for its token', () => {
+  it('is ignored for a hold whose grant was not observed, while MONITOR is still waiting for a late command with its token', () => {
     const { overruns, seen, expire } = makeOverruns();
     expire('left over by a failover', { holdMs: undefined }, { awaitsToken: true });
     expire('granted in sight', { holdMs: 1 }, { awaitsToken: true });
@@ -188,7 +188,7 @@ describe('overruns (expiries whose holder was still alive)', () => {
     ['its holder', 1],
     ['a person', 0],
   ])(
-    'are inferred from the holder’s later release, not from a manual one (released by %s: counts %i)',
+    'are inferred when the holder later releases another lock, but not when an operator does (released by %s, the counter is %i)',
     async (who, count) => {
       const { store, expire, watch, metrics, clock } = makeStore();
       watch('order:2', redisson(`${ALIVE}:2`, 60_000));

@@ -22,7 +22,7 @@ it.each([
   [[], undefined],
   [['--reveal-keys'], KEY],
 ])(
-  'a loss note alone creates a finding that pages, and with flags %j shows the key as %s',
+  'a loss note alone creates a finding that pages, and that shows the lock key only with --reveal-keys (flags: %j)',
   async (argv, key) => {
     const { play, counts, findings, lines, values, answers } = await bench({ argv });
     await play('note');
@@ -108,7 +108,7 @@ it.each([
   [500, 'failover'],
   [5000, 'note'],
 ])(
-  'a noted loss of a 1 s hold, %i ms after a failover, is counted as detected by %s',
+  'a loss note for a 1 s hold that arrives %i ms after a failover is counted with detected_by="%s"',
   async (afterMs, label) => {
     const { redis, clock, play, counts } = await bench();
     redis.failoverMs = clock.monoMs() - afterMs;
@@ -135,7 +135,7 @@ it.each([
   [['--discover'], 'note', 1, 0],
   [['--discover', '--ignore', 'stock:*'], 'note', 0, 0],
 ])(
-  'with flags %j and evidence "%s", a loss note for an unselected key gives %i findings and %i warnings',
+  'with flags %j and the events "%s", a loss note for a key that no key pattern selects gives %i findings and %i warnings',
   async (argv, order, found, warned) => {
     const { play, findings, lines, store } = await bench({ argv, selects: () => false });
     await play(order);
@@ -180,7 +180,7 @@ it.each([
   ['refused', 'some', '', 'at_times', '+xrevrange'],
   ['refused', 'none', '', 'no', '+xrevrange'],
 ] as const)(
-  'says whether a loss would page (access to loss notes: %s, other exporters: %s, evidence: "%s"): %s',
+  'with access to loss notes "%s", other exporters "%s" and earlier events [%s], the API answers "%s" to whether a loss would page',
   async (state, others, order, pages, text) => {
     const { notes, connections, play, answers } = await bench();
     notes.state = state;

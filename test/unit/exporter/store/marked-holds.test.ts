@@ -84,7 +84,7 @@ it.each([
   ['none', 1],
   ['some', undefined],
 ])(
-  'shows holds of a client whose reports do not arrive in the API; with other exporters: %s, /metrics counts %s',
+  'holds of a client whose reports never arrive show in the API, and on /metrics only if no other exporter is connected (other exporters: %s)',
   async (others, count) => {
     const { clock, watch, wait, total, trace, report, answers } = bench(others);
     Object.assign(trace, { mode: 'off', sinceUs: undefined });
@@ -118,7 +118,7 @@ it.each([
   [0, []],
   [120_000, ['expired']],
 ])(
-  'an expiry that no client reported, %i ms after the ledger evicted a hold, creates the findings %j',
+  'an expiry that no client reported creates a finding unless a client’s hold record was just evicted (evicted %i ms earlier)',
   async (afterMs, found) => {
     const { store, clock, answers } = makeStore();
     const { ledger, coverage } = store.state;

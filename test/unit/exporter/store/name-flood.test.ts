@@ -50,7 +50,7 @@ describe.each([
     [['lock:cart-TENANT:ID'], ['cart']],
     [['lock:TENANT:ID'], ['tenant']],
   ])(
-    'logs one warning for keys %j, whose suggested rules reduce the names to %j in sidecar and central exporter',
+    'logs one warning for keys %j, and the rules it suggests leave only the names %j, on sidecar and central exporter',
     (forms, expected) => {
       const site = namingSite(LAYOUTS.sidecar, { config: TEAMS });
       const kinds = KINDS.map((kind) => site.nameOf(`shop:${kind}:1`));

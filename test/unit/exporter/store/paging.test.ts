@@ -152,7 +152,7 @@ it.each([
   ['unknown', true, /not seen alive/],
   ['unknown', false, /not been seen released.*kind: mutex/],
 ] as const)(
-  'explains why an expiry does not page for a resource of kind %s (previously a mutex: %s)',
+  'an expiry does not page, and the finding says why, for a discovered resource of kind %s (previously classified as a mutex: %s)',
   (kind, wasMutex, text) => {
     const facts = { ...AS_DISCOVERED, policy: { ...POLICY, kind }, isFound: true, wasMutex };
     expect(judgeFindingPaging({ kind: 'expired' } as ShownFinding, recordOf(), facts)).toEqual({
@@ -168,7 +168,7 @@ it.each([
   [{ kind: 'expired', holderSeenAlive: true }, false],
   [{ kind: 'split_brain', certain: true }, true],
 ])(
-  'page: false silences every finding except a split brain (finding %j still pages: %s)',
+  'with the setting page: false, a finding of kind $kind pages only if it is a split brain',
   (finding, pages) => {
     const pagesWith = (page: boolean) =>
       judgeFindingPaging(finding as ShownFinding, recordOf(), {
@@ -179,7 +179,7 @@ it.each([
   },
 );
 
-it('opens at most one trace window every ten minutes for keys that seem meant to expire', () => {
+it('a resource whose keys seem to expire by design may start a MONITOR session at most once every ten minutes', () => {
   const record = new ResourceRecord();
   expect([0, 9, 10, 11].map((minute) => record.claimRareWindow(minute * 60_000))).toEqual([
     true,

@@ -27,17 +27,41 @@ function play({
 }
 
 it.each([
-  ['instances that lose the race for a scheduled job', {}, false],
-  ['the standbys of a leader', { use: 'leader', releasesUntilS: 20 }, false],
-  ['the callers of a throttle', { use: 'expiring', releasesUntilS: 20 }, false],
-  ['a lock that was never released', { releasesUntilS: 0 }, false],
-  ['single tries at a busy lock', { outcome: 'contended', holdMs: 9900 }, false],
-  ['a mutex whose releases have stopped', { releasesUntilS: 100 }, true],
-  ['a long hold within its hold-limit', { releasesUntilS: 100, holdLimitMs: 7_200_000 }, false],
-  ['a long hold beyond its hold-limit', { releasesUntilS: 100, holdLimitMs: 150_000 }, true],
-  ['usual releases under a tight hold-limit', { holdLimitMs: 5000 }, false],
-  ['a mutex that is nearly always busy', { holdMs: 9900 }, true],
-])('decides whether refused acquires are holding up work, given %s', (_, how, suffers) => {
+  ['not flagged as blocking work when instances lose the race for a scheduled job', {}, false],
+  [
+    'not flagged as blocking work when the callers are the standbys of a leader',
+    { use: 'leader', releasesUntilS: 20 },
+    false,
+  ],
+  [
+    'not flagged as blocking work when its lock is a throttle',
+    { use: 'expiring', releasesUntilS: 20 },
+    false,
+  ],
+  ['not flagged as blocking work when its lock was never released', { releasesUntilS: 0 }, false],
+  [
+    'not flagged as blocking work when callers try a busy lock only once',
+    { outcome: 'contended', holdMs: 9900 },
+    false,
+  ],
+  ['flagged as blocking work when it is a mutex whose releases have stopped', { releasesUntilS: 100 }, true],
+  [
+    'not flagged as blocking work during a long hold within its hold-limit',
+    { releasesUntilS: 100, holdLimitMs: 7_200_000 },
+    false,
+  ],
+  [
+    'flagged as blocking work during a long hold beyond its hold-limit',
+    { releasesUntilS: 100, holdLimitMs: 150_000 },
+    true,
+  ],
+  [
+    'not flagged as blocking work while releases continue as usual under a tight hold-limit',
+    { holdLimitMs: 5000 },
+    false,
+  ],
+  ['flagged as blocking work when it is a mutex that is nearly always busy', { holdMs: 9900 }, true],
+])('a resource with refused acquires is %s', (_, how, suffers) => {
   expect(play(how).suffers('jobs', 300_000)).toBe(suffers);
 });
 

@@ -148,7 +148,7 @@ it('reports a zombie renewal when a closed client’s key keeps being extended, 
   expect(found).toEqual(['zombie_renewal']);
 });
 
-it('warns that findings were left out of the log at the first tick after their minute ends', async () => {
+it('logs only 20 findings in a minute, and warns about the omitted ones at the first tick after that minute', async () => {
   const { clock, store, loseMany, warnings } = makeBench();
   loseMany(21);
   await clock.advance(59_000);
@@ -159,7 +159,7 @@ it('warns that findings were left out of the log at the first tick after their m
   expect(warnings().slice(20)).toEqual(['further findings were not logged; /api/v1/findings has them']);
 });
 
-it('warns that findings were left out of the log when the exporter stops', () => {
+it('on shutdown, warns that some findings were omitted from the log by its rate limit', () => {
   const { store, loseMany, warnings } = makeBench();
   loseMany(21);
   store.freeze();

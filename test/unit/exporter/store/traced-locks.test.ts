@@ -181,7 +181,7 @@ it.each(['never', 'seconds later'])(
 );
 
 describe('with --trace after-expiry', () => {
-  it('shows a next holder seen by both watch and trace once in the timeline, with cause expired if the lock is free again', async () => {
+  it('lists the next holder once when both watch and trace saw it, and counts the late release with cause="expired" if the lock is free again', async () => {
     const { expire, watch, clock, see, answers, listed, metrics } = traced('after-expiry');
     await expire('order:1', TOKEN);
     await clock.advance(58);
@@ -234,7 +234,7 @@ describe('with --trace always', () => {
     expect([await total('hold_seconds_count'), await total('release_total')]).toEqual([1, 1]);
   });
 
-  it('does not count holds from the watch when it reads a burst after an idle period before the trace does', async () => {
+  it('leaves the counting of holds to the trace, even if the watch is first to see a burst of holds after an idle period', async () => {
     const { watch, clock, see, total } = traced('always');
     see(granted);
     watch('order:1', redisson(TOKEN, 60_000));
@@ -275,7 +275,7 @@ describe('with --trace always', () => {
     expect(await totals()).toEqual([undefined, undefined]);
   });
 
-  it('holds a new acquire counter at 0 for one scrape only, even with a longer first-increment hold', async () => {
+  it('exports a new acquire counter as 0 for one scrape only, even if --first-increment-hold spans several scrapes', async () => {
     const { trace, conclude, metrics, clock } = makeStore({ firstIncrementHoldMs: 60_000 });
     const scrape = async () => {
       await clock.advance(15_000);
@@ -288,7 +288,7 @@ describe('with --trace always', () => {
   });
 
   it.each([{ mode: 'off' }, { reach: 'no_cpu' }])(
-    'removes lost_total in trace state %o, but only after the alert for the last loss has ended',
+    'removes lost_total once tracing is unavailable (%o), but only after the alert for the last loss has ended',
     async (state) => {
       const { see, total, trace, sources, clock } = traced('always');
       const lost = () => sources().then(() => total('lost_total'));
@@ -309,7 +309,7 @@ describe('with --trace always', () => {
       expect([family, await total(family)]).toEqual([family, undefined]);
   });
 
-  it('counts acquire failures again 15 minutes after the trace last reported the calls as unknown', async () => {
+  it('resumes counting acquire failures 15 minutes after the trace was last unable to distinguish new calls from retries', async () => {
     const { see, total, clock } = traced('always');
     see(granted, failed, { kind: 'calls_unknown', ...KEY, atUs: at(6) });
     clock.jumpMono(15 * 60_000);
@@ -384,7 +384,7 @@ describe('a late release without a token, which only the holder can have sent', 
   });
 });
 
-it('counts a release with a wrong token as unmatched, and the following expiry in no counter that pages', async () => {
+it('counts a release with a wrong token as unmatched, and does not count the lock’s later expiry as a loss, overrun or unreported expiry', async () => {
   const { see, total, listed, expire, watch } = traced('always');
   see({ kind: 'unmatched_release', ...KEY, cause: 'wrong_token', owner: HOLD.owner, atUs: at(0) });
   await expire('order:1', TOKEN);

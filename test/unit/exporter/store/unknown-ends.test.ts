@@ -6,22 +6,23 @@ const hold = (owner: string, serverUs: number) =>
   ({ resource: 'stock', key: 'stock:1', owner, serverUs }) as Observation;
 
 it.each([
-  ['of this hold', hold('a', 2000), 0],
-  ['of an earlier hold of its owner', hold('a', 500), 1],
-  ['of another owner', hold('b', 2000), 1],
-])(
-  'counts a hold’s end as unknown unless the trace saw its release before the stream broke (traced release %s)',
-  (_, release, unknown) => {
-    const counted: string[] = [];
-    const ends = new UnknownEnds({
-      count: (resource) => counted.push(resource),
-      onReleased: () => expect.fail('no release was in doubt'),
-      tracedSinceUs: () => undefined,
-    });
-    ends.add(hold('a', 1000), 1, 0);
-    ends.traced(release);
-    ends.tick(3000);
-    ends.add(hold('a', 1000), undefined, 3000);
-    expect(counted).toHaveLength(2 * unknown);
-  },
-);
+  ['is not counted as unknown if the stream had shown its release', hold('a', 2000), 0],
+  [
+    'is counted as unknown if the stream had shown only the release of its owner’s earlier hold',
+    hold('a', 500),
+    1,
+  ],
+  ['is counted as unknown if the stream had shown only another owner’s release', hold('b', 2000), 1],
+])('when the MONITOR stream breaks, a hold’s end %s', (_, release, unknown) => {
+  const counted: string[] = [];
+  const ends = new UnknownEnds({
+    count: (resource) => counted.push(resource),
+    onReleased: () => expect.fail('no release was in doubt'),
+    tracedSinceUs: () => undefined,
+  });
+  ends.add(hold('a', 1000), 1, 0);
+  ends.traced(release);
+  ends.tick(3000);
+  ends.add(hold('a', 1000), undefined, 3000);
+  expect(counted).toHaveLength(2 * unknown);
+});

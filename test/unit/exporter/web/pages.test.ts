@@ -399,7 +399,7 @@ describe('the web UI’s view of one lock', () => {
     [{}, 'until its process used a lock again'],
     [{ connections: 'open' }, 'its connections were still open'],
   ] as const)(
-    'draws an expired hold in red for as long as its holder was seen alive, and names the evidence: %j',
+    'draws an expired hold in red for as long as its holder was seen alive, and names the evidence: $1',
     (evidence, text) => {
       const ownerInfo = { host: 'shop-1' };
       const expiry: TimelineEntry[] = [
@@ -441,8 +441,11 @@ it.each([
     'It costs Redis about 3.7% of a core, and reads 800 kB a second.',
   ],
   [{ mode: 'off', reason: 'over_budget' }, 'not running as asked (over_budget). It is off.'],
-] as const)('the web UI’s overview describes the current state of --trace auto: %o', (state, text) => {
-  const stores = [{ ...STORE, trace: { setting: 'auto', ...state } } as const];
-  for (const resources of [[], [WATCHED]]) expect(pageOf({ stores, resources })).toContain(text);
-  expect(pageOf({ stores })).not.toContain('<code>--trace auto</code>');
-});
+] as const)(
+  'with --trace auto, the web UI’s overview describes the current state of tracing as $1',
+  (state, text) => {
+    const stores = [{ ...STORE, trace: { setting: 'auto', ...state } } as const];
+    for (const resources of [[], [WATCHED]]) expect(pageOf({ stores, resources })).toContain(text);
+    expect(pageOf({ stores })).not.toContain('<code>--trace auto</code>');
+  },
+);

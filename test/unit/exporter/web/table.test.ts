@@ -27,7 +27,7 @@ it.each([
   ['-hot.holds-p99', 'bac'],
   ['held.lock', 'bca'],
 ])(
-  'a web UI table with the sort parameter %s orders its rows accordingly, with unknown values last',
+  'a web UI table sorts by the column that the sort parameter names, or else in default order, with unknown values last (sort=%s)',
   (sort, expected) => {
     expect(order(page(sort))).toBe(expected);
   },

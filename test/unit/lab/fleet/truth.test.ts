@@ -58,8 +58,11 @@ describe('the fleet lab’s ground truth for a hold with a lease of 10 s', () =>
   it.each([
     [4, 'granted twice'],
     [4.99, 'released'],
-  ])('with another grant at %s s, during 5 s of work, is "%s"', (second, outcome) => {
-    const other = worker('order', ['acquire', second], ['release', 6]);
-    expect(truth(other, holder(['release', 5]))).toMatchObject([{ outcome }, { outcome: 'released' }]);
-  });
+  ])(
+    'when it is released at 5 s and another worker is granted the same lock at %s s, is "%s"',
+    (second, outcome) => {
+      const other = worker('order', ['acquire', second], ['release', 6]);
+      expect(truth(other, holder(['release', 5]))).toMatchObject([{ outcome }, { outcome: 'released' }]);
+    },
+  );
 });

@@ -82,7 +82,7 @@ describe.each(['script', 'commands'] as const)('reading large keys by %s', (by) 
     expect(await takeCalls('memory', 'sscan')).toBe(1);
   });
 
-  it('checks no size for a string, and uses one command to check that of a small hash', async () => {
+  it('sends no size-check command for a string key, and exactly one for a small hash', async () => {
     await redis.set('string', HUGE);
     await redis.hset('hash', '285475da-9152-4c83-822a-67ee2f116a79:52', 1);
     const { read } = await connect();
@@ -108,7 +108,7 @@ describe.each(['script', 'commands'] as const)('reading large keys by %s', (by) 
     expect(await takeCalls('memory')).toBeGreaterThan(1.5 * keys.length);
   });
 
-  it('shows a hash as too large if the part that was read has no holder', async () => {
+  it('reports a hash as too large when only some of its fields were read and none of them names a holder', async () => {
     await redis.hset('lock:a', ...fields(600));
     const live = await (await connect()).read('lock:a');
     expect([live.unread, factsOf('lock:a', live)?.isTooLarge]).toEqual(['part', true]);
@@ -132,7 +132,7 @@ describe.each(['script', 'commands'] as const)('reading large keys by %s', (by) 
     expect([refused, counts]).toEqual([['sizes'], [1]]);
   });
 
-  it('gives huey’s hash the latest expiry of its lock fields, or tries only once if Redis has no field TTLs', async () => {
+  it('reports the longest TTL of the lock fields as the TTL of a huey hash, and asks for field TTLs only once if Redis lacks them', async () => {
     await redis.hset(HUEY, 'shop.lock.a', 1, 'shop.lock.b', 1, 'result', 'pickled');
     const { read, refused } = await connect();
     if (!hasFieldTtls) {

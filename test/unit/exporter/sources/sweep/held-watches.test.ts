@@ -51,7 +51,7 @@ function watchOneLock(query: () => Promise<unknown>) {
   return { watch, clock, locks, read, faults, asked };
 }
 
-it('the lease-end watch delays its next read until its budget of Redis time allows it', async () => {
+it('polling of a lock whose lease is about to end delays its next read until its budget of Redis time allows it', async () => {
   const { watch, clock, locks, read, faults } = watchOneLock(async () => ({
     serverUs: 1,
     serverId: 'run1',
@@ -67,7 +67,7 @@ it('the lease-end watch delays its next read until its budget of Redis time allo
   expect(faults).toEqual([]);
 });
 
-it('the lease-end watch backs off for five seconds after a command times out', async () => {
+it('polling of a lock whose lease is about to end backs off for five seconds after a command times out', async () => {
   const query = vi.fn(async () => {
     throw new StepFailure('command_timeout');
   });
@@ -82,7 +82,7 @@ it('the lease-end watch backs off for five seconds after a command times out', a
   expect(faults).toEqual([]);
 });
 
-it('the lease-end watch refreshes the cluster topology only after a key has moved to another node', async () => {
+it('polling of a lock whose lease is about to end refreshes the cluster topology only after the key has moved to another node', async () => {
   const states = ['gone', 'elsewhere', 'gone', 'gone'] as const;
   let samples = 0;
   const { watch, clock, asked } = watchOneLock(async () => {

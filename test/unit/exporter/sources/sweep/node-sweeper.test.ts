@@ -64,26 +64,28 @@ function cutNode() {
 }
 
 it.each([
-  ['the same data over the same connection', dataSet('one'), 1, ['0', '1']],
-  ['the same data over another connection', dataSet('one'), 2, ['0', '1']],
-  ['other data over the same connection', dataSet('two'), 1, ['0', '0']],
-  ['as many keys after FLUSHDB: it was for another database', dataSet('one', 1, 1), 1, ['0', '1']],
-  ['fewer keys after FLUSHDB', dataSet('one', 1, 0), 1, ['0', '0']],
-  ['unidentified data over the same connection', dataSet(null), 1, ['0', '1']],
-  ['unidentified data over another connection', dataSet(null), 2, ['0', '0']],
-])(
-  'a truncated scan resumes only if the data set is unchanged, and otherwise restarts: %s',
-  async (_, data, connections, expected) => {
-    const { sweep, sweeper, state, cursors, known } = cutNode();
-    await sweep();
-    Object.assign(state, { data, connections });
-    await sweep();
-    const goesOn = expected[1] === '1';
-    expect(cursors).toEqual(expected);
-    expect(sweeper.resumedAfter).toBe(goesOn ? 'max_keys' : undefined);
-    expect(known()).toEqual(goesOn ? ['lock:1', 'lock:2'] : ['lock:2']);
-  },
-);
+  ['resumes it if the data set and the connection are the same', dataSet('one'), 1, ['0', '1']],
+  ['resumes it after a reconnect to the same data set', dataSet('one'), 2, ['0', '1']],
+  ['restarts it if the data set was replaced, even on the same connection', dataSet('two'), 1, ['0', '0']],
+  [
+    'resumes it after a FLUSHDB of another database, which left the key count unchanged',
+    dataSet('one', 1, 1),
+    1,
+    ['0', '1'],
+  ],
+  ['restarts it after a FLUSHDB that lowered the key count', dataSet('one', 1, 0), 1, ['0', '0']],
+  ['resumes it on the same connection if the data set cannot be identified', dataSet(null), 1, ['0', '1']],
+  ['restarts it after a reconnect if the data set cannot be identified', dataSet(null), 2, ['0', '0']],
+])('after a scan was cut off at the key limit, the next sweep %s', async (_, data, connections, expected) => {
+  const { sweep, sweeper, state, cursors, known } = cutNode();
+  await sweep();
+  Object.assign(state, { data, connections });
+  await sweep();
+  const goesOn = expected[1] === '1';
+  expect(cursors).toEqual(expected);
+  expect(sweeper.resumedAfter).toBe(goesOn ? 'max_keys' : undefined);
+  expect(known()).toEqual(goesOn ? ['lock:1', 'lock:2'] : ['lock:2']);
+});
 
 it('a sweep fails without scanning when the query that identifies the data set times out', async () => {
   const { sweep, state, cursors } = cutNode();

@@ -43,7 +43,7 @@ it.each([
   ['fails', { status: 'failed' }],
   ['does not see all keys', { truncated: true }],
 ] as const)(
-  'does not warn about unused prefixes while sampling %s, only after it has recovered',
+  'while sampling %s, the warning about a key prefix that matches nothing is delayed until sampling has recovered',
   async (_, trouble) => {
     const { clock, warned, sampling, unused } = watch('lokc:');
     unused.check();
