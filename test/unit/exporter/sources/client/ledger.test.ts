@@ -502,7 +502,7 @@ describe('an overlap is reported once per hold', () => {
 
   it('when two different holders of one lock are late, which gives two overlaps', () => {
     const other = { owner: B.owner, fence: 101, latestFence: 102 };
-    expect(findAll([renewal({ latestFence: 101 }), renewal(other)])).toHaveLength(2);
+    expect(kindsOf(findAll([renewal({ latestFence: 101 }), renewal(other)]))).toEqual(['overlap', 'overlap']);
   });
 
   it('when the lost event arrives after the release', () => {

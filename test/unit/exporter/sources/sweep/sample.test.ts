@@ -4,9 +4,12 @@ import { failedSample } from '../../../../../exporter/sources/sweep/sample.js';
 const dead = { name: 'a:1', reason: 'connection' } as const;
 const refusing = { name: 'b:1', reason: 'cluster_down' } as const;
 
-it.each([[[dead, refusing]], [[refusing, dead]]])(
-  'a failed sample has the reason cluster_down and names the unreachable node, in either order of the failures',
-  (failures) => {
+it.each([
+  ['first', [dead, refusing]],
+  ['last', [refusing, dead]],
+])(
+  'a failed sample has the reason cluster_down and names the unreachable node, if that node fails %s',
+  (_, failures) => {
     expect(failedSample(failures)).toEqual({ kind: 'failed', reason: 'cluster_down', failedNodes: ['a:1'] });
   },
 );
