@@ -59,7 +59,6 @@ const OTHERS = [
   '--comment',
   '--pack-destination',
   '--output',
-  '--env-file',
 ];
 /** Codes of Node's process warnings that the client emits. */
 const WARNING_CODES = /^REDIS_LOCK_(CONNECTION|UNSAFE|OPTIONS|[A-Z]*WARNING)/;
