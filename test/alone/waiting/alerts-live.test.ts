@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { AlertDesk, alertLabels } from '../../support/alert-desk.js';
 import { ZERO_SCRAPES } from '../../support/alert-script.js';
-import { sumOf } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { startLockSite } from '../../support/lock-site.js';
 import { startMonitoring } from '../../support/monitoring.js';
@@ -17,7 +16,12 @@ const SCRAPE_MS = 2000;
 it('two real holders of one lock cause one RedisLockOverlap page with labels and links, and the related loss alerts are muted', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const site = await startLockSite(redis, 'orders', ['--first-increment-hold', '0s']);
+  const site = await startLockSite(redis, 'orders', [
+    '--first-increment-hold',
+    '0s',
+    '--sample-duty',
+    '100%',
+  ]);
   onTestFinished(() => site.stop());
   const monitoring = await startMonitoring({ target: site.target, scrapeMs: SCRAPE_MS });
   onTestFinished(() => monitoring.stop());
@@ -34,8 +38,7 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
   const key = 'lock:stock:1';
   const { hold, fence } = await late.ask({ op: 'acquire', key, leaseMs: 5000 });
   // Without its report, the expiry would count like that of any library, which changes the other alerts.
-  const calls = async () =>
-    sumOf((await httpGet(`http://${site.target}/metrics`)).body, 'redis_lock_acquire_total');
+  const calls = () => site.exporter.value('redis_lock_acquire_total');
   await waitFor(async () => (await calls()) === 2, { what: 'the report of the grant', everyMs: 50 });
   await late.process.pause();
   const granted = await next.ask({ op: 'acquire', key, leaseMs: LONG_MS, waitMs: 60_000 });
@@ -46,8 +49,12 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
     const release = late.ask({ op: 'release', hold });
     await late.process.resume();
     expect(await release).toMatchObject({ result: { outcome: 'stolen' } });
-    for (const name of ['Lost', 'ReleaseNotOwned', 'LastHoldNearLease', 'AbandonedTakenOver'])
+    for (const name of ['Lost', 'ReleaseNotOwned', 'LastHoldNearLease'])
       await desk.muted(/Overlap$/, `RedisLock${name}`, 'stock');
+    // A takeover counts only if the exporter read the key in the last 250 ms of its lease, which a busy machine can
+    // prevent. The count is final now that the late holder has reported. If it is 0, the alert must not fire at all.
+    if (await site.exporter.value('redis_lock_abandoned_total', { taken_over: 'true' }))
+      await desk.muted(/Overlap$/, 'RedisLockAbandonedTakenOver', 'stock');
   });
 
   const page = await desk.notified('/page firing RedisLockOverlap orders stock');

@@ -70,7 +70,9 @@ describe('the exporter’s findings about real lock client processes', () => {
 
   beforeAll(async () => {
     redis = await startRedis();
-    exporter = await startExporterProcess(['--redis-url', redis.url, '--first-increment-hold', '0s']);
+    // With the default budget, one slow read on a busy machine would pause the reads at the end of a lease.
+    const flags = ['--first-increment-hold', '0s', '--sample-duty', '100%'];
+    exporter = await startExporterProcess(['--redis-url', redis.url, ...flags]);
   });
 
   afterAll(async () => {
