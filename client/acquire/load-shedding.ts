@@ -1,6 +1,6 @@
 import { checkMs, invalidOption } from '../options/option-checks.js';
 
-/** When acquires of a resource are refused at once. */
+/** These options decide when the client refuses a resource's acquires without asking Redis. */
 export interface SheddingOptions {
   /** Shedding begins when recent holds use this fraction of their lease on average: 0.1 to 10. Default 0.8. */
   startAt?: number;

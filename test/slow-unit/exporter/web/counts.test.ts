@@ -80,7 +80,7 @@ it('the web UI counts a lock client’s releases, expiries and failed calls, and
   expect(page()).toContain('>Yes<');
 });
 
-it('earlier releases of a resource are not counted again when the first lock client reports on it', async () => {
+it('releases that the exporter saw in Redis are not counted again when a lock client of that resource begins to send events', async () => {
   const { every, hold, pod, sidecar, pass, exporter, truth } = await start(...SELECTED);
   const elsewhere = pod('a', 'heard', await sidecar('a'));
   const stop = every(SECOND, (n) => {

@@ -184,7 +184,7 @@ describe('policies of discovered locks', () => {
     [{ released: 40, expired: 3 }, true],
     [{ released: 400, expired: 3 }, false],
   ])(
-    'a key not yet confirmed as a lock is taken as meant to expire only if it expires often (holds ended as %j, expected: %s)',
+    'a key that may not be a lock is assumed to expire by design only if it expires often (holds ended as %j, by design: %s)',
     (ends, isAsked) => {
       const { see, end, discovery } = start();
       see(using('tick:1'));

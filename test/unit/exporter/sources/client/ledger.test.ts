@@ -338,7 +338,7 @@ describe('a loss that a lock client reports', () => {
     },
   );
 
-  it('has the cause deleted while a renewed lease had time left, and pause only after it ended', () => {
+  it('has the cause "deleted" if the renewed lease had time left, and the cause "pause" only if that lease had ended', () => {
     const bench = new LedgerBench();
     const renewed = renewal({ outcome: 'renewed', serverUs: 2_900_000 });
     bench.send('producer-a', { events: [grant(1_000), renewed] });
