@@ -130,6 +130,7 @@ describe('Alertmanager inhibition rules', () => {
     ['Overlap', 'Lost'],
     ['Overlap', 'ReleaseNotOwned'],
     ['Overlap', 'GhostHolder'],
+    ['Overlap', 'AbandonedTakenOver'],
     ['Lost', 'ReleaseNotOwned'],
     ['Lost', 'GhostHolder'],
     ['MassLost', 'AbandonedTakenOver'],
