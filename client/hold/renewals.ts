@@ -4,7 +4,7 @@ import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
 import { type Answer, Command, type CommandHandler, type OkAnswer } from '../redis/command.js';
 import { isMock } from '../redis/lock-connection.js';
-import { isTransient, LOST_ANSWER, WRONG_TYPE } from '../redis/redis-errors.js';
+import { LOST_ANSWER, WRONG_TYPE } from '../redis/redis-errors.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import { failedResult, latestGrant, notOwned, notOwnedReply } from '../reply-to-result.js';
 import type { FailedResult, NotOwnedResult, RenewResult } from '../results.js';
@@ -22,9 +22,10 @@ const MIN_RETRY_MS = 5;
 /**
  * Renews one hold: whenever its caller asks for it, and with `watchdog` also by itself, at a third of each lease.
  *
- * Only one renewal is in flight at a time. The watchdog retries after transient errors, and checks whether the
- * connection of the renewal in flight is still open. It stops permanently at the first `expired` or `stolen` reply, and
- * when the hold ends. An ended hold is never renewed, so a late timer does no harm.
+ * Only one renewal is in flight at a time. The watchdog retries after every error, because even a wrong ACL may be
+ * corrected within the lease. It also checks whether the connection of the renewal in flight is still open. It stops
+ * permanently at the first `expired` or `stolen` reply, and when the hold ends.
+ * An ended hold is never renewed, so a late timer does no harm.
  */
 export class Renewals implements DeadlineItem {
   dueMs = 0;
@@ -94,7 +95,7 @@ export class Renewals implements DeadlineItem {
     const limitMs = Math.max(this.#context.commandTimeoutMs, term.leaseEndMs - nowMs);
     const result = await this.#send({ leaseMs: term.leaseMs, plannedMs: this.#plannedMs, limitMs });
     if (result.outcome === 'renewed') this.planNext();
-    else if ('reason' in result && isTransient(result.reason)) this.#planAt(this.#hold.now() + this.#retryMs);
+    else if ('reason' in result) this.#planAt(this.#hold.now() + this.#retryMs);
     else this.#stopWatching();
   }
 

@@ -135,12 +135,27 @@ test('a renewal reply that arrives after the release emits no event, and does no
   expect(server.leftMs('lock:a')).toBeUndefined();
 });
 
-test('the watchdog stops after a permanent error such as NOPERM, and the lease is lost at its deadline', async () => {
+test.each(['NOPERM this user has no permissions', 'NOAUTH Authentication required'])(
+  'the watchdog keeps the lock if the error "%s" ends within the lease',
+  async (text) => {
+    const { grant, clock, server } = makeBench();
+    const lease = await grant('lock:a', WATCHED);
+    server.fates.push(...Array(3).fill({ kind: 'fail', error: reply(text) }));
+    await clock.advance(2000);
+    expect([server.fates, lease.isValid()]).toEqual([[], true]);
+  },
+);
+
+test('after a lasting NOPERM, the watchdog retries every tenth of the lease, and stops when the lease ends', async () => {
   const { grant, clock, server, log } = makeBench();
   await grant('lock:a', WATCHED);
   server.fate = { kind: 'fail', error: reply('NOPERM this user has no permissions') };
-  await clock.advance(2000);
-  expect(log.story).toEqual(['acquire acquired', 'renew error (no_permission)', 'lost by deadline']);
+  await clock.advance(5000);
+  expect(log.story).toEqual([
+    'acquire acquired',
+    ...Array(7).fill('renew error (no_permission)'),
+    'lost by deadline',
+  ]);
 });
 
 test('the watchdog waits for an in-flight manual renewal, and schedules its next renewal from it', async () => {
