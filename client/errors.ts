@@ -155,8 +155,8 @@ export class LeaseLostError<Result = unknown> extends RedisLockError {
   }
 
   /**
-   * The result of the work, so that the caller can undo it. Undefined when the work did not resolve, and for a lease that
-   * was not acquired by `withLock`. Not shown when the error is logged.
+   * The result of the work, which shows whether its write was saved. Undefined when the work did not resolve, and for a
+   * lease that was not acquired by `withLock`. Not shown when the error is logged.
    */
   get result(): Result | undefined {
     return LOST_WORK.get(this)?.result as Result | undefined;
@@ -170,6 +170,32 @@ export class LeaseLostError<Result = unknown> extends RedisLockError {
   /** True if another owner was granted the lock before the loss was detected. False means unknown. */
   get overlapped(): boolean {
     return this.fence !== undefined && this.latestFence !== undefined && this.latestFence > this.fence;
+  }
+}
+
+/**
+ * The work of `withLock` returned because the client aborted its signal at the exit of the process, so it may be
+ * unfinished. The lock was not lost.
+ */
+export class WorkAbortedError<Result = unknown> extends RedisLockError {
+  override readonly name = 'WorkAbortedError';
+  readonly #result: Result;
+
+  constructor(label: LockLabel, result: Result) {
+    super(
+      'client_closed',
+      `The work was aborted, because the connection to Redis has ended and the process is about to exit (resource ${label.resource}, lock ${label.lock})`,
+      {
+        remedy:
+          'At a shutdown, end the work and call close() first. Otherwise let the connection keep reconnecting.',
+      },
+    );
+    this.#result = result;
+  }
+
+  /** The value that the work returned. Not shown when the error is logged. */
+  get result(): Result {
+    return this.#result;
   }
 }
 
@@ -223,6 +249,7 @@ function causeOf(failure: AcquireFailure): { cause?: unknown } {
 /** Returns specific advice for this failure, or undefined if the general remedy in `ERRORS` fits. */
 function remedyOf(failure: AcquireFailure): string | undefined {
   if (failure.outcome === 'aborted' && failure.reason === 'closed') return 'Stop taking work before close().';
+  if (failure.outcome === 'timeout') return TIMEOUT_REMEDIES[failure.reason];
   return failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : undefined;
 }
 
@@ -248,6 +275,13 @@ const TIMEOUT_DETAILS: Readonly<Record<TimeoutReason, string>> = {
   wait_limit: 'The lock did not become free within waitMs',
   deadline: 'The lock came too late for the deadline',
   slow_reply: 'The reply took longer than the lease, so the lease had ended when it arrived',
+};
+
+/** Timeouts that a longer `waitMs` does not prevent. */
+const TIMEOUT_REMEDIES: Readonly<Partial<Record<TimeoutReason, string>>> = {
+  deadline: 'Call earlier or set a later deadline, unless the work is meant to be skipped by then.',
+  slow_reply:
+    'Raise leaseMs, which is in milliseconds, above the slowest reply of Redis and the longest pause of this process.',
 };
 
 const ABORT_DETAILS: Readonly<Record<AbortReason, string>> = {

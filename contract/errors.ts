@@ -13,7 +13,7 @@ export const ERRORS = {
     meaning:
       'The lease ended, or another owner got the key, while the work was running. Writes since then are not protected.',
     remedy:
-      'Roll back, or refuse late writes by the fencing token. After withLock, error.result has the result of the work.',
+      'A fenced write that was accepted stands, so neither undo nor repeat it. Check any other write before you try again. After withLock, error.result has the result of the work.',
   },
   acquire_contended: {
     meaning: 'Another owner holds the lock.',

@@ -8,6 +8,8 @@ import { ClientEvent, type EventFields, type EventSubject, type ServerStamp } fr
 /** Name of the `node:diagnostics_channel` on which every event is published while somebody subscribes. */
 export const DIAGNOSTICS_CHANNEL = 'redis-lock:event';
 
+const EXIT_FLUSH_MS = 500;
+
 /** Message to subscribers of the channel: the event of the contract, without the key. */
 export interface DiagnosticsMessage {
   readonly store: string;
@@ -88,6 +90,11 @@ export class EventSink {
     } catch {
       // A faulty channel must not keep the client from closing.
     }
+  }
+
+  /** Sends pending events before a process that has nothing else to do exits. */
+  flushAtExit(): Promise<void> {
+    return this.flush(EXIT_FLUSH_MS);
   }
 
   async close(timeoutMs: number): Promise<void> {

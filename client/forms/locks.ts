@@ -1,7 +1,7 @@
 import type { LockForm } from '../../contract/forms.js';
 import type { ClientCore } from '../client-core.js';
-import { acquireError, LeaseLostError, type LockLabel, withWork } from '../errors.js';
-import type { AcquireResult, Lease } from '../hold/lease.js';
+import { acquireError, LeaseLostError, type LockLabel, WorkAbortedError, withWork } from '../errors.js';
+import { type AcquireResult, holdOf, type Lease } from '../hold/lease.js';
 import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
 import type { AcquireFailure } from '../results.js';
 import { CallSpans } from '../tracing/call-spans.js';
@@ -21,6 +21,10 @@ export interface Form<Key, Held, Options> {
   take(key: Key, plan: AcquirePlan, onResult: OnResult<Held>): void;
   /** Runs the work of `withLock`. */
   run?<Result>(lease: Held, plan: AcquirePlan, work: (lease: Held) => Result): Result;
+  /** Whether the client has aborted the lease's signal. */
+  isAborted?(lease: Held): boolean;
+  /** Resolves when all events have reached the exporter, or at a time limit. */
+  flushAtExit?(): Promise<void>;
   /** Resolves when the client's losses have reached the exporter, or at a time limit. Undefined if none is pending. */
   flushLosses?(whose: 'own' | 'others'): Promise<void> | undefined;
   readonly tracer?: LockTracer | undefined;
@@ -72,6 +76,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
    * @throws any error of the work, even if the lease was also lost
    * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and a
    *   promise for the `release`
+   * @throws RedisLockError `client_closed`, with the work's `result`, when the work resolved after the client had
+   *   aborted it at the exit of the process
    * @throws AcquireError when the lock was not granted; the work was not started
    */
   async withLock<Result>(
@@ -83,6 +89,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     const plan = { ...form.plan(key, options), isScoped: true };
     const spans = form.tracer && new CallSpans(form.tracer, plan);
     let whose: 'own' | 'others' = 'others';
+    let isAborted = false;
     try {
       const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
       // A `multi` lock fails with `slow_reply` when it lost one key while it waited for another, so this call has a
@@ -95,15 +102,18 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
         const run = () => this.#run(lease, label, plan, work);
         result = await (spans ? spans.runInHold(run) : run());
       } finally {
+        isAborted = form.isAborted?.(lease) === true;
         const released = lease.release();
         // After a loss the reply is not awaited, because there is nothing left to protect.
         if (lease.loss === undefined) await released;
         if (lease.loss !== undefined) whose = 'own';
       }
       if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
+      if (isAborted) throw new WorkAbortedError(label, result);
       return result;
     } catch (error) {
-      await form.flushLosses?.(whose);
+      // An uncaught error ends the process without the emitter's last flush, and the holder would look killed.
+      await (isAborted && whose === 'others' ? form.flushAtExit?.() : form.flushLosses?.(whose));
       throw error;
     }
   }
@@ -154,6 +164,8 @@ export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, L
     plan: (_, options) => core.plan(options, form),
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
     tracer: core.tracer,
+    isAborted: (lease) => holdOf(lease).isAborted,
+    flushAtExit: () => core.context.events.flushAtExit(),
     flushLosses: (whose) => core.flushLosses(whose),
     ...(form !== undefined && {
       run: (lease, _, work) => core.runInside([lease], () => work(lease)),

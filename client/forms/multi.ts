@@ -2,7 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import { acquireFields } from '../acquire/acquire-event.js';
 import type { ClientCore } from '../client-core.js';
 import { type LockName, resourceGroupOf } from '../events/lock-name.js';
-import type { AcquireResult, Lease } from '../hold/lease.js';
+import { type AcquireResult, holdOf, type Lease } from '../hold/lease.js';
 import { invalidOption } from '../options/option-checks.js';
 import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
 import type { Form, OnResult } from './locks.js';
@@ -34,6 +34,8 @@ export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease
     },
     run: (set, _, work) => core.runInside(set.leases, () => work(set)),
     tracer: core.tracer,
+    isAborted: ({ leases }) => leases.some((lease) => holdOf(lease).isAborted),
+    flushAtExit: () => core.context.events.flushAtExit(),
     flushLosses: (whose) => core.flushLosses(whose),
   };
 }

@@ -122,6 +122,11 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#controller.signal;
   }
 
+  /** Whether the signal has aborted. Unlike `signal`, it creates none. */
+  get isAborted(): boolean {
+    return this.#controller?.signal.aborted === true;
+  }
+
   now(): number {
     return this.#context.clock.monoMs();
   }

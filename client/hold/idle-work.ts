@@ -1,5 +1,5 @@
 // A held lock does not keep the process alive. So once its connection has closed, Node would exit in the middle of work
-// that only waits for its abort signal, as a leader's does. That signal is aborted first, so that `withLock` settles.
+// that only waits for its abort signal, as a leader's does. That signal is aborted first, so that `withLock` rejects.
 // No loss is reported, because the lease is still valid.
 import { REAL_CLOCK } from '../scheduling/real-time.js';
 import { holdingClients } from './overdue-holds.js';

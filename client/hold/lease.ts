@@ -62,7 +62,8 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Aborts with a `LeaseLostError` when the lease ends or a loss is detected, even if Redis is unreachable. Aborts with
-   * a `RedisLockError` `client_closed` if `close()` releases the lock. Your own release does not abort it.
+   * a `RedisLockError` `client_closed` if `close()` releases the lock, or the process is about to exit.
+   * Your own release does not abort it.
    */
   get signal(): AbortSignal {
     this.#knowsLoss = true;
@@ -90,7 +91,7 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Asks Redis whether this lease still owns the lock. Call it before a commit, and roll back on anything but `held`.
+   * Asks Redis whether this lease still owns the lock. Call it before a commit, and commit only on `held`.
    * The lock can still be lost right after the reply, so a fencing token is safer. Never rejects.
    */
   async check(): Promise<CheckResult> {

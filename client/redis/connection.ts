@@ -87,6 +87,8 @@ export interface ClusterConnectionOptions extends CommonConnectionOptions {
   cluster: readonly Address[];
 }
 
+type AnyOptions = ServerConnectionOptions | SentinelConnectionOptions | ClusterConnectionOptions;
+
 /** ioredis options without `replyMapping`, so that replies have the same types with RESP2 and RESP3. */
 type PlainOptions = Omit<RedisOptions, 'replyMapping'>;
 
@@ -126,13 +128,10 @@ const ERROR_EVENTS = ['error', 'node error', 'sentinelError'] as const;
  */
 export function createLockConnection(options: ClusterConnectionOptions): Cluster;
 export function createLockConnection(url: string): Redis;
+export function createLockConnection(url: string, options: Omit<ServerConnectionOptions, 'url'>): Redis;
 export function createLockConnection(options?: ServerConnectionOptions | SentinelConnectionOptions): Redis;
-export function createLockConnection(
-  given: string | ServerConnectionOptions | SentinelConnectionOptions | ClusterConnectionOptions = {},
-): Redis | Cluster {
-  const options = typeof given === 'string' || given instanceof URL ? { url: String(given) } : given;
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw invalidOption('createLockConnection needs a URL, or options such as { host, port } or { cluster }');
+export function createLockConnection(given: string | AnyOptions = {}, more?: unknown): Redis | Cluster {
+  const options = joinArguments(given, more);
   warnOfUnknownOptions(options, KNOWN_OPTIONS, 'createLockConnection', warnThroughNode);
   const pace = new ReconnectPace();
   const connection = withRealTicks(() =>
@@ -146,6 +145,19 @@ export function createLockConnection(
   for (const event of ERROR_EVENTS) connection.on(event, hideSecrets);
   connection.on('error', options.onError ?? warnOncePerOutage(connection));
   return connection;
+}
+
+/** Applies options after a URL, as ioredis does. A dropped `keyPrefix` or `db` would let two holders take one lock. */
+function joinArguments(given: string | AnyOptions, more: unknown): AnyOptions {
+  const isUrl = typeof given === 'string' || given instanceof URL;
+  const options = isUrl ? { url: String(given) } : given;
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw invalidOption('createLockConnection needs a URL, or options such as { host, port } or { cluster }');
+  // `urls.map(createLockConnection)` passes an index here.
+  if (typeof more !== 'object' || more === null) return options;
+  if (['url', 'cluster', 'sentinels'].some((name) => name in more))
+    throw invalidOption('createLockConnection takes url, cluster or sentinels only in its first argument');
+  return { ...more, ...options };
 }
 
 /** Lets `quit()` end a connection that is not ready. Without an offline queue, ioredis would refuse QUIT and stay open. */

@@ -90,6 +90,15 @@ test('tryAcquire returns unknown at the command timeout when Redis does not repl
   expect(server.commands).toEqual(['acquire lock:a', 'release lock:a']);
 });
 
+test('the error for a reply that outlasted its lease names leaseMs, and not waitMs', async () => {
+  const { client, server, clock } = makeBench();
+  server.fates.push({ kind: 'answer', replyMs: 50 });
+  const message = client.acquire('lock:a', { leaseMs: 30, waitMs: 1000 }).catch(String);
+  await clock.advance(100);
+  expect(await message).toContain('Raise leaseMs');
+  expect(await message).not.toContain('waitMs');
+});
+
 test('tryAcquire fails with slow_reply and releases the key when the reply takes as long as the lease', async () => {
   const { client, clock, server, log } = makeBench();
   server.fates.push({ kind: 'answer', replyMs: 150 });

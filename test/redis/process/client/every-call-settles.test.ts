@@ -40,7 +40,7 @@ test('waiting acquires of every lock type reject when the connection ends, howev
   expect(lines).toEqual(Array(7).fill(expect.stringMatching(/Error connection$/)));
 });
 
-test('when the process is about to exit, work that only awaits its signal is aborted without a loss, for every lock type', async () => {
+test('when the process is about to exit, work that only awaits its signal rejects with its result and without a loss, for every lock type', async () => {
   const script = `const redlock = new Redlock({ masters, ...patient });
     const types = [locks, locks.fair, locks.read, locks.write, locks.reentrant, locks.multi, redlock];
     let left = types.length;
@@ -51,8 +51,8 @@ test('when the process is about to exit, work that only awaits its signal is abo
     };
     const keyOf = (type, at) => (type === locks.multi ? ['a', 'b'] : 'key' + at);
     const calls = types.map((type, at) => type.withLock(keyOf(type, at), { ...LONG, watchdog: true }, lead));
-    for (const result of await Promise.all(calls)) console.log(result);`;
-  expect(await run(script)).toEqual(Array(7).fill('client_closed undefined'));
+    for (const { reason } of await Promise.allSettled(calls)) console.log(reason.id, reason.result);`;
+  expect(await run(script)).toEqual(Array(7).fill('client_closed client_closed undefined'));
 });
 
 test('work that keeps running after the connection has ended loses its lock when the lease runs out', async () => {
@@ -76,7 +76,7 @@ test('idle work that ignores its aborted signal does not keep the process alive'
 test('a leader election loop that checks a flag ends in both leader and standby when the connection quits', async () => {
   const loop = `while (!isStopping) {
     await locks.withLock('lock:leader:main', { leaseMs: 15_000, watchdog: true, maxHoldMs: 1e10 }, lead).catch((error) => {
-      if (!(error instanceof AcquireError)) console.error(error);
+      if (!(error instanceof AcquireError)) console.log(error.id);
     });
     await sleep(1000);
   }`;
@@ -89,7 +89,7 @@ test('a leader election loop that checks a flag ends in both leader and standby 
     };
     await Promise.all([1, 2].map(async () => { ${loop} }));
     console.log('ended');`;
-  expect(await run(script)).toEqual(['resigned', 'ended']);
+  expect(await run(script)).toEqual(['resigned', 'client_closed', 'ended']);
 });
 
 test('calls settle when ioredis 5 is disconnected while reconnecting, although it emits no end event', async () => {

@@ -56,3 +56,10 @@ it.each([
     }),
   );
 });
+
+it('options after a URL apply, and a second address there is refused', () => {
+  const url = 'redis://127.0.0.1:7000';
+  const { options } = createLockConnection(url, { keyPrefix: 'shop:', db: 2, lazyConnect: true });
+  expect(options).toMatchObject({ port: 7000, keyPrefix: 'shop:', db: 2 });
+  expect(() => createLockConnection(url, { cluster: [] } as object)).toThrow(/first argument/);
+});
