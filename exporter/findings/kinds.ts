@@ -1,6 +1,7 @@
 // The texts, log lines and severities of each kind of finding. A finding is an incident that the exporter has detected,
 // such as a lost lock. Some kinds have variants with texts of their own, which `rowOf` selects.
 
+import { libraryById } from '../libraries/all.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
 import {
@@ -192,6 +193,22 @@ const LOST_IN_FAILOVER: KindRow = {
   statement: 'a lock was lost in a failover',
 };
 
+const ONE_MASTER: KindRow = {
+  title: 'One master dropped a Redlock’s key',
+  severity: 'expiry',
+  log: { level: 'info', msg: 'dropped: one master of a Redlock lost the key' },
+  answer: 'unknown',
+  statement: 'one master of a Redlock dropped the key, and its holder has reported no loss',
+  advice:
+    'Check the holder’s writes only if other masters failed too. Keep a master that lost its data down for the longest lease.',
+};
+
+/** Whether a master dropped the key of a Redlock whose holder reports its losses, and has reported none. */
+export function isDropOnOneMaster({ kind, cause, library, hasEmitter }: JudgedFacts): boolean {
+  const isRedlock = libraryById(library ?? undefined)?.isOnManyMasters === true;
+  return kind === 'likely_lost' && isDropCause(cause) && isRedlock && hasEmitter === true;
+}
+
 const GRANTED_TWICE: KindRow = {
   ...LOST_IN_FAILOVER,
   title: FINDING_KINDS.split_brain.title,
@@ -220,6 +237,7 @@ const EXPIRIES_AFTER_OUTAGE: Readonly<Record<string, KindRow>> = Object.fromEntr
 interface JudgedFacts extends LeaseFacts {
   readonly kind: string;
   readonly cause?: string | null;
+  readonly hasEmitter?: true;
   readonly failover?: FailoverEffect | undefined;
 }
 
@@ -244,7 +262,9 @@ export function kindRank(kind: string): number {
 }
 
 /** The row by which one finding is shown and logged. */
-export function rowOf({ kind, holderSeenAlive, cause, certain, failover }: JudgedFacts): KindRow {
+export function rowOf(finding: JudgedFacts): KindRow {
+  const { kind, holderSeenAlive, cause, certain, failover } = finding;
+  if (isDropOnOneMaster(finding)) return ONE_MASTER;
   if (kind === 'lost' && failover) return failover === 'granted_twice' ? GRANTED_TWICE : LOST_IN_FAILOVER;
   if (kind === 'likely_lost' && cause === 'early_release') return RELEASED_EARLY;
   if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;
@@ -266,8 +286,9 @@ export function isGivenUp({
 
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
 export function judgeFinding(finding: JudgedFacts): Judgement {
-  const { kind, holderSeenAlive, certain, cause, failover } = finding;
-  const own = rowOf({ kind, failover, cause: cause ?? null, certain: certain ?? null });
+  const { holderSeenAlive, ...others } = finding;
+  const { kind, certain } = finding;
+  const own = rowOf(others);
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
   const { answer, statement } = row;
   const advice = adviceOf(row, finding);

@@ -2,7 +2,7 @@
 
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
-import { judgeFinding, rowOf } from '../findings/kinds.js';
+import { isDropOnOneMaster, judgeFinding, rowOf } from '../findings/kinds.js';
 import {
   type FindingPaging,
   type ReportFacts,
@@ -166,6 +166,8 @@ function meaningText(finding: ShownFinding): string {
     return 'the application reported that it had lost the lock; the exporter saw no expiry, so the key was deleted, is not monitored, or has another name in Redis';
   if (finding.provenBy === 'report')
     return 'the application reported that it had lost the lock before it was done';
+  if (isDropOnOneMaster(finding))
+    return 'a Redlock survives this while most masters have its key; if its holder reports a loss, that pages';
   if (cause === 'failover') return failoverText(finding);
   if (cause === 'stall' && kind === 'expired')
     return 'Redis did not answer for a while, so the grant may have come after its caller gave up, or the release may not have arrived';

@@ -88,6 +88,7 @@ export class TracedHolds {
     const { delivery, hasClient } = state.coverage.of(event.resource);
     const reported = marked.reportedOf(event);
     if (reported === 'end' || (reported === 'given_up' && event.kind !== 'lost')) return;
+    if ('proof' in event && marked.isJudgedByHolder(event) && !state.losses.isConfirmed(event.owner)) return;
     // The client has not reported this lost hold, so check whether its reports arrive at all. The regular check covers
     // only one grant of a resource at a time, and may have missed a client that seldom takes the lock.
     if (event.kind === 'lost' && reported === 'nothing' && event.owner !== undefined && !delivery.isUnheard)

@@ -122,9 +122,13 @@ export class WatchedHolds {
     const { state, events, reach } = this.#context;
     const { resource, cause, failover, rival, holdMs = 0, outageMs } = drop;
     events.observed.endBusyTime(drop);
-    const awaitsToken = isFollowed && reach.knowsTokens(drop);
+    const isJudgedHere = !events.marked.isJudgedByHolder(drop);
+    const awaitsToken = isJudgedHere && isFollowed && reach.knowsTokens(drop);
     const hadHolder =
-      state.uses.hadHolder(drop) && state.policies.of(resource).kind === 'mutex' && !drop.mayBeOrphan;
+      isJudgedHere &&
+      state.uses.hadHolder(drop) &&
+      state.policies.of(resource).kind === 'mutex' &&
+      !drop.mayBeOrphan;
     const mayHaveFinished =
       outageMs !== undefined && state.coverage.of(resource).habits.mayEndWithin(holdMs, outageMs);
     const other =

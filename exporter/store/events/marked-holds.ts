@@ -79,6 +79,15 @@ export class MarkedHolds {
     return !isUsual && this.#state.reports.of(owner) === 'nothing';
   }
 
+  /**
+   * Whether only the holder can tell that this hold is lost. A Redlock survives the loss of its key on one master, and
+   * writes a note to every master when its majority is gone. If notes cannot be read, the key's loss must page instead.
+   */
+  isJudgedByHolder({ library, reports }: Pick<Observation, 'library' | 'reports'>): boolean {
+    const readsNotes = this.#state.sampling?.notes?.state === 'ok';
+    return reports === 'yes' && readsNotes && libraryById(library)?.isOnManyMasters === true;
+  }
+
   /** Whether a hold has just ended without a release, so that its client may be writing a note. */
   get expectsNote(): boolean {
     return this.#state.clock.monoMs() - this.#lastEndMs < REPORT_WAIT_MS;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Cluster, Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
-import { createHttpEmitter, LockClient } from '../../../client/index.js';
+import { createHttpEmitter, LockClient, Redlock } from '../../../client/index.js';
 import { NOTE_FIELD, NOTES_KEY } from '../../../contract/loss-notes.js';
 import type { ShownFinding } from '../../../exporter/findings/shown-finding.js';
 import { NOTE_RIGHTS } from '../../../exporter/redis/rights.js';
@@ -13,6 +13,7 @@ import { startSentinel } from '../../support/redis-sentinel.js';
 import { startRedis } from '../../support/redis-server.js';
 import { signalProcess } from '../../support/signal-process.js';
 import { makeTempDir } from '../../support/temp-dir.js';
+import { untilWatching } from '../../support/until-watching.js';
 import { waitFor } from '../../support/wait-for.js';
 
 const LOST = 'redis_lock_lost_total';
@@ -50,17 +51,20 @@ async function start(...flags: string[]) {
   return { ...exporter, get, findings, noted, shows };
 }
 
-/** A lock client whose posts reach nobody. */
-async function pod(redis: Redis | Cluster) {
-  if (redis.status !== 'ready') await once(redis, 'ready');
-  const emitter = createHttpEmitter({
+function unheardEmitter() {
+  return createHttpEmitter({
     app: 'shop',
     instance: 'pod-7',
     url: `unix:${tempPath()}/none.sock`,
     exitFlushMs: 0,
     onWarning() {},
   });
-  const locks = new LockClient({ redis, emitter, onWarning() {} });
+}
+
+/** A lock client whose posts reach nobody. */
+async function pod(redis: Redis | Cluster) {
+  if (redis.status !== 'ready') await once(redis, 'ready');
+  const locks = new LockClient({ redis, emitter: unheardEmitter(), onWarning() {} });
   onTestFinished(async () => void (await locks.close()));
   const lose = async (key: string) => {
     const lease = await locks.acquire(key, LEASE);
@@ -193,4 +197,63 @@ it('in a Cluster, the exporter keeps reading loss notes after their slot migrate
   await lose('lock:stock:2');
   await noted('lock:stock:2');
   expect(await value(LOST)).toBe(2);
+});
+
+/** A held Redlock whose first master has dropped its key, and an exporter that watches that master. */
+async function redlockAfterFlush({ hasEmitter = true, rights = '+@all', trace = 'off' }) {
+  const watched = await own(startRedis({ acl: [`exporter on >secret allchannels ~* ${rights}`] }));
+  const masters = [watched, await own(startRedis()), await own(startRedis())].map((one) => one.client());
+  const exporter = await start(
+    '--redis-url',
+    watched.url.replace('//', '//exporter:secret@'),
+    '--trace',
+    trace,
+  );
+  await untilWatching(exporter);
+  const redlock = new Redlock({
+    masters,
+    ...(hasEmitter && { emitter: unheardEmitter() }),
+    commandTimeoutMs: 60_000,
+    onWarning() {},
+  });
+  onTestFinished(() => redlock.close({ workMs: 0, timeoutMs: 0 }));
+  const untilHeld = (count: number) =>
+    expect.poll(async () => JSON.parse(await exporter.get('/api/v1/locks')).matching).toBe(count);
+  for (let round = 0; round < 4; round += 1) {
+    await redlock.withLock('lock:billing:1', LEASE, () => untilHeld(1));
+    await untilHeld(0);
+  }
+  const lease = await redlock.acquire('lock:billing:1', LEASE);
+  await untilHeld(1);
+  await masters[0]?.flushdb();
+  await expect.poll(exporter.findings).toHaveLength(1);
+  return { ...exporter, lease, masters };
+}
+
+it.each(['off', 'always'])(
+  'a Redlock that the watched master drops is listed, and pages only once its majority is gone (trace: %s)',
+  async (trace) => {
+    const { lease, masters, findings, noted, value } = await redlockAfterFlush({ trace });
+    expect(await lease.renew()).toMatchObject({ outcome: 'renewed' });
+    // These later losses take longer to be listed than any evidence from the renewal.
+    const { lose } = await pod(masters[0] as Redis);
+    for (const key of ['lock:stock:1', 'lock:stock:2']) await lose(key).then(() => noted(key));
+    const billing = { resource: 'billing' };
+    expect((await findings()).at(-1)).toMatchObject({ ...billing, kind: 'likely_lost', cause: 'flush' });
+    expect(await value(LAST_EVENT, billing)).toBeUndefined();
+    expect(await value('redis_lock_likely_lost_total')).toBeFalsy();
+
+    await masters[1]?.flushdb();
+    await lease.check();
+    await noted('lock:billing:1');
+    expect(await value(LOST, billing)).toBe(1);
+  },
+);
+
+it.each([
+  ['its client has no emitter', { hasEmitter: false }],
+  ['the exporter may not read loss notes', { rights: '+@all -xrevrange' }],
+])('a Redlock that the watched master drops pages at once if %s', async (_, setup) => {
+  const { value } = await redlockAfterFlush(setup);
+  expect(await value(LOST)).toBe(1);
 });
