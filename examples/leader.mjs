@@ -24,7 +24,7 @@ process.once('SIGTERM', () => stopping.abort()).once('SIGINT', () => stopping.ab
  */
 async function lead(lease) {
   console.log('leading');
-  while (!lease.signal.aborted && !stopping.signal.aborted) {
+  while (lease.isValid() && !stopping.signal.aborted) {
     await sleep(200); // one short step of your work, such as sending a batch
   }
 }

@@ -36,6 +36,7 @@ export const PROGRAMS = {
   promtool: { apt: 'prometheus', brew: 'prometheus' },
   'prometheus-alertmanager': { apt: 'prometheus-alertmanager' },
   amtool: { apt: 'prometheus-alertmanager' },
+  postgres: { apt: 'postgresql', brew: 'postgresql' },
   vmalert: { apt: 'victoria-metrics' },
   java: { apt: 'default-jdk-headless' },
   javac: { apt: 'default-jdk-headless' },
@@ -147,7 +148,13 @@ export function findProgram(name) {
   const chosen = process.env[variableOf(name)];
   if (chosen) return isExecutable(chosen) ? chosen : fail(`${variableOf(name)} names no program: ${chosen}`);
   const folders = (process.env.PATH ?? '').split(delimiter).filter(Boolean);
-  return folders.map((folder) => join(folder, name)).find(isExecutable);
+  return [...folders, ...postgresFolders()].map((folder) => join(folder, name)).find(isExecutable);
+}
+
+/** Debian keeps PostgreSQL's servers outside PATH, in one folder for each version. */
+function postgresFolders() {
+  const root = '/usr/lib/postgresql';
+  return existsSync(root) ? readdirSync(root).map((version) => join(root, version, 'bin')) : [];
 }
 
 function variableOf(program) {

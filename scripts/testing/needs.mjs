@@ -57,6 +57,7 @@ export function provide(needs) {
 
 /** @type {(name: string) => Promise<Provided>} */
 async function describeProgram(name) {
+  if (name === 'postgres') return { env: { POSTGRES_BIN: findProgram(name) ?? name } };
   if (!(name in SERVERS)) return {};
   const { title, tested } = SERVERS[name];
   const path = findProgram(name) ?? name;

@@ -50,7 +50,11 @@ export const ALL_STAGES = [
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], folders('alone')),
   { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
   { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], folders('proofs')), onlyComputes: true },
-  vitest('package', ['redis-server', 'git', 'test/package', 'node-22', 'node-24'], folders('package')),
+  vitest(
+    'package',
+    ['redis-server', 'postgres', 'git', 'test/package', 'node-22', 'node-24'],
+    folders('package'),
+  ),
   vitest(
     'deployment',
     ['helm', 'kube-apiserver', 'actionlint', 'docker-compose', 'redis-server', 'promtool'],

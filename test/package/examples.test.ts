@@ -5,9 +5,14 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { freePort } from '../support/free-port.js';
 import { type ChildHandle, spawnChild } from '../support/processes.js';
+import { propertySeed } from '../support/properties.js';
 import { startRedis } from '../support/redis-server.js';
 import { makeTempDir, type TempDir } from '../support/temp-dir.js';
 import { npm, packFile, ROOT, run } from './install.js';
+import { playOrders } from './under-faults/orders.js';
+import { startSite } from './under-faults/site.js';
+import { playTicks } from './under-faults/ticks.js';
+import { playTransfers } from './under-faults/transfers.js';
 
 const GUIDE = readFileSync(join(ROOT, 'examples/README.md'), 'utf8');
 
@@ -75,7 +80,8 @@ async function startShop(workMs: number) {
   const port = await freePort();
   const service = await site.start({ PORT: String(port), WORK_MS: String(workMs) });
   await service.stdout.next(/^Try/);
-  const order = async () => (await fetch(`http://127.0.0.1:${port}/orders/42`, { method: 'POST' })).text();
+  const order = async (signal: AbortSignal | null = null) =>
+    (await fetch(`http://127.0.0.1:${port}/orders/42`, { method: 'POST', signal })).text();
   const untilClaimed = () => expect.poll(() => site.admin.hexists('example:stock:42', 'fence')).toBe(1);
   return { ...site, service, order, untilClaimed };
 }
@@ -89,12 +95,30 @@ it('the examples pass a strict type check against the packed client', async () =
   expect(await run(process.execPath, [tsc, ...options, ...files], shop)).toBe('');
 });
 
-it('the example web service finishes a running order on SIGTERM, and loses no lock', async () => {
-  const { service, order, untilClaimed, count } = await startShop(1000);
-  const running = order();
+it(`the examples and the guide’s SQL keep their data right under pauses, kills, cuts and restarts (seed ${propertySeed()})`, async () => {
+  const site = () => startSite(shop, propertySeed() ?? 0);
+  const [items, ticks, rows] = await Promise.all([
+    site().then(playOrders),
+    playTicks(site),
+    site().then(playTransfers),
+  ]);
+  expect
+    .soft(items.filter(({ sold, confirmed, isWronglySoldOut }) => sold !== confirmed || isWronglySoldOut))
+    .toEqual([]);
+  expect.soft(items.filter(({ sold }) => sold > 0).length).toBeGreaterThan(items.length / 2);
+  expect.soft(ticks).toEqual(ticks.map(({ fault }) => ({ fault, runs: 1, runsOfNextTick: 1 })));
+  expect.soft(rows.stored.reduce((sum, count) => sum + count)).toBe(3000);
+  expect.soft(rows.stored).toEqual(rows.confirmed);
+});
+
+it('on SIGTERM, the example web service finishes an order whose caller has hung up, and loses no lock', async () => {
+  const { service, order, untilClaimed, count, admin } = await startShop(3000);
+  const caller = new AbortController();
+  order(caller.signal).catch(() => {});
   await untilClaimed();
+  caller.abort();
   await expectCleanEnd(service);
-  expect(await running).toBe('99 left\n');
+  expect(await admin.hget('example:stock:42', 'count')).toBe('99');
   await expect.poll(() => count('release_total', 'stock')).toBe(1);
   expect(await count('lost_total', 'stock')).toBe(0);
 });
@@ -110,26 +134,14 @@ it('the example web service refuses the write of an order whose lock was deleted
   await expect.poll(() => count('fence_rejections_total', 'stock')).toBe(1);
 });
 
-it('the example scheduled job runs, and ends on SIGTERM without losing its lock', async () => {
+it('the example scheduled job finishes its run on SIGTERM, and loses no lock', async () => {
   const { start, count } = await setUp('scheduled-job.mjs');
-  const job = await start({ EVERY_MS: '500', WORK_MS: '10' });
-  await job.stdout.next(/^done$/);
+  const job = await start({ EVERY_MS: '2000' });
+  await job.stdout.next(/^running$/);
   await expectCleanEnd(job);
+  expect(job.stdout.lines).toContain('done');
   await expect.poll(() => count('release_total', 'digest')).toBeGreaterThan(0);
   expect(await count('lost_total', 'digest')).toBe(0);
-});
-
-it('a second copy of the example scheduled job skips its run while the first is working, and the first fails when its lock is deleted', async () => {
-  const { start, deleteAsInGuide, count } = await setUp('scheduled-job.mjs');
-  const variables = { EVERY_MS: '500', WORK_MS: '600000' };
-  const first = await start(variables);
-  await first.stdout.next(/^running$/);
-  const second = await start(variables);
-  await second.stdout.next(/^skipped/);
-  await expectCleanEnd(second);
-  await deleteAsInGuide('lock:digest:all');
-  await first.stdout.next(/^failed/);
-  await expect.poll(() => count('lost_total', 'digest')).toBe(1);
 });
 
 it('in the leader election example, a standby takes over when the leader stops, and only a deleted lock counts as lost', async () => {

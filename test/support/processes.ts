@@ -16,6 +16,8 @@ export interface SpawnChildOptions {
   /** Added to this process's environment; undefined removes a variable. */
   env?: Readonly<Record<string, string | undefined>>;
   cwd?: string;
+  /** Another user and group to run as. Needs root. */
+  uid?: number;
 }
 
 /** How long output may still come after an exit, in ms. */
@@ -128,7 +130,12 @@ function isStopped(pid: number): boolean {
 export function spawnChild(program: string, options: SpawnChildOptions = {}): Promise<ChildHandle> {
   const args = [...(options.args ?? [])];
   const [file, argv] = tiedToParent(program, args);
-  const settings: SpawnOptions = { env: { ...process.env, ...options.env }, stdio: 'pipe' };
+  const settings: SpawnOptions = {
+    env: { ...process.env, ...options.env },
+    stdio: 'pipe',
+    uid: options.uid,
+    gid: options.uid,
+  };
   if (options.cwd !== undefined) settings.cwd = options.cwd;
   const child = spawn(file, argv, settings);
   return new Promise((resolve, reject) => {
