@@ -11,10 +11,12 @@ const SLOW_CLOCK = ['--import', 'data:text/javascript,const now = Date.now; Date
 type Fault = (site: Site, copy: ChildHandle, at: (ms: number) => Promise<void>) => Promise<unknown>;
 
 const FAULTS: Record<string, Fault> = {
-  async 'late copy'(_, copy, at) {
+  async 'late copy'({ proxy }, copy, at) {
     await copy.pause();
     await at(10_000);
     await copy.resume();
+    // This wakes the copy, because some kernels start an interrupted wait again in full.
+    proxy.cutAll();
   },
   async 'lost replies'({ proxy }, _, at) {
     proxy.holdReplies();
