@@ -185,6 +185,8 @@ export interface ObservedGrant extends Observation {
   readonly kind: 'acquire';
   readonly outcome: 'acquired';
   readonly isHandover: boolean;
+  /** The key was read without a notification of a write, as after a reconnect, so the grant may be old. */
+  readonly isWriteUnseen?: true;
   /** The server has replicas, so a failover can happen. Default false. */
   readonly hasReplicas?: boolean;
 }
@@ -281,3 +283,6 @@ export type TraceMode = (typeof TRACE_MODES)[number];
 export function mayHaveHadNoHolder(event: ObservedEvent): boolean {
   return event.kind === 'expired' && event.disturbedBy !== undefined && !event.mayBeRelease;
 }
+
+/** An event that affects all locks of a Redis server. */
+export type IncidentKind = 'flush' | 'restart' | 'outage';

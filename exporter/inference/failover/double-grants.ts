@@ -1,5 +1,5 @@
 import { US_PER_MS } from '../../model/basics.js';
-import type { DroppedEvent, Observation, ObservedEvent } from '../../model/events.js';
+import type { DroppedEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
 
 export type Master = 'old' | 'new';
 
@@ -7,7 +7,14 @@ interface OpenHold {
   readonly owner: string;
   readonly sinceUs: number;
   /** The other master's grant of the same key, which was read at this monotonic time. */
-  rival?: { readonly grant: Observation; readonly atMs: number };
+  rival?: { readonly grant: Observation; readonly atMs: number; readonly hold: OpenHold };
+  /**
+   * The key was already on the new master when the exporter arrived, and its holder has not used it there since. It
+   * may be the replicated copy of a hold that was released on the old master.
+   */
+  mayBeCopy?: boolean;
+  /** The other holder's loss, which is proven once this key turns out to be no copy. */
+  withheld?: DroppedEvent;
 }
 
 const OTHER = { old: 'new', new: 'old' } as const;
@@ -27,12 +34,14 @@ export class DoubleGrants {
   }
 
   /** Records a grant on one master. Call it only for locks that have one holder at a time. */
-  granted(master: Master, grant: Observation, nowMs: number): void {
+  granted(master: Master, grant: Observation & Pick<ObservedGrant, 'isWriteUnseen'>, nowMs: number): void {
     const { key, owner, serverUs: sinceUs } = grant;
     if (owner === undefined || this.#isOldGone) return;
-    this.#open[master].set(key, { owner, sinceUs });
+    const hold = { owner, sinceUs, mayBeCopy: master === 'new' && grant.isWriteUnseen === true };
+    this.#open[master].set(key, hold);
     const other = this.#open[OTHER[master]].get(key);
-    if (other && other.owner !== owner) other.rival ??= { grant, atMs: nowMs };
+    if (other && other.owner !== owner && (!other.rival || other.rival.hold.mayBeCopy))
+      other.rival = { grant, atMs: nowMs, hold };
   }
 
   /**
@@ -46,11 +55,13 @@ export class DoubleGrants {
     const { rival, sinceUs } = hold;
     const isByHolder = kind === 'renew' || kind === 'release';
     const isProven = isByHolder && rival && nowMs - (serverUs - notBeforeUs) / US_PER_MS > rival.atMs;
+    const withheld = isByHolder && hold.mayBeCopy ? hold.withheld : undefined;
+    if (isByHolder) hold.mayBeCopy = false;
     if (isProven || kind !== 'renew') this.#open[master].delete(key);
     // After a release, forget the same hold on the other master, where its key is only a leftover.
     const copies = this.#open[OTHER[master]];
     if (kind === 'release' && copies.get(key)?.owner === owner) copies.delete(key);
-    if (!isProven) return undefined;
+    if (!isProven) return withheld;
     const unmeasured = { sinceUs, holdMs: undefined, renewals: undefined, peakUse: undefined };
     const drop = {
       kind: 'dropped',
@@ -58,13 +69,16 @@ export class DoubleGrants {
       failover: 'granted_twice',
       rival: rival.grant,
     } as const;
-    return { ...unmeasured, ...event, ...drop };
+    const loss = { ...unmeasured, ...event, ...drop };
+    if (!rival.hold.mayBeCopy) return loss;
+    rival.hold.withheld = loss;
+    return undefined;
   }
 
   /** The new master's grant of a key that is still held on the old one. */
   rivalOnNew({ key, owner }: Observation): Observation | undefined {
     const hold = this.#open.old.get(key);
-    return hold?.owner === owner ? hold?.rival?.grant : undefined;
+    return hold?.owner === owner && !hold?.rival?.hold.mayBeCopy ? hold?.rival?.grant : undefined;
   }
 
   /**
@@ -74,6 +88,7 @@ export class DoubleGrants {
   oldMasterGone(): void {
     this.#isOldGone = true;
     this.#open.old.clear();
-    for (const [key, { rival }] of this.#open.new) if (rival === undefined) this.#open.new.delete(key);
+    for (const [key, { rival, withheld }] of this.#open.new)
+      if (!rival && !withheld) this.#open.new.delete(key);
   }
 }

@@ -85,6 +85,7 @@ export class HoldFollower {
       outcome: 'acquired',
       isHandover,
       ...(offset !== undefined && { hasReplicas: true }),
+      ...(time.writes === 0 && { isWriteUnseen: true }),
       ...observe(key, 'watch'),
       ...originOf(time),
     });

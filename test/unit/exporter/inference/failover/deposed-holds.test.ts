@@ -45,3 +45,46 @@ it.each([
     ]);
   },
 );
+
+it.each([
+  ['is no second grant if nobody uses it', 0, ['old'], 0],
+  ['is a second grant if its holder releases it there first', 0, ['new', 'old'], 1],
+  ['is a second grant if its holder releases it there afterwards', 0, ['old', 'new'], 1],
+  ['is a second grant if the new master announced its write', 1, ['old'], 1],
+] as const)(
+  'another token that is found on the new master during a hold on the old one %s',
+  (_, writes, releases, count) => {
+    const events: ObservedEvent[] = [];
+    let nowMs = 1000;
+    const view: KeyspaceView = new KeyspaceView(
+      () => 'stock',
+      (event) => holds.fromNew(event),
+    );
+    const holds = new DeposedHolds({
+      view,
+      emit: (event) => events.push(event),
+      onStranded: () => {},
+      clock: { monoMs: () => nowMs },
+    });
+    const masters = { old: [holds.view, new KeyspacePart()], new: [view, new KeyspacePart()] } as const;
+    for (const [name, [keys, part]] of Object.entries(masters)) {
+      const token = seededUuid().replaceAll('-', '');
+      const held: LiveKey = {
+        state: 'there',
+        type: 'string',
+        leftMs: 30_000,
+        owner: token.slice(0, 16),
+        reply: Buffer.from(token),
+      };
+      part.beginRound();
+      keys.follow(part, KEY, held, { ...changedAt(nowMs), writes: name === 'new' ? writes : 1 });
+    }
+    for (const [keys, part] of releases.map((name) => masters[name])) {
+      nowMs += 600;
+      keys.follow(part, KEY, { state: 'gone' }, changedAt(nowMs));
+    }
+    expect(events.filter(({ kind }) => kind === 'dropped')).toMatchObject(
+      Array(count).fill({ failover: 'granted_twice' }),
+    );
+  },
+);
