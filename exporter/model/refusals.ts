@@ -6,7 +6,7 @@ export const REFUSALS = {
     statement: 'Redis refuses locks, because it is full',
     brief: 'Redis is full',
     advice:
-      'Raise `maxmemory`, or delete data. Use `noeviction`, because any other policy evicts held locks.',
+      'Raise `maxmemory` if the machine has memory to spare, or delete data. Do not turn eviction on, because it can remove held locks.',
   },
   readonly: {
     statement: 'Redis refuses locks, because it is a read-only replica',
