@@ -1,4 +1,6 @@
 import { type ErrorId, RedisLockError } from '../contract/errors.js';
+import { adviseOnLoss } from '../contract/loss-advice.js';
+import { causeOfLoss, type LossCause, type LossFacts as Measured } from '../contract/loss-cause.js';
 import { acceptOtherCopies } from '../contract/other-copies.js';
 import type {
   AbortReason,
@@ -114,6 +116,7 @@ export interface LossFacts {
   readonly fence: number | undefined;
   /** Fencing token of the lock's latest grant, if a reply from Redis included it. */
   readonly latestFence: number | undefined;
+  readonly measured?: Measured;
 }
 
 /** The work's result and its release, when the work resolved under a lost lease. */
@@ -134,6 +137,8 @@ const LOST_WORK = new WeakMap<LeaseLostError, LostWork>();
  */
 export class LeaseLostError<Result = unknown> extends RedisLockError {
   override readonly name = 'LeaseLostError';
+  /** Why the lock was lost, as far as the client can tell. */
+  readonly reason?: LossCause | undefined;
   readonly by: LostBy;
   readonly resource: string;
   readonly lock: string;
@@ -142,10 +147,8 @@ export class LeaseLostError<Result = unknown> extends RedisLockError {
   readonly latestFence: number | undefined;
 
   constructor(label: LockLabel, facts: LossFacts) {
-    super(
-      'lease_lost',
-      `${LOSS_DETAILS[facts.by]} (resource ${label.resource}, lock ${label.lock}, ${Math.round(facts.sinceGrantMs)} ms after the grant)`,
-    );
+    super('lease_lost', describeLoss(label, facts));
+    this.reason = facts.measured && causeOfLoss(facts.measured);
     this.by = facts.by;
     this.resource = label.resource;
     this.lock = label.lock;
@@ -290,13 +293,10 @@ const ABORT_DETAILS: Readonly<Record<AbortReason, string>> = {
   closed: 'The lock client is closed',
 };
 
-const GONE = 'its key was deleted, evicted, replaced, or lost in a failover';
-
-const LOSS_DETAILS: Readonly<Record<LostBy, string>> = {
-  deadline:
-    'The lease ended while the work was running: raise leaseMs above the P99 of the work, or turn on watchdog, and where it is on, see why renewals failed',
-  renew: `A renewal found that the lock is not owned any more: ${GONE}`,
-  check: `A check found that the lock is not owned any more: ${GONE}`,
-  release: `The release found that the lock was not owned any more: ${GONE}`,
-  max_hold: 'The hold reached maxHoldMs and is not renewed any more: shorten the work, or raise maxHoldMs',
-};
+function describeLoss({ resource, lock }: LockLabel, { sinceGrantMs, measured }: LossFacts): string {
+  const time = (ms: number): string => `${Math.round(ms)} ms`;
+  const what = `The lock was lost (resource ${resource}, lock ${lock}, ${time(sinceGrantMs)} after the grant)`;
+  if (measured === undefined) return what;
+  const { why, change } = adviseOnLoss(causeOfLoss(measured), measured, { time });
+  return `${what}. ${why} ${change}`.replace(/`|\.$/g, '');
+}

@@ -10,14 +10,38 @@ export const MAX_RECENT_OF_RESOURCE = 50;
 const RECENT_NOTES = 100;
 const CROWDED_PAUSE_MS = 10_000;
 
+/** Begins the group of an "end": an entry that only says how the work of a noted loss ended. */
+export const END_PREFIX = 'end:';
+/**
+ * Keeps ends from evicting notes that can still page. Within `END_WINDOW_MS`, the stream takes this many ends, half as
+ * many for one resource, and none after `RECENT_NOTES` entries of any kind.
+ */
+export const MAX_RECENT_ENDS = 40;
+const END_WINDOW_MS = 900_000;
+
 /**
  * Adds notes to the stream KEYS[1]. ARGV is a list of pairs: resource, note. Returns how many of these notes are now in
  * the stream; the others were refused by the limit above. A note that is already there is not added twice, because an
  * exiting process resends its notes on another connection. Without the ACL permission to read the stream, every note is
- * added.
+ * added. Ends must come last in ARGV, and are not included in the result.
  */
 export const NOTE_SCRIPT = `local counts, latest_ids, known, taken = {}, {}, {}, 0
-for at, entry in ipairs(redis.pcall('XREVRANGE', KEYS[1], '+', '-', 'COUNT', #ARGV > 2 and ${MAX_NOTES} or ${RECENT_NOTES})) do
+local function read(count) return redis.pcall('XREVRANGE', KEYS[1], '+', '-', 'COUNT', count) end
+local function add(group, note)
+  return redis.call('XADD', KEYS[1], 'MAXLEN', ${MAX_NOTES}, '*', '${NOTE_FIELD}', note, 'group', group)
+end
+local function is_end(group) return string.find(group or '', '^${END_PREFIX}') end
+local function has_room_for_end(group)
+  local entries, since_ms, all, own = read(${RECENT_NOTES}), redis.call('TIME')[1] * 1000 - ${END_WINDOW_MS}, 0, 0
+  for at, entry in ipairs(entries) do
+    if tonumber(string.match(entry[1], '%d+')) < since_ms then break end
+    if at == ${RECENT_NOTES} then return false end
+    if is_end(entry[2][4]) then all = all + 1 end
+    if entry[2][4] == group then own = own + 1 end
+  end
+  return not entries.err and all < ${MAX_RECENT_ENDS} and own < ${MAX_RECENT_ENDS / 2}
+end
+for at, entry in ipairs(read(#ARGV > 2 and ${MAX_NOTES} or ${RECENT_NOTES})) do
   local group = entry[2][4]
   known[entry[2][2]] = true
   if group and at <= ${RECENT_NOTES} then
@@ -28,10 +52,15 @@ for at = 1, #ARGV, 2 do
   local group, note = ARGV[at], ARGV[at + 1]
   local is_crowded = (counts[group] or 0) >= ${MAX_RECENT_OF_RESOURCE}
     and math.abs(redis.call('TIME')[1] * 1000 - string.match(latest_ids[group], '%d+')) < ${CROWDED_PAUSE_MS}
-  if known[note] then
+  if is_end(group) then
+    if not known[note] and has_room_for_end(group) then
+      add(group, note)
+      redis.call('PEXPIRE', KEYS[1], ${NOTES_TTL_MS})
+    end
+  elseif known[note] then
     taken = taken + 1
   elseif not is_crowded then
-    latest_ids[group] = redis.call('XADD', KEYS[1], 'MAXLEN', ${MAX_NOTES}, '*', '${NOTE_FIELD}', note, 'group', group)
+    latest_ids[group] = add(group, note)
     counts[group], taken = (counts[group] or 0) + 1, taken + 1
   end
 end

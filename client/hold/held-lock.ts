@@ -1,10 +1,13 @@
+import type { WorkEnd } from '../../contract/wire/event.js';
 import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { LeaseLostError } from '../errors.js';
 import type { HoldIdentity } from '../events/hold-identity.js';
+import type { NoteEnd } from '../notes/loss-notes.js';
 import type { AcquirePlan } from '../options/options.js';
 import type { SendTime } from '../redis/command.js';
+import type { RedisRun } from '../redis/redis-run.js';
 import type { ServerClock, ServerTime } from '../redis/server-clock.js';
 import type { CheckResult, ReleaseResult } from '../results.js';
 import type { RosterMember } from '../roster.js';
@@ -34,7 +37,11 @@ export interface FoundLoss {
    * runs.
    */
   readonly isAfterMaxHold?: true;
+  /** Set if the work has already ended. */
+  readonly work?: WorkEnd;
 }
+
+export type Writes = Omit<WorkEnd, 'endMs'>;
 
 /**
  * The members of `Hold` that its renewals, checks, release and registry use. The interface avoids an import cycle with
@@ -51,6 +58,14 @@ export interface HeldLock extends RosterMember {
   readonly loss: LeaseLostError | undefined;
   readonly isLostOnlyByMaxHold: boolean;
   readonly keepUntilMs: number;
+  /** The Redis process that last confirmed the lease. */
+  readonly confirmedBy: RedisRun;
+  /** Why renewals have failed since then. */
+  renewalError: string | undefined;
+  /** The writes that the work has reported. */
+  readonly writes: Writes | undefined;
+  /** Set once a note of the loss is left. */
+  noteEnd: NoteEnd | undefined;
   now(): number;
   isValid(): boolean;
   remainingMs(): number;

@@ -3,14 +3,17 @@ import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { LeaseLostError } from '../errors.js';
+import { duration } from '../events/client-event.js';
 import type { HoldIdentity } from '../events/hold-identity.js';
+import type { NoteEnd } from '../notes/loss-notes.js';
 import type { SendTime } from '../redis/command.js';
+import type { RedisRun } from '../redis/redis-run.js';
 import { ServerClock, type ServerTime } from '../redis/server-clock.js';
 import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
 import { NOT_LISTED } from '../roster.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { setImmediate } from '../scheduling/real-time.js';
-import type { FoundLoss, Grant, HeldLock } from './held-lock.js';
+import type { FoundLoss, Grant, HeldLock, Writes } from './held-lock.js';
 import { warnOfDefaultMaxHold, warnOfUnreleased } from './hold-warnings.js';
 import { LeaseTerm } from './lease-term.js';
 import { emitLoss } from './loss-report.js';
@@ -53,6 +56,10 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly term: LeaseTerm;
   readonly #context: ClientContext;
   readonly serverClock = new ServerClock();
+  confirmedBy: RedisRun;
+  renewalError: string | undefined;
+  writes: Writes | undefined;
+  noteEnd: NoteEnd | undefined;
   #state: HoldState = 'held';
   #isClientClosed = false;
   #hasOutlivedKey = false;
@@ -66,6 +73,7 @@ export class Hold implements DeadlineItem, HeldLock {
     const { plan, time } = grant;
     this.#context = context;
     this.grant = grant;
+    this.confirmedBy = time.redisRun;
     const isLimited = plan.watchdog || plan.isMaxHoldSet;
     this.term = new LeaseTerm(grant, plan.leaseMs, isLimited ? plan.maxHoldMs : Number.POSITIVE_INFINITY);
     this.serverClock.add(time);
@@ -287,9 +295,19 @@ export class Hold implements DeadlineItem, HeldLock {
 
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void {
     this.term.extend(leaseMs, sent, time.receivedMs);
+    this.confirmedBy = time.redisRun;
+    this.renewalError = undefined;
     this.serverClock.add(time);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#context.holds.leaseChanged(this);
+  }
+
+  /** Remembers a reported write in case the hold is lost, and returns its time since the grant. */
+  recordWrite(kind: keyof Writes): number {
+    const sinceGrantMs = duration(this.now() - this.grant.sentMs);
+    this.writes ??= {};
+    this.writes[kind] = sinceGrantMs;
+    return sinceGrantMs;
   }
 
   /** Asks Redis whether this hold still owns the lock. Never rejects. */

@@ -1,7 +1,6 @@
 import type { DuplicateOutcome, FenceOutcome } from '../../contract/wire/outcomes.js';
 import type { ClientContext } from '../client-context.js';
 import type { LeaseLostError } from '../errors.js';
-import { duration } from '../events/client-event.js';
 import { invalidOption } from '../options/option-checks.js';
 import { checkLease, type LockKey } from '../options/options.js';
 import type { AcquireFailure, CheckResult, ReleaseResult, RenewResult } from '../results.js';
@@ -128,7 +127,7 @@ export class Lease implements AsyncDisposable {
    */
   committed(): void {
     this.#hold.reportLossOfRunningWork(this.#hold.now());
-    const sinceGrantMs = duration(this.#hold.now() - this.#hold.grant.sentMs);
+    const sinceGrantMs = this.#hold.recordWrite('committedMs');
     this.#context.events.emit(this.#hold.identity, { kind: 'commit', sinceGrantMs });
   }
 
@@ -142,6 +141,7 @@ export class Lease implements AsyncDisposable {
     if (!Number.isSafeInteger(seen) || seen < 0) throw invalidOption('seen must be a whole number from 0');
     if (outcome !== 'accepted' && outcome !== 'rejected')
       throw invalidOption('A fencing token is accepted or rejected');
+    this.#hold.recordWrite(outcome === 'accepted' ? 'acceptedMs' : 'rejectedMs');
     this.#context.events.emit(this.#hold.identity, { kind: 'fence', outcome, seen });
   }
 

@@ -10,7 +10,7 @@ import type { FoundLoss, HeldLock } from './held-lock.js';
  * `maxHoldMs`.
  */
 export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLoss): LossFacts {
-  const { identity, grant, term } = hold;
+  const { identity, grant, term, renewalError, confirmedBy } = hold;
   const { nowMs, answer, isAfterMaxHold } = found;
   // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
   const sleptMs = nowMs < term.leaseEndMs ? hold.sleptThroughMs() : 0;
@@ -24,6 +24,15 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
     sinceGrantMs: duration(sinceGrantMs),
     leaseMs: term.leaseMs,
     loopDelayMs: duration(Math.max(found.loopDelayMs, sleptMs)),
+    leaseAgeMs: duration(nowMs - term.confirmedMs + sleptMs),
+    pauseMs: duration(Math.max(context.loopDelay.worstSince(term.confirmedMs, nowMs), sleptMs)),
+    watchdog: grant.plan.watchdog,
+    isScoped: grant.plan.isScoped,
+    ...(renewalError && { renewalError }),
+    ...(answer &&
+      confirmedBy.id &&
+      redisRun?.id &&
+      confirmedBy.id !== redisRun.id && { isServerChanged: true }),
     ...latest,
     ...(isAfterMaxHold && { isAfterMaxHold }),
   } as const;
@@ -33,8 +42,9 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
       serverId: context.redisRuns.current.id,
       grantUs: grant.grantUs,
       watchdog: grant.plan.watchdog,
+      work: found.work,
     };
-    context.notes?.leave(event, identity.name, facts);
+    hold.noteEnd = context.notes?.leave(event, identity.name, facts);
   };
   context.events.emit(
     identity,
@@ -42,5 +52,5 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
     answer && redisRun && { serverUs: answer.serverUs, redisRun },
     leaveNote,
   );
-  return { by, sinceGrantMs, fence: identity.fence, latestFence: latest.latestFence };
+  return { by, sinceGrantMs, measured: fields, fence: identity.fence, latestFence: latest.latestFence };
 }

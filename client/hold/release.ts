@@ -1,3 +1,4 @@
+import type { WorkEnd } from '../../contract/wire/event.js';
 import type { ReleaseReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
@@ -29,7 +30,12 @@ export function releaseHold(
       onAnswer: (answer) => resolve(endHold(context, hold, settled, answer)),
     };
     new Command(context, handler, context.commandTimeoutMs);
+    hold.noteEnd?.(workOf(hold, settledMs));
   });
+}
+
+function workOf({ grant, writes }: HeldLock, settledMs: number): WorkEnd {
+  return { endMs: duration(settledMs - grant.sentMs), ...writes };
 }
 
 function endHold(
@@ -49,7 +55,14 @@ function endHold(
     settledUs: comparableUs,
     wasLost: hold.knownLoss !== undefined && !hold.isLostOnlyByMaxHold,
   });
-  if (foundLost) hold.reportLoss({ by: 'release', nowMs: answer.receivedMs, loopDelayMs, answer: gone });
+  if (foundLost)
+    hold.reportLoss({
+      by: 'release',
+      nowMs: answer.receivedMs,
+      loopDelayMs,
+      answer: gone,
+      work: workOf(hold, settledMs),
+    });
   if (needsCleanUp) context.cleanUp.start({ ...grant.args, leaseMs: hold.term.longestLeaseMs }, keepUntilMs);
   const fields = {
     kind: 'release',
@@ -61,6 +74,7 @@ function endHold(
     lost: hold.knownLoss !== undefined,
     loopDelayMs: duration(loopDelayMs),
   } as EventFields;
+  if (hold.knownLoss !== undefined) Object.assign(fields, hold.writes);
   if (result.outcome !== 'released') Object.assign(fields, reasonOf(result), latestGrant(gone));
   // Omit `settledUs` if the reply may come from another server than the grant, and that server's id is unknown. The
   // exporter would compare it with the first server's times. `latestGrantUs` is still sent, because if both times were

@@ -1,4 +1,5 @@
 import type { Timer } from '../../contract/clock.js';
+import { isUnanswered } from '../../contract/loss-advice.js';
 import type { RenewReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
@@ -248,6 +249,7 @@ class Renewal implements CommandHandler<RenewReply> {
   }
 
   #report(result: { outcome: 'renewed' } | NotOwnedResult | FailedResult, answer?: Answer<RenewReply>): void {
+    if ('reason' in result) this.#rememberFailure(result);
     const stamp = answer && this.#hold.serverClock.learn(answer);
     const { leaseMs, plannedMs } = this.#plan;
     const nowMs = this.#sent?.nowMs ?? this.#hold.now();
@@ -262,6 +264,12 @@ class Renewal implements CommandHandler<RenewReply> {
       ...latestGrant(answer && notOwnedReply(answer)),
     } as EventFields;
     this.#context.events.emit(this.#hold.identity, fields, stamp);
+  }
+
+  /** Keeps a refusal rather than a later missing reply, because the end of the lease cuts the last attempt short. */
+  #rememberFailure({ reason, redisCode }: FailedResult): void {
+    if (isUnanswered(reason)) this.#hold.renewalError ??= reason;
+    else this.#hold.renewalError = (reason === 'other' && redisCode?.match(/^\w{1,32}/)?.[0]) || reason;
   }
 
   #end(result: RenewResult): void {

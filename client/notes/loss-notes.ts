@@ -4,7 +4,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { ownerDigest } from '../../contract/lock-id.js';
 import { CONTRACT_VERSION } from '../../contract/wire/constants.js';
-import type { LostEvent } from '../../contract/wire/event.js';
+import type { LostEvent, WorkEnd } from '../../contract/wire/event.js';
 import type { Note } from '../../contract/wire/note.js';
 import { type LockName, resourceGroupOf } from '../events/lock-name.js';
 import type { LockConnection } from '../redis/lock-connection.js';
@@ -25,6 +25,11 @@ const NOTES_PER_NAME = 100;
  */
 const MAX_COUNTS = 1000;
 
+/** Maximum ends of lost work in each `WINDOW_MS`. They do not use up the limits of the notes. */
+const ENDS_PER_CLIENT = 20;
+
+export type NoteEnd = (work: WorkEnd) => void;
+
 /** Fields that all notes of one client share. */
 export type NoteSender = Pick<Note, 'store' | 'isStoreSet' | 'db' | 'app' | 'instance'>;
 
@@ -36,6 +41,7 @@ export class LossNotes {
   readonly #counts = new Map<string, number>();
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #limited = 0;
+  #ends = 0;
 
   /**
    * @param connections the servers to write to. For a Redlock these are all masters, because the exporter may read any
@@ -55,12 +61,17 @@ export class LossNotes {
   /**
    * Queues a note. `sendNewNotes` writes it later, together with the other losses that the same stall of the process
    * caused.
+   * @returns the function to call when the work ends; undefined if the note was dropped, or already has that end
    */
-  leave(event: LostEvent, name: LockName, hold: Pick<Note, 'serverId' | 'grantUs' | 'watchdog'>): void {
+  leave(
+    event: LostEvent,
+    name: LockName,
+    hold: Pick<Note, 'serverId' | 'grantUs' | 'watchdog' | 'work'>,
+  ): NoteEnd | undefined {
     const group = ownerDigest(resourceGroupOf(name));
     if (!this.#admits(group, name.resource)) {
       this.#limited += 1;
-      return;
+      return undefined;
     }
     const isResourceGuessed = name.batchKey?.guessedResource !== undefined;
     const note = {
@@ -72,6 +83,11 @@ export class LossNotes {
       isResourceGuessed,
     } as const;
     for (const writer of this.#writers) writer.add(group, note);
+    if (hold.work) return undefined;
+    return (work) => {
+      if (!this.#admitsEnd()) return;
+      for (const writer of this.#writers) writer.addEnd(group, { ...note, work });
+    };
   }
 
   /** Resolves when no note waits for Redis. */
@@ -83,12 +99,22 @@ export class LossNotes {
     for (const writer of this.#writers) writer.stop();
   }
 
-  #admits(group: string, name: string): boolean {
+  #resetIfDue(): void {
     const nowMs = this.#clock.monoMs();
-    if (nowMs >= this.#windowEndMs) {
-      this.#counts.clear();
-      this.#windowEndMs = nowMs + WINDOW_MS;
-    }
+    if (nowMs < this.#windowEndMs) return;
+    this.#counts.clear();
+    this.#ends = 0;
+    this.#windowEndMs = nowMs + WINDOW_MS;
+  }
+
+  #admitsEnd(): boolean {
+    this.#resetIfDue();
+    this.#ends += 1;
+    return this.#ends <= ENDS_PER_CLIENT;
+  }
+
+  #admits(group: string, name: string): boolean {
+    this.#resetIfDue();
     const [ofGroup = 0, ofName = 0] = [this.#counts.get(group), this.#counts.get(name)];
     if (ofGroup >= NOTES_PER_RESOURCE || ofName >= NOTES_PER_NAME || this.#counts.size >= MAX_COUNTS)
       return false;

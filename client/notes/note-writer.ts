@@ -3,9 +3,9 @@
 // connection.
 
 import type { Clock, Timer } from '../../contract/clock.js';
-import { MAX_NOTE_BYTES, NOTES_KEY } from '../../contract/loss-notes.js';
+import { END_DELAY_MS, MAX_NOTE_BYTES, NOTES_KEY } from '../../contract/loss-notes.js';
 import type { Note } from '../../contract/wire/note.js';
-import { NOTE_SCRIPT } from '../../lua/note-script.js';
+import { END_PREFIX, NOTE_SCRIPT } from '../../lua/note-script.js';
 import { duration } from '../events/client-event.js';
 import { isEnded, isReady, type LockConnection } from '../redis/lock-connection.js';
 import { explainFailure, isTransient, type RedisFailure } from '../redis/redis-errors.js';
@@ -18,6 +18,8 @@ import { SpareConnection } from './spare-connection.js';
  * waiting.
  */
 export const MAX_WAITING_NOTES = 200;
+/** Maximum ends that wait besides the notes. */
+const MAX_WAITING_ENDS = 20;
 /** Age at which an unwritten note is dropped, because so old a loss would no longer page anybody. */
 const GIVE_UP_MS = 900_000;
 /** First and longest pause between two attempts. */
@@ -33,6 +35,8 @@ interface PendingNote {
   readonly group: string;
   readonly note: Omit<Note, 'delayMs'>;
   readonly lostMs: number;
+  /** It only says how the work of an earlier note ended, so it is sent after all notes, and may be dropped. */
+  readonly isEnd: boolean;
   /** The text that was sent, while its reply is awaited. */
   inFlight: string | undefined;
 }
@@ -81,16 +85,35 @@ export class NoteWriter {
 
   /** Queues a note, or drops it if the queue is full. @param group identifies the note's resource, for the limits */
   add(group: string, note: PendingNote['note']): void {
-    const isWaiting = [...this.#pending].some((other) => other.group === group);
-    if (this.#pending.size >= MAX_WAITING_NOTES / (isWaiting ? 2 : 1)) {
-      this.dropped += 1;
-      return;
-    }
-    const pending = { group, note, lostMs: this.#clock.monoMs(), inFlight: undefined };
+    const notes = this.#notes();
+    const isWaiting = notes.some((other) => other.group === group);
+    if (notes.length >= MAX_WAITING_NOTES / (isWaiting ? 2 : 1)) this.dropped += 1;
+    else this.#new.push(this.#queue({ group, note, isEnd: false }));
+  }
+
+  /** Sends the end of lost work at once, because the process may exit next. It waits only behind unsent notes. */
+  addEnd(group: string, note: PendingNote['note']): void {
+    const notes = this.#notes();
+    if (this.#pending.size - notes.length >= MAX_WAITING_ENDS) return;
+    const end = this.#queue({ group: END_PREFIX + group, note, isEnd: true });
+    if (notes.every(({ inFlight }) => inFlight))
+      void this.#send([end], this.spare?.inPlaceOfCluster ?? this.#redis);
+  }
+
+  #notes(): PendingNote[] {
+    return [...this.#pending].filter(({ isEnd }) => !isEnd);
+  }
+
+  #notesThenEnds(): PendingNote[] {
+    return [...this.#pending].sort((a, b) => Number(a.isEnd) - Number(b.isEnd));
+  }
+
+  #queue(entry: Pick<PendingNote, 'group' | 'note' | 'isEnd'>): PendingNote {
+    const pending = { ...entry, lostMs: this.#clock.monoMs(), inFlight: undefined };
     this.#pending.add(pending);
-    this.#new.push(pending);
     if (BUSY_WRITERS.size === 0) process.on('exit', sendAtExit);
     BUSY_WRITERS.add(this);
+    return pending;
   }
 
   sendNew(): void {
@@ -103,7 +126,7 @@ export class NoteWriter {
    */
   repeatOnSpare(): void {
     const connection = this.spare?.atExit;
-    if (connection) this.#sendAll([...this.#pending], connection);
+    if (connection) this.#sendAll(this.#notesThenEnds(), connection);
   }
 
   /** Repeats the waiting notes at once, and resolves when none is left. */
@@ -141,7 +164,8 @@ export class NoteWriter {
       const failure = explainFailure(error);
       // Always retry a failure on the spare connection. The retry uses the main connection, which follows a Cluster's
       // redirects.
-      const mayRetry = isTransient(failure.reason) || connection !== this.#redis;
+      const mayRetry =
+        isTransient(failure.reason) || stopsLocksToo(failure, notes) || connection !== this.#redis;
       if (!mayRetry || failure.reason === 'out_of_memory' || failure.reason === 'other') this.#warn(failure);
       if (mayRetry) return this.#retryLater(notes);
       for (const pending of notes) this.#settle(pending, 'dropped');
@@ -154,7 +178,7 @@ export class NoteWriter {
    * that the script recognises the duplicate.
    */
   #argumentsOf(pending: PendingNote): string[] {
-    const delayMs = duration(this.#clock.monoMs() - pending.lostMs);
+    const delayMs = pending.isEnd ? END_DELAY_MS : duration(this.#clock.monoMs() - pending.lostMs);
     pending.inFlight ??= JSON.stringify({ ...pending.note, delayMs });
     if (Buffer.byteLength(pending.inFlight) <= MAX_NOTE_BYTES) return [pending.group, pending.inFlight];
     this.#settle(pending, 'dropped');
@@ -179,14 +203,14 @@ export class NoteWriter {
   }
 
   #sendWaiting(): void {
-    for (const pending of this.#pending) {
+    for (const pending of this.#notesThenEnds()) {
       if (this.#clock.monoMs() - pending.lostMs > GIVE_UP_MS) this.#settle(pending, 'dropped');
       else if (!pending.inFlight) return void this.#send([pending], this.#redis);
     }
   }
 
   #settle(pending: PendingNote, outcome: 'written' | 'dropped'): void {
-    if (this.#pending.delete(pending) && outcome === 'dropped') this.dropped += 1;
+    if (this.#pending.delete(pending) && outcome === 'dropped' && !pending.isEnd) this.dropped += 1;
     if (this.#pending.size === 0 && BUSY_WRITERS.delete(this) && BUSY_WRITERS.size === 0)
       process.off('exit', sendAtExit);
     this.#idleWaiters.notify(this.#pending.size);
@@ -196,6 +220,14 @@ export class NoteWriter {
     const message = `Redis refused the note of a lost lock (${redisCode ?? reason}), so a loss may not page if this process or its sidecar ends. Locks are not affected. A note needs the ACL permissions +xadd +xrevrange ~${NOTES_KEY} and a server that takes writes; lossNotes: false turns notes off.`;
     this.#warnings.give('loss_note_refused', { code: 'loss_note_refused', message });
   }
+}
+
+/**
+ * Whether a refusal also stops the locks themselves. Somebody will then correct the ACL soon, whereas a permission that
+ * only notes need may never be granted.
+ */
+function stopsLocksToo({ reason, cause }: RedisFailure, notes: readonly PendingNote[]): boolean {
+  return /'eval' command/.test(String(cause)) || notes.some(({ note }) => note.event.renewalError === reason);
 }
 
 /**

@@ -55,8 +55,11 @@ export class LoopDelay {
   /** Worst delay since `sinceMs`, in ms; a stall that ends right now counts, though no timer has fired yet. */
   worstSince(sinceMs: number, nowMs: number): number {
     const running = this.#timer === undefined ? 0 : Math.max(0, nowMs - this.#dueMs);
-    const peak = this.#peaks.find((candidate) => candidate.atMs >= sinceMs)?.delayMs ?? 0;
-    return Math.min(Math.max(running, peak), Math.max(0, nowMs - sinceMs));
+    let worstMs = running;
+    // A stall may have begun before `sinceMs`, and only its rest counts.
+    for (const { atMs, delayMs } of this.#peaks)
+      worstMs = Math.max(worstMs, Math.min(delayMs, atMs - sinceMs));
+    return Math.min(worstMs, Math.max(0, nowMs - sinceMs));
   }
 
   #arm(nowMs: number, leaseMs: number): void {

@@ -189,8 +189,43 @@ const lostEvent = z.object({
   sinceGrantMs: durationMs.describe('Time from sending the successful acquire to detecting the loss'),
   leaseMs: field.leaseMs,
   loopDelayMs: durationMs.describe('Worst event-loop delay during the hold'),
+  leaseAgeMs: durationMs
+    .optional()
+    .describe('Time from sending the last confirmed acquire or renewal to detecting the loss'),
+  pauseMs: durationMs.optional().describe('Worst event-loop delay within leaseAgeMs'),
+  renewalError: z
+    .string()
+    .regex(/^\w{1,32}$/)
+    .optional()
+    .describe('Why renewals failed within leaseAgeMs: a reason, or else the first word of Redis’s error'),
+  isServerChanged: z
+    .boolean()
+    .optional()
+    .describe('Another Redis process replied than the one that last confirmed the lease'),
+  watchdog: z.boolean().optional().describe('The lease was renewed automatically'),
+  isScoped: z
+    .boolean()
+    .optional()
+    .describe('The client releases the lock when the work ends, as in withLock'),
   traceId: field.traceId.optional().describe('Trace that the hold belongs to'),
 });
+
+/** The writes that the work of a lost hold has reported. Each time counts from sending the successful acquire. */
+const writes = {
+  committedMs: durationMs.optional().describe('If lost: the hold’s age at its last reported commit'),
+  acceptedMs: durationMs
+    .optional()
+    .describe('If lost: the hold’s age when the storage last accepted its fencing token'),
+  rejectedMs: durationMs
+    .optional()
+    .describe('If lost: the hold’s age when the storage last rejected its fencing token'),
+} as const;
+
+export const workEndSchema = z.object({
+  endMs: durationMs.describe('The hold’s age when its work ended'),
+  ...writes,
+});
+export type WorkEnd = z.infer<typeof workEndSchema>;
 
 const releaseCommon = {
   ...holdCommon,
@@ -212,6 +247,7 @@ const releaseCommon = {
       'Redis’s clock when the work ended, too early by at most one round trip. Leave it out if no reply came, or if a different, unidentified server may have replied. Without it, latestGrantUs proves no overlap',
     ),
   loopDelayMs: durationMs.describe('Worst event-loop delay during the hold'),
+  ...writes,
 } as const;
 
 const releaseEvent = z.discriminatedUnion('outcome', [

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { envelopeSchema, holdSchema } from './batch.js';
-import { EVENT_SCHEMAS, field } from './event.js';
+import { EVENT_SCHEMAS, field, workEndSchema } from './event.js';
 
 /** The record of a lost lock that a lock client adds to a Redis stream. The same record may be written twice. */
 export const noteSchema = envelopeSchema
@@ -11,6 +11,9 @@ export const noteSchema = envelopeSchema
     isResourceGuessed: holdSchema.shape.isResourceGuessed,
     grantUs: holdSchema.shape.grantUs,
     watchdog: z.boolean().describe('The lease was renewed while the work ran'),
-    delayMs: field.durationMs.describe('Time from detecting the loss until this note was sent'),
+    work: workEndSchema.optional().describe('How the work ended, if it has'),
+    delayMs: field.durationMs.describe(
+      'Time from detecting the loss until this note was sent. Two days if the entry only adds work to an earlier note',
+    ),
   });
 export type Note = z.infer<typeof noteSchema>;

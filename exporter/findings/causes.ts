@@ -18,7 +18,7 @@ export const LONGER_LEASE = 'Make the lease longer than the slowest work, or ren
 /** Every probable cause of a loss. */
 export const CAUSES = {
   pause: {
-    meaning: 'The whole process stood still: its event loop was blocked for at least half of the lease.',
+    meaning: 'The whole process stood still: its event loop was blocked for at least half of the last lease.',
     summary: 'the process stood still',
     explanation: 'probably a pause: the whole process stood still',
     fix: 'Find out why the process stood still: garbage collection, a blocked event loop or a CPU limit. If that cannot be avoided, raise `leaseMs`.',
@@ -32,7 +32,7 @@ export const CAUSES = {
   },
   renewal_failed: {
     meaning:
-      'The process was running, but Redis did not confirm the watchdog’s renewals in time. Suspect the network or Redis.',
+      'The process was running, but Redis did not confirm the watchdog’s renewals in time. `loss.renewalError` says why.',
     summary: 'renewals failed',
     explanation: 'probably renewals that failed: the process ran, no renewal was confirmed in time',
     fix: 'Check the connection between the holder and Redis. Raise `leaseMs` to outlast short outages.',
@@ -67,20 +67,20 @@ export const CAUSES = {
     meaning: 'Redis dropped the lock by FLUSHDB or FLUSHALL.',
     summary: 'Redis was flushed',
     explanation: 'Redis was flushed',
-    fix: 'Find out who flushed Redis. Keep locks in a database that no cache clears, and deny FLUSHALL by an ACL.',
+    fix: 'Find out who flushed Redis, and let that program delete only its own keys.',
   },
   restart: {
     meaning: 'Redis dropped the lock by a restart without its data.',
     summary: 'Redis restarted without its data',
     explanation: 'Redis restarted without its data',
-    fix: 'Find out why Redis restarted. With `appendonly yes` it keeps its locks.',
+    fix: 'Find out why Redis restarted. To keep locks across restarts, run `CONFIG SET appendonly yes` while it has memory and disk to spare, and only then add that to its file.',
   },
   eviction: {
     meaning:
       'Redis evicted the lock because its memory was full. Either Redis reported that eviction, or the key vanished during evictions without a traced release.',
     summary: 'Redis evicted the key',
     explanation: 'Redis evicted the key',
-    fix: 'Set `maxmemory-policy noeviction`, or move the locks to a Redis without a cache.',
+    fix: 'Move the locks to a Redis without a cache. Do not set `noeviction` on a full Redis, which would then refuse every lock.',
   },
   failover: {
     meaning: 'The lock was held during a failover. The field `failover` has the details.',
@@ -107,6 +107,20 @@ export type Cause = keyof typeof CAUSES;
 /** Whether this cause means that the exporter saw Redis itself drop the lock. */
 export function isDropCause(cause: string | null | undefined): boolean {
   return cause === 'flush' || cause === 'restart' || cause === 'eviction' || cause === 'failover';
+}
+
+/** Whether the key is known to have gone before the end of its lease. An expiry near a failover does not count. */
+export function wasSeenRemoved({
+  cause,
+  failover,
+}: {
+  readonly cause?: string | null | undefined;
+  readonly failover?: string | undefined;
+}): boolean {
+  return (
+    failover !== 'expired' &&
+    (isDropCause(cause) || ['deleted', 'overwritten', 'server_changed'].includes(cause ?? ''))
+  );
 }
 
 /** The texts of a cause. Undefined if no cause is given, or if it is unknown because it comes from a newer exporter. */

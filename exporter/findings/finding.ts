@@ -2,7 +2,8 @@
 // once. Each type says how it is proven, and which cases it misses. A "grant" is a successful acquisition, and a
 // holder's work has "settled" when the code under the lock has returned or thrown.
 
-import type { LockEvent, LostEvent } from '../../contract/wire/event.js';
+import type { LossFacts } from '../../contract/loss-cause.js';
+import type { LockEvent } from '../../contract/wire/event.js';
 import type { ExpiredEvent, OwnerInfo } from '../model/events.js';
 import type { Cause } from './causes.js';
 import type { FindingKind } from './kinds.js';
@@ -235,17 +236,6 @@ export interface PlainFinding extends Common {
   readonly other?: Party;
   /** When it happened, by the clock of the holder's server. */
   readonly atUs?: number | undefined;
-}
-
-/** The fields of a client's `lost` event that say how it noticed the loss, and what it measured. */
-export interface LossFacts {
-  readonly by: LostEvent['by'];
-  readonly sinceGrantMs: number;
-  readonly leaseMs: number;
-  /** Worst delay of its event loop during the hold. */
-  readonly loopDelayMs: number;
-  /** Set if the client had stopped renewing at `maxHoldMs`, and the work was still running when the key was gone. */
-  readonly isAfterMaxHold?: true;
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Random } from '../../contract/clock.js';
 import type { LostEvent } from '../../contract/wire/event.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
-import { isDropCause } from './causes.js';
+import { wasSeenRemoved } from './causes.js';
 import { Evidence, type LeaseOf } from './evidence.js';
 import type { Expiry, Finding, GhostHolder, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
 import { type FindingKind, isGivenUp } from './kinds.js';
@@ -134,11 +134,12 @@ export class Findings {
   }
 
   /** Adds the client's measurements to a loss that is listed already, under whatever kind. Returns that finding. */
-  #complete({ lock, holder, loss }: Loss): ShownFinding | undefined {
+  #complete({ lock, holder, loss, cause }: Loss): ShownFinding | undefined {
     const { owner, traceId, app, instance } = holder;
     const withLoss = (shown: ShownFinding) => ({
       ...shown,
       loss,
+      ...(!shown.loss && !wasSeenRemoved(shown) && { cause }),
       holder: { ...shown.holder, ...(traceId && { traceId }) },
     });
     const overlap = this.#change('overlap', lock, owner, withLoss);
@@ -189,8 +190,7 @@ export class Findings {
       hasEmitter: true,
       ...facts,
       ...(hold && { suspectFromUs }),
-      ...(isDropCause(cause) && { cause }),
-      ...(failover && { failover }),
+      ...(wasSeenRemoved({ cause, failover }) && { cause, ...(failover && { failover }) }),
     }).shown;
   }
 
@@ -275,6 +275,19 @@ export class Findings {
     return alone && this.#awaitNext(end.key, this.#push(end, alone.shown.foundAtMs, alone));
   }
 
+  /** The findings of a hold whose client has reported its loss. */
+  ofLoss(lock: string, owner: string): ShownFinding[] {
+    return this.list
+      .ofLock(lock)
+      .flatMap(({ shown }) => (shown.loss && shown.holder.owner === owner ? shown : []));
+  }
+
+  /** Adds the lock's latest timeline entries to a finding, even to one that an earlier run has saved. */
+  collectAgain({ id, lock }: ShownFinding): void {
+    const kept = this.list.find(id);
+    kept?.evidence.collect(kept.shown, this.#options.timelineOf(lock), this.#options.leaseOf);
+  }
+
   /** Adds facts to a finding and returns it, if it is still listed. */
   amend(id: string, facts: Partial<ShownFinding>): ShownFinding | undefined {
     const kept = this.list.find(id);
@@ -343,10 +356,12 @@ export class Findings {
     const lost =
       this.#find('lost', lock, holder.owner) ??
       this.#unmatchedReport(lock, { sinceUs: holder.grantUs ?? endUs, endUs });
-    const loss = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown.loss ?? null;
-    const kept = this.#push(finding, wallMs, lost);
-    kept.shown = { ...kept.shown, loss };
-    return kept.shown;
+    const known = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown;
+    if (!known?.loss) return this.#push(finding, wallMs, lost).shown;
+    const { loss, work, stallMs } = known;
+    // A grant within the lease shows that the key was removed, which a holder that met its deadline cannot know.
+    const cause = finding.cause === 'deleted' && !wasSeenRemoved(known) ? finding.cause : known.cause;
+    return this.#push(finding, wallMs, lost, { loss, cause, stallMs, ...(work && { work }) }).shown;
   }
 
   /** Updates the listed split brain when its proof or its length arrives later. */

@@ -4,13 +4,9 @@
 import { libraryById } from '../libraries/all.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, causeRow, isDropCause, LONGER_LEASE } from './causes.js';
-import {
-  type LeaseFacts,
-  lacksRelease,
-  leaseAdvice,
-  mayHaveSkippedUnlock,
-  missingUnlockAdvice,
-} from './lease-advice.js';
+import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
+
+import { adviseOnReportedLoss, type ReportedFacts } from './loss-answers.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -234,7 +230,7 @@ const EXPIRIES_AFTER_OUTAGE: Readonly<Record<string, KindRow>> = Object.fromEntr
 );
 
 /** The fields of a finding that decide how it is shown and judged. */
-interface JudgedFacts extends LeaseFacts {
+interface JudgedFacts extends LeaseFacts, ReportedFacts {
   readonly kind: string;
   readonly cause?: string | null;
   readonly hasEmitter?: true;
@@ -299,6 +295,8 @@ export function judgeFinding(finding: JudgedFacts): Judgement {
 
 /** Builds the advice for a finding. Each sentence is included only if the finding's facts support it. */
 function adviceOf(row: KindRow, finding: JudgedFacts): string {
+  const measured = adviseOnReportedLoss(finding);
+  if (measured) return `${measured.why} ${measured.change} ${row.advice}`;
   const { cause, trace, library, isLibraryGuessed } = finding;
   const { fix } = causeRow(cause) ?? CAUSES.unknown;
   const noUnlock = missingUnlockAdvice(finding);
@@ -309,10 +307,6 @@ function adviceOf(row: KindRow, finding: JudgedFacts): string {
     isExpiry && isSilent && WAS_KILLED,
     ...(row.advisesByCause ? steps : [row.advice]),
     row === OVERRUN && isSilent && 'Make sure that every path releases the lock.',
-    fix === LONGER_LEASE &&
-      !noUnlock &&
-      lacksRelease(finding) &&
-      'A missing release looks the same, so make sure that every path calls `release()`.',
     trace?.isPlainDelete && (!library || isLibraryGuessed) && BY_TOKEN,
     row === FINDING_KINDS.expired && !trace && '--trace auto shows whether a holder comes back.',
   ]

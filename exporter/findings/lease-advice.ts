@@ -11,7 +11,7 @@ import type { TraceFacts } from './trace-facts.js';
  * Usual holds count as short if they take at most this share of the lease. An expiry then suggests a hang or a missing
  * unlock, rather than a lease that is too short.
  */
-const FAR_BELOW_LEASE = 1 / 3;
+export const FAR_BELOW_LEASE = 1 / 3;
 const HANGS = 'a deadlock, a call without a timeout, or a pause of the process';
 const LATE_RENEWALS =
   'The renewals stopped or came late, so look for a pause or a lost connection, and make the lease longer than that.';
@@ -29,8 +29,6 @@ export interface LeaseFacts {
     readonly sinceUs?: number;
   } | null;
   readonly suspectUntilUs?: number | null;
-  readonly loss?: { readonly leaseMs: number; readonly by?: string } | null;
-  readonly provenBy?: string | null;
   readonly holderSeenAlive?: true;
   readonly certain?: boolean | null;
   readonly report?: object;
@@ -55,9 +53,6 @@ export function leaseAdvice(finding: LeaseFacts): string {
  */
 export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
   const short = shortHoldsText(finding);
-  // The reader of a loss note gets no events from that client, so it cannot tell that no release came.
-  if (short && lacksRelease(finding) && finding.provenBy !== 'note')
-    return `No release was reported, although ${short}. Look for a path that forgets \`release()\`, ${HANGS}. If the work was only slow: ${fixOf(finding, finding.hold?.renewals ?? 0)}`;
   if (!short || !mayHaveSkippedUnlock(finding) || finding.shortenedToMs !== undefined) return undefined;
   const logs = (!finding.isLibraryGuessed && logAdvice(finding.library)) || '';
   return `No unlock ${finding.certain === false ? 'was seen' : 'arrived'} in time, although ${short}. The holder ${finding.holderSeenAlive ? '' : 'was killed, '}skipped its unlock, hung or was unusually slow. Look for a path without a release, ${HANGS}. ${logs}`.trim();
@@ -69,12 +64,6 @@ export function missingUnlockAdvice(finding: LeaseFacts): string | undefined {
  */
 export function mayHaveSkippedUnlock({ source, trace, report }: LeaseFacts): boolean {
   return source !== 'client' && !report && trace?.holder !== 'came_back';
-}
-
-/** Whether a lock client's hold ran out of time, and no release of it is known. */
-export function lacksRelease({ loss, suspectUntilUs, trace }: LeaseFacts): boolean {
-  const ranOut = loss?.by === 'deadline' || loss?.by === 'max_hold';
-  return ranOut && !suspectUntilUs && trace?.holder !== 'came_back';
 }
 
 function fixOf(finding: LeaseFacts, renewals: number): string {
@@ -111,8 +100,8 @@ function measured({ hold, suspectUntilUs }: LeaseFacts): string | undefined {
   return `The lease was ${leaseTime(hold.leaseMs)}, and the hold took ${measuredTime((suspectUntilUs - hold.sinceUs) / US_PER_MS)}.`;
 }
 
-function shortHoldsText({ hold, loss, usualHoldMs }: LeaseFacts): string | undefined {
-  const leaseMs = hold?.leaseMs ?? loss?.leaseMs;
+function shortHoldsText({ hold, usualHoldMs }: LeaseFacts): string | undefined {
+  const leaseMs = hold?.leaseMs;
   if (!usualHoldMs || !leaseMs || usualHoldMs > FAR_BELOW_LEASE * leaseMs) return undefined;
   return `other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}`;
 }

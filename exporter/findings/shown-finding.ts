@@ -1,4 +1,6 @@
 import { senderOf } from '../../contract/connection-name.js';
+import type { LossFacts } from '../../contract/loss-cause.js';
+import type { WorkEnd } from '../../contract/wire/event.js';
 import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
 import type { EventKind } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
@@ -6,7 +8,6 @@ import {
   type Expiry,
   type Finding,
   type Loss,
-  type LossFacts,
   listOthers,
   NOBODY,
   type OverlapEnd,
@@ -45,6 +46,10 @@ export interface ShownFinding extends ShownKey {
   readonly cause: string | null;
   readonly provenBy: string | null;
   readonly loss: LossFacts | null;
+  /** How the work of a lost hold ended. Absent until its client has reported that. */
+  readonly work?: WorkEnd;
+  /** For how long Redis did not answer the exporter around the end of the lease, if that may explain the loss. */
+  readonly stallMs?: number | undefined;
   readonly hold: ExpiredHold | null;
   /**
    * Set if the holder's process was seen alive after its lock expired. Never false, because nothing in Redis proves
@@ -260,7 +265,7 @@ export function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFin
     suspectUntilUs: untilUs,
     lengthMs: lengthMs ?? (update.kind === 'overlap_end' ? update.lengthMs : shown.lengthMs),
     approximate: update.kind === 'overlap_end' ? update.approximate : shown.approximate,
-    cause: update.cause,
+    cause: shown.loss ? shown.cause : update.cause,
   };
 }
 

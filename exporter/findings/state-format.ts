@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { workEndSchema } from '../../contract/wire/event.js';
 import { withoutNames } from '../model/revealed.js';
 import type { WholeFinding } from './list.js';
 
@@ -51,6 +52,7 @@ const findingSchema = z.looseObject({
   suspectFromUs: time.nullable(),
   suspectUntilUs: time.nullable(),
   hold: z.looseObject({ sinceUs: time, heldMs: z.number(), leaseMs: number }).nullable(),
+  work: workEndSchema.loose().optional(),
   holderSeenAlive: z.literal(true).optional(),
   holderAliveUs: time.optional(),
   trace: z

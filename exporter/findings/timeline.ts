@@ -37,6 +37,8 @@ export interface TimelineEntry {
   readonly spanMs?: number | undefined;
   readonly attempts?: number | undefined;
   readonly loopDelayMs?: number | undefined;
+  /** For a loss, the time since the last grant or renewal. */
+  readonly leaseAgeMs?: number | undefined;
   readonly producer?: string | undefined;
   readonly app?: string | undefined;
   readonly instance?: string | undefined;
@@ -196,6 +198,7 @@ export function entryOfEvent(
     spanMs: event.waitMs ?? event.holdMs ?? event.sinceGrantMs,
     attempts: event.attempts,
     loopDelayMs: event.loopDelayMs,
+    ...(event.leaseAgeMs !== undefined && { leaseAgeMs: event.leaseAgeMs }),
     producer: batch.producer,
     app: batch.app,
     instance: batch.instance,

@@ -33,7 +33,7 @@ export interface VerdictCounter extends Wording {
   readonly answer: 'unsafe' | 'unknown';
 }
 
-const CHECK_WRITES = 'Check the writes of the resource, and compare its lease with its slowest work.';
+const CHECK_WRITES = 'Open the finding in the exporter for the cause, and check the writes of the resource.';
 const LOST = {
   code: 'lost',
   answer: 'unsafe',

@@ -3,6 +3,7 @@ import { type CommandGroup, loadSamplingScripts } from '../../lua/exporter/sampl
 import { OPTIONS } from '../config/options.js';
 import { serverKey, writeRedisAddress } from '../config/redis-url.js';
 import type { Settings } from '../config/settings.js';
+import type { IncidentKind } from '../model/events.js';
 import type { Log } from '../model/log.js';
 import type { ReadFile } from '../model/read-file.js';
 import { type ChangeConnection, type ChangeHandlers, ChangeListener } from './change-listener.js';
@@ -39,7 +40,7 @@ export interface ConnectionContext {
   /** Cache through which connections to one server share INFO replies. Default: each connection reads INFO itself. */
   readonly latestInfos?: LatestInfos;
   /** Called when a server that worked becomes unreachable, and when a reconnect leads to another run id. */
-  readonly onIncident?: () => void;
+  readonly onIncident?: (kind: IncidentKind, agoMs?: number) => void;
 }
 
 interface ConnectedRedis {
@@ -86,11 +87,11 @@ function connectDeployment(
     commands: settings.sampleCommands,
     onFallback: fallbackLog(context.log),
     onRefused: refusalLog(context.log),
-    onNewRun: onIncident,
+    onNewRun: (uptimeMs: number) => onIncident?.('restart', uptimeMs),
   };
   const connect = (address: ServerAddress, name: string, { readOnly = false } = {}): ConnectedNode => {
     const connection = { ...login, address, readOnly, clock, random, name: context.connectionName };
-    const listeners = { onError, onIgnoredLogin, onNewLogin, onUnreachable: onIncident };
+    const listeners = { onError, onIgnoredLogin, onNewLogin, onUnreachable: () => onIncident?.('outage') };
     const redis = connector.commands({ ...connection, ...listeners });
     const listen: Listen = (handlers) => connector.changes(connection, handlers);
     const sharing = latest && { latest, address: `${serverKey(settings.redisUrl)} ${name}` };

@@ -95,7 +95,7 @@ export interface NodeOptions {
   /** Called when the server refuses a group of optional commands, at most once per group and connection. */
   readonly onRefused?: (group: CommandGroup) => void;
   /** Called when a reconnect leads to a server with another run id. */
-  readonly onNewRun?: (() => void) | undefined;
+  readonly onNewRun?: ((uptimeMs: number) => void) | undefined;
   /** Opens the connection for change notifications. Needed only if they are used. */
   readonly listen?: Listen;
   readonly sharing?: InfoSharing | undefined;

@@ -120,7 +120,7 @@ export type ReadServerInfo = () => Promise<ServerInfo>;
  */
 export function serverInfoReader(
   redis: Pick<SampleRedis, 'batch' | 'connections'>,
-  onNewRun?: () => void,
+  onNewRun?: (uptimeMs: number) => void,
 ): ReadServerInfo {
   let known: { connection: number; info: ServerInfo } | undefined;
   return async () => {
@@ -129,7 +129,8 @@ export function serverInfoReader(
     const [reply] = await redis.batch([['INFO', 'server']]);
     const server = Info.of(reply);
     const info = { id: server?.runId ?? null, isCluster: server?.isCluster ?? false, section: server };
-    if (info.id && known?.info.id && info.id !== known.info.id) onNewRun?.();
+    if (info.id && known?.info.id && info.id !== known.info.id)
+      onNewRun?.((server?.number('uptime_in_seconds') ?? Infinity) * 1000);
     if (server !== undefined || isLastingRefusal(reply)) known = { connection, info };
     return info;
   };

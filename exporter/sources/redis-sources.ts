@@ -149,7 +149,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     onSwept: () => followers?.swept(),
     onChange: () => {
       // Report a command timeout as an incident here, because a server that hangs causes no connection error.
-      if (sweep.sampler.state().reason === 'command_timeout') context.onIncident?.();
+      if (sweep.sampler.state().reason === 'command_timeout') context.onIncident?.('outage');
       unused.check();
     },
   });

@@ -5,7 +5,7 @@
 
 import type { ResourcePolicy } from '../config/policy.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
-import type { ClientEvent, ExpiredEvent, ObservedEvent, Source } from '../model/events.js';
+import type { ClientEvent, ExpiredEvent, ObservedEvent, Source, TimeSpan } from '../model/events.js';
 import type { GivenUp, TraceCost, TracedParties, TraceState } from '../model/source-states.js';
 import type { OtherExporters } from '../sources/other-exporters.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
@@ -82,8 +82,10 @@ export interface InferenceReach {
   watches(key: string): boolean;
   /** Monotonic time since which every change of the key is read. Undefined unless the user's own settings select it. */
   watchedSinceMs(key: string): number | undefined;
-  /** Monotonic time at which the last failover of this key's master ended, or will end. */
-  lastFailoverMs(key: string): number | undefined;
+  /** The last failover of this key's master, in monotonic time. Its end may lie ahead. */
+  lastFailoverOf(key: string): TimeSpan | undefined;
+  /** The last period, in monotonic time, in which this key's master did not answer. */
+  lastStallOf(key: string): TimeSpan | undefined;
   partiesOf(key: string): TracedParties | undefined;
   /** Whether MONITOR shows the acquire calls of this resource that failed because the lock was held. */
   knowsCalls(resource: string): boolean;

@@ -15,7 +15,9 @@ import { Ledger } from '../sources/client/ledger.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
+import type { SeenInRedis } from './events/incident-cause.js';
 import { Incidents } from './events/incidents.js';
+import { LossDetails } from './events/loss-details.js';
 import { Losses } from './events/losses.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
@@ -57,6 +59,7 @@ export class StoreState {
   readonly onInternalError: OnInternalError;
   /** Wall time at which the store was created. */
   readonly sinceAtMs: number;
+  readonly lossDetails: LossDetails = new LossDetails(this);
   readonly incidents: Incidents;
   readonly losses: Losses = new Losses(this);
 
@@ -157,6 +160,16 @@ export class StoreState {
     }
     const news = this.findings.add(finding, wallMs);
     if (news) this.findingLog.write(news, this.clock.monoMs());
+  }
+
+  /** The incidents of the server that has this lock. */
+  seenInRedis(lock: string): SeenInRedis {
+    const [key, reach] = [this.keyOf(lock) ?? '', this.inference?.reach];
+    return {
+      incidents: this.incidents,
+      stall: reach?.lastStallOf(key),
+      failover: reach?.lastFailoverOf(key),
+    };
   }
 
   /** Takes over a finding that an earlier run has saved. */

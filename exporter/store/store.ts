@@ -126,6 +126,7 @@ export class Store {
     this.clientEvents.publish(ledger.tick(nowMs));
     inference?.tick(nowMs);
     this.reportedLosses.tick();
+    this.state.lossDetails.tick(nowMs);
     findingLog.tick(nowMs);
     coverage.tick(nowMs, {
       isSweeping: settings.sampleMode !== 'held' && sampling?.sampler.state().status === 'ok',
@@ -178,7 +179,7 @@ export class Store {
     const { ledger, coverage, metrics, inference, incidents } = this.state;
     return {
       emit: (event) => this.redisEvents.apply(event),
-      onIncident: () => incidents.begin(),
+      onIncident: (kind, agoMs) => incidents.begin(kind, agoMs),
       port: samplePort(this.state, this.#keyJoin),
       heldKeys: ledger.heldKeys,
       heldPort: heldKeysPort(this.state, this.clientEvents),

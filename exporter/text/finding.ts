@@ -3,6 +3,7 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
 import { isDropOnOneMaster, judgeFinding, rowOf } from '../findings/kinds.js';
+import { adviseOnReportedLoss, describeDamage } from '../findings/loss-answers.js';
 import {
   type FindingPaging,
   type ReportFacts,
@@ -16,8 +17,10 @@ import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
 import { libraryText, partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, plainText } from './plain.js';
 
+/** Labels of the facts that are whole sentences. */
+export const ANSWER_LABELS = ['Why', 'Damage', 'Change', 'Meaning', 'What to do', 'Alert'];
 /** Labels of the facts that form a finding's summary: what happened, to which holder, and what to do. */
-export const SUMMARY_LABELS = ['What', 'Key', 'Holder', 'Meaning', 'What to do', 'Alert'];
+export const SUMMARY_LABELS = ['What', 'Key', 'Holder', ...ANSWER_LABELS];
 
 /** Returns the known facts of a finding, each with a label. The CLI and the web UI both use it. */
 export function findingFacts(
@@ -25,14 +28,17 @@ export function findingFacts(
   nowMs: number,
 ): [label: string, text: string][] {
   const { kind, foundAtMs, lock, library, holder, other, lengthMs, approximate, paging } = finding;
+  const answers = answersOf(finding);
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
     Holder: `${holderWithDigest(holder)}${isNameless(finding) ? NAMELESS : ''}`,
-    Meaning:
-      (finding.hold || finding.source === 'report' || finding.provenBy === 'note') &&
-      `${meaningText(finding)}${sidecarMayKnow(finding) ? `. ${ASK_SIDECAR}` : ''}`,
-    'What to do': judgeFinding(finding).advice,
+    ...(answers ?? {
+      Meaning:
+        (finding.hold || finding.source === 'report' || finding.provenBy === 'note') &&
+        `${meaningText(finding)}${sidecarMayKnow(finding) ? `. ${ASK_SIDECAR}` : ''}`,
+      'What to do': judgeFinding(finding).advice,
+    }),
     Alert: paging && plainText(alertText(paging, finding)),
     Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
     Resource: plainText(resourcesOf(finding).join(', also named ')),
@@ -45,9 +51,18 @@ export function findingFacts(
     'Other’s trace': other?.traceId && plainText(other.traceId),
     'Suspect writes': (!finding.hold || kind === 'lost') && windowText(finding),
     Length: typeof lengthMs === 'number' && `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`,
-    'Probable cause': causeRow(finding.cause)?.summary,
+    Evidence: answers && finding.provenBy === 'note' && meaningText(finding),
+    'Probable cause': !answers && causeRow(finding.cause)?.summary,
   };
   return Object.entries(facts).flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
+}
+
+/** The summary of a loss that our lock client has measured. */
+function answersOf(finding: ShownFinding): Record<'Why' | 'Damage' | 'Change', string> | undefined {
+  const advice = adviseOnReportedLoss(finding);
+  if (!advice || !finding.loss) return undefined;
+  const other = finding.kind === 'overlap' ? 'Another holder had the lock during this work. ' : '';
+  return { Why: advice.why, Damage: other + describeDamage(finding.loss, finding), Change: advice.change };
 }
 
 export const ASK_SIDECAR =

@@ -115,13 +115,16 @@ function isSameGrant(bar: HoldBar, entry: TimelineEntry, us: number): boolean {
 }
 
 function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: number): void {
-  const { kind, outcome, settledUs } = entry;
+  const { kind, outcome, settledUs, leaseAgeMs = 0, leaseMs = 0 } = entry;
+  // A paused holder notices the end of its lease late.
+  const overdueUs = Math.max(0, leaseAgeMs - leaseMs) * US_PER_MS;
+  if (kind === 'lost' && entry.source === 'client') reopenIfDeleted(bar);
   bar.timed.push({ entry, us });
   bar.hasExpired ||= kind === 'expired' || showsGone(entry);
   if (outcome === 'renewed') bar.leaseEndUs = leaseEndUs;
   if (outcome === 'renewed' || outcome === 'held') bar.ownUs = us;
   if (kind === 'expired' || (kind === 'lost' && outcome === 'deadline'))
-    bar.leaseEndUs = Math.min(bar.leaseEndUs, us);
+    bar.leaseEndUs = Math.min(bar.leaseEndUs, us - overdueUs);
   else if (showsGone(entry) && us < bar.leaseEndUs - EARLY_END_US) {
     bar.leaseEndUs = us;
     bar.isGoneEarly = true;
@@ -129,6 +132,15 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
   if (!isFinding(entry) && kind !== 'expired' && bar.hasExpired && us > bar.leaseEndUs) bar.lateUs = us;
   // Make the hold at least 1 µs long, so that it is still drawn.
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
+}
+
+/** Change notifications take a deleted key for a release. If its holder then reports a loss, the work went on. */
+function reopenIfDeleted(bar: HoldBar): void {
+  const release = bar.timed.findLast(({ entry }) => entry.kind === 'release');
+  if (release?.entry.source !== 'watch') return;
+  bar.leaseEndUs = release.us;
+  bar.isGoneEarly = true;
+  delete bar.endUs;
 }
 
 /**

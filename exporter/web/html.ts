@@ -110,7 +110,7 @@ figcaption{display:flex;flex-wrap:wrap;gap:0 1.1rem}
 .key{display:inline-block;width:.75em;height:.75em;margin-right:.35em;border-radius:2px;background:var(--shape)}.sign{margin-right:.35em}
 .work{--shape:var(--hold)}.beyond{--shape:var(--bad)}.expiry{--shape:var(--expiry)}.overlap{--shape:var(--bad-tint)}.open{--shape:transparent}
 rect{fill:var(--shape)}.key.overlap{border:1px solid var(--bad)}
-rect.open{stroke:var(--hold);stroke-dasharray:4 3}.key.open{border:1px dashed var(--hold)}
+rect.open{stroke:var(--hold);stroke-dasharray:4 3}.key.open{border:1px dashed var(--hold)}.beyond.open{--hold:var(--bad)}
 line.renewal{stroke:var(--card);stroke-width:2}
 path.dots{stroke:var(--shape);stroke-width:5;stroke-linecap:round;vector-effect:non-scaling-stroke}path.work{opacity:.7}.key.dots{border-radius:50%}
 .mark circle{fill:var(--tone);stroke:var(--card)}.mark line{stroke:var(--tone);opacity:.35}

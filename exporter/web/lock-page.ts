@@ -11,7 +11,7 @@ import { TROUBLES } from '../model/verdict.js';
 import type { FindingAnswer } from '../store/answers/answers.js';
 import type { ShownLock } from '../store/answers/locks-answer.js';
 import type { Trouble } from '../store/troubles/troubles.js';
-import { findingFacts, SUMMARY_LABELS } from '../text/finding.js';
+import { ANSWER_LABELS, findingFacts, SUMMARY_LABELS } from '../text/finding.js';
 import { libraryText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital, plainText } from '../text/plain.js';
 import { entriesText, forgottenLines, timelineText } from '../text/timeline.js';
@@ -89,7 +89,7 @@ export function findingPage(finding: FindingAnswer, nowMs: number): string {
   const { id, store, resource, lock, library, holder, entries, keysRevealed, traceUrl } = finding;
   const { answer } = judgeFinding(finding);
   const facts = findingFacts(finding, nowMs);
-  const summary = facts.filter(([label]) => ['Meaning', 'What to do', 'Alert'].includes(label));
+  const summary = facts.filter(([label]) => ANSWER_LABELS.includes(label));
   const details = facts.filter(([label]) => label === 'Holder' || !SUMMARY_LABELS.includes(label));
   const body = html`${header(html`<a href="${overviewUrl({ store, resource })}">resource ${plainText(resource)}</a>
 <a href="/lock/${lock}">This lock now</a>`)}

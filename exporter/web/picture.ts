@@ -26,6 +26,8 @@ const MAX_NAME = 48;
 const HOLDS_BEFORE = 1;
 /** How far before and after the highlighted hold other holds are included, as a multiple of its length. */
 const MARGIN = 1;
+/** Length of the open end of a bar, as a share of its known part. */
+const OPEN_SHARE = 0.5;
 
 /** The hold that a picture highlights. Without an owner it shows the latest holds. */
 export interface Subject {
@@ -52,6 +54,7 @@ export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject)
     ['work', 'held'],
     ['open', 'held, no end seen'],
     ['beyond', 'worked without the lock'],
+    ['beyond open', 'may have worked without the lock'],
     ['beyond by-lock', 'alive without the lock, until its process used a lock again'],
     ['beyond by-connections', 'alive without the lock: its connections were still open'],
     ['overlap', 'two holders overlapped'],
@@ -130,11 +133,29 @@ function barEndUs(bar: Bar): number {
 }
 
 /** The time after the end of the lock in which the holder is known to have been alive, and how that is known. */
-function timeWithoutLock({ leaseEndUs, endUs, lateUs, alive }: Bar) {
+function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, isGoneEarly, timed }: Bar) {
   const length = (untilUs: number) => measuredTime((untilUs - leaseEndUs) / US_PER_MS);
+  const isReported = timed.some(
+    ({ entry }) => entry.kind === 'lost' && entry.source === 'client' && entry.outcome !== 'max_hold',
+  );
+  if (endUs === undefined && isReported) {
+    const knownUs = lateUs ?? leaseEndUs;
+    return {
+      kind: 'beyond open',
+      untilUs: knownUs + (knownUs - grantUs) * OPEN_SHARE,
+      text: 'end of the work not known',
+    };
+  }
   if (endUs !== undefined)
     return endUs > leaseEndUs
-      ? { kind: 'beyond', untilUs: endUs, text: `${length(endUs)} without the lock` }
+      ? {
+          kind: 'beyond',
+          untilUs: endUs,
+          text:
+            isGoneEarly && isReported
+              ? `${length(endUs)} after the loss was noticed; its start is not known`
+              : `${length(endUs)} without the lock`,
+        }
       : undefined;
   if (lateUs !== undefined)
     return { kind: 'beyond', untilUs: lateUs, text: `at least ${length(lateUs)} without the lock` };
@@ -166,9 +187,10 @@ ${bar.timed.map(({ entry, us }) => !(beyond && entry.kind === 'expired') && even
 </g>`;
 }
 
-function lengthText({ grant, grantUs, endUs, hasExpired }: Bar, heldUs: number): string {
+function lengthText({ grant, grantUs, endUs, hasExpired, isGoneEarly }: Bar, heldUs: number): string {
   const heldMs = (heldUs - grantUs) / US_PER_MS;
   const atLeast = grant.reason === 'first_seen' ? 'at least ' : '';
+  if (isGoneEarly && grant.source === 'client') return `had it for at most ${leaseTime(heldMs)}`;
   if (hasExpired) return `had it for ${atLeast}${leaseTime(heldMs)}`;
   return endUs === undefined ? 'no end seen' : measuredTime(heldMs);
 }

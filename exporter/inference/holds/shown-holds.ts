@@ -77,7 +77,7 @@ export class ShownHolds implements ReadPolicy {
     this.#options = options;
     this.#sidecars = {
       onUntimed: (resource) => context.events.observed.untimed(resource),
-      onFlushed: () => state.incidents.begin(),
+      onFlushed: () => state.incidents.begin('flush'),
     };
   }
 

@@ -10,7 +10,7 @@ import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import type { WatchMethod } from '../../redis/subscription.js';
 import { type Disturbances, REJOIN_MS, STALL_MS } from '../../sources/keys/disturbances.js';
-import type { InterruptedHold, ServerNow } from '../../sources/keys/interruption.js';
+import { INTERRUPTED_MS, type InterruptedHold, type ServerNow } from '../../sources/keys/interruption.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
 import { FAST_TICK_MS, msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import type { UnreadGrant } from './change-reader.js';
@@ -130,8 +130,9 @@ export class NodeWatch {
     return stall === undefined ? undefined : { fromMs: stall - stallMs, untilMs: stall };
   }
 
-  get lastFailoverMs(): number | undefined {
-    return this.#disturbances.failover;
+  get lastFailover(): TimeSpan | undefined {
+    const { failover: untilMs, failoverFromMs = 0 } = this.#disturbances;
+    return untilMs === undefined ? undefined : { fromMs: failoverFromMs, untilMs };
   }
 
   get lagMs(): number {
@@ -287,14 +288,16 @@ export class NodeWatch {
     const [lost, nowMs] = [this.#lost, clock.monoMs()];
     this.#lost = undefined;
     if (data && formerMasters?.wereSucceededBy(data)) {
-      Object.assign(this.#disturbances, { failover: nowMs, unsyncedMs: nowMs + REJOIN_MS });
+      // In a Cluster, the watch of a new master does not know when the old one fell silent.
+      const failoverFromMs = lost?.follower.reader.heardMs ?? nowMs - INTERRUPTED_MS;
+      Object.assign(this.#disturbances, { failoverFromMs, failover: nowMs, unsyncedMs: nowMs + REJOIN_MS });
       const onAlive = () => {
         this.#disturbances.failover = nowMs + REJOIN_MS;
       };
       if (lost?.address && lost.data && nowMs - lost.follower.reader.heardMs < DEAD_MS)
         onDeposed?.({ address: lost.address, data: lost.data, onAlive }, this.#options);
     } else if (lost && (nowMs - lost.atMs >= STALL_MS || lost.serverId !== serverId))
-      Object.assign(this.#disturbances, { stall: nowMs, stallMs: nowMs - lost.atMs });
+      Object.assign(this.#disturbances, { stall: nowMs, stallMs: nowMs - lost.follower.reader.heardMs });
   }
 
   /** Leaves the stream. Changes are missed from now on, so the start times of the followed holds are discarded. */

@@ -93,8 +93,8 @@ export class LiveWatch {
     return this.#nodes.of(name)?.lastStall;
   }
 
-  lastFailoverMs(name: string): number | undefined {
-    return this.#nodes.of(name)?.lastFailoverMs;
+  lastFailoverOf(name: string): TimeSpan | undefined {
+    return this.#nodes.of(name)?.lastFailover;
   }
 
   /** How far the watch is behind Redis, on the master where it lags most. */

@@ -9,7 +9,7 @@ import type {
 import type { Finding } from '../../findings/finding.js';
 import { findRegressions } from './detectors/fence-regressions.js';
 import type { Ghosts } from './detectors/ghosts.js';
-import { type NotOwnedEvent, readNotOwned } from './detectors/losses.js';
+import { type NotOwnedEvent, readNotOwned, reportedCause } from './detectors/losses.js';
 import type { Overlaps } from './detectors/overlaps.js';
 import type { SplitBrains } from './detectors/split-brains.js';
 import type { Hold, HoldFacts } from './hold.js';
@@ -195,10 +195,9 @@ export class HoldReports {
     if (hold) this.#ghosts.confirm(hold, serverUs, serverId);
   }
 
-  #reportedLost(hold: Hold, { by, isAfterMaxHold, loopDelayMs, fence }: LostEvent): void {
-    if (by === 'max_hold' || isAfterMaxHold) hold.mark('reachedMaxHold');
-    hold.loopDelayMs = Math.round(loopDelayMs);
-    hold.learnFence(fence);
+  #reportedLost(hold: Hold, event: LostEvent): void {
+    hold.cause = reportedCause(hold, event);
+    hold.learnFence(event.fence);
     this.#lost(hold);
   }
 
@@ -230,7 +229,9 @@ export class HoldReports {
 
   #released(event: ReleaseEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
-    hold.loopDelayMs = Math.round(event.loopDelayMs);
+    // The `lost` event may have been dropped on its way.
+    if (event.outcome !== 'released')
+      hold.cause ??= reportedCause(hold, { ...event, by: 'deadline', sinceGrantMs: event.holdMs });
     hold.leaseMs = event.leaseMs;
     hold.learnFence(event.fence);
     hold.mark('givenUp');

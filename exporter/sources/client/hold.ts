@@ -1,3 +1,4 @@
+import type { LossCause } from '../../../contract/loss-cause.js';
 import type { Party, SuspectWindow } from '../../findings/finding.js';
 import type { Linked, LinkedList } from '../../model/linked-list.js';
 import type { Producer } from './producers.js';
@@ -18,8 +19,6 @@ const MARKS = {
   returned: 8,
   /** A watchdog renews its lease. */
   watchdog: 16,
-  /** Its client stopped renewing at `maxHoldMs`. */
-  reachedMaxHold: 32,
   /** Several masters granted the lock with the same token, which a majority lock such as Redlock does on purpose. */
   onManyMasters: 64,
   /**
@@ -121,8 +120,8 @@ export class Hold implements Linked<Hold> {
   workedServer: string | undefined = undefined;
   /** Redis's clock when it replied to the release. */
   releasedUs: number | undefined = undefined;
-  /** Worst delay of the client's event loop during the hold, in whole ms. */
-  loopDelayMs: number | undefined = undefined;
+  /** Why the lock was lost, by its client's measurements. */
+  cause: LossCause | undefined = undefined;
 
   /** Summary of all remembered holds of the same lock. Undefined if this is the lock's only hold. */
   history: LockHistory | undefined = undefined;

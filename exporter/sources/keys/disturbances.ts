@@ -5,6 +5,8 @@ import type { KnownKey } from './known-key.js';
 export type Disturbances = Partial<Record<Disturbance, number>> & {
   /** Duration of the last stall. */
   stallMs?: number;
+  /** When the old master of the last failover last answered. */
+  failoverFromMs?: number;
   /** The time until which the new master of the last failover may lack a replica in sync. */
   unsyncedMs?: number;
 };

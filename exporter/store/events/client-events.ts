@@ -55,9 +55,8 @@ export class ClientEvents implements ReportPort {
     });
     this.#forEach(events, (event, index) => {
       state.note(event.lock, entryOfEvent(event, batch));
-      if (event.kind === 'release' && event.lost && event.settledUs !== undefined)
-        state.findings.settled(event.lock, event.owner, event.settledUs, event.serverId ?? batch.serverId);
-      if (event.kind === 'lost') state.losses.addPost(event, lost.get(index));
+      if (event.kind === 'release' && event.lost) this.#lostWorkEnded(event, batch);
+      if (event.kind === 'lost') this.#lost(event, lost.get(index), batch);
       const findings = found.get(index);
       if (findings) this.publish(findings);
     });
@@ -96,6 +95,26 @@ export class ClientEvents implements ReportPort {
       else if (finding.kind !== 'abandoned' || !losses.isConfirmed(finding.holder.owner))
         this.#state.addFinding(finding);
     }
+  }
+
+  #lost(event: ClientEvent & { readonly kind: 'lost' }, loss: Loss | undefined, batch: BatchFacts): void {
+    this.#state.losses.addPost(event, loss);
+    if (loss) this.#state.lossDetails.follow(loss, Math.max(0, batch.sentAtMs - event.atMs));
+  }
+
+  #lostWorkEnded(release: ClientEvent & { readonly kind: 'release' }, batch: BatchFacts): void {
+    const {
+      lock,
+      owner,
+      settledUs,
+      serverId = batch.serverId,
+      holdMs,
+      committedMs,
+      acceptedMs,
+      rejectedMs,
+    } = release;
+    if (settledUs !== undefined) this.#state.findings.settled(lock, owner, settledUs, serverId);
+    this.#state.lossDetails.addPostedEnd(lock, owner, { endMs: holdMs, committedMs, acceptedMs, rejectedMs });
   }
 
   /** Stores the lock keys that came with a batch, and decides whether to ask the client for more keys. */

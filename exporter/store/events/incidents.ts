@@ -1,5 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { Cause } from '../../findings/causes.js';
+import type { IncidentKind, TimeSpan } from '../../model/events.js';
 
 /** Causes of a loss that hit all locks of a server at once. */
 const INCIDENT_CAUSES: readonly string[] = [
@@ -26,8 +27,8 @@ export interface LossCircumstances {
  */
 export class Incidents {
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
-  /** Monotonic times at which incidents began, the oldest first. */
-  #beganMs: number[] = [];
+  /** The oldest first, with monotonic times. */
+  #all: { readonly kind: IncidentKind; readonly seenMs: number; readonly atMs: number }[] = [];
 
   constructor(clock: Pick<Clock, 'monoMs' | 'wallMs'>) {
     this.#clock = clock;
@@ -36,15 +37,22 @@ export class Incidents {
   /**
    * Records that an incident begins now. Its end does not matter: a lease that was granted or renewed later shows that
    * its holder could reach Redis, even if the exporter cannot.
+   * @param agoMs for a restart, the uptime of the new server. After a failover it lies far back, and explains no loss
    */
-  begin(): void {
-    this.#beganMs = [...this.#beganMs.slice(1 - MAX_REMEMBERED), this.#clock.monoMs()];
+  begin(kind: IncidentKind, agoMs = 0): void {
+    const seenMs = this.#clock.monoMs();
+    this.#all = [...this.#all.slice(1 - MAX_REMEMBERED), { kind, seenMs, atMs: seenMs - agoMs }];
+  }
+
+  /** Whether an incident of this kind began within this span of monotonic time. */
+  has(kind: IncidentKind, { fromMs, untilMs }: TimeSpan): boolean {
+    return this.#all.some((one) => one.kind === kind && one.atMs >= fromMs && one.atMs <= untilMs);
   }
 
   /** Whether a loss's cause is in `INCIDENT_CAUSES`, or an incident began during the hold's last lease. */
   includes({ cause, leaseMs = 0, atMs }: LossCircumstances): boolean {
     const lostMs = this.#clock.monoMs() - (atMs === undefined ? 0 : this.#clock.wallMs() - atMs);
     const isInLease = (ms: number) => ms >= lostMs - leaseMs - TOLERANCE_MS && ms <= lostMs + TOLERANCE_MS;
-    return INCIDENT_CAUSES.includes(cause ?? '') || this.#beganMs.some(isInLease);
+    return INCIDENT_CAUSES.includes(cause ?? '') || this.#all.some(({ seenMs }) => isInLease(seenMs));
   }
 }

@@ -7,13 +7,13 @@ import { isCountedAsLost, spanOfLoss } from '../../findings/loss-report.js';
 import type { Publication, ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfEvent, type TimelineEntry } from '../../findings/timeline.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
-import type { FailoverEffect } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { INCIDENT } from '../../model/paging-events.js';
 import type { HoldEvidence, UnreleasedHold } from '../unreleased/hold.js';
 import { causeOf, failoverOf } from '../unreleased/outcome.js';
 import type { ClientReports, LossRecord } from './client-reports.js';
 import type { Incidents, LossCircumstances } from './incidents.js';
+import type { LossDetails } from './loss-details.js';
 
 /** Maximum number of names that are remembered for one loss: one for each source. */
 const MAX_NAMES = 5;
@@ -23,6 +23,7 @@ interface LossState {
   readonly metrics: StoreMetrics;
   readonly reports: ClientReports;
   readonly incidents: Incidents;
+  readonly lossDetails: LossDetails;
   readonly findings: Findings;
   readonly findingLog: FindingLog;
   addFinding(finding: Loss | GhostHolder): void;
@@ -37,7 +38,6 @@ interface NoteFacts {
   readonly isRecent: boolean;
   /** No earlier run of the exporter can have counted this note. */
   readonly isNew: boolean;
-  readonly failover: FailoverEffect | undefined;
 }
 
 /** One source's account of a loss. */
@@ -109,7 +109,7 @@ export class Losses {
   }
 
   /** Adds the note that a lock client has left in Redis. */
-  addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew, failover }: NoteFacts): void {
+  addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew }: NoteFacts): void {
     const { clock, findings, findingLog } = this.#state;
     const proven = findings.provenLoss({ ...event, lock: loss.lock }, spanOfLoss(event, loss.holder.grantUs));
     const counts = isNew && !event.isAfterMaxHold && !this.#isCounted('note', event.owner, proven);
@@ -117,9 +117,8 @@ export class Losses {
     // Add the event to the lock's timeline, unless the finding already has it, as one restored from the state file
     // does.
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
-    const finding = proven
-      ? (findings.join(loss, proven) ?? proven)
-      : findings.addNote(loss, atMs, failover && { failover, cause: 'failover' });
+    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs);
+    const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, incident);
     if (counts) this.#countFinding(finding, 'note', atMs);
     const { owner, leaseMs } = event;
     this.#publish({ resource: loss.resource, owner, leaseMs, counts, atMs, cause: loss.cause }, finding);

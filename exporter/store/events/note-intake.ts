@@ -2,7 +2,7 @@
 // its HTTP report never arrives. The HTTP report has more detail, so each note waits briefly before it is applied.
 
 import { ownerDigest } from '../../../contract/lock-id.js';
-import { MAX_NOTES, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
+import { END_DELAY_MS, MAX_NOTES, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { ResourceCap } from '../../../contract/resource.js';
 import type { Note } from '../../../contract/wire/note.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
@@ -10,10 +10,8 @@ import { discovers } from '../../config/settings.js';
 import type { Loss } from '../../findings/finding.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { BoundedMap } from '../../model/bounded-map.js';
-import type { FailoverEffect } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { describeNote } from '../../sources/client/detectors/losses.js';
-import { INTERRUPTED_MS } from '../../sources/keys/interruption.js';
 import { RECONNECT_MS, type StreamEntry } from '../../sources/notes/note-stream.js';
 import { readNote } from '../../sources/notes/read-note.js';
 import type { StoreState } from '../state.js';
@@ -127,10 +125,16 @@ export class NoteIntake {
       0,
       ageMs < -MAX_AHEAD_MS ? clock.wallMs() - note.event.atMs - note.delayMs : ageMs,
     );
-    if (agoMs + note.delayMs > NOTES_TTL_MS) return;
+    if (agoMs + (isEnd(note) ? 0 : note.delayMs) > NOTES_TTL_MS) return;
     const writtenMs = clock.monoMs() - agoMs;
     const earliestMs = clock.monoMs() + (isAfterReconnect ? RECONNECT_MS : 0);
-    this.#pending.add({ note, writtenMs, dueMs: Math.max(earliestMs, writtenMs + this.#waitMs(note)) });
+    // The end of the work must not overtake its note.
+    const own = [...this.#pending].find((other) => other.note.event.owner === note.event.owner);
+    this.#pending.add({
+      note,
+      writtenMs,
+      dueMs: own?.dueMs ?? Math.max(earliestMs, writtenMs + this.#waitMs(note)),
+    });
   }
 
   #waitMs(note: Note): number {
@@ -147,8 +151,16 @@ export class NoteIntake {
     for (const next of this.#pending) {
       if (next.dueMs > nowMs) continue;
       this.#pending.delete(next);
-      this.#apply(next);
+      if (!isEnd(next.note)) this.#apply(next);
+      this.#applyWork(next.note);
     }
+  }
+
+  #applyWork(note: Note): void {
+    const { losses, lossDetails, clientNames, ledger } = this.#state;
+    if (!note.work || !losses.isConfirmed(note.event.owner)) return;
+    const { lock, owner } = clientNames.ofNote(note, ledger);
+    lossDetails.addNotedEnd(lock, owner, note.work, note.grantUs);
   }
 
   #apply({ note, writtenMs }: DatedNote): void {
@@ -164,8 +176,7 @@ export class NoteIntake {
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);
     const isNew = writtenMs >= this.#startedMs && clock.monoMs() - writtenMs < RECENT_MS;
-    const failover = this.#failoverOf(note, key, lostMs);
-    losses.addNote(note.event, loss, { key, atMs, isNew, isRecent: age === 'recent', failover });
+    losses.addNote(note.event, loss, { key, atMs, isNew, isRecent: age === 'recent' });
     const record = key && state.coverage.all.get(state.sampling?.resourceOf(key) ?? '');
     if (record) record.hasNote = true;
   }
@@ -196,18 +207,6 @@ export class NoteIntake {
   }
 
   /**
-   * Decides whether a failover caused this loss, and returns its effect on the lock. It did if the hold began before
-   * the failover ended, and was lost during the failover or within one lease after it.
-   */
-  #failoverOf({ event }: Note, key: string | undefined, lostMs: number): FailoverEffect | undefined {
-    const endedMs = key === undefined ? undefined : this.#state.inference?.reach.lastFailoverMs(key);
-    if (endedMs === undefined || event.isAfterMaxHold || lostMs - event.sinceGrantMs > endedMs)
-      return undefined;
-    if (lostMs < endedMs - INTERRUPTED_MS || lostMs > endedMs + event.leaseMs) return undefined;
-    return event.by === 'deadline' ? 'expired' : 'missing';
-  }
-
-  /**
    * Counts an invalid note as a received and rejected event. Valid notes are not counted as received, because these
    * counters must add up to the number of events that clients sent over HTTP.
    */
@@ -216,4 +215,9 @@ export class NoteIntake {
     metrics.count('exporter_events_received_total', 1);
     metrics.count('exporter_events_rejected_total', 1, reason);
   }
+}
+
+/** Whether the entry only says how the work of an earlier note ended. */
+function isEnd({ delayMs }: Note): boolean {
+  return delayMs === END_DELAY_MS;
 }

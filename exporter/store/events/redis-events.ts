@@ -43,7 +43,7 @@ export class RedisEvents {
       sampling?.blocks.granted(seen.key);
       findings.holderSeen(seen);
     }
-    if (seen.kind === 'dropped' && seen.cause === 'flush') this.#state.incidents.begin();
+    if (seen.kind === 'dropped' && seen.cause === 'flush') this.#state.incidents.begin('flush');
     if (seen.kind === 'release' && seen.owner !== undefined) ledger.freed(seen.owner);
     // To enforce a minimum hold time, the lock client reports a release and leaves the key to expire.
     const isReturned = seen.kind === 'expired' && seen.owner !== undefined && ledger.hasReturned(seen.owner);

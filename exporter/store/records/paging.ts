@@ -201,7 +201,9 @@ export function alertOf(finding: ShownFinding): LossAlert | undefined {
   if (kind === 'overlap') return 'RedisLockOverlap';
   if (kind === 'fence_regression') return 'RedisLockFenceRegression';
   if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
-  if (kind === 'lost' && finding.failover) return 'RedisLockFailover';
+  // A failover that became known only after the loss was published does not change its alert.
+  const isFailover = finding.publishedAs?.some(({ kinds }) => kinds.includes('failover')) ?? finding.failover;
+  if (kind === 'lost' && isFailover) return 'RedisLockFailover';
   if (kind === 'ghost_holder' || (kind === 'lost' && !isGivenUp(finding))) return 'RedisLockLost';
   return holderSeenAlive && 'RedisLockOverrun';
 }

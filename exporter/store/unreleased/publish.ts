@@ -2,7 +2,7 @@
 // API's list of incidents). This runs again after each new piece of evidence, but each metric counts a hold only once.
 // A "late" command is one that the holder sends after its lock is gone.
 
-import { isDropCause } from '../../findings/causes.js';
+import { wasSeenRemoved } from '../../findings/causes.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfObserved } from '../../findings/timeline.js';
 import type { ExpiredEvent } from '../../model/events.js';
@@ -60,7 +60,7 @@ function observedFields(
     ...(facts.hasExpired && { suspectFromUs: endUs }),
     ...(suspectUntilUs && { suspectUntilUs }),
     ...(trace?.holder === 'came_back' && { trace }),
-    ...(cause && isDropCause(cause) && { cause }),
+    ...(cause && wasSeenRemoved({ cause, failover: failoverOf(facts) }) && { cause }),
     ...(parties?.other && parties),
   };
 }

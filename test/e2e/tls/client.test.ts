@@ -132,3 +132,21 @@ test('lock clients share one spare TLS connection for loss notes, which reconnec
   await other.close();
   await expect.poll(connections).toEqual([first]);
 });
+
+test.each(['TCP', 'TLS', 'Sentinel', 'Cluster'])(
+  'a process that exits as soon as its lost work ends writes the note, and then the end: %s',
+  async (kind) => {
+    const { options, admin, connections } = await setUp(kind);
+    const script = `${twoClients(`createLockConnection(${JSON.stringify(options)})`)}
+    const lease = await take('job');
+    pause();
+    lease.committed();
+    await new Promise((done) => redis.ping(done));
+    lease.release();
+    process.exit(0);`;
+    runNodeScript(script, IMPORTS);
+    await expect.poll(connections).toEqual([]);
+    const entries = await admin.xrange(NOTES_KEY, '-', '+');
+    expect(entries.map(([, [, text]]) => 'work' in JSON.parse(String(text)))).toEqual([false, true]);
+  },
+);

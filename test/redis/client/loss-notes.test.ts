@@ -8,10 +8,10 @@ import {
   Redlock,
 } from '../../../client/index.js';
 import { NOTES_PER_RESOURCE } from '../../../client/notes/loss-notes.js';
-import { MAX_NOTES, NOTES_KEY } from '../../../contract/loss-notes.js';
+import { END_DELAY_MS, MAX_NOTES, NOTES_KEY } from '../../../contract/loss-notes.js';
 import { noteSchema } from '../../../contract/wire/note.js';
 import { keySlot } from '../../../lua/key-slot.js';
-import { MAX_RECENT_OF_RESOURCE } from '../../../lua/note-script.js';
+import { MAX_RECENT_ENDS, MAX_RECENT_OF_RESOURCE } from '../../../lua/note-script.js';
 import { FakeClock } from '../../support/clocks.js';
 import { runNodeScript } from '../../support/node-script.js';
 import { startCluster } from '../../support/redis-cluster.js';
@@ -30,10 +30,15 @@ async function setUp() {
   return { server, admin: server.client() };
 }
 
-async function notesIn(admin: Pick<Redis, 'xrange'>) {
+async function entriesIn(admin: Pick<Redis, 'xrange'>) {
   const entries = await admin.xrange(NOTES_KEY, '-', '+');
   return entries.map(([, [, text]]) => noteSchema.parse(JSON.parse(String(text))));
 }
+
+const notesIn = async (admin: Pick<Redis, 'xrange'>) =>
+  (await entriesIn(admin)).filter(({ delayMs }) => delayMs !== END_DELAY_MS);
+const endsIn = async (admin: Redis) =>
+  (await entriesIn(admin)).filter(({ delayMs }) => delayMs === END_DELAY_MS);
 
 async function lose(client: Pick<LockClient, 'acquire'>, admin: Redis, key: string) {
   const lease = await client.acquire(key, LONG);
@@ -169,4 +174,42 @@ test('a flood of loss notes with the longest names keeps their stream below 1 MB
   await client.close();
   expect([await admin.xlen(NOTES_KEY), client.stats.notesDropped]).toEqual([MAX_NOTES, undefined]);
   expect(await admin.memory('USAGE', NOTES_KEY, 'SAMPLES', 0)).toBeLessThan(1_000_000);
+});
+
+test('the end of lost work and its commit reach Redis, for every lock type', async () => {
+  const { server, admin } = await setUp();
+  const masters = [admin, (await setUp()).admin, (await setUp()).admin];
+  const { client } = realClient(server, CLIENT);
+  const redlock = new Redlock({ masters, ...CLIENT, onWarning() {} });
+  const types = [client, client.reentrant, client.fair, client.read, client.write, redlock];
+  const leases = await Promise.all([
+    ...types.map((type, at) => type.acquire(`lock:a:${at}`, LONG)),
+    client.multi.acquire(['lock:b:1'], LONG),
+  ]);
+  for (const master of masters) await master.flushdb();
+  for (const lease of leases) {
+    await lease.check();
+    lease.committed();
+    await lease.release();
+  }
+  await Promise.all([client.close(), redlock.close()]);
+  const work = { endMs: expect.any(Number), committedMs: expect.any(Number) };
+  expect((await endsIn(admin)).map((end) => end.work)).toEqual(Array(7).fill(work));
+  expect(await notesIn(admin)).toHaveLength(7);
+});
+
+test('in a storm of 200 losses, the ends of the work are limited, and no note is dropped or evicted', async () => {
+  const { server, admin } = await setUp();
+  for (const resource of 'abcdefghij') {
+    const { client } = realClient(server, CLIENT);
+    for (let id = 0; id < 20; id += 1) {
+      const lease = await client.acquire(`lock:${resource}:${id}`, LONG);
+      await admin.del(lease.key);
+      await lease.check();
+      await lease.release();
+    }
+    await client.close();
+    expect(client.stats.notesDropped).toBeUndefined();
+  }
+  expect([(await notesIn(admin)).length, (await endsIn(admin)).length]).toEqual([200, MAX_RECENT_ENDS]);
 });

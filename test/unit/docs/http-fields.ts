@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { LossFacts, OverlapProof, Party } from '../../../exporter/findings/finding.js';
+import type { LossFacts } from '../../../contract/loss-cause.js';
+import type { OverlapProof, Party } from '../../../exporter/findings/finding.js';
 import type { FINDING_KINDS } from '../../../exporter/findings/kinds.js';
 import type { ExpiredHold, ShownFinding } from '../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../exporter/findings/timeline.js';

@@ -1,48 +1,47 @@
 import { wasGrantedBeforeEnd } from '../../../../contract/later-grant.js';
+import {
+  causeOfLoss,
+  LOSS_FIELDS,
+  type LossCause,
+  type LossFacts,
+  lastLeaseFromMs,
+} from '../../../../contract/loss-cause.js';
 import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 import type { Note } from '../../../../contract/wire/note.js';
 import { EARLY_END_US } from '../../../../contract/wire/outcomes.js';
 import type { Cause } from '../../../findings/causes.js';
-import type { Loss, LossFacts } from '../../../findings/finding.js';
+import type { Loss } from '../../../findings/finding.js';
 import { type Hold, partyOf } from '../hold.js';
 
-/** A loss is blamed on a pause if the client's event loop was blocked for at least this share of the lease. */
-const PAUSE_SHARE = 0.5;
-
-/** Probable cause of a loss. @param goneUs when the key was certainly lost, by the clock of `serverId` */
+/**
+ * The cause of a loss that a sample or another holder's grant has shown.
+ * @param goneUs when the key was certainly lost, by the clock of `serverId`
+ */
 export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause {
-  const { leaseEndUs, loopDelayMs, leaseMs } = hold;
-  if (isOfAnotherServer(hold, serverId)) return 'server_changed';
-  if (goneUs !== undefined && leaseEndUs !== undefined && goneUs < leaseEndUs - EARLY_END_US)
-    return 'deleted';
-  if (loopDelayMs === undefined || leaseMs === 0) return 'unknown';
-  if (loopDelayMs >= leaseMs * PAUSE_SHARE) return 'pause';
-  return hold.is('watchdog') && !hold.is('reachedMaxHold') ? 'renewal_failed' : 'slow_work';
+  return seenCause(hold, goneUs, serverId) ?? hold.cause ?? 'unknown';
 }
 
-/** Probable cause of a loss that a client reports. @param serverId the Redis server that the client was using */
-function causeOfLoss(hold: Hold, loss: LostEvent, serverId: string | undefined): Cause {
-  // The client detected this loss by its own timer, so the event has no time from Redis. Instead use the time at which
-  // the exporter's sample found the key gone, if it did.
-  if (loss.by === 'deadline' || loss.by === 'max_hold')
-    return causeOf(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
-  if (!isOfAnotherServer(hold, serverId) && hadTimeLeft(hold, loss)) return 'deleted';
-  return causeOf(hold, loss.serverUs, serverId);
+/** The cause, if Redis itself showed that the key went before its lease ended. */
+function seenCause(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause | undefined {
+  if (isOfAnotherServer(hold, serverId)) return 'server_changed';
+  const { leaseEndUs = Number.NEGATIVE_INFINITY } = hold;
+  return goneUs !== undefined && goneUs < leaseEndUs - EARLY_END_US ? 'deleted' : undefined;
 }
 
 function isOfAnotherServer({ serverId: grantedBy }: Hold, serverId: string | undefined): boolean {
   return grantedBy !== undefined && serverId !== undefined && grantedBy !== serverId;
 }
 
-/**
- * Whether the lease was still running when the client detected the loss. It uses the client's clock, because the reply
- * has no Redis time if the key was replaced by one of another type.
- */
-function hadTimeLeft({ grantUs, leaseEndUs }: Hold, { sinceGrantMs, leaseMs }: LostEvent): boolean {
-  if (sinceGrantMs < leaseMs) return true;
-  // The first lease is over, but the hold may have been renewed. The event does not say when, so use the tracked lease
-  // end.
-  return grantUs !== undefined && leaseEndUs !== undefined && grantUs + sinceGrantMs * 1000 < leaseEndUs;
+/** The cause by a client's measurements. The hold's earlier events supply those that an older client leaves out. */
+export function reportedCause(hold: Hold, facts: LossFacts): LossCause {
+  if (facts.leaseAgeMs !== undefined) return causeOfLoss(facts);
+  const { grantUs = Number.NaN, leaseEndUs = Number.NaN } = hold;
+  const renewedAtMs = (leaseEndUs - grantUs) / 1000 - facts.leaseMs || 0;
+  return causeOfLoss({
+    ...facts,
+    leaseAgeMs: facts.sinceGrantMs - renewedAtMs,
+    watchdog: hold.is('watchdog'),
+  });
 }
 
 /**
@@ -51,7 +50,8 @@ function hadTimeLeft({ grantUs, leaseEndUs }: Hold, { sinceGrantMs, leaseMs }: L
  */
 export function describeLoss(hold: Hold, event: LostEvent, serverId: string | undefined): Loss {
   const { lock, resource } = hold;
-  const goneUs = hold.serverId === serverId ? event.serverUs : undefined;
+  const goneUs =
+    vanishedAfterUs(event, hold.grantUs) ?? (hold.serverId === serverId ? event.serverUs : undefined);
   return {
     kind: 'lost',
     resource,
@@ -59,7 +59,7 @@ export function describeLoss(hold: Hold, event: LostEvent, serverId: string | un
     holder: partyOf(hold),
     loss: factsOf(event),
     goneUs: goneUs ?? (event.by === 'deadline' ? goneBefore(hold) : undefined),
-    cause: causeOfLoss(hold, event, serverId),
+    cause: causeUnknownToClient(hold, event, serverId) ?? reportedCause(hold, event),
   };
 }
 
@@ -67,34 +67,42 @@ export function describeLoss(hold: Hold, event: LostEvent, serverId: string | un
  * Describes a loss that is known only from a note: the record that a lock client writes to a Redis stream after a loss.
  */
 export function describeNote(note: Note): Loss {
-  const { event, grantUs, app, instance } = note;
+  const { event, grantUs, app, instance, watchdog } = note;
   const { lock, resource, owner, fence, traceId, serverId = note.serverId, sinceGrantMs, leaseMs } = event;
-  // Estimate when the lease ended, because the note does not list renewals. A blocked process detects the end late, so
-  // subtract its event loop delay, but do not go below one lease.
-  const leaseEndMs = sinceGrantMs - Math.min(event.loopDelayMs, Math.max(0, sinceGrantMs - leaseMs));
+  const leaseEndMs = Math.min(sinceGrantMs, lastLeaseFromMs(event) + leaseMs);
   return {
     kind: 'lost',
     resource,
     lock,
     holder: { owner, fence, grantUs, serverId, producer: undefined, app, instance, traceId },
     loss: factsOf(event),
-    goneUs: event.serverUs ?? Math.round(grantUs + leaseEndMs * 1000),
-    cause: causeOfNote(note),
+    goneUs: vanishedAfterUs(event, grantUs) ?? event.serverUs ?? Math.round(grantUs + leaseEndMs * 1000),
+    cause: causeOfLoss({ ...event, watchdog }),
   };
 }
 
-function causeOfNote({ event, watchdog }: Note): Cause {
-  const { by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold } = event;
-  const wasPaused = loopDelayMs >= leaseMs * PAUSE_SHARE;
-  // A reply from Redis revealed the loss before the client's own deadline, so the key vanished while its lease still
-  // ran.
-  if (by !== 'deadline' && (sinceGrantMs < leaseMs || (watchdog && !wasPaused))) return 'deleted';
-  if (wasPaused) return 'pause';
-  return watchdog && !isAfterMaxHold ? 'renewal_failed' : 'slow_work';
+/**
+ * A client that met its deadline does not know whether the key went earlier, but a sample may have shown that. An older
+ * client does not say how old its lease was, but the time of Redis's reply does.
+ */
+function causeUnknownToClient(hold: Hold, event: LostEvent, serverId: string | undefined): Cause | undefined {
+  if (isFoundByTimer(event)) return seenCause(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
+  return event.leaseAgeMs === undefined ? seenCause(hold, event.serverUs, serverId) : undefined;
 }
 
-function factsOf({ by, sinceGrantMs, leaseMs, loopDelayMs, isAfterMaxHold }: LostEvent): LossFacts {
-  return { by, sinceGrantMs, leaseMs, loopDelayMs, ...(isAfterMaxHold && { isAfterMaxHold }) };
+function isFoundByTimer({ by }: LostEvent): boolean {
+  return by === 'deadline' || by === 'max_hold';
+}
+
+/** A key that a reply showed missing may have vanished at any time after its last grant or renewal. */
+function vanishedAfterUs(event: LostEvent, grantUs: number | undefined): number | undefined {
+  if (isFoundByTimer(event) || event.leaseAgeMs === undefined || grantUs === undefined) return undefined;
+  return Math.round(grantUs + lastLeaseFromMs(event) * 1000);
+}
+
+function factsOf(event: LostEvent): LossFacts {
+  const known = LOSS_FIELDS.filter((name) => event[name] !== undefined);
+  return Object.fromEntries(known.map((name) => [name, event[name]])) as LossFacts;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { expect, test, vi } from 'vitest';
+import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
 import { fakeConnection } from '../fake-connection.js';
 import { EventLog, makeBench } from '../lock-bench.js';
 
@@ -20,7 +21,7 @@ function setUp() {
     losses: log.events
       .filter((event) => event.kind === 'lost')
       .map(({ by, isAfterMaxHold }) => (isAfterMaxHold ? 'after max_hold' : by)),
-    notes: sendNote.mock.calls.length,
+    notes: sendNote.mock.calls.filter((args) => !String(args).includes(`"delayMs":${END_DELAY_MS}`)).length,
   });
   return { ...bench, reported };
 }

@@ -29,7 +29,7 @@ it.each([
   const clock = new FakeClock(1_700_000_000_000);
   const incidents = new Incidents(clock);
   const atMs = clock.wallMs() + afterS * 1000;
-  incidents.begin();
+  incidents.begin('outage');
   clock.stall(600_000);
   expect(incidents.includes({ cause, leaseMs: 30_000, atMs })).toBe(isPart);
 });

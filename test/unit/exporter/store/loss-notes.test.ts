@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
+import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
 import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
@@ -91,10 +92,12 @@ describe('a loss note written before the exporter started', () => {
   it('is merged into its restored finding without a new log line, and still counts as part of its failover', async () => {
     const [first, next] = [await bench(), await bench({ seed: 2 })];
     first.redis.failoverMs = first.clock.monoMs();
-    await first.play('note');
+    const note = noteOf({}, { watchdog: true });
+    first.write(note);
+    await first.wait();
     for (const kept of first.store.state.findings.list.all())
       next.store.state.restoreFinding(wholeFinding(kept));
-    next.write(noteOf(), 60_000);
+    next.write(note, 60_000);
     await next.wait();
     expect([next.findings(), Object.keys(await next.times()), next.lines]).toEqual([
       first.findings(),
@@ -105,14 +108,16 @@ describe('a loss note written before the exporter started', () => {
 });
 
 it.each([
-  [500, 'failover'],
-  [5000, 'note'],
+  [500, 'failover', true],
+  [5000, 'note', true],
+  [500, 'note', false],
 ])(
-  'a loss note for a 1 s hold that arrives %i ms after a failover is counted with detected_by="%s"',
-  async (afterMs, label) => {
-    const { redis, clock, play, counts } = await bench();
+  'a loss note for a 1 s hold that arrives %i ms after a failover is counted with detected_by="%s" (watchdog: %s)',
+  async (afterMs, label, watchdog) => {
+    const { redis, clock, write, wait, counts } = await bench();
     redis.failoverMs = clock.monoMs() - afterMs;
-    await play('note');
+    write(noteOf({}, { watchdog }));
+    await wait();
     expect(await counts()).toEqual({ [label]: 1 });
   },
 );
@@ -223,4 +228,18 @@ describe('the lost_total series for loss notes', () => {
     expect(made.store.state.coverage.shown()).toHaveLength(2);
     expect(await noted(made)).toEqual([0]);
   });
+});
+
+it('the end of lost work amends its finding, and by itself counts and lists nothing', async () => {
+  const { write, wait, play, counts, findings, times } = await bench();
+  const work = { endMs: 13_000, committedMs: 12_900 };
+  const end = noteOf({}, { work, delayMs: END_DELAY_MS });
+  write(end);
+  await wait();
+  expect([await counts(), await times(), findings()]).toEqual([{}, {}, []]);
+  await play('note');
+  const published = await times();
+  write(end);
+  await wait();
+  expect([await counts(), await times(), findings()]).toMatchObject([{ note: 1 }, published, [{ work }]]);
 });

@@ -9,10 +9,10 @@ import { at, HOLD, KEY, LATE, TOKEN } from './marked-hold.js';
 
 const LOSS = lost({ ...HOLD, by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000 });
 
-export function noteOf(change: Partial<LostEvent> = {}): string {
+export function noteOf(change: Partial<LostEvent> = {}, more = {}): string {
   const sender = { v: 1, store: 'orders', app: BATCH.app, instance: BATCH.instance };
   const hold = { keyBase64: btoa(KEY), grantUs: at(0), watchdog: false };
-  return JSON.stringify({ ...sender, ...hold, delayMs: 0, event: { ...LOSS, ...change } });
+  return JSON.stringify({ ...sender, ...hold, delayMs: 0, ...more, event: { ...LOSS, ...change } });
 }
 
 /** A store that has watched the grant of a lock, whose lease has just ended. */

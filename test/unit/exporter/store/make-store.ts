@@ -81,7 +81,10 @@ export function makeStore(options: TestStoreOptions = {}) {
       watches: () => redis.isWatched,
       openHolds: () => [],
       lastStallOf: () => undefined,
-      lastFailoverMs: () => redis.failoverMs,
+      lastFailoverOf: () =>
+        redis.failoverMs === undefined
+          ? undefined
+          : { fromMs: redis.failoverMs - 30_000, untilMs: redis.failoverMs },
     },
     tracing,
     watchedSinceMs: () => 0,

@@ -1,0 +1,76 @@
+// A lock client knows what happened to itself, and the exporter what happened to Redis. An incident of Redis replaces
+// the client's cause only if it explains what the client measured. Times are monotonic.
+
+import { isUnanswered } from '../../../contract/loss-advice.js';
+import { hasReachedMaxHold, type LossFacts, lastLeaseFromMs } from '../../../contract/loss-cause.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import type { TimeSpan } from '../../model/events.js';
+import type { Incidents } from './incidents.js';
+
+/** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
+const ERROR_MS = 1500;
+/** A client may move to the new master this long before the exporter leaves the old one. */
+const SWITCH_MS = 5000;
+/** Errors with which Redis refuses renewals during a failover or while it starts. */
+const INCIDENT_ERRORS = ['readonly', 'loading', 'cluster_down', 'master_down', 'moved'];
+
+export interface SeenInRedis {
+  readonly incidents: Pick<Incidents, 'has'>;
+  readonly stall: TimeSpan | undefined;
+  readonly failover: TimeSpan | undefined;
+}
+
+interface DatedLoss extends Pick<ShownFinding, 'cause' | 'work'> {
+  readonly loss: LossFacts;
+  readonly lostMs: number;
+}
+
+export type IncidentCause = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs'>>;
+
+/** Returns the fields to change in the loss's finding. */
+export function incidentCause({ cause, loss, work, lostMs }: DatedLoss, seen: SeenInRedis): IncidentCause {
+  const grantMs = lostMs - loss.sinceGrantMs;
+  const fromMs = grantMs + lastLeaseFromMs(loss);
+  const lease = { fromMs, untilMs: Math.min(lostMs, fromMs + loss.leaseMs) };
+  const { renewalError = 'connection' } = loss;
+  if (cause === 'deleted' || cause === 'server_changed') return explainRemoval(lease, seen);
+  if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError)))
+    return explainRenewals(lease, seen);
+  if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !seen.stall) return {};
+  return explainSlowWork(lease, seen.stall, work && grantMs + work.endMs);
+}
+
+function explainRemoval(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
+  const untilMs = lease.untilMs + ERROR_MS;
+  if (hasFailover(lease, seen)) return { cause: 'failover', failover: 'missing' };
+  if (seen.incidents.has('restart', { fromMs: lease.fromMs - ERROR_MS, untilMs }))
+    return { cause: 'restart' };
+  return seen.incidents.has('flush', { fromMs: lease.fromMs, untilMs }) ? { cause: 'flush' } : {};
+}
+
+function explainRenewals(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
+  const { stall, incidents } = seen;
+  if (hasFailover(lease, seen)) return { cause: 'failover', failover: 'expired' };
+  if (!stall || stall.untilMs < lease.fromMs) return incidents.has('outage', lease) ? { cause: 'stall' } : {};
+  // A watchdog outlasts a shorter stall.
+  const silentMs = Math.min(stall.untilMs, lease.untilMs) - Math.max(stall.fromMs, lease.fromMs);
+  return silentMs >= lengthOf(lease) / 2 ? { cause: 'stall', stallMs: lengthOf(stall) } : {};
+}
+
+/** Work is taken to have waited for Redis if its lease ended in a stall, and the work ended right after that stall. */
+function explainSlowWork(lease: TimeSpan, stall: TimeSpan, endMs: number | undefined): IncidentCause {
+  if (stall.fromMs > lease.untilMs || stall.untilMs < lease.untilMs) return {};
+  if (endMs === undefined || endMs < stall.untilMs) return { stallMs: lengthOf(stall) };
+  const lateMs = endMs - stall.untilMs;
+  // This work would have outlasted its lease without the stall too.
+  if (lateMs > lease.untilMs - stall.fromMs) return { stallMs: undefined };
+  return { stallMs: lengthOf(stall), ...(lateMs <= ERROR_MS && { cause: 'stall' }) };
+}
+
+function hasFailover({ fromMs, untilMs }: TimeSpan, { failover }: SeenInRedis): boolean {
+  return failover !== undefined && fromMs <= failover.untilMs && untilMs >= failover.fromMs - SWITCH_MS;
+}
+
+function lengthOf({ fromMs, untilMs }: TimeSpan): number {
+  return Math.round(untilMs - fromMs);
+}

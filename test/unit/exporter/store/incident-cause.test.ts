@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { incidentCause } from '../../../../exporter/store/events/incident-cause.js';
+
+/** The lease runs from second 100 to second 110. */
+const LOSS = {
+  by: 'deadline',
+  sinceGrantMs: 10_000,
+  leaseMs: 10_000,
+  leaseAgeMs: 10_000,
+  loopDelayMs: 0,
+} as const;
+const span = (fromS: number, untilS: number) => ({ fromMs: fromS * 1000, untilMs: untilS * 1000 });
+
+it.each([
+  { name: 'slow work during a failover', cause: 'slow_work', failover: span(102, 108) },
+  { name: 'slow work after a stall', cause: 'slow_work', stall: span(101, 108), endS: 111 },
+  { name: 'slow work that goes on long after a stall', cause: 'slow_work', stall: span(105, 112), endS: 140 },
+  { name: 'a pause during a stall', cause: 'pause', stall: span(101, 112) },
+  { name: 'a cut connection during a short stall', cause: 'renewal_failed', stall: span(104, 106) },
+  {
+    name: 'a refused renewal during a stall',
+    cause: 'renewal_failed',
+    renewalError: 'no_permission',
+    stall: span(101, 112),
+  },
+  { name: 'a deleted key before a failover', cause: 'deleted', failover: span(130, 135) },
+  { name: 'a deleted key after a failover', cause: 'deleted', failover: span(80, 95) },
+])('$name is not blamed on Redis', ({ cause, stall, failover, endS = 110, renewalError }) => {
+  const lost = {
+    cause,
+    loss: { ...LOSS, renewalError },
+    lostMs: 110_000,
+    work: { endMs: (endS - 100) * 1000 },
+  };
+  expect(incidentCause(lost, { stall, failover, incidents: { has: () => false } })).toEqual({});
+});
