@@ -11,6 +11,8 @@ import { TROUBLE_LIMITS } from '../../model/verdict.js';
 const PERIOD = { ms: 3_600_000, count: TROUBLE_LIMITS.usualHolds };
 /** A long duration keeps counting as usual if it was reached on `times` occasions within `ms`. */
 const RECURRING = { times: 3, ms: 8 * 24 * 3_600_000 };
+/** Just under an hour, so that each run of an hourly job counts. */
+const OCCASION_MS = 50 * 60_000;
 const MAX_PEAKS = 32;
 
 const amount = z.number().finite();
@@ -46,11 +48,14 @@ export function withDuration({ period, beforeMs, peaks }: Longest, ms: number, n
 
 /**
  * Adds a duration that was long enough to be reported as a problem. It becomes usual only if it recurs. Outliers that
- * overlap in time, as in one outage, count as one occasion.
+ * overlap in time, as in one outage, or begin within `OCCASION_MS`, count as one occasion.
  */
 export function withOutlier(longest: Longest, ms: number, nowMs: number): Longest {
   const usualMs = usualMsOf(longest);
-  const others = longest.peaks.filter((peak) => peak.ms <= usualMs || peak.atMs < nowMs - ms);
+  const beganMs = nowMs - ms;
+  const others = longest.peaks.filter((peak) => peak.ms <= usualMs || peak.atMs < beganMs);
+  if (others.some((peak) => peak.ms > usualMs && beganMs - (peak.atMs - peak.ms) < OCCASION_MS))
+    return longest;
   return { ...longest, peaks: withPeak(others, ms, nowMs) };
 }
 
