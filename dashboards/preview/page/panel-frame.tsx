@@ -35,7 +35,7 @@ export function PanelFrame({ panel, width, height, context, progress }: PanelFra
   // Runs after the panel was rendered with its data.
   useEffect(() => {
     if (!loaded || !element.current) return;
-    const series = loaded.data?.frames.length ?? 0;
+    const series = loaded.data?.frames.filter(({ length }) => length > 0).length ?? 0;
     progress.add(element.current, { title: panel.title ?? '', series, error: loaded.error });
   }, [loaded, progress, panel]);
   return (
@@ -84,7 +84,7 @@ function content(
 ): ReactNode {
   const type = PANEL_TYPES[panel.type];
   if (!type || !data) return <Message text={error} theme={theme} />;
-  if (data.frames.length === 0 && !type.drawsNoData)
+  if (data.frames.every(({ length }) => length === 0) && !type.drawsNoData)
     return <Message text={data.fieldConfig.defaults.noValue ?? 'No data'} theme={theme} />;
   return <type.Component data={data} marks={marks} panel={panel} theme={theme} {...size} />;
 }

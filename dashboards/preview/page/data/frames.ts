@@ -16,7 +16,8 @@ export function toFrames(
   series: readonly Series[],
   { stepMs, valueName }: { stepMs: number; valueName: string },
 ): DataFrame[] {
-  if (series.length === 0) return [];
+  // Grafana keeps the column of an empty query.
+  if (series.length === 0 && target.format !== 'table') return [];
   switch (target.format) {
     case 'table':
       return [toTable(target, series, valueName)];

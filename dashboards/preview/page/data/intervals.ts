@@ -8,8 +8,13 @@ export interface Intervals {
 }
 
 /** Computes `$__interval`, `$__rate_interval` and `$__range` as Grafana's data source for Prometheus does. */
-export function computeIntervals(range: TimeRange, widthPx: number, scrapeInterval: string): Intervals {
-  const { intervalMs: stepMs } = rangeUtil.calculateInterval(range, Math.round(widthPx), scrapeInterval);
+export function computeIntervals(
+  range: TimeRange,
+  maxPoints: number,
+  scrapeInterval: string,
+  minStep = scrapeInterval,
+): Intervals {
+  const { intervalMs: stepMs } = rangeUtil.calculateInterval(range, Math.round(maxPoints), minStep);
   const scrapeMs = rangeUtil.intervalToMs(scrapeInterval);
   const rateMs = Math.max(stepMs + scrapeMs, 4 * scrapeMs);
   const replacements = new Map([

@@ -36,7 +36,12 @@ export interface PanelData {
 export async function loadPanelData(panel: Panel, widthPx: number, context: Context): Promise<PanelData> {
   const { task, choice, theme } = context;
   const range = panel.timeFrom ? last(panel.timeFrom) : context.range;
-  const { stepMs, replacements } = computeIntervals(range, widthPx, panel.interval ?? task.scrapeInterval);
+  const { stepMs, replacements } = computeIntervals(
+    range,
+    panel.maxDataPoints ?? widthPx,
+    task.scrapeInterval,
+    panel.interval,
+  );
   const all = new Map([...choice.inQueries, ...replacements]);
   const targets = (panel.targets ?? []) as unknown as readonly Target[];
   const results = targets.map(async (target) => {
