@@ -67,6 +67,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #retryCapMs: number;
   #state: CallState = 'new';
   #attempts = 0;
+  #wasRefused = false;
   #command: Command<AcquireReply> | undefined;
   /** Send time of the first attempt that Redis may have granted, although no reply confirmed it. */
   #unconfirmed: SendTime | undefined;
@@ -293,6 +294,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #contended(reply: Held, { sentMs, receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
+    this.#wasRefused = true;
     if (this.#takesTurns()) this.#context.lines.refused(this.#name.lock, reply, sentMs);
     // A refused attempt can leave state in Redis: a position in the queue, or grants on a minority of Redlock masters.
     // A release removes both.
@@ -413,6 +415,9 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
         ? new HoldIdentity(name, undefined, token, form, observer)
         : { name, form, observer };
     const fields = this.#eventFields(failure.outcome, this.#context.clock.monoMs());
+    const hasStopped = failure.outcome === 'timeout' || failure.outcome === 'aborted';
+    if (hasStopped && this.#attempts > 0 && !this.#wasRefused)
+      Object.assign(fields, { isNeverRefused: true });
     this.#context.events.emit(subject, Object.assign(fields, reasonOf(failure)), stamp);
     this.#resolve(failure, name);
   }

@@ -114,6 +114,11 @@ const acquireCommon = {
   traceId: field.traceId.optional().describe('Trace that the call belongs to'),
 } as const;
 
+const isNeverRefused = z
+  .boolean()
+  .optional()
+  .describe('No attempt found the lock held, as in an outage of Redis');
+
 const acquireEvent = z.discriminatedUnion('outcome', [
   z.object({
     ...acquireCommon,
@@ -135,8 +140,14 @@ const acquireEvent = z.discriminatedUnion('outcome', [
     ...acquireCommon,
     outcome: outcome('timeout'),
     reason: z.enum(TIMEOUT_REASONS).describe('Why'),
+    isNeverRefused,
   }),
-  z.object({ ...acquireCommon, outcome: outcome('aborted'), reason: z.enum(ABORT_REASONS).describe('Why') }),
+  z.object({
+    ...acquireCommon,
+    outcome: outcome('aborted'),
+    reason: z.enum(ABORT_REASONS).describe('Why'),
+    isNeverRefused,
+  }),
   z.object({ ...acquireCommon, outcome: outcome('error'), ...failure }),
   z.object({
     ...acquireCommon,

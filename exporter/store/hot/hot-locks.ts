@@ -325,6 +325,9 @@ class LockCounts {
 /**
  * Counts the acquire attempts and holds of the busiest locks in one time window. An acquisition read from Redis ranks
  * like one attempt reported by a lock client.
+ *
+ * Readers count neither as busy time nor as holds, because any number of them can share a lock, and their holds would
+ * dilute the share of writers that gave up.
  */
 class HotWindow {
   readonly startMs: number;
@@ -359,7 +362,7 @@ class HotWindow {
   applyEvent(event: LockEvent, nowMs: number): void {
     this.#nowMs = nowMs;
     if (event.kind === 'acquire') this.#tried(event, nowMs);
-    else if (event.kind === 'release') this.#released(event, nowMs);
+    else if (event.kind === 'release' && event.form !== 'read') this.#released(event, nowMs);
     else if (event.kind === 'renew') this.#renewed(event, nowMs);
     else if (event.kind === 'lost') this.#lost(event.lock, event.owner, nowMs);
   }
@@ -367,6 +370,7 @@ class HotWindow {
   /** Applies a change of a lock that was read from Redis. Such events do not show failed acquire attempts. */
   applyWatched(event: ObservedEvent, lock: string, nowMs: number): void {
     const { kind, resource, owner = '', leaseMs = Number.POSITIVE_INFINITY } = event;
+    if (event.library === 'rle-read') return;
     this.#nowMs = nowMs;
     if (kind === 'acquire' || kind === 'renew') {
       const counts = this.#heaviest.add(lock, kind === 'acquire' ? 1 : NO_ATTEMPT).facts;
@@ -470,7 +474,8 @@ class HotWindow {
 
   #tried(event: AcquireEvent, nowMs: number): void {
     const { attempts, outcome, resource } = event;
-    const gaveUp = hasGivenUp(event);
+    const mayBeRefused = !('isNeverRefused' in event && event.isNeverRefused);
+    const gaveUp = mayBeRefused && hasGivenUp(event);
     if (attempts === 0 && !gaveUp) return;
     const counts = this.#heaviest.add(event.lock, attempts || NO_ATTEMPT).facts;
     if (gaveUp) counts.gaveUp += 1;
@@ -478,11 +483,12 @@ class HotWindow {
     counts.isReported = true;
     counts.attempts += attempts;
     this.#attempts += attempts;
-    if (outcome === 'contended' || outcome === 'timeout') counts.contended += attempts;
+    if (outcome === 'contended' || (outcome === 'timeout' && mayBeRefused)) counts.contended += attempts;
     if (outcome !== 'acquired') return;
     counts.contended += attempts - 1;
     counts.grants += 1;
     counts.keyBase64 = event.keyBase64 ?? counts.keyBase64;
+    if (event.form === 'read') return;
     // Only the first of several shared holds is measured, so that no time counts twice.
     if (isShared(event.form) && counts.running?.isShared && counts.running.untilMs > nowMs) return;
     // Batches of different clients arrive out of order. If this acquisition is older than the running hold, keep the

@@ -239,3 +239,24 @@ describe('hot lock tracking with out-of-order reports from two holders of one ke
     expect(hot.report().locks[0]?.busyRatio).toBeCloseTo(0.2, 6);
   });
 });
+
+describe('the figures of a hot lock', () => {
+  const timedOut = (more: object) =>
+    Object.assign(acquired(hold(1)), { outcome: 'timeout', reason: 'deadline', attempts: 3 }, more);
+
+  it('leave out readers, and keep the writers that they starve', () => {
+    const hot = new HotKeys(0, OPTIONS);
+    hot.applyEvent(acquired({ ...hold(1), form: 'read', leaseMs: 60_000 }), 0);
+    hot.applyEvent(timedOut({ form: 'write' }), 9000);
+    hot.applyEvent(release({ ...hold(1), form: 'read', holdMs: 59_000 }), 59_000);
+    hot.tick(60_000);
+    expect(hot.hottest()).toMatchObject([{ busyRatio: 0, holds: 0, gaveUpCalls: 1, longestHoldMs: 0 }]);
+  });
+
+  it('leave out a call that met its deadline in an outage of Redis', () => {
+    const hot = new HotKeys(0, OPTIONS);
+    hot.applyEvent(timedOut({ isNeverRefused: true }), 0);
+    hot.tick(60_000);
+    expect(hot.report().locks).toMatchObject([{ gaveUpCalls: 0, refusedAttempts: 0 }]);
+  });
+});
