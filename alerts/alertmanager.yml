@@ -90,6 +90,11 @@ inhibit_rules:
     target_matchers: ['alertname="RedisLockCannotPage"']
     equal: [cluster, namespace, store]
 
+  # A saturated key explains why the calls of its resource fail.
+  - source_matchers: ['alertname="RedisLockHotLockSaturated"']
+    target_matchers: ['alertname="RedisLockAcquireFailureRateHigh"']
+    equal: [cluster, namespace, store, resource]
+
   # Of one subject, critical mutes warning mutes info.
   - source_matchers: ['alertname=~"RedisLock.+"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock.+"', 'severity=~"warning|info"']

@@ -23,12 +23,13 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): AlertR
 
 /**
  * The alerts of the smaller starter set. They cover lost locks, damage that our lock client proves, leases that are too
- * short or missing, work that hangs or fails, and an exporter that cannot see the locks.
+ * short or missing, full keys, work that hangs or fails, and an exporter that cannot see the locks.
  */
 const STARTERS = [
   ...['Lost', 'Failover', 'MassLost', 'LikelyLost', 'Overrun', 'LocksExpired'],
   ...['Overlap', 'SplitBrain', 'FenceRegression', 'DuplicateExecution'],
   ...['WithoutExpiry', 'HoldNearLease', 'AcquireFailing'],
+  ...['HotLockSaturated', 'AcquireFailureRateHigh', 'LastHoldNearLease'],
   ...['Deadlock', 'WatchdogRunaway', 'RedisRefusing'],
   ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
   ...['CannotPage', 'FindingsNotSaved'],

@@ -32,7 +32,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       keep: durations.acquireFailureRateHighKeep,
       summary: 'Many calls to acquire a Redis lock fail',
       says: `{{ $value | humanizePercentage }} of the calls to acquire within ${duration(durations.ticketWindow)} timed out, failed or had an unknown outcome. Contended tries are not among them.`,
-      next: 'Look for a hanging holder, a hot lock or a slow Redis.',
+      next: 'Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try.',
     },
     {
       ...state,
@@ -69,7 +69,10 @@ function failureRatio(suffix: string, window: number, floor: number): RecordingR
   const byMode = `${RESOURCE}, mode`;
   // Leave out failures seen in MONITOR that the exporter marks as harmless, such as those of a leader's standbys.
   const expected = `last_over_time(redis_lock_refusals_expected[${duration(window)}]) == 1`;
-  const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n)`;
+  // The kind of a resource can declare its time-outs harmless. Its errors still count.
+  const timeouts = `increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[${duration(window)}])`;
+  const declared = `${timeouts}\n    and ${policy('kind=~"leader|cron|try"', window)}`;
+  const failures = `sum by (${byMode}) (\n  increase(redis_lock_${counted('failedCalls')}[${duration(window)}])\n  unless ignoring (reason) ${expected}\n  unless (${declared})\n)`;
   const share = `${failures}\n/ (${increases('acquire_total', window, byMode)} >= ${floor})`;
   return {
     comment: `Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least ${floor} calls in ${duration(window)}.`,

@@ -98,7 +98,14 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
   // Leave out resources with a recent expiry. An expiry can set the ratio gauge too, but other alerts report it,
   // perhaps minutes later as a loss.
   const expired = `${increases('observed_unreported_expired_total', durations.eventWindow)} > 0`;
-  const news = `${bridged('last_hold_lease_ratio', durations.bridge)}\n  and on (${RESOURCE_AT})\n  ${released}`;
+  // Some libraries renew late by design, so a renewed hold counts only under our own watchdog, which renews at a third.
+  const rise = (counter: string) => increases(counter, durations.eventWindow, RESOURCE_AT);
+  const unplanned = [
+    `${rise(`hold_lease_ratio_count${FIXED}`)}`,
+    `  > ${rise(`hold_lease_ratio_bucket{renewed="false",le="${limits.lastHoldNearLease}"}`)}`,
+    `or ${rise('renewal_lateness_seconds_count')} > 0`,
+  ].join('\n    ');
+  const news = `${bridged('last_hold_lease_ratio', durations.bridge)}\n  and on (${RESOURCE_AT})\n  ${released}\n  and on (${RESOURCE_AT}) (\n    ${unplanned}\n  )`;
   return {
     ...STATE,
     name: 'LastHoldNearLease',
@@ -107,7 +114,7 @@ function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec
     signal: 'event',
     ...when(
       {
-        comment: `Hold time divided by the lease for a recent release, in resources with fewer than ${floors.holds} releases and no expiry.`,
+        comment: `Hold time divided by the lease for a recent release, in resources with fewer than ${floors.holds} releases and no expiry. A renewed hold counts only if the watchdog of our client was late.`,
         record: 'resource:redis_lock_last_hold_lease_ratio:max',
         expr: `max by (${RESOURCE}) (\n  ${news}\n)\nand ${rare}\nunless ${expired}`,
       },

@@ -1,7 +1,8 @@
 // Terms in this file: a store is one monitored Redis database. A page wakes the on-call, and a ticket does not. A late
 // holder kept working after its lock expired; an overrun is such a case that the exporter infers without direct proof.
 
-import { hotTotal, unfiltered } from '../../exporter/model/across-exporters.js';
+import { hotTotal, RECORDED, unfiltered } from '../../exporter/model/across-exporters.js';
+import { ADVICE } from '../../exporter/model/hot-advice.js';
 import { INTENDED } from '../../exporter/model/paging.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
@@ -496,7 +497,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
 }
 
 function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
-  const { bridge, policyWindow } = durations;
+  const { bridge, policyWindow, ticketWindow } = durations;
   // Sum over the pods first, and only then take the maximum over time, because each pod may peak in a different minute.
   const perLock = (gauge: 'hot_busy_ratio' | 'hot_attempts', more: { isMeasuredOnly?: true } = {}) => {
     const total = hotTotal(gauge, { by: `${RESOURCE}, lock`, select: unfiltered, ...more });
@@ -506,6 +507,13 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
     comment: 'Attempts at each hot lock that lock clients report, over all exporters.',
     record: 'resource_lock:redis_lock_hot_attempts:max2m',
     expr: perLock('hot_attempts', { isMeasuredOnly: true }),
+  };
+  const total = (gauge: string) =>
+    `sum by (${RESOURCE}, lock) (sum_over_time(redis_lock_hot_${gauge}[${duration(ticketWindow)}]))`;
+  const unwaited = {
+    comment: 'Hot locks with about one attempt for each call, so that refused callers do not wait.',
+    record: 'resource_lock:redis_lock_hot_attempts:without_waiting',
+    expr: `${total('attempts')}\n<= ${limits.hotLockAttemptsPerCall} * (\n  ${total('holds')}\n  + ${total('gave_up_calls')}\n)`,
   };
   const ofResource = (aggregation: string) => `${aggregation} by (${RESOURCE}) (${attempts.record})`;
   const common = { subject: 'hot', signal: 'state', scope: 'resource' } as const;
@@ -519,16 +527,21 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       // one long job for which nobody waits.
       ...when(
         {
-          comment: `Share of the time for which each hot lock with attempts is held. Leaders are left out.`,
+          comment: `Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.`,
           record: 'resource_lock:redis_lock_hot_busy_ratio:max2m',
           expr: [
             `clamp_max(${perLock('hot_busy_ratio')}, 1)`,
             `and on (${RESOURCE}, lock) ${attempts.record}`,
-            `unless ${policy('kind="leader"', policyWindow)}`,
+            `and on (${RESOURCE}) ${increases('acquire_retries_total', ticketWindow)} > 0`,
+            `unless on (${RESOURCE}, lock) ${unwaited.record}`,
+            // The recorded level decides. Written as `unless`, the alert also works without the file that records it.
+            `unless on (${RESOURCE}, lock) max_over_time(${RECORDED.hotLevel}[${duration(bridge)}]) < ${ADVICE.saturated.level}`,
+            `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
           ].join('\n'),
         },
         `> ${limits.hotLockBusy}`,
         attempts,
+        unwaited,
       ),
       extraLabels: 'lock',
       pending: durations.hotLockSaturatedFor,

@@ -36,11 +36,11 @@ const HOUR = 60 * 60;
 const HOURS_A_DAY = 24;
 const LOCKS = { by: `${RESOURCE}, lock`, select: unfiltered };
 /**
- * Share of the time for which each hot lock is held. It is capped at 1, because the holds of a read lock can overlap.
+ * Share of the time for which each hot lock is held. It is capped at 1, because older exporters count readers too.
  */
 const BUSY = `clamp_max(${hotTotal('hot_busy_ratio', LOCKS)}, 1)`;
 
-/** Rules for dashboards: what many panels ask for, computed once. No alert depends on them. */
+/** Rules for dashboards: what many panels ask for, computed once. The ticket for saturation reads their level. */
 export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[] {
   const rules = [
     ...callRules(),

@@ -137,7 +137,8 @@ export const THRESHOLDS = {
     withoutExpiryFor: 5 * MINUTE,
     orphanKeysFor: 10 * MINUTE,
     zombieRenewalFor: 10 * MINUTE,
-    acquireFailureRateHighFor: 10 * MINUTE,
+    /** Longer than `ticketWindow`, in which one bad minute stays. */
+    acquireFailureRateHighFor: 20 * MINUTE,
     acquireFailureRateHighKeep: 5 * MINUTE,
     acquireWaitHighFor: 15 * MINUTE,
     holdNearLeaseFor: 15 * MINUTE,
@@ -252,6 +253,8 @@ export const THRESHOLDS = {
     /** Share of the attempts that find the lock held. */
     contentionHigh: 0.5,
     /** Share of the attempts that go to the hottest lock: clearly more than to all other hot locks together. */
+    /** Attempts for each call above which callers are taken to wait. It exceeds 1, because holds count only at their end. */
+    hotLockAttemptsPerCall: 1.25,
     hotLockSkew: 0.6,
   },
   floors: {

@@ -2,21 +2,16 @@
 // publishes its own verdict as reasons, such as `lost`, whose values rank their urgency. These rules combine the
 // exporters and keep the highest rank. A sidecar sees only its own pod, so ratios are computed again over all sidecars.
 
-import {
-  AT_EXPORTER,
-  HOT_BUSY_RULE,
-  PARTIAL,
-  RECORDED,
-  unfiltered,
-} from '../../exporter/model/across-exporters.js';
+import { AT_EXPORTER, PARTIAL, RECORDED, unfiltered } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
 import { RECENT_MS } from '../../exporter/model/figures.js';
-import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
+import { ADVICE } from '../../exporter/model/hot-advice.js';
 import {
   LOCAL_REASONS,
   PROMETHEUS_REASONS,
   REASONS,
   SHARE_REASONS,
+  STATUS_RULE,
   VERDICT_RULE,
 } from '../../exporter/model/reasons.js';
 import { TROUBLE_LIMITS, VERDICT_COUNTERS } from '../../exporter/model/verdict.js';
@@ -74,7 +69,7 @@ export function verdictRules(job: string): RecordingRule[] {
       'counters of lesser problems. `stuck` is ignored for leaders, and the others for scheduled jobs',
       ofWarnings(),
     ),
-    part('sums', 'problems that show only in the sum over all sidecars', ofSums()),
+    part('sums', 'saturated keys, and problems that show only in the sum over all sidecars', ofSums()),
     part(
       'overruled',
       '"No loss seen" as the starting point where sidecars disagree. The rule that sums the sidecars can raise it',
@@ -89,18 +84,21 @@ export function verdictRules(job: string): RecordingRule[] {
   // `or` keeps only the first of two series with the same labels, so each part gets a label.
   const all = parts.map(({ record }, at) => `label_replace(${record}, "part", "${at}", "", "")`);
   const verdict = {
-    comment:
-      'The verdict, which the dashboards show as the status of a resource. Each reason has a number, and the highest is the most urgent.',
+    comment: 'The verdict of each resource. Each reason has a number, and the highest is the most urgent.',
     record: VERDICT_RULE,
     expr: highest(all),
   };
-  return [split(), overruled(), failingCalls(), exporterDown(job), ...parts, verdict];
+  return [split(), overruled(), failingCalls(), exporterDown(job), ...parts, verdict, status()];
+}
+
+function partName(name: string): string {
+  return `resource:redis_lock_verdict_of_${name}:max`;
 }
 
 function part(name: string, what: string, expr: string): RecordingRule {
   return {
     comment: `Part of the status that dashboards show: ${what}.`,
-    record: `resource:redis_lock_verdict_of_${name}:max`,
+    record: partName(name),
     expr,
   };
 }
@@ -195,14 +193,13 @@ function ofSums(): string {
   const { nearLease, failingWindowMs, failingShare } = TROUBLE_LIMITS;
   const leaseUse = quantile(LEASE_USE.quantile, `${LEASE_USE.metric}_bucket`, RECENT_S);
   const troubles = ranked([
-    ['saturated', saturated()],
     [
       'failing_calls',
       `max_over_time(${FAILING}[${duration(RECENT_S - failingWindowMs / 1000)}]) > ${failingShare}`,
     ],
     ['near_lease', `${leaseUse} > ${nearLease}\nunless ${policy('kind="cron"', RECENT_S)}`],
   ]);
-  return `${troubles}\nand on (${RESOURCE}) ${SPLIT}`;
+  return `${ranked([['saturated', saturated()]])}\nor ${troubles}\nand on (${RESOURCE}) ${SPLIT}`;
 }
 
 function ofOverruled(): string {
@@ -214,12 +211,22 @@ function ofOverruled(): string {
 }
 
 function saturated(): string {
-  return [
-    `${HOT_BUSY_RULE} >= ${SATURATED_BUSY}`,
-    `and ${RECORDED.hotHolds} > 1`,
-    `and on (${RESOURCE}, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0`,
-    `unless on (${RESOURCE}) redis_lock_resource_info{kind=~"leader|cron"}`,
-  ].join('\n');
+  return `${RECORDED.hotLevel} == ${ADVICE.saturated.level}\nunless on (${RESOURCE}) redis_lock_resource_info{kind!~"mutex|try"}`;
+}
+
+/** Raises `near_lease` in a rule of its own, because the ranks of the verdict never change. */
+function status(): RecordingRule {
+  const near = `${VERDICT}{reason="near_lease"} unless on (${RESOURCE}) ${OVERRULED}\nor ${partName('sums')} == ${REASONS.near_lease.rank}`;
+  return {
+    comment:
+      'The verdict as the dashboards show it: a lease that is nearly used up ranks above "Not known", unless a lock has no expiry.',
+    record: STATUS_RULE,
+    expr: highest([
+      `${VERDICT_RULE} > ${PROMETHEUS_REASONS.lease_warning.rank}`,
+      `${ranked([['lease_warning', near]])}\nunless on (${RESOURCE}) ${VERDICT}{reason="no_expiry"}`,
+      VERDICT_RULE,
+    ]),
+  };
 }
 
 function failingCalls(): RecordingRule {

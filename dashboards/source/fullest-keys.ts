@@ -4,11 +4,15 @@ import {
   ADVICE_NAMES,
   type Advice,
   adviceText,
+  BURSTY,
+  badMinutesQuery,
   callsQuery,
   GIVING_UP,
+  gaveUpMinutesQuery,
   IF_SKIPPING,
   NEARLY_FULL,
   needsChange,
+  worstMinutesQuery,
 } from '../../exporter/model/hot-advice.js';
 import { SATURATED_BUSY } from '../../exporter/model/hot-choice.js';
 import { anyOf, maxBy, timeShare } from './expressions.js';
@@ -50,7 +54,7 @@ const LEVEL = most(ofFullest(RECORDED.hotLevel));
 const JUDGED = `${LEVEL} >= ${ADVICE.long_hold.level}`;
 const MOST_HOLDS = most(ofFullest(RECORDED.hotHolds));
 /** {@link PEAK} without stalled minutes, if the lock had any others. */
-const USUAL_PEAK = `(${most(recorded(RECORDED.hotUsualBusy, FULLEST))} and ${JUDGED}\nor ${PEAK})`;
+const USUAL_PEAK = `${most(recorded(RECORDED.hotUsualBusy, 'lock=~"$high"'))} or ${PEAK}`;
 /** Selects the locks that one of the {@link hiddenLocks} lists. */
 const listedAs = (advice: Advice) => most(lookupRecorded(HOT_BUSY_RULE, `lock=~"$${advice}"`));
 
@@ -78,7 +82,7 @@ const KEY_TABLE = {
 const SHARE = { unit: 'percentunit', decimals: 0, due: 'minutes' } as const;
 
 /**
- * Hidden variables that list the locks to show, and those of them that get the two most urgent kinds of advice. A week
+ * Hidden variables that list the locks to show, and those of them whose advice asks for something. A week
  * can have series of many thousand locks, so they are ranked and judged once here, instead of in each column's query.
  */
 export function hiddenLocks(): Variable[] {
@@ -86,9 +90,18 @@ export function hiddenLocks(): Variable[] {
     `${most(recorded(RECORDED.hotLevel, FULLEST))} == ${ADVICE.saturated.level}`,
     `${PEAK} >= ${SATURATED_BUSY} and ${MOST_HOLDS} > 1 and ${most(ofFullest(RECORDED.hotContended))} > 0 unless ${JUDGED}`,
   );
-  const givingUp = `${perCall(`(${GAVE_UP} >= ${GIVING_UP.calls})`)} > ${GIVING_UP.share}`;
+  const minutes = {
+    gaveUp: recorded(RECORDED.hotGaveUp, FULLEST),
+    holds: ofFullest(RECORDED.hotHolds),
+    level: ofFullest(RECORDED.hotLevel),
+  };
+  const givingUp = anyOf(
+    `${perCall(`(${GAVE_UP} >= ${GIVING_UP.calls})`)} > ${GIVING_UP.share}`,
+    badMinutesQuery(minutes, '$__range'),
+  );
   return [
     hiddenList('fullest', 'lock', fullestLocks()),
+    hiddenList('high', 'lock', `${most(recorded(RECORDED.hotLevel, FULLEST))} >= ${ADVICE.long_hold.level}`),
     hiddenList('saturated', 'lock', saturated),
     hiddenList('giving_up', 'lock', givingUp),
   ];
@@ -101,7 +114,7 @@ function fullestLocks(): string {
   const rankings = Object.entries({
     time: `sum_over_time(${all}[$__range]) > 0 unless ${ON} ${holds('avg')} < ${LEAST_HOLDS}`,
     peak: `${most(recorded(RECORDED.hotLevel))} >= ${ADVICE.nearly_full.level} or ${most(all)} >= ${NEARLY_FULL} unless ${ON} ${holds('max')} <= 1`,
-    calls: `sum_over_time(${recorded(RECORDED.hotGaveUp)}[$__range]) > on (job, ${ONE_LOCK.join(', ')}) ${GIVING_UP.share} * ${holds('sum')}`,
+    calls: `sum_over_time(${recorded(RECORDED.hotGaveUp)}[$__range]) > on (job, ${ONE_LOCK.join(', ')}) ${GIVING_UP.share} * ${holds('sum')} or ${most(recorded(RECORDED.hotGaveUp))} >= ${GIVING_UP.calls}`,
   }).map(([name, score]) => `label_replace(${score}, "ranking", "${name}", "", "")`);
   return `topk by (ranking) (10, ${everMutexesOfTeam(`(${anyOf(...rankings)})`)})`;
 }
@@ -137,20 +150,21 @@ export function keysToSplit(): PanelSource {
 /** One row for each of the fullest keys of the time shown, with the same figures as the report. */
 export function fullestKeys(): PanelSource {
   const mean = timeShare(ofEachLock(meanRecordedBusy(BUSY_SHARE, '$__range')));
-  const limited = `${most(recorded(HOT_BUSY_RULE, FULLEST, 'lock!~"$giving_up"'))} < ${NEARLY_FULL}\nunless ${JUDGED}`;
+  const limited = `${most(recorded(HOT_BUSY_RULE, FULLEST, 'lock!~"$giving_up"', 'lock!~"$high"'))} < ${NEARLY_FULL}\nunless ${most(ofFullest(RECORDED.hotContended))} > ${BURSTY}`;
   const colourOf = (advice: Advice) =>
     advice === 'saturated' ? 'bad' : needsChange(advice) ? 'warn' : 'plain';
   return table({
     ...KEY_TABLE,
     title: 'Which keys are fullest, and how much more traffic can they take?',
-    description: `Good: has room. The most urgent first. Busy is the share of the time in which a key was held, and the peak is its busiest minute. Calls gave up because the key was held. Minutes that one long hold filled count for neither the peak nor these calls. Traffic can grow until the peak is 70 %, if callers can wait for ten holds. ${IF_SKIPPING} Leaders and throttles are left out. ${ABOUT_KEYS}`,
+    description: `Good: has room. The most urgent first, then by the minutes for which the advice applied. Busy is the share of the time in which a key was held, and the peak is its busiest minute. Calls gave up because the key was held. Minutes that one long hold filled count for neither the peak nor these calls. Traffic can grow until the peak is 70 %, if callers can wait for ten holds and bursts get no larger. ${IF_SKIPPING} Leaders and throttles are left out. ${ABOUT_KEYS}`,
     noData: NO_HOT_LOCKS,
     height: 10,
-    sortColumns: 2,
+    sortColumns: 3,
     widths: {
       resource: 110,
       store: 80,
       Advice: 350,
+      Minutes: 90,
       'Busy on average': 145,
       'Busy at its peak': 125,
       'Gave up': 80,
@@ -166,6 +180,7 @@ export function fullestKeys(): PanelSource {
         expr: ofEachLock(`(${advice()})\nand ${PEAK}`),
         due: 'minutes',
       },
+      { title: 'Minutes', unit: 'locale', decimals: 0, expr: ofEachLock(adviceMinutes()), due: 'trouble' },
       { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, ANY_PEAK) },
       { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofEachLock(USUAL_PEAK) },
       {
@@ -195,6 +210,15 @@ function advice(): string {
     `${ADVICE.long_hold.level} + (${MOST_HOLDS} > bool 1) and ${ANY_PEAK} >= ${NEARLY_FULL}`,
     LEVEL,
     `${ADVICE.calls_unknown.level} + 0 * ${ANY_PEAK}`,
+  );
+}
+
+/** For how many minutes each lock's advice applied, if that asks for something. */
+function adviceMinutes(): string {
+  const gaveUp = recorded(RECORDED.hotGaveUp, 'lock=~"$giving_up"', 'lock!~"$saturated"');
+  return anyOf(
+    gaveUpMinutesQuery({ gaveUp, level: ofFullest(RECORDED.hotLevel) }, '$__range'),
+    worstMinutesQuery(recorded(RECORDED.hotLevel, 'lock=~"$high"'), '$__range'),
   );
 }
 

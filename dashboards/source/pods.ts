@@ -15,7 +15,7 @@ import {
 } from './expressions.js';
 import { timeseries } from './graph-panel.js';
 import { NOTHING } from './meaning.js';
-import { family, lookupRecorded } from './metrics.js';
+import { buckets, family, lookupRecorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { RULE_STEP } from './recorded-sums.js';
 import { ANY, FAILURES, LEASE_USE } from './steps.js';
@@ -41,15 +41,16 @@ function failedShare(count: (selector: string) => string): string {
 export function podTable(): PanelSource {
   const count = { unit: 'locale', decimals: 0 } as const;
   const total = (series: string) => sumBy(BY_POD, ofReporters(series));
+  const leaseUse = sumBy([...BY_POD, 'le'], increaseShown(buckets(LEASE.metric)));
   return table({
     title: 'In which pod? Losses and failed calls of the time shown',
-    description: `Good: no losses, and all pods alike. The worst first. If one pod stands out, look at that pod and its node; if all suffer, at the lock or at Redis. A pod that died before it was scraped is missing, but the web UI names it. ${NEEDS_SIDECARS}`,
+    description: `Good: no losses, and all pods alike. The worst first. Lease used is the P99, and should stay below 80 %. If one pod stands out, look at that pod and its node; if all suffer, at the lock or at Redis. A pod that died before it was scraped is missing, but the web UI names it. ${NEEDS_SIDECARS}`,
     noData: 'Needs the lock client. The web UI names the holders of other libraries',
     width: 24,
     height: 6,
     rows: BY_POD,
-    sortColumns: 2,
-    widths: { Lost: 100, Failed: 100, 'Unlock returned 0': 160, Calls: 120 },
+    sortColumns: 3,
+    widths: { Lost: 100, Failed: 100, 'Lease used': 120, 'Unlock returned 0': 160, Calls: 120 },
     columns: [
       { ...count, title: 'Lost', steps: ANY('bad'), expr: lostBy(BY_POD) },
       {
@@ -58,6 +59,13 @@ export function podTable(): PanelSource {
         decimals: 1,
         steps: FAILURES,
         expr: failedShare(increaseShown),
+      },
+      {
+        title: 'Lease used',
+        unit: 'percentunit',
+        decimals: 0,
+        steps: LEASE_USE,
+        expr: `histogram_quantile(${LEASE.quantile}, ${leaseUse}) >= 0\nand ${total(increaseShown(family('acquire_total')))}`,
       },
       { ...count, title: 'Unlock returned 0', steps: ANY('bad'), expr: total(events('notOwned', 'shown')) },
       { ...count, title: 'Calls', expr: total(increaseShown(family('acquire_total'))) },

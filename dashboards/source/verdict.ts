@@ -1,7 +1,6 @@
 // The status ("verdict") that the dashboards show. Its metrics have a rank as their value: each reason for a status,
 // such as a lost lock, has its own rank, and a higher one is more urgent.
 
-import { CURRENT_RULES } from '../../exporter/model/across-exporters.js';
 import {
   LEVELS,
   LOCAL_REASONS,
@@ -9,6 +8,7 @@ import {
   REASONS,
   type ReasonRow,
   SHARE_REASONS,
+  STATUS_RULE,
   VERDICT_RULE,
 } from '../../exporter/model/reasons.js';
 import { anyOf, type By, maxBy } from './expressions.js';
@@ -43,6 +43,7 @@ export const NEXT_STEPS: Words = Object.fromEntries(
 
 function meaningOf(rank: number): Meaning {
   if (rank >= LEVELS.unsafe || rank === PROMETHEUS_REASONS.unsafe_earlier.rank) return 'bad';
+  if (rank === PROMETHEUS_REASONS.lease_warning.rank) return 'warn';
   if (rank >= LEVELS.blocked || (rank >= LEVELS.risk && rank < LEVELS.unknown)) return 'warn';
   return rank === REASONS.safe.rank || rank === REASONS.safe_since_start.rank ? 'plain' : 'unknown';
 }
@@ -57,11 +58,12 @@ export function verdict(by: By): string {
   const { unsafe_earlier: earlier, no_rules: noRules } = PROMETHEUS_REASONS;
   const ofResources = by.length > 0 ? ['resource!=""'] : [];
   const chosen = recorded(VERDICT_RULE, ...ofResources);
+  const current = recorded(STATUS_RULE, ...ofResources);
   const leftToRule = lookup('verdict', `reason=~"safe|unjudged|${SHARE_REASONS}|${LOCAL_REASONS}"`);
   const reasons = anyOf(
-    by.length > 0 ? chosen : chosen.replace(/\$(store|resource)/g, '$&|'),
+    by.length > 0 ? current : current.replace(/\$(store|resource)/g, '$&|'),
     `${earlier.rank} * group without (job) (max_over_time(${chosen}[$__range]) >= ${LEVELS.unsafe})`,
-    `clamp_min(${family('verdict', ...ofResources)}, ${noRules.rank})\n  unless (${leftToRule} and on (cluster, namespace, job) ${CURRENT_RULES})`,
+    `clamp_min(${family('verdict', ...ofResources)}, ${noRules.rank})\n  unless (${leftToRule} and on (cluster, namespace, job) ${STATUS_RULE})`,
   );
   return maxBy(by, unlessOtherTeam(`(${reasons})`));
 }

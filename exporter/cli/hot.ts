@@ -75,7 +75,7 @@ function hotText(
   const note: Column<ShownHotLock> = { title: 'NOTE', text: (one) => findingOf(adviceOf(one)) };
   const columns = [...(store === null ? [STORE_COLUMN] : []), ...COLUMNS, note];
   const hints = [
-    ...actionLines(locks.map(adviceOf)),
+    ...actionLines(locks.map(adviceOf), { isPartial }),
     locks.some((one) => one.contendedRatio === null) &&
       'Refusals are known from the lock client, and from --trace auto while it traces all the time and can read the library’s commands.',
     isPartial === true && PARTIAL_HINT,

@@ -9,8 +9,11 @@ export const NEARLY_FULL = 0.7;
 /** A minute is stalled if one of its holds lasted over this long, and over half of the minute's busy time. */
 export const STALL_S = 20;
 
-/** Callers suffer if over this share of the calls, and at least this many, gave up. */
+/** Callers suffer if over this share of the calls, and at least this many, gave up in one minute or in all. */
 export const GIVING_UP = { share: 0.01, calls: 5 } as const;
+
+/** Above this share of refused attempts, callers queue up although the key is not full, so it has no safe growth factor. */
+export const BURSTY = 0.9;
 
 /**
  * Long holds form a queue if this many of the last `within` minutes were full and contended, and saw a hold end. One stall
@@ -21,7 +24,7 @@ export const QUEUE = { minutes: 5, within: 60 } as const;
 /** Each advice, the most urgent first. `level` is its value in PromQL. */
 export const ADVICE = {
   saturated: { level: 6, finding: 'saturated', action: 'split this key, or shorten the work' },
-  giving_up: { level: 5, finding: 'callers give up', action: 'raise waitMs, or spread the bursts' },
+  giving_up: { level: 5, finding: 'callers give up', action: 'raise waitMs, unless meant to skip' },
   nearly_full: { level: 4, finding: 'nearly full', action: 'plan a split' },
   long_hold: { level: 3, finding: 'one long hold', action: 'check that holder' },
   room: { level: 2, finding: 'has room', action: '' },
@@ -31,7 +34,8 @@ export const ADVICE = {
 export type Advice = keyof typeof ADVICE;
 export const ADVICE_NAMES = Object.keys(ADVICE) as Advice[];
 
-export const IF_SKIPPING = 'If callers are meant to skip a held lock, give its resource `kind: try`.';
+export const IF_SKIPPING =
+  'If callers skip a held lock on purpose, or retry by themselves, give its resource `kind: try`.';
 
 /** The advice as a sentence without a full stop. */
 export function adviceText(advice: Advice): string {
@@ -88,8 +92,13 @@ export function adviceOfMinute(
 }
 
 /** The factor by which a key's traffic can grow; undefined unless its advice asks for nothing. */
-export function growthFactor(advice: Advice | undefined, peakBusy: number): number | undefined {
-  return advice === undefined || ADVICE[advice].action ? undefined : NEARLY_FULL / peakBusy;
+export function growthFactor(
+  advice: Advice | undefined,
+  peakBusy: number,
+  peakContended = 0,
+): number | undefined {
+  if (advice === undefined || ADVICE[advice].action) return undefined;
+  return peakBusy > 0 && peakContended <= BURSTY ? NEARLY_FULL / peakBusy : undefined;
 }
 
 /** PromQL for each lock's figures in one minute, over all exporters. */
@@ -97,7 +106,7 @@ type MinuteQueries = Readonly<Record<'busy' | 'holds' | 'contended' | 'longest',
 
 /**
  * {@link adviceOfMinute} in PromQL, as a level. It also finds a queue of long holds. It leaves out `giving_up`, because
- * that share is taken over a whole period.
+ * a stall in the next minute may still explain those calls.
  */
 export function levelQuery({ busy, holds, contended, longest }: MinuteQueries): string {
   const full = `${busy} >= ${SATURATED_BUSY} and ${contended} > 0`;
@@ -121,5 +130,31 @@ export function levelQuery({ busy, holds, contended, longest }: MinuteQueries): 
  * @param level the selector of the recorded {@link levelQuery}
  */
 export function callsQuery(count: (offset: string) => string, level: string, range: string): string {
-  return `sum_over_time((${count(' offset -1m')}\n  unless ${level} offset -2m == ${ADVICE.long_hold.level})[${range}:1m])`;
+  return `sum_over_time(${apartFromStalls(count, level, range)})`;
+}
+
+function apartFromStalls(count: (offset: string) => string, level: string, range: string): string {
+  return `(${count(' offset -1m')}\n  unless ${level} offset -2m == ${ADVICE.long_hold.level})[${range}:1m]`;
+}
+
+type CallSelectors = Readonly<Record<'gaveUp' | 'holds' | 'level', string>>;
+
+/** PromQL that counts the minutes in which any caller gave up, apart from stalls. */
+export function gaveUpMinutesQuery({ gaveUp, level }: Omit<CallSelectors, 'holds'>, range: string): string {
+  return `count_over_time(${apartFromStalls((offset) => `${gaveUp}${offset} > 0`, level, range)})`;
+}
+
+/** PromQL that counts the minutes for which {@link isGivingUp} holds. Other locks have no result. */
+export function badMinutesQuery({ gaveUp, holds, level }: CallSelectors, range: string): string {
+  const holdsPerCall = 1 / GIVING_UP.share - 1;
+  return callsQuery(
+    (offset) => `sgn((${gaveUp}${offset} >= ${GIVING_UP.calls}) > ${holds}${offset} / ${holdsPerCall})`,
+    level,
+    range,
+  );
+}
+
+/** PromQL for an instant query, which counts the minutes that had the worst level of the range. */
+export function worstMinutesQuery(level: string, range: string): string {
+  return `count_over_time((${level} offset -1m\n  == max_over_time(${level}[${range}] @ end()))[${range}:1m])`;
 }

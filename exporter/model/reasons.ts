@@ -104,6 +104,8 @@ export const PROMETHEUS_REASONS = {
   paging: { rank: 400, text: 'Needs attention: an alert pages', advice: 'Follow the runbook of the alert.' },
   exporter_down: unknown(390, 'an exporter is down', 'Find it in Exporter health, and read its log.'),
   exporter_old: unknown(375, 'an exporter is too old', 'Upgrade it. Exporter health shows the versions.'),
+  /** `near_lease` once more, above every "Not known" but those that mean that monitoring itself is broken. */
+  lease_warning: trouble(372, 'near_lease'),
   no_rules: {
     rank: 190,
     text: 'Not known: the rules are missing or old',
@@ -126,3 +128,5 @@ export const SHARE_REASONS = (
 
 /** The recording rule with the most urgent reason of each resource, over all exporters. */
 export const VERDICT_RULE = 'resource:redis_lock_verdict:max';
+/** The same with `lease_warning`, as the dashboards show it. */
+export const STATUS_RULE = 'resource:redis_lock_status:max';

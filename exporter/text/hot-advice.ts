@@ -1,10 +1,20 @@
 import { ADVICE, ADVICE_NAMES, type Advice, adviceText, IF_SKIPPING } from '../model/hot-advice.js';
 
-/** Says what to do, in one line for each of these kinds of advice that asks for something. */
-export function actionLines(given: readonly (Advice | undefined)[]): string[] {
-  return ADVICE_NAMES.filter((advice) => given.includes(advice) && ADVICE[advice].action).map(
-    (advice) => `${adviceText(advice)}.${advice === 'giving_up' ? ` ${IF_SKIPPING}` : ''}`,
-  );
+const IN_ONE_POD =
+  'Callers give up in this pod. The key may be saturated by all pods together, so see `report --prometheus` for advice.';
+
+/**
+ * Says what to do, in one line for each of these kinds of advice that asks for something.
+ * @param isPartial the figures cover only some pods
+ */
+export function actionLines(
+  given: readonly (Advice | undefined)[],
+  { isPartial }: { readonly isPartial?: boolean | undefined } = {},
+): string[] {
+  return ADVICE_NAMES.filter((advice) => given.includes(advice) && ADVICE[advice].action).map((advice) => {
+    if (advice !== 'giving_up') return `${adviceText(advice)}.`;
+    return isPartial ? IN_ONE_POD : `${adviceText(advice)}. ${IF_SKIPPING}`;
+  });
 }
 
 /** The short form of an advice, for a table. */

@@ -26,7 +26,10 @@ export function hotSection(
   const hasAttempts = locks.some(({ contendedRatio }) => contendedRatio !== null);
   const rows = view?.sort?.includes('hot.') ? locks : chooseHot(locks, limit);
   const notes = [
-    ...actionLines(rows.map((hot) => adviceOfMinute(hot))),
+    ...actionLines(
+      rows.map((hot) => adviceOfMinute(hot)),
+      { isPartial },
+    ),
     ...(isPartial ? [PARTIAL_HINT] : []),
   ];
   const list = table(

@@ -1,4 +1,4 @@
-import { AT_RESOURCE, counter, fault, gauge, histogram, type Line } from './lines.js';
+import { AT_RESOURCE, counter, fault, gauge, histogram, type Line, ONSET } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
@@ -32,6 +32,22 @@ function noFailures(): Line[] {
 const expected = (value: number) =>
   gauge('redis_lock_refusals_expected', { ...AT_RESOURCE, mode: 'unknown' }, () => value);
 
+const WAITS = { ...AT_RESOURCE, mode: 'wait' };
+
+function declaredTimeouts(page: 'true' | 'false' = 'true'): Record<string, Line[]> {
+  const kinds = [
+    ['leader', 'wait_limit'],
+    ['cron', 'deadline'],
+    ['try', 'wait_limit'],
+  ] as const;
+  return Object.fromEntries(
+    kinds.map(([kind, reason]) => [
+      `time-outs at a resource of the kind ${kind}`,
+      [...calls(100, 100, undefined, 'wait', reason), policyLine({ kind, page })],
+    ]),
+  );
+}
+
 function failing(page: 'true' | 'false'): Proof {
   const noPage = page === 'false' ? [policyLine({ page: 'false' })] : [];
   return {
@@ -48,12 +64,18 @@ function failing(page: 'true' | 'false'): Proof {
     says: '51% of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them.',
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1), ...noPage],
+      ...declaredTimeouts(page),
       'exactly half fail': [...calls(400, 200), ...noPage],
       'all of 19 calls in the window fail': [...calls(3.8, 3.8), ...noPage],
       'the failures are refusals or the own will of callers': [...noFailures(), ...noPage],
     },
     alsoFires: {
       'traced calls that make work suffer': [...calls(4.01, 2.0451, 90, 'unknown'), expected(0), ...noPage],
+      'errors of Redis at a leader': [
+        ...calls(4.01, 2.0451, 90, 'wait', 'connection'),
+        policyLine({ kind: 'leader', page }),
+      ],
+      'time-outs at a mutex': [...calls(4.01, 2.0451, 90), policyLine({ kind: 'mutex', page })],
       'calls that a client reports, beside standbys': [...calls(4.01, 2.0451, 90), expected(1), ...noPage],
       'thousands of contended tries beside the failing waits': [
         ...calls(4.01, 2.0451),
@@ -72,8 +94,8 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     alert: 'AcquireFailureRateHigh',
     why: '20 calls in 15 minutes are the floor; 21 % of them fail for 40 minutes.',
     lines: calls(1.334, 0.28014, 110),
-    notYet: 91,
-    firesAt: 97,
+    notYet: 101,
+    firesAt: 107,
     stillAt: 113,
     goneAt: 118,
     labels: { severity: 'warning', page: 'false', subject: 'acquire', signal: 'state' },
@@ -81,11 +103,21 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     says: '21% of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them.',
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1)],
+      ...declaredTimeouts(),
+      'a rush of one minute fails': [
+        counter('redis_lock_acquire_total', WAITS, fault(10, 1000, ONSET + 1)),
+        counter(FAILURES, { ...WAITS, reason: 'wait_limit' }, fault(0, 900, ONSET + 1)),
+      ],
       'exactly one in five fails': calls(100, 20),
       'the failures are refusals or the own will of callers': noFailures(),
       'all of 19 calls in the window fail': calls(1.266, 1.266),
     },
     alsoFires: {
+      'errors of Redis at a leader': [
+        ...calls(1.334, 0.28014, 110, 'wait', 'connection'),
+        policyLine({ kind: 'leader' }),
+      ],
+      'time-outs at a mutex': [...calls(1.334, 0.28014, 110), policyLine({ kind: 'mutex' })],
       'traced calls that make work suffer': [...calls(1.334, 0.28014, 110, 'unknown'), expected(0)],
       'thousands of contended tries beside the failing waits': [
         ...calls(1.334, 0.28014, 110),

@@ -1,10 +1,26 @@
-import { AT_RESOURCE, AT_STORE, during, fault, gauge, type Line } from './lines.js';
+import { RECORDED } from '../../../exporter/model/across-exporters.js';
+import { ADVICE, type Advice } from '../../../exporter/model/hot-advice.js';
+import { AT_RESOURCE, AT_STORE, counter, during, fault, gauge, type Line, withoutLabel } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { IS_GAUGE, WARNING } from './proofs-redis.js';
 import { atSidecar } from './sidecar-lines.js';
 
 const WANTED = gauge('redis_lock_hot_attempts', { ...AT_RESOURCE, lock: '0123456789abcdef' }, () => 50);
+const AT_LOCK = { ...AT_RESOURCE, lock: '0123456789abcdef' };
+const retries = (perMinute: number) =>
+  counter('redis_lock_acquire_retries_total', AT_RESOURCE, () => perMinute);
+const WAITING = retries(30);
+/** The calls behind the 50 attempts of `WANTED`. */
+const calls = (count: number) => [
+  gauge('redis_lock_hot_holds', AT_LOCK, () => 10),
+  gauge('redis_lock_hot_gave_up_calls', AT_LOCK, () => count - 10),
+];
+const level = (advice: Advice) =>
+  withoutLabel(
+    gauge(RECORDED.hotLevel, AT_LOCK, () => ADVICE[advice].level),
+    'instance',
+  );
 const JUST_GRANTED = gauge('redis_lock_last_acquired_timestamp_seconds', AT_RESOURCE, (now) => 60 * now);
 
 /** Alerts on the locks with the most attempts. */
@@ -12,15 +28,24 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
   {
     alert: 'HotLockSaturated',
     why: 'One lock is held 81 % of the time.',
-    lines: [busy(fault(0.2, 0.81)), WANTED],
+    lines: [busy(fault(0.2, 0.81)), WANTED, WAITING],
     notYet: 98,
     firesAt: 101,
     labels: { ...WARNING, subject: 'hot', lock: '0123456789abcdef' },
     scope: 'resource',
     says: 'lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%.',
     alsoFires: {
-      'two pods hold it 41 % each': [1, 2].flatMap((pod) => atSidecar(pod, busy(fault(0.1, 0.41)), WANTED)),
-      'a pod is replaced every minute': Array.from({ length: 5 }, (_, n) => replaced(n)).flat(),
+      'two pods hold it 41 % each': [1, 2].flatMap((pod) =>
+        atSidecar(pod, busy(fault(0.1, 0.41)), WANTED, WAITING),
+      ),
+      'a pod is replaced every minute': [WAITING, ...Array.from({ length: 5 }, (_, n) => replaced(n)).flat()],
+      'its recorded level is saturated, and its callers try again': [
+        busy(fault(0.2, 0.81)),
+        WANTED,
+        WAITING,
+        level('saturated'),
+        ...calls(39),
+      ],
     },
     silent: {
       'two pods hold it 45 % of every other minute': [0, 1].flatMap((pod) =>
@@ -28,9 +53,10 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
           pod,
           busy((now) => (now % 2 === pod ? 0.45 : 0)),
           WANTED,
+          WAITING,
         ),
       ),
-      'exporters that know the whole lock replace each other': [0, 1].flatMap(inTurn),
+      'exporters that know the whole lock replace each other': [WAITING, ...[0, 1].flatMap(inTurn)],
       'two pods hold it in turn, and take other locks meanwhile': [0, 1].flatMap((pod) =>
         atSidecar(
           pod,
@@ -40,11 +66,21 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
           ),
           WANTED,
           JUST_GRANTED,
+          WAITING,
         ),
       ),
-      'exactly 0.8': [busy(fault(0.2, 0.8)), WANTED],
-      'a watched lock, for which nobody is known to wait': [busy(() => 1)],
-      'a leader is always held': [busy(() => 1), WANTED, policyLine({ kind: 'leader' })],
+      'exactly 0.8': [busy(fault(0.2, 0.8)), WANTED, WAITING],
+      'a watched lock, for which nobody is known to wait': [busy(() => 1), WAITING],
+      'a leader is always held': [busy(() => 1), WANTED, WAITING, policyLine({ kind: 'leader' })],
+      'a scheduled job is always held': [busy(() => 1), WANTED, WAITING, policyLine({ kind: 'cron' })],
+      'all pods try a job, and nobody waits': [busy(() => 0.9), WANTED, retries(0)],
+      'callers wait only for other keys of the resource': [busy(() => 0.9), WANTED, WAITING, ...calls(40)],
+      'one worker takes its own key again and again': [
+        busy(() => 0.9),
+        WANTED,
+        WAITING,
+        level('nearly_full'),
+      ],
     },
     skip: IS_GAUGE,
   },

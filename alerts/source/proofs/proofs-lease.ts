@@ -141,6 +141,7 @@ export const LEASE_PROOFS: readonly Proof[] = [
     alert: 'LastHoldNearLease',
     why: 'A hold of 0.81 leases of a lock that is held 19 times in 15 minutes: one more, and the P99 would judge it.',
     lines: [
+      ...unrenewed(0.1, 0),
       gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.81, 90)),
       counter('redis_lock_release_total', AT_RESOURCE, () => 1.266),
     ],
@@ -152,20 +153,35 @@ export const LEASE_PROOFS: readonly Proof[] = [
     scope: 'resource',
     says: 'the hold released last used 81% of its lease. The lock is too rare for a P99; each hold counts.',
     silent: {
+      'a library renews punctually at 81 %, and its other holds are short': [
+        gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.81)),
+        counter('redis_lock_release_total', AT_RESOURCE, once()),
+        ...unrenewed(0, 0.1),
+        ...histogram(
+          'redis_lock_hold_lease_ratio',
+          { ...AT_RESOURCE, renewed: 'true' },
+          { '0.8': () => 0, '+Inf': once() },
+        ),
+        counter('redis_lock_renewal_lateness_seconds_count', AT_RESOURCE, () => 0),
+      ],
       'exactly 0.8': [
+        ...unrenewed(0.1, 0),
         gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.8)),
         counter('redis_lock_release_total', AT_RESOURCE, once()),
       ],
       'a lock of another library expired, and its holder is not back yet': [
+        ...unrenewed(0.1, 0),
         gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 1)),
         counter('redis_lock_release_total', AT_RESOURCE, once(1, ONSET - 1)),
         counter('redis_lock_observed_unreported_expired_total', AT_RESOURCE, once()),
       ],
       'a busy lock: the P99 judges it': [
+        ...unrenewed(0.1, 0),
         gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.95)),
         counter('redis_lock_release_total', AT_RESOURCE, () => 1.334),
       ],
       'an old hold at one exporter, and new ones at another': [
+        ...unrenewed(0.1, 0),
         gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, () => 0.95),
         counter('redis_lock_release_total', AT_RESOURCE, () => 0),
         gauge('redis_lock_last_hold_lease_ratio', { ...AT_RESOURCE, ...SECOND }, () => 0.3),
@@ -173,7 +189,13 @@ export const LEASE_PROOFS: readonly Proof[] = [
       ],
     },
     alsoFires: {
+      'a watchdog of our client renewed only at 81 %': [
+        gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.81)),
+        counter('redis_lock_release_total', AT_RESOURCE, once()),
+        counter('redis_lock_renewal_lateness_seconds_count', AT_RESOURCE, once()),
+      ],
       'one hold a day': [
+        ...unrenewed(0.1, 0),
         gauge('redis_lock_last_hold_lease_ratio', AT_RESOURCE, fault(0.3, 0.95)),
         counter('redis_lock_release_total', AT_RESOURCE, once()),
       ],
@@ -261,4 +283,13 @@ function watchdogRunaway(): Proof[] {
       },
     },
   ];
+}
+
+/** Holds a minute without a renewal, which used over 80 % of their lease, or less. */
+function unrenewed(long: number, short: number): Line[] {
+  return histogram(
+    'redis_lock_hold_lease_ratio',
+    { ...AT_RESOURCE, renewed: 'false' },
+    { '0.8': () => short, '+Inf': () => short + long },
+  );
 }

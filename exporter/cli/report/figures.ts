@@ -67,7 +67,11 @@ export function numbersOf(
   const expired = counted.unreportedExpiries();
   // Take the largest count instead of the sum, because one hold may count as an expiry, a loss and a late release.
   const lost = counted.largest('lost', 'notOwned', 'expired');
-  const whileAlive = counted.largest('lost', 'notOwned', 'overruns');
+  // A lock client counts each of its losses. Its unlock also returns 0 if only the release was late, which is no loss.
+  const whileAlive =
+    from('client') && counted.has('lost_total')
+      ? counted.largest('lost', 'overruns')
+      : counted.largest('lost', 'notOwned', 'overruns');
   // Decide whether losses can be seen at all. A zero with `detected_by="note"` does not prove it, because that series
   // counts the loss records that lock clients write to Redis, and a client may write none.
   const showsLosses =

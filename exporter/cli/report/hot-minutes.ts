@@ -2,7 +2,7 @@
 // the minutes are downloaded and judged here, because the same query on scraped series would be too long for a URL.
 
 import { groupBy } from '../../model/basics.js';
-import { ADVICE, adviceOfMinute, QUEUE } from '../../model/hot-advice.js';
+import { ADVICE, adviceOfMinute, isGivingUp, QUEUE } from '../../model/hot-advice.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import { type Figure, LockQueries, lockKey, MINUTE_S } from './hot-queries.js';
 import { inTurn, type Prometheus, type Series } from './prometheus.js';
@@ -17,6 +17,11 @@ export interface Judged {
   /** Calls that gave up and that got the lock, outside stalled minutes and the minutes before them. */
   readonly gaveUp?: number | undefined;
   readonly holds?: number | undefined;
+  /** Number of minutes that had `level`. */
+  readonly levelMinutes?: number | undefined;
+  /** Number of minutes in which any of those calls gave up, and in which too many did. */
+  readonly gaveUpMinutes?: number | undefined;
+  readonly badMinutes?: number | undefined;
 }
 
 type Part = Judged & { readonly lock: string };
@@ -51,13 +56,15 @@ async function readRecorded(
     usualBusy: locks.mostRecorded('usualBusy'),
     gaveUp: locks.recordedCalls('gaveUp'),
     holds: locks.recordedCalls('holds'),
+    ...locks.recordedMinutes(),
   };
-  return inTurn(Object.entries(queries), async ([name, query]) =>
+  const figures = await inTurn(Object.entries(queries), async ([name, query]) =>
     (await prometheus.query(query, window.endS)).map(({ labels, value }) => ({
       lock: lockKey(labels),
       [name]: value,
     })),
   );
+  return [...groupBy(figures, ({ lock }) => lock).values()].map((own): Part => Object.assign({}, ...own));
 }
 
 /** Reads the minutes of the raw windows, by lock and time. Like `callsQuery`, it reads one minute ahead. */
@@ -107,23 +114,38 @@ function judge(minutes: ReadonlyMap<number, Minute>): Judged[] {
   const isStalled = (atS: number) => levels.get(atS) === ADVICE.long_hold.level;
   return [...minutes.values()].map(({ atS, busy, holds, gaveUp }) => {
     const level = levels.get(atS);
-    if (isStalled(atS)) return { level };
+    if (isStalled(atS)) return { level, levelMinutes: 1 };
     return {
       level,
+      levelMinutes: 1,
       usualBusy: busy,
-      ...(gaveUp !== undefined && !isStalled(atS + MINUTE_S) && { gaveUp, holds }),
+      ...(gaveUp !== undefined &&
+        !isStalled(atS + MINUTE_S) && {
+          gaveUp,
+          holds,
+          gaveUpMinutes: Math.sign(gaveUp),
+          badMinutes: Number(isGivingUp({ gaveUpCalls: gaveUp, holds })),
+        }),
     };
   });
 }
 
 function joined(parts: readonly Judged[]): Judged {
-  const join = (name: keyof Judged, how: (a: number, b: number) => number) => {
-    const values = parts.flatMap((part) => part[name] ?? []);
+  const join = (name: keyof Judged, how: (a: number, b: number) => number, among = parts) => {
+    const values = among.flatMap((part) => part[name] ?? []);
     return values.length > 0 ? values.reduce((a, b) => how(a, b)) : undefined;
   };
   const sum = (a: number, b: number) => a + b;
+  const level = join('level', Math.max);
   return {
-    level: join('level', Math.max),
+    level,
+    levelMinutes: join(
+      'levelMinutes',
+      sum,
+      parts.filter((part) => part.level === level),
+    ),
+    gaveUpMinutes: join('gaveUpMinutes', sum),
+    badMinutes: join('badMinutes', sum),
     usualBusy: join('usualBusy', Math.max),
     gaveUp: join('gaveUp', sum),
     holds: join('holds', sum),

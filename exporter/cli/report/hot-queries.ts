@@ -2,7 +2,15 @@
 // scraped series.
 
 import { hotMean, hotTotal, settled } from '../../model/across-exporters.js';
-import { ADVICE, callsQuery, GIVING_UP, NEARLY_FULL } from '../../model/hot-advice.js';
+import {
+  ADVICE,
+  badMinutesQuery,
+  callsQuery,
+  GIVING_UP,
+  gaveUpMinutesQuery,
+  NEARLY_FULL,
+  worstMinutesQuery,
+} from '../../model/hot-advice.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import { HOT_RULES } from '../../model/report-series.js';
 import { BY_ROW, selecting } from './promql.js';
@@ -83,7 +91,7 @@ export class LockQueries {
   /** A ranking score for the locks whose callers may have given up too often. */
   givingUp(): string {
     const sum = (figure: Figure) => `sum by (${BY_LOCK}) (sum_over_time(${this.#samples(figure)}))`;
-    return `${sum('gaveUp')} > ${GIVING_UP.share} * ${sum('holds')}`;
+    return `${sum('gaveUp')} > ${GIVING_UP.share} * ${sum('holds')} or ${this.#most('gaveUp', 'sum')} >= ${GIVING_UP.calls}`;
   }
 
   /** A ranking score for the locks that were at least nearly full in some minute. */
@@ -102,6 +110,20 @@ export class LockQueries {
     const count = (offset: string) =>
       `${this.#recorded(figure)}${offset} and ${this.#recorded('gaveUp')}${offset}`;
     return `max by (${BY_LOCK}) (${callsQuery(count, this.#recorded('level'), this.#range)})`;
+  }
+
+  /** Counts of recorded minutes; see `Judged`. */
+  recordedMinutes(): Record<'levelMinutes' | 'gaveUpMinutes' | 'badMinutes', string> {
+    const series = {
+      gaveUp: this.#recorded('gaveUp'),
+      holds: this.#recorded('holds'),
+      level: this.#recorded('level'),
+    };
+    return {
+      levelMinutes: `max by (${BY_LOCK}) (${worstMinutesQuery(series.level, this.#range)})`,
+      gaveUpMinutes: `max by (${BY_LOCK}) (${gaveUpMinutesQuery(series, this.#range)})`,
+      badMinutes: `max by (${BY_LOCK}) (${badMinutesQuery(series, this.#range)})`,
+    };
   }
 
   /** A subquery with a figure of each minute, from the scraped series. */

@@ -15,7 +15,7 @@ import {
 } from '../../model/hot-advice.js';
 import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import { HOT_LIMITS, limitHot } from './hot-limit.js';
-import { judgeMinutes } from './hot-minutes.js';
+import { type Judged, judgeMinutes } from './hot-minutes.js';
 import { type Figure, LockQueries, lockKey, MINUTE_S } from './hot-queries.js';
 import { inTurn, merged, type Prometheus, type Series, twoAtOnce, valuesBy } from './prometheus.js';
 import { anyOf, inBatches, selecting } from './promql.js';
@@ -123,7 +123,7 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
       holds,
       isSaturated: peak >= SATURATED_BUSY && Boolean(contendedRatio),
     });
-    const advice = worst !== 'saturated' && isGivingUp(calls) ? 'giving_up' : worst;
+    const advice = worst !== 'saturated' && (isGivingUp(calls) || judged.badMinutes) ? 'giving_up' : worst;
     const usualPeak = level >= ADVICE.long_hold.level && !isHeldByDesign ? judged.usualBusy : undefined;
     return {
       store: labels.store ?? '',
@@ -137,9 +137,21 @@ async function describe(prometheus: Prometheus, store: HotStore): Promise<Report
       isHeldByDesign,
       isSaturated: !isHeldByDesign && advice === 'saturated',
       ...scopeOf(labels),
-      ...(!isHeldByDesign && { advice, gaveUpRatio: gaveUpShare(calls) }),
+      ...(!isHeldByDesign && {
+        advice,
+        adviceMinutes: minutesOf(advice, judged),
+        gaveUpRatio: gaveUpShare(calls),
+      }),
     };
   });
+}
+
+function minutesOf(
+  advice: Advice | undefined,
+  { level, levelMinutes, gaveUpMinutes }: Judged,
+): number | undefined {
+  if (advice === 'giving_up') return gaveUpMinutes;
+  return advice && ADVICE[advice].action && ADVICE[advice].level === level ? levelMinutes : undefined;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { growthFactor, NEARLY_FULL, needsChange } from '../../model/hot-advice.js';
+import { ADVICE, growthFactor, NEARLY_FULL, needsChange } from '../../model/hot-advice.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
 import { actionLines, findingOf } from '../../text/hot-advice.js';
@@ -16,6 +16,7 @@ export interface TextLayout {
   readonly width: number | undefined;
   /** True if the figures cover a period from Prometheus, and false if they cover one exporter's last minute. */
   readonly isOfPeriod: boolean;
+  readonly isPartial?: true | undefined;
 }
 
 /** Maximum number of locks in the overview table. Locks that need a change are shown even beyond this limit. */
@@ -75,7 +76,7 @@ export function hotOverview(all: readonly ReportedHotLock[], form: TextLayout): 
 export function hotDetails(locks: readonly ReportedHotLock[], form: TextLayout): string[] {
   const notes = form.isOfPeriod
     ? [
-        'The counts are those of the highest minute. Here REFUSED counts attempts, also those of calls that wait. Each exporter publishes only its ten hottest locks of a minute, so the figures may be too low. Readers that share a lock count at each sidecar.',
+        'The counts are those of the highest minute. Here REFUSED counts attempts, also those of calls that wait. Each exporter publishes only its ten hottest locks of a minute, so the figures may be too low. Readers count only as attempts.',
       ]
     : [];
   if (locks.length === 0) return [];
@@ -85,7 +86,7 @@ export function hotDetails(locks: readonly ReportedHotLock[], form: TextLayout):
 function hotLines(
   locks: readonly ReportedHotLock[],
   more: readonly Column<ReportedHotLock>[],
-  { places, width, isOfPeriod }: TextLayout,
+  { places, width, isOfPeriod, isPartial }: TextLayout,
   notes: readonly string[],
 ): string[] {
   const columns: Column<ReportedHotLock>[] = [
@@ -104,13 +105,19 @@ function hotLines(
   ];
   const legend = [
     `BUSY is the share of time held${isOfPeriod ? ', in the period (MEAN) and in the busiest minute without one long hold (PEAK)' : ''}.`,
-    `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds.`,
+    `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds and bursts get no larger.`,
     ...(locks.some(({ advice }) => advice === 'calls_unknown')
       ? ['Failed calls are known only where lock clients report them.']
       : []),
   ].join(' ');
-  const table = locks.length > 0 ? [...fittingTable(locks, columns, width), ...paragraph(legend, width)] : [];
-  const actions = actionLines(locks.map(({ advice }) => advice));
+  const table =
+    locks.length > 0
+      ? [...fittingTable(locks.toSorted(byUrgency), columns, width), ...paragraph(legend, width)]
+      : [];
+  const actions = actionLines(
+    locks.map(({ advice }) => advice),
+    { isPartial },
+  );
   const lines = [...table, ...[...actions, ...notes].flatMap((note) => paragraph(note, width))];
   return lines.length > 0
     ? ['', `The hottest locks${isOfPeriod ? '' : ' of the last full minute'}`, ...lines]
@@ -130,11 +137,18 @@ function fittingTable(
 }
 
 function noteText(hot: ReportedHotLock): string {
-  return hot.isHeldByDesign ? 'held by design' : findingOf(hot.advice);
+  if (hot.isHeldByDesign) return 'held by design';
+  return `${findingOf(hot.advice)}${hot.adviceMinutes ? `; ${countOf(hot.adviceMinutes)} min` : ''}`;
 }
 
-function growthText({ advice, busyRatio }: ReportedHotLock): string {
-  const factor = growthFactor(advice, busyRatio);
+/** The most urgent advice first, and among equal advice the longest. */
+function byUrgency(a: ReportedHotLock, b: ReportedHotLock): number {
+  const levelOf = ({ advice }: ReportedHotLock) => (advice && needsChange(advice) ? ADVICE[advice].level : 0);
+  return levelOf(b) - levelOf(a) || (b.adviceMinutes ?? 0) - (a.adviceMinutes ?? 0);
+}
+
+function growthText({ advice, busyRatio, contendedRatio }: ReportedHotLock): string {
+  const factor = growthFactor(advice, busyRatio, contendedRatio ?? 0);
   if (factor === undefined) return '';
   return factor > 11 ? '>1000%' : `+${Math.floor(100 * factor) - 100}%`;
 }

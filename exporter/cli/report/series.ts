@@ -62,6 +62,8 @@ export interface ReportedHotLock extends Partial<Scope>, ShownKey {
   readonly publishedKey?: string | undefined;
   /** Absent for a lock that is held by design, and where one pod's figures show no problem. */
   readonly advice?: Advice | undefined;
+  /** For how many minutes of the period an advice applied that asks for something. */
+  readonly adviceMinutes?: number | undefined;
   /** Share of its calls that gave up because it was held. Absent if that is not known. */
   readonly gaveUpRatio?: number | undefined;
 }

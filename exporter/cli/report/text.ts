@@ -64,7 +64,7 @@ export function reportText(
   if (reports.length === 0) return `${head}: no lock was used.\n${remarksText(numbers)}`;
   const locks = hotLocks.filter((hot) => hot.resource === (resource ?? hot.resource));
   const places = placeColumns([...reports, ...locks.filter(({ store }) => store !== undefined)]);
-  const form = { places, width, isOfPeriod: numbers.spans !== undefined };
+  const form = { places, width, isPartial: numbers.isPartial, isOfPeriod: numbers.spans !== undefined };
   const lines = [
     `${head}\n${remarksText(numbers)}`.trimEnd(),
     ...(numbers.isPartial ? paragraph(PARTIAL_HINT, width) : []),

@@ -6,6 +6,7 @@ import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy, sum } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
 import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
+import { adviceOfMinute } from '../../model/hot-advice.js';
 import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
@@ -237,7 +238,7 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
 function saturated({ store, hot }: TroubleInput, others: readonly Trouble[]): Trouble[] {
   const hanging = new Set(others.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
   const full = (hot?.locks ?? [])
-    .filter(({ isSaturated, holds, lock }) => isSaturated && holds > 1 && !hanging.has(lock))
+    .filter((one) => adviceOfMinute(one) === 'saturated' && !hanging.has(one.lock))
     .sort((a, b) => b.busyRatio - a.busyRatio);
   return [...groupBy(full, ({ resource }) => resource)].map(([resource, locks]) => {
     const [{ lock, busyRatio, contendedRatio }] = locks;

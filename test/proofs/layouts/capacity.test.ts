@@ -13,6 +13,7 @@ import type { WrittenSeries } from '../../support/remote-write.js';
 import { recordingsOf } from '../../unit/alerts/shipped.js';
 import { runCli } from '../../unit/exporter/cli/run-cli.js';
 import { queryOf } from '../dashboards/shown.js';
+import { defaultAlerts } from './default-alerts.js';
 import { play } from './play.js';
 import type { Job, Routine, Workload } from './workload.js';
 
@@ -25,6 +26,9 @@ interface Case {
   readonly advice?: Advice;
   /** Default: keep it. `none` has its own test. */
   readonly lease?: 'lengthen' | 'none';
+  /** The default alerts that fire. Default: none. */
+  readonly alerts?: readonly string[];
+  readonly minutes?: number;
 }
 
 /** Long enough for `report` to read the middle from the recording rules, and both ends from the scraped series. */
@@ -46,6 +50,9 @@ const CASES: Readonly<Record<string, Case>> = {
       Array(15).fill({ atMs: at(minute, 10), workMs: 200, waitMs: 2000 }),
     ),
     advice: 'giving_up',
+    minutes: 3,
+    // Most of its calls fail, every ten minutes.
+    alerts: ['AcquireFailureRateHigh'],
   },
   rush: { routine: { everyMs: 600, workMs: 400, waitMs: 2000, ...during(15, 16) }, advice: 'saturated' },
   // Neither minute has 20 s of this hold.
@@ -81,26 +88,91 @@ const CASES: Readonly<Record<string, Case>> = {
     routine: { everyMs: 5000, workMs: 500, isScheduled: true, ...during(20, 36) },
     advice: 'room',
   },
-  leader: { kind: 'leader', routine: { ...RENEWED, everyMs: 15_000, workMs: LENGTH_MS }, lease: 'none' },
-  nightly: { kind: 'cron', once: [{ atMs: at(26), leaseMs: 100_000, workMs: 89_000 }], lease: 'lengthen' },
+  // The outage outlasts its lease.
+  leader: {
+    alerts: ['Lost'],
+    kind: 'leader',
+    routine: { ...RENEWED, everyMs: 15_000, workMs: LENGTH_MS },
+    lease: 'none',
+  },
+  nightly: {
+    kind: 'cron',
+    once: [{ atMs: at(26), leaseMs: 100_000, workMs: 89_000 }],
+    lease: 'lengthen',
+    alerts: ['LastHoldNearLease'],
+  },
 };
 
-const ALL = Object.entries(CASES).map(([name, one]) => ({ name, ...one }));
-const jobOf = (name: string) => ({ key: `${name}:1`, leaseMs: 10_000, workMs: 0, pods: 'ab' });
-const WORKLOAD: Workload = {
-  lengthMs: LENGTH_MS,
-  settingsFile: JSON.stringify({
-    resources: Object.fromEntries(ALL.flatMap(({ name, kind }) => (kind ? [[name, { kind }]] : []))),
-  }),
-  pods: [
-    { name: 'a', fromMs: 0, untilMs: Infinity },
+/** These run through a rolling deploy, in a second play, because an exporter publishes only ten keys. */
+const DEPLOYED: Readonly<Record<string, Case>> = {
+  job: { routine: { ...RENEWED, everyMs: 60_000, workMs: 3000, isScheduled: true }, advice: 'giving_up' },
+  longjob: { routine: { ...RENEWED, everyMs: 10_000, workMs: 9000, isScheduled: true }, advice: 'saturated' },
+  standbys: { kind: 'leader', routine: { ...RENEWED, everyMs: 6000, workMs: at(8), waitMs: 300 } },
+  duplicates: {
+    kind: 'try',
+    routine: { everyMs: 10_000, workMs: 1000, waitMs: 20, isScheduled: true },
+    advice: 'room',
+  },
+  worker: {
+    routine: { everyMs: 5000, workMs: 4500, waitMs: 5000, isScheduled: true, pods: 'a' },
+    advice: 'nearly_full',
+  },
+  hourly: { once: [{ ...RENEWED, atMs: at(3), workMs: at(4), pods: 'a' }], kind: 'cron' },
+  minute: {
+    routine: { everyMs: 20_000, workMs: 100, waitMs: 1000 },
+    once: Array(60).fill({ atMs: at(4, 10), workMs: 200, waitMs: 500, pods: 'ab' }),
+    advice: 'giving_up',
+    minutes: 1,
+  },
+  // Under 1 % of all its calls give up.
+  diluted: {
+    routine: { everyMs: 2500, workMs: 10, waitMs: 5000 },
+    once: Array(5).fill({ atMs: at(16, 10), workMs: 500, waitMs: 200, pods: 'ab' }),
+    advice: 'giving_up',
+    minutes: 1,
+  },
+  full: {
+    routine: { everyMs: 5000, workMs: 3600, waitMs: 5000 },
+    advice: 'saturated',
+    alerts: ['AcquireFailureRateHigh', 'HotLockSaturated'],
+  },
+};
+
+const listOf = (cases: typeof CASES) => Object.entries(cases).map(([name, one]) => ({ name, ...one }));
+const ALL = listOf(CASES);
+const jobOf = (name: string) => ({ key: `${name}:1`, leaseMs: 10_000, workMs: 0, pods: 'abc' });
+
+function workloadOf(
+  all: typeof ALL,
+  others: Workload['pods'],
+  outage = { fromMs: Infinity, untilMs: Infinity },
+): Workload {
+  return {
+    lengthMs: LENGTH_MS,
+    settingsFile: JSON.stringify({
+      resources: Object.fromEntries(all.flatMap(({ name, kind }) => (kind ? [[name, { kind }]] : []))),
+    }),
+    pods: [{ name: 'a', fromMs: 0, untilMs: Infinity }, ...others],
+    routines: all.flatMap(({ name, routine }) =>
+      routine ? [{ ...jobOf(name), everyMs: 0, ...routine }] : [],
+    ),
+    incidents: all.flatMap(({ name, once = [] }) => once.map((job) => ({ ...jobOf(name), ...job }))),
+    outage,
+  };
+}
+
+const WORKLOAD = workloadOf(
+  ALL,
+  [
     { name: 'b', fromMs: 0, untilMs: Infinity },
     { name: 'k', fromMs: at(14), untilMs: at(15, 6), isKilled: true },
   ],
-  routines: ALL.flatMap(({ name, routine }) => (routine ? [{ ...jobOf(name), everyMs: 0, ...routine }] : [])),
-  incidents: ALL.flatMap(({ name, once = [] }) => once.map((job) => ({ ...jobOf(name), ...job }))),
-  outage: { fromMs: at(32), untilMs: at(32, 40) },
-};
+  { fromMs: at(32), untilMs: at(32, 40) },
+);
+const WITH_DEPLOY = workloadOf(listOf(DEPLOYED), [
+  { name: 'b', fromMs: 0, untilMs: at(20, 20) },
+  { name: 'c', fromMs: at(20), untilMs: Infinity },
+]);
 
 const END_S = (START_MS + LENGTH_MS) / SECOND - 5;
 const WEEK = { range: '7d', rateInterval: '4m', intervalMs: MINUTE };
@@ -130,6 +202,7 @@ async function readDashboard(url: string) {
   };
   return {
     advice: await read(`${KEYS} / Advice`),
+    minutes: await read(`${KEYS} / Minutes`),
     peak: await read(`${KEYS} / Busy at its peak`),
     gaveUp: await read(`${KEYS} / Gave up`),
     factor: await read(`${KEYS} / Can grow`),
@@ -150,13 +223,13 @@ async function readReport(url: string) {
   return { ...json, text: (await run()).out };
 }
 
-async function review(series: readonly WrittenSeries[], without: readonly string[] = []) {
+async function review(series: readonly WrittenSeries[], without?: readonly string[]) {
   const { url, stop } = await startHistory();
   try {
     await writeHistory(url, series);
     const raw = await readReport(url);
     for (const rule of recordingsOf('recording-rules.yml').filter(
-      ({ record }) => !without.includes(record),
+      ({ record }) => !without?.includes(record),
     )) {
       const step = /^sidecars:|hot_recorded/.test(rule.record) ? 600 : 30;
       await writeHistory(
@@ -164,7 +237,11 @@ async function review(series: readonly WrittenSeries[], without: readonly string
         await replayRule(url, rule, { start: START_MS / SECOND + 70, end: END_S, step }),
       );
     }
-    return { reports: [raw, await readReport(url)], shown: await readDashboard(url) };
+    return {
+      reports: [raw, await readReport(url)],
+      shown: await readDashboard(url),
+      fired: without ? [] : await defaultAlerts(url, START_MS / SECOND, END_S),
+    };
   } finally {
     await stop();
   }
@@ -175,10 +252,30 @@ describe.each(['central', 'sidecar'] as const)(
   (reportsTo) => {
     let played: Awaited<ReturnType<typeof play>>;
     let seen: Awaited<ReturnType<typeof review>>;
+    let deployed: typeof seen;
     beforeAll(async () => {
       played = await play(WORKLOAD, { reportsTo, central: [] });
       seen = await review(played.series);
+      deployed = await review((await play(WITH_DEPLOY, { reportsTo, central: [] })).series);
     }, 1_800_000);
+
+    it.each([...ALL, ...listOf(DEPLOYED)])(
+      'the workload $name gets its advice for the same minutes in both, and only its expected default alerts',
+      ({ name, advice, minutes, alerts = [] }) => {
+        const { fired, shown, reports } = name in CASES ? seen : deployed;
+        expect(fired.filter(({ resource }) => resource === name).map((alert) => alert.name)).toEqual(alerts);
+        expect(shown.advice[name]).toBe(advice && adviceText(advice));
+        if (minutes) expect(shown.minutes[name]).toBe(minutes);
+        for (const { hotLocks } of reports) {
+          const hot = hotLocks.find(({ resource }) => resource === name);
+          expect([hot?.advice, hot?.adviceMinutes === undefined]).toEqual([advice, !(name in shown.minutes)]);
+          // The rules lag the scraped series, so one of the two can see a minute more of a lasting state.
+          expect(Math.abs((hot?.adviceMinutes ?? 0) - Number(shown.minutes[name] ?? 0))).toBeLessThanOrEqual(
+            minutes ? 0 : 1,
+          );
+        }
+      },
+    );
 
     it.each(ALL)(
       'both give the capacity advice $advice for the lock key of the simulated workload $name',

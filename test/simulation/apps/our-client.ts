@@ -11,7 +11,7 @@ import { Warnings } from '../../../client/warnings.js';
 import { MAX_NOTES, NOTE_FIELD, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { BINDINGS } from '../../../lua/bindings.js';
 import type { ScriptArgument } from '../../../lua/connection.js';
-import { NOTE_SCRIPT } from '../../../lua/note-script.js';
+import { END_PREFIX, NOTE_SCRIPT } from '../../../lua/note-script.js';
 import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
 import { callTime, modelScript, type ScriptCall } from '../redis/script.js';
 import type { EmitterState } from '../scenario.js';
@@ -79,23 +79,21 @@ const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
   return 'released';
 });
 
-/** Leaves out the limit for each resource, which takes a storm of losses. */
+/** Leaves out the limits, which take a storm of losses. */
 const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
-  call('XREVRANGE', key, '+', '-', 'COUNT', '100');
-  for (let at = 0; at < args.length; at += 2)
-    call(
-      'XADD',
-      key,
-      'MAXLEN',
-      String(MAX_NOTES),
-      '*',
-      NOTE_FIELD,
-      args[at + 1] ?? '',
-      'group',
-      args[at] ?? '',
-    );
+  const read = () => call('XREVRANGE', key, '+', '-', 'COUNT', '100');
+  let taken = 0;
+  read();
+  for (let at = 0; at < args.length; at += 2) {
+    const [group = '', note = ''] = args.slice(at);
+    if (group.startsWith(END_PREFIX)) {
+      read();
+      call('TIME');
+    } else taken += 1;
+    call('XADD', key, 'MAXLEN', String(MAX_NOTES), '*', NOTE_FIELD, note, 'group', group);
+  }
   call('PEXPIRE', key, String(NOTES_TTL_MS));
-  return args.length / 2;
+  return taken;
 });
 
 export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {

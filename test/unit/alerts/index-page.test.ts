@@ -56,12 +56,14 @@ it('alerts/README.md marks exactly the alerts that are not in the starter rules'
   expect(new Set(rowsOf(index).flatMap(({ alert, mark }) => (mark ? [] : alert)))).toEqual(starters);
 });
 
-it('no alert that is documented to work with any lock library reads a metric that only our lock client provides', () => {
+it('no alert that is documented to work with any lock library depends on a metric that only our lock client provides', () => {
   const ofClient = CATALOGUE.filter(({ sources }) => sources.join() === 'client');
+  // An alternative only adds cases for our client.
+  const required = (expr: string) => expr.replace(/^ *or .*$/gm, '');
   const misplaced = specs.filter(
     ({ needs, expr, reads = [] }) =>
       needs !== 'client' &&
-      ofClient.some(({ name }) => [{ expr }, ...reads].some((rule) => rule.expr.includes(name))),
+      ofClient.some(({ name }) => [{ expr }, ...reads].some((rule) => required(rule.expr).includes(name))),
   );
   expect(misplaced.map(({ name }) => name)).toEqual([]);
 });

@@ -517,6 +517,8 @@ groups:
         sum by (cluster, namespace, job, store, resource, mode) (
           increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
           unless ignoring (reason) last_over_time(redis_lock_refusals_expected[5m]) == 1
+          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[5m])
+            and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|try"}[5m]))
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
@@ -950,13 +952,18 @@ groups:
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
-  # Hold time divided by the lease for a recent release, in resources with fewer than 20 releases and no expiry.
+  # Hold time divided by the lease for a recent release, in resources with fewer than 20 releases and no expiry. A renewed hold counts only if the watchdog of our client was late.
   - record: resource:redis_lock_last_hold_lease_ratio:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         max_over_time(redis_lock_last_hold_lease_ratio[2m])
         and on (cluster, namespace, job, store, resource, instance)
         sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_release_total[15m])) > 0
+        and on (cluster, namespace, job, store, resource, instance) (
+          sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m]))
+            > sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_bucket{renewed="false",le="0.8"}[15m]))
+          or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
+        )
       )
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
       unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0
@@ -1300,6 +1307,8 @@ groups:
         sum by (cluster, namespace, job, store, resource, mode) (
           increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m])
           unless ignoring (reason) last_over_time(redis_lock_refusals_expected[15m]) == 1
+          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[15m])
+            and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|try"}[15m]))
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[15m])) >= 20)
       )
@@ -1321,7 +1330,15 @@ groups:
       max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
         redis_lock_hot_attempts
       )[2m:30s])
-  # Share of the time for which each hot lock with attempts is held. Leaders are left out.
+  # Hot locks with about one attempt for each call, so that refused callers do not wait.
+  - record: resource_lock:redis_lock_hot_attempts:without_waiting
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_attempts[15m]))
+      <= 1.25 * (
+        sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_holds[15m]))
+        + sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_gave_up_calls[15m]))
+      )
+  # Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.
   - record: resource_lock:redis_lock_hot_busy_ratio:max2m
     expr: |-
       clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
@@ -1334,7 +1351,10 @@ groups:
         ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
       )[2m:30s]), 1)
       and on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:max2m
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+      and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
+      unless on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:without_waiting
+      unless on (cluster, namespace, job, store, resource, lock) max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
   # Share of the attempts that go to the hottest lock. Needs at least 100 attempts at 5 locks. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_hot_attempts:max_share
     expr: |-
@@ -1362,7 +1382,7 @@ groups:
     expr: |-
       (resource:redis_lock_acquire_failures:max_ratio15m > 0.2)
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
-    for: 10m
+    for: 20m
     keep_firing_for: 5m
     labels:
       severity: warning
@@ -1371,7 +1391,7 @@ groups:
       signal: state
     annotations:
       summary: Many calls to acquire a Redis lock fail
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder, a hot lock or a slow Redis."
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md

@@ -298,17 +298,17 @@ groups:
           or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the status that dashboards show: problems that show only in the sum over all sidecars.
+  # Part of the status that dashboards show: saturated keys, and problems that show only in the sum over all sidecars.
   - record: resource:redis_lock_verdict_of_sums:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         # saturated
-        425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_busy_ratio:sum >= 0.8
-          and resource_lock:redis_lock_hot_holds:sum > 1
-          and on (cluster, namespace, job, store, resource, lock) max_over_time(redis_lock_hot_contended_ratio[2m]) > 0
-          unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind=~"leader|cron"})
+        425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_advice:level == 6
+          unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"})
+      )
+      or max by (cluster, namespace, job, store, resource) (
         # failing_calls
-        or 420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
+        420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
         # near_lease
         or 210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
@@ -337,7 +337,7 @@ groups:
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
       )
-  # The verdict, which the dashboards show as the status of a resource. Each reason has a number, and the highest is the most urgent.
+  # The verdict of each resource. Each reason has a number, and the highest is the most urgent.
   - record: resource:redis_lock_verdict:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -348,6 +348,19 @@ groups:
         or label_replace(resource:redis_lock_verdict_of_sums:max, "part", "4", "", "")
         or label_replace(resource:redis_lock_verdict_of_overruled:max, "part", "5", "", "")
         or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "6", "", "")
+      )
+  # The verdict as the dashboards show it: a lease that is nearly used up ranks above "Not known", unless a lock has no expiry.
+  - record: resource:redis_lock_status:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        resource:redis_lock_verdict:max > 372
+        or max by (cluster, namespace, job, store, resource) (
+          # lease_warning
+          372 * group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason="near_lease"} unless on (cluster, namespace, job, store, resource) resource:redis_lock_verdict_overruled:group
+            or resource:redis_lock_verdict_of_sums:max == 210)
+        )
+        unless on (cluster, namespace, job, store, resource) redis_lock_verdict{reason="no_expiry"}
+        or resource:redis_lock_verdict:max
       )
 - name: redis-lock-report
   interval: 10m

@@ -61,7 +61,7 @@ test('work that keeps running after the connection has ended loses its lock when
       for (const one of masters) one.disconnect();
       return once(signal, 'abort').then(() => clearInterval(work));
     }).catch(report);`;
-  expect(await run(script)).toEqual(['LeaseLostError']);
+  expect(await run(script)).toEqual(['LeaseLostError renewal_failed']);
 });
 
 test('idle work that ignores its aborted signal does not keep the process alive', async () => {

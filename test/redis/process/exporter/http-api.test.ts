@@ -67,7 +67,7 @@ describe('the JSON API and its reference documentation', () => {
       isLibraryGuessed: _guess,
       ...others
     } = documentedFields('A finding');
-    const { usualHoldMs: _usual, shortenedToMs: _shortened, ...fields } = others;
+    const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
     const { isAfterMaxHold: _afterMaxHold, ...lossFields } = documentedFields('A loss');
     expectFields([...shown, ...overruns, traced], fields);
     expectFields(

@@ -17,7 +17,8 @@ function faults(expr: string, { families, memory }: Pack): string[] {
   const tree = parsePromql(expr);
   const sums = tree
     .aggregations()
-    .filter(({ body }) => /_bucket\b/.test(body) && !body.includes('histogram_quantile'));
+    // A single bucket is an ordinary counter.
+    .filter(({ body }) => /_bucket\b(?!\{[^}]*\ble=")/.test(body) && !body.includes('histogram_quantile'));
   const limits = tree
     .binaries()
     .map((one) => ({ ...one, left: memory.find(({ record }) => record === one.left)?.expr ?? one.left }))

@@ -499,6 +499,8 @@ groups:
         sum by (cluster, namespace, job, store, resource, mode) (
           increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
           unless ignoring (reason) last_over_time(redis_lock_refusals_expected[5m]) == 1
+          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[5m])
+            and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|try"}[5m]))
         )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[5m])) >= 20)
       )
@@ -747,6 +749,21 @@ groups:
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
+  # Hold time divided by the lease for a recent release, in resources with fewer than 20 releases and no expiry. A renewed hold counts only if the watchdog of our client was late.
+  - record: resource:redis_lock_last_hold_lease_ratio:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        max_over_time(redis_lock_last_hold_lease_ratio[2m])
+        and on (cluster, namespace, job, store, resource, instance)
+        sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_release_total[15m])) > 0
+        and on (cluster, namespace, job, store, resource, instance) (
+          sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m]))
+            > sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_bucket{renewed="false",le="0.8"}[15m]))
+          or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
+        )
+      )
+      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+      unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0
   # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
@@ -766,6 +783,7 @@ groups:
         )
         or on (cluster, namespace, job, store, resource) (
           resource:redis_lock_hold_lease_ratio:p99_15m
+          or resource:redis_lock_last_hold_lease_ratio:max
           or resource:redis_lock_expiry_missing:max2m
         )
       )
@@ -785,6 +803,24 @@ groups:
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockLastHoldNearLease
+    expr: |-
+      (resource:redis_lock_last_hold_lease_ratio:max > 0.8)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    keep_firing_for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: lease
+      signal: event
+    annotations:
+      summary: The last hold of a rare Redis lock took nearly its whole lease
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts. Raise the lease, or renew the lock. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      library: *library
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockWithoutExpiry
     expr: |-
@@ -931,6 +967,101 @@ groups:
       command: *ofResource
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# Tickets about callers that fail or wait.
+- name: redis-lock-starter-calls
+  interval: 30s
+  rules:
+  # Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls in 15m.
+  - record: resource:redis_lock_acquire_failures:max_ratio15m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource, mode) (
+          increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m])
+          unless ignoring (reason) last_over_time(redis_lock_refusals_expected[15m]) == 1
+          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[15m])
+            and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|try"}[15m]))
+        )
+        / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total[15m])) >= 20)
+      )
+  # Attempts at each hot lock that lock clients report, over all exporters.
+  - record: resource_lock:redis_lock_hot_attempts:max2m
+    expr: |-
+      max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_attempts
+      )[2m:30s])
+  # Hot locks with about one attempt for each call, so that refused callers do not wait.
+  - record: resource_lock:redis_lock_hot_attempts:without_waiting
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_attempts[15m]))
+      <= 1.25 * (
+        sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_holds[15m]))
+        + sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_gave_up_calls[15m]))
+      )
+  # Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.
+  - record: resource_lock:redis_lock_hot_busy_ratio:max2m
+    expr: |-
+      clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
+        or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      )[2m:30s]), 1)
+      and on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:max2m
+      and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
+      unless on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:without_waiting
+      unless on (cluster, namespace, job, store, resource, lock) max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_calls
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_acquire_failures:max_ratio15m
+          or resource_lock:redis_lock_hot_busy_ratio:max2m
+        )
+      )
+  - alert: RedisLockAcquireFailureRateHigh
+    expr: |-
+      (resource:redis_lock_acquire_failures:max_ratio15m > 0.2)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+    for: 20m
+    keep_firing_for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: acquire
+      signal: state
+    annotations:
+      summary: Many calls to acquire a Redis lock fail
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockHotLockSaturated
+    expr: |-
+      (resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)
+      * ignoring (team, lock) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+    for: 30m
+    labels:
+      severity: warning
+      page: "false"
+      subject: hot
+      signal: state
+    annotations:
+      summary: One Redis lock is held nearly all the time
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} is held {{ $value | humanizePercentage }} of the time. Waits grow without bound as this comes near 100%. Shorten its holds, or split it."
+      command: *ofResource
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
 # Tickets about locks that are not fully monitored.
 - name: redis-lock-starter-coverage

@@ -47,7 +47,7 @@ describe('the hot locks in the text report', () => {
     const locks = [1, 2, 3, 4, 5, 6, 7].map((n) =>
       hot(`lock:${n}`, n === 7 ? 0.001 : 1 / n, { advice: n === 7 ? 'giving_up' : 'room' }),
     );
-    expect(keysOf(linesOf(locks))).toEqual(['1', '2', '3', '4', '5', '7']);
+    expect(keysOf(linesOf(locks))).toEqual(['7', '1', '2', '3', '4', '5']);
   });
 
   it.each([
@@ -122,6 +122,12 @@ describe('the report’s columns for failure rate, lease use, failed unlocks and
     sample('renewals_total', 2880),
     sample('overlaps_total', 1),
   ];
+
+  it('count a client’s losses as the dashboards do, without releases that were only late', () => {
+    expect(reportOf(...samples, sample('lost_total', 2, { detected_by: 'deadline' }))).toMatchObject({
+      lostWhileAlive: 2,
+    });
+  });
 
   it('are all shown in a terminal of 80 columns', () => {
     const lines = linesOf([], samples);
