@@ -24,6 +24,7 @@ import {
   percentage,
   Secret,
   SWITCH,
+  SWITCH_OR_MASKED,
   TRACE_LINK,
   text,
   type ValueType,
@@ -258,12 +259,12 @@ export const LISTENER_OPTIONS = {
       'YAML file with TLS settings and users for both ports, in the format that Prometheus exporters share. ' +
       'The file and its certificates are reloaded when they change.',
   }),
-  revealKeys: option('--reveal-keys', SWITCH, {
+  revealKeys: option('--reveal-keys', SWITCH_OR_MASKED, {
     default: 'false',
     description:
       'Show keys and holders instead of their hashes in the web UI, the HTTP API and the commands findings, ' +
-      'timeline and hot, but not in metrics or logs. If only the ADDRESS shortcut turns this on, session ' +
-      'ids in keys stay masked.',
+      'timeline and hot, but not in metrics or logs. With the value masked, which the ADDRESS shortcut sets, ' +
+      'session ids in keys stay masked.',
   }),
   publishHotKeys: option('--publish-hot-keys', RESOURCES, {
     count: 'many',

@@ -1,7 +1,9 @@
 import { OPTION_ROWS, STORES_KEY } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, writeResources } from './policy.js';
+import { withoutDatabase } from './redis-url.js';
 import type { Config, Origins } from './resolve.js';
 import { changedOptions, isUnsetLimit, type Settings } from './settings.js';
+import { MASKED } from './values.js';
 
 /**
  * Formats the effective settings as YAML, with their origins as comments. Secrets are masked, also inside URLs. Unset
@@ -36,10 +38,15 @@ function optionLine(
   const value = settings[option];
   if (value === undefined) return `# ${name} is not set`;
   const values = count === 'many' ? (value as unknown[]) : [value];
-  // A switch must stay unquoted. JSON strings are valid YAML.
-  const texts = values.map((one) =>
-    type.form === 'switch' ? type.write(one) : JSON.stringify(type.write(one)),
-  );
+  const texts = values.map((one) => {
+    const written = type.write(one);
+    if (option === 'revealKeys' && one && !settings.showsSessionIds) return MASKED;
+    // A switch must stay unquoted. JSON strings are valid YAML.
+    if (type.form === 'switch') return written;
+    return JSON.stringify(
+      option === 'redisUrl' && !settings.isDatabaseNamed ? withoutDatabase(written) : written,
+    );
+  });
   const text = count === 'many' ? `[${texts.join(', ')}]` : texts[0];
   // A limit that has only its default is commented out. If this output were used as a settings file, the limit would
   // otherwise count as set by the user, and restrict `--trace auto`.

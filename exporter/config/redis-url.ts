@@ -227,6 +227,11 @@ export function writeRedisTarget({ address, db, user = '', password }: RedisTarg
   return `${scheme}://${login === '' ? '' : `${login}@`}${writeHosts(address)}${path}`;
 }
 
+/** Removes the default database from a written URL. An address that names none covers all, which `/0` would end. */
+export function withoutDatabase(url: string): string {
+  return url.replace(/(\/|\?db=)0$/, '');
+}
+
 /** The address without user, password and database: `host:port`, several with commas, or the path of the socket. */
 export function writeRedisAddress({ address }: RedisTarget): string {
   if (address.kind === 'unix') return `unix:${address.path}`;

@@ -9,7 +9,7 @@ import { ALL_RESOURCES, DEFAULT_POLICY } from './policy.js';
 import { namesDatabase } from './redis-url.js';
 import type { Settings } from './settings.js';
 import { completeStore, findDuplicateStores } from './stores.js';
-import { quote, suggest } from './values.js';
+import { MASKED, quote, suggest } from './values.js';
 import type { ReadWebConfig } from './web.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -118,7 +118,7 @@ export function resolveConfig(
   const options = readOptions(sources, diagnostics);
   const top = {
     ...options,
-    showsSessionIds: 'revealKeys' in given && options.revealKeys === true,
+    showsSessionIds: options.revealKeys === true && !isMasked(sources),
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
@@ -134,7 +134,7 @@ export function resolveConfig(
     const ownOptions = readOptions(entry.given, diagnostics);
     const own = {
       ...ownOptions,
-      showsSessionIds: ownOptions.revealKeys ?? top.showsSessionIds,
+      showsSessionIds: !isMasked(entry.given) && (ownOptions.revealKeys ?? top.showsSessionIds),
       ...policies,
       teams,
       isTraceBudgetSet,
@@ -184,8 +184,12 @@ function impliedByAddress({ redisUrl, localListen, sampleMode }: Sources, stores
   const readsAllKeys = modes.includes('watch') || modes.includes('sweep');
   return {
     ...(readsAllKeys && { discover: on, watchConnections: on }),
-    ...(listen && isLocalOnly(listen) && { revealKeys: on }),
+    ...(listen && isLocalOnly(listen) && { revealKeys: { ...on, texts: [MASKED] } }),
   };
+}
+
+function isMasked({ revealKeys }: Given): boolean {
+  return revealKeys?.texts.at(-1)?.trim() === MASKED;
 }
 
 function readOptions(given: Given, diagnostics: Diagnostics): Partial<Settings> {

@@ -12,14 +12,15 @@ export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[
   readonly isTraceBudgetSet: boolean;
   readonly isTraceShareSet: boolean;
   /**
-   * Whether session ids in keys are shown unmasked. True only if `--reveal-keys` was turned on explicitly, and not just
-   * implied by a bare address on the command line.
+   * Whether session ids in keys are shown unmasked. False for `--reveal-keys=masked`, which a bare address implies.
    */
   readonly showsSessionIds: boolean;
   /**
    * False if the Redis URL names no database, in which case `--discover` may also monitor the server's other databases.
    */
   readonly isDatabaseNamed: boolean;
+  /** Set, with the sample mode `off`, for a database of which only the loss notes are read. */
+  readonly isNotesOnly?: true;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
   /** Applies to every resource without a policy of its own. */
   readonly commonPolicy: ResourcePolicy;
@@ -78,6 +79,8 @@ export function changedOptions(before: Settings, after: Settings): OptionName[] 
   return OPTION_ROWS.map(([option]) => option).filter(
     (option) =>
       comparable(before[option]) !== comparable(after[option]) ||
+      (option === 'redisUrl' && before.isDatabaseNamed !== after.isDatabaseNamed) ||
+      (option === 'revealKeys' && before.showsSessionIds !== after.showsSessionIds) ||
       isUnsetLimit(before, option) !== isUnsetLimit(after, option),
   );
 }

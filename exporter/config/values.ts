@@ -149,6 +149,14 @@ export const SWITCH: ValueType<boolean> = {
   write: String,
 };
 
+/** The value of `--reveal-keys` that the ADDRESS shortcut stands for: on, but not for session ids. */
+export const MASKED = 'masked';
+
+export const SWITCH_OR_MASKED: ValueType<boolean> = {
+  ...SWITCH,
+  read: (text, warn) => text === MASKED || SWITCH.read(text, warn),
+};
+
 /** Text with a length in bytes from 1 to `maxBytes`, without a zero byte. */
 export function text(maxBytes: number, range: string): ValueType<string> {
   const read = (value: string) => {

@@ -4,7 +4,7 @@ import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import { OPTIONS } from '../../config/options.js';
 import { writeResources } from '../../config/policy.js';
-import { writeRedisAddress, writeRedisTarget } from '../../config/redis-url.js';
+import { withoutDatabase, writeRedisAddress, writeRedisTarget } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { storeOfDatabase } from '../../config/settings.js';
 import { CAUSES } from '../../findings/causes.js';
@@ -147,10 +147,11 @@ function revealLine(stores: Discovery['databases']): string {
 function addressLines(settings: Settings): string[] {
   const { redisUrl, redisPassword, redisPasswordFile } = settings;
   const hasSecret = redisPasswordFile === undefined && (redisPassword ?? redisUrl.password) !== undefined;
+  const url = writeRedisTarget({ ...redisUrl, password: undefined });
   const hint = `# The password is not written here. Set ${OPTIONS.redisPassword.env[0]}, or add redis-password-file.`;
   return [
     ...(hasSecret ? [hint] : []),
-    `redis-url: ${scalar(writeRedisTarget({ ...redisUrl, password: undefined }))}`,
+    `redis-url: ${scalar(settings.isDatabaseNamed ? url : withoutDatabase(url))}`,
     ...LOGIN_OPTIONS.flatMap((option) => {
       const value = settings[option];
       return value?.length ? [`${OPTIONS[option].flag?.slice(2)}: ${scalar(String(value))}`] : [];
@@ -273,11 +274,11 @@ function mutexRemark(locks: readonly LockCandidate[]): string {
     : 'a late holder looks like a dead one: only repeated expiries open a ticket';
 }
 
-function rightsLines(stores: Discovery['databases'], { redisUrl }: Settings): string[] {
+function rightsLines(stores: Discovery['databases'], { redisUrl, isDatabaseNamed }: Settings): string[] {
   const patterns = stores.flatMap(({ plan }) => selectedPatterns(plan.selection));
   const purposes: Purpose[] = ['scan', 'script', 'watch', 'connections'];
   if (redisUrl.address.kind === 'cluster') purposes.push('cluster');
-  if (stores.some(({ db }) => db > 0)) purposes.push('database');
+  else if (!isDatabaseNamed || stores.some(({ db }) => db > 0)) purposes.push('database');
   return [
     'The least ACL permissions in Redis for the locks above:',
     aclLine(purposes, patterns),
