@@ -18,7 +18,7 @@ tests:
         eval_time: 20m
         exp_samples: []
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 35m
+        eval_time: 45m
         exp_samples:
           - labels: '{alertname="RedisLockAcquireFailing"}'
             value: 1
@@ -41,17 +41,17 @@ tests:
       - series: 'up{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722"}'
         values: "1x200"
       - series: 'redis_lock_acquire_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="wait"}'
-        values: "0+30x20 600x80"
+        values: "0+30x30 900x80"
       - series: 'redis_lock_acquire_failures_total{cluster="eu1", namespace="shop", job="redis-lock", instance="10.0.0.1:9722", store="main", resource="stock", mode="wait", reason="connection"}'
-        values: "0+30x20 600x80"
+        values: "0+30x30 900x80"
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 20m
+        eval_time: 30m
         exp_samples:
           - labels: '{alertname="RedisLockAcquireFailing"}'
             value: 1
           - labels: '{alertname="RedisLockAcquireFailureRateHigh"}'
             value: 1
       - expr: 'ALERTS{alertstate="firing"}'
-        eval_time: 60m
+        eval_time: 70m
         exp_samples: []

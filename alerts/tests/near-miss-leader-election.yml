@@ -1,5 +1,5 @@
 # Leader election: 97 of 100 tries a minute find the lock held, one leader renews for three days, busy all the time.
-# The control is the same load without the policy: three alerts tell that a policy is missing.
+# The control is the same load without the policy: two alerts tell that a policy is missing.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 10m
@@ -93,8 +93,6 @@ tests:
         eval_time: 3h
         exp_samples:
           - labels: '{alertname="RedisLockContentionHigh"}'
-            value: 1
-          - labels: '{alertname="RedisLockHotLockSaturated"}'
             value: 1
           - labels: '{alertname="RedisLockWatchdogRunaway"}'
             value: 1

@@ -25,7 +25,7 @@ export interface Judged {
 }
 
 type Part = Judged & { readonly lock: string };
-type Minute = { readonly atS: number } & { [Name in Figure]?: number };
+type Minute = { readonly atS: number } & { [Name in Figure | 'saturated']?: number };
 
 /** Returns the summary of each selected lock over all windows, by `lockKey`. @throws CommandError */
 export async function judgeMinutes(
@@ -74,13 +74,16 @@ async function readMinutes(
   windows: readonly Window[],
 ): Promise<Map<string, Map<number, Minute>>> {
   const locks = new Map<string, Map<number, Minute>>();
-  const add = (figure: Figure, { labels, value }: Series, atS: number) => {
+  const add = (figure: keyof Minute, { labels, value }: Series, atS: number) => {
     const minutes = locks.get(lockKey(labels)) ?? new Map<number, Minute>();
     locks.set(lockKey(labels), minutes.set(atS, { ...minutes.get(atS), atS, [figure]: value }));
   };
   const nowS = windows.at(-1)?.endS ?? 0;
   for (const window of windows.filter(({ isRecorded }) => !isRecorded)) {
     const queries = new LockQueries(matchers, window);
+    // A queue may have begun before this window, which only the rules know.
+    for (const one of await prometheus.samples(queries.saturatedMinutes(), window.endS + MINUTE_S))
+      if (one.atS <= nowS) add('saturated', one, one.atS);
     for (const figure of ['busy', 'holds', 'contended', 'longest', 'gaveUp'] as const) {
       for (const one of await prometheus.samples(queries.minutes(figure), window.endS + MINUTE_S))
         if (one.atS <= nowS) add(figure, one, one.atS);
@@ -102,6 +105,7 @@ function judge(minutes: ReadonlyMap<number, Minute>): Judged[] {
     const earlier = Array.from({ length: busy >= SATURATED_BUSY ? QUEUE.within : 0 }, (_, back) =>
       minutes.get(atS - back * MINUTE_S),
     );
+    if (minute.saturated && busy >= SATURATED_BUSY) return ADVICE.saturated.level;
     if (earlier.filter(isHandover).length >= QUEUE.minutes) return ADVICE.saturated.level;
     // Calls that gave up are judged over the whole period.
     const known = longest !== undefined && { longestHoldMs: 1000 * longest, gaveUpCalls: 0 };

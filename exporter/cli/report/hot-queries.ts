@@ -131,6 +131,11 @@ export class LockQueries {
     return this.#eachMinute(this.#total(figure));
   }
 
+  /** A subquery with the minutes that the rules have recorded as saturated. */
+  saturatedMinutes(): string {
+    return this.#eachMinute(`max by (${BY_LOCK}) (${this.#recorded('level')}) == ${ADVICE.saturated.level}`);
+  }
+
   latest(figure: Figure): string {
     return settled(this.#total(figure));
   }

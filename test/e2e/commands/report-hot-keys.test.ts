@@ -174,7 +174,7 @@ describe.each(Object.keys(LAYOUTS))('the report command on Prometheus data from 
     expect(lines.filter((line) => line.length > width)).toEqual([]);
     const rows = lines.filter((line) => /^(lock:|[0-9a-f]{16})/.test(line));
     expect(rows).toEqual([
-      expect.stringMatching(/^lock:sale:1 +sale +6\d% +94% +- +saturated$/),
+      expect.stringMatching(/^lock:sale:1 +sale +6\d% +94% +- +saturated(; 16 min)?$/),
       expect.stringMatching(/^lock:stock:42 +stock +4\d% +55% +\+27% +below 70 %/),
       expect.stringMatching(/^lock:car.* cart +20% +20% +\+2(49|50)%/),
     ]);

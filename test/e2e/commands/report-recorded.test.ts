@@ -224,7 +224,7 @@ it.each(['crowd', 'raw crowd'])(
   'the report lists all saturated keys among hundreds of hot keys, and fetches at most 60 keys (job "%s"; a "raw" job has no recording rules)',
   async (job) => {
     const { out, asked } = await report('--job', job);
-    expect(out.match(/^saturated\d+ .* 90% .* saturated$/gm)).toHaveLength(15);
+    expect(out.match(/^saturated\d+ .* 90% .* saturated(; \d+ min)?$/gm)).toHaveLength(15);
     expect(out.match(/^warm\d+ /gm)).toHaveLength(5);
     expect(new Set(asked.flatMap(({ text }) => text.match(/"lock":"\w+"/g) ?? [])).size).toBeLessThanOrEqual(
       60,

@@ -98,7 +98,12 @@ describe('the capacity dashboard’s panels of the busiest keys', () => {
           part('boss-1', 1, 'lock:boss'),
         ];
       });
-      const choice = { fullest: ['stock-1', 'mail-1', 'sale-1'], saturated: ['sale-1'], giving_up: [] };
+      const choice = {
+        fullest: ['stock-1', 'mail-1', 'sale-1'],
+        high: ['stock-1', 'sale-1'],
+        saturated: ['sale-1'],
+        giving_up: [],
+      };
       await expectOf(merged(parts), [
         ...Object.entries(choice).map(([name, locks]) => ranks(locks, name, choice)),
         keysOf(MEAN, { 'lock:stock:1': 0.72, [ODD_KEY]: 0.4, 'lock:sale:1': 0.19 }, choice),

@@ -46,7 +46,9 @@ export function shows(shown: Shown, choice?: Choice) {
       exp_samples: rows.map(([resource, value]) => ({
         labels: resource ? `{resource="${resource}"}` : '{}',
         value:
-          typeof value === 'number' ? value : Number(words.find(([, { text }]) => text === value)?.[0] ?? -1),
+          typeof value === 'number'
+            ? value
+            : Number(words.findLast(([, { text }]) => text === value)?.[0] ?? -1),
       })),
     };
   });

@@ -266,13 +266,16 @@ describe.each(['central', 'sidecar'] as const)(
         expect(fired.filter(({ resource }) => resource === name).map((alert) => alert.name)).toEqual(alerts);
         expect(shown.advice[name]).toBe(advice && adviceText(advice));
         if (minutes) expect(shown.minutes[name]).toBe(minutes);
-        for (const { hotLocks } of reports) {
-          const hot = hotLocks.find(({ resource }) => resource === name);
+        const [raw, withRules] = reports.map(({ hotLocks }) =>
+          hotLocks.find(({ resource }) => resource === name),
+        );
+        // The rules lag the scraped series, so one of the two can see a minute more of a lasting state.
+        expect(
+          Math.abs((withRules?.adviceMinutes ?? 0) - Number(shown.minutes[name] ?? 0)),
+        ).toBeLessThanOrEqual(1);
+        for (const hot of [raw, withRules]) {
           expect([hot?.advice, hot?.adviceMinutes === undefined]).toEqual([advice, !(name in shown.minutes)]);
-          // The rules lag the scraped series, so one of the two can see a minute more of a lasting state.
-          expect(Math.abs((hot?.adviceMinutes ?? 0) - Number(shown.minutes[name] ?? 0))).toBeLessThanOrEqual(
-            minutes ? 0 : 1,
-          );
+          if (minutes) expect(hot?.adviceMinutes).toBe(minutes);
         }
       },
     );

@@ -76,7 +76,7 @@ function problems(calls: readonly Call[], nowMs: number): Reasons {
     // Only an exporter without the clients' events has these two doubts.
     unknown_ends: { must: false, may: nowMs > outage.untilMs && granted(calls).some(endsInOutage) },
     gap: { must: false, may: nowMs > outage.fromMs },
-    near_lease: { must: leastUsed >= 0.8, may: mostUsed > 0.8 },
+    lease_warning: { must: leastUsed >= 0.8, may: mostUsed > 0.8 },
     safe_since_start: { must: false, may: true },
     safe: { must: true, may: true },
   };

@@ -195,17 +195,24 @@ it('lists a second overdue lock of a resource alongside the oldest', async () =>
 });
 
 describe('the learned usage pattern of a resource', () => {
-  it('stops reporting a long hold as overdue after three such holds were released normally', async () => {
-    const { usual, keep, troubles } = await start();
-    const seen = [];
-    for (let n = 0; n < 4; n += 1) {
-      await usual();
-      const release = await keep(KEY, 5 * MINUTE_MS);
-      seen.push(troubles().join());
-      await release();
-    }
-    expect(seen).toEqual(['overdue', 'overdue', 'overdue', '']);
-  });
+  it.each([
+    ['stops', 55, ''],
+    ['goes on', 0, 'overdue'],
+  ])(
+    '%s reporting a long hold as overdue after three such holds with pauses of %i minutes',
+    async (_, minutes, last) => {
+      const { usual, keep, troubles, clock } = await start();
+      const seen = [];
+      for (let n = 0; n < 4; n += 1) {
+        await usual();
+        const release = await keep(KEY, 5 * MINUTE_MS);
+        seen.push(troubles().join());
+        await release();
+        await clock.advance(minutes * MINUTE_MS);
+      }
+      expect(seen).toEqual(['overdue', 'overdue', 'overdue', last]);
+    },
+  );
 
   const oddHold = fc.record({
     afterHolds: fc.constantFrom(0, 1, 5, 30),
