@@ -83,6 +83,8 @@ export interface ExpiredEvent extends ObservedEnd {
   readonly isLeaseCertain?: boolean;
   /** The token shows that `holdAtLeastMs` was used, so a release may have left the key to expire. Default false. */
   readonly mayBeMinimumHold?: boolean;
+  /** The write that released such a lock was seen. The key of a killed holder has none. */
+  readonly endsMinimumHold?: boolean;
   /**
    * The exporter did not see the expiry happen, so MONITOR is not expected to have looked for the holder. Default
    * false.

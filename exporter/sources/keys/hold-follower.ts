@@ -77,6 +77,7 @@ export class HoldFollower {
     const lastWrite = writeSpanOf(time);
     key.hold = { state, sinceMs: monoMs, extendedMs: monoMs, lastWrite, offset, renewals: 0, peakUse: 0 };
     if (isOfOurClient(key.facts)) key.hold.isLeaseCertain = time.writes === 1 && !isLate(time);
+    if (key.facts.hasMinimumHold) key.hold.isRewritten = time.writes > 1;
     const last = this.#lastOwners.get(key.name);
     this.#lastOwners.delete(key.name);
     const isHandover = last !== undefined && last !== key.owner;
@@ -115,6 +116,7 @@ export class HoldFollower {
     hold.offset = time.offset;
     hold.renewals += 1;
     if (isOfOurClient(key.facts)) hold.isLeaseCertain = isCertainRenewal(key, expiredMs);
+    if (key.facts.hasMinimumHold) hold.isRewritten = !hold.isLeaseCertain;
     if (hold.shortenedToMs !== undefined) hold.shortenedToMs = undefined;
     this.#emit({
       kind: 'renew',
@@ -126,8 +128,9 @@ export class HoldFollower {
   }
 
   /** Records that a write has shortened the TTL. */
-  shortened({ hold, leftMs }: KnownKey): void {
+  shortened({ facts, hold, leftMs }: KnownKey): void {
     if (hold) hold.shortenedToMs = leftMs ?? undefined;
+    if (hold && facts.hasMinimumHold) hold.isRewritten = true;
   }
 
   /**
@@ -158,6 +161,7 @@ export class HoldFollower {
   mayBeRewritten({ facts, hold }: KnownKey): void {
     if (facts.staysAfterRelease && hold?.state === 'granted') hold.state = 'joined';
     if (hold?.isLeaseCertain) hold.isLeaseCertain = false;
+    if (hold && facts.hasMinimumHold) hold.isRewritten = true;
   }
 
   /** Marks a lock as released while its key stays in Redis until it expires. */
@@ -253,6 +257,7 @@ export class HoldFollower {
         lastWrite: key.hold?.lastWrite,
         ...(key.hold?.isLeaseCertain && { isLeaseCertain: true }),
         ...(mayBeMinimumHold(key) && { mayBeMinimumHold: true }),
+        ...(key.hold?.isRewritten && { endsMinimumHold: true }),
         ...(key.hold?.shortenedToMs !== undefined && { shortenedToMs: key.hold.shortenedToMs }),
         disturbedBy,
         ...end,

@@ -124,6 +124,8 @@ interface FollowedHold {
    * the key (`holdAtLeastMs`). Set only for locks of our own client.
    */
   isLeaseCertain?: boolean;
+  /** With `holdAtLeastMs`: the last write was neither the grant nor a renewal, so it was the release. */
+  isRewritten?: boolean;
   /** The remaining TTL, if the last write shortened it. */
   shortenedToMs?: number | undefined;
   /** Largest share of a lease that passed before the next renewal. */

@@ -49,8 +49,9 @@ export class ObservedHolds {
    * Adds an expiry to its resource's statistics. Call it after deciding whether the expiry was intended, so that the
    * expiry is not taken as evidence that such keys normally expire.
    */
-  learnExpiry({ resource, mayBeRelease, disturbedBy }: ExpiredEvent): void {
-    if (!mayBeRelease && !disturbedBy) this.#state.coverage.of(resource).ended('expired');
+  learnExpiry({ resource, mayBeRelease, mayBeMinimumHold, disturbedBy }: ExpiredEvent): void {
+    if (!mayBeRelease && !mayBeMinimumHold && !disturbedBy)
+      this.#state.coverage.of(resource).ended('expired');
   }
 
   /** Counts in the hot-lock statistics an acquire attempt that failed because the lock was held. */

@@ -49,7 +49,12 @@ export class RedisEvents {
     const isReturned = seen.kind === 'expired' && seen.owner !== undefined && ledger.hasReturned(seen.owner);
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
     const isCounted = countingSource(event, coverage) === event.source;
-    if (!(isCounted && mayHaveHadNoHolder(event))) metrics.recordObserved(event);
+    if (!(isCounted && mayHaveHadNoHolder(event)))
+      metrics.recordObserved(
+        event.kind === 'expired' && event.endsMinimumHold
+          ? { ...event, kind: 'release', outcome: 'released' }
+          : event,
+      );
     // A sidecar reads a key only while its own clients hold it, so it cannot tell how the holds of others end.
     const isSidecar = settings.sampleMode === 'held';
     if (event.reports === 'yes' && !isSidecar) this.marked.apply(event);
@@ -83,6 +88,7 @@ export class RedisEvents {
   #meaningOf(expiry: ExpiredEvent): ExpiryMeaning {
     const { policies, inference, clock } = this.#state;
     if (inference?.wrongTokens.expired(expiry, clock.monoMs())) return 'meant';
+    if (expiry.endsMinimumHold) return 'meant';
     const meaning = policies.meaningOf(expiry);
     return meaning !== 'meant' && this.marked.mayBeMinimumHold(expiry) ? 'guessed' : meaning;
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { MINIMUM_HOLD_MARK, REPORTING_MARK } from '../../../../contract/token-mark.js';
+import { readSeries } from '../metrics/page-reader.js';
 import { makeStore, START_MS } from './make-store.js';
 
 const KEY = 'stock:1';
@@ -35,7 +36,7 @@ describe.each([
 
   /** After holds that ended with a deletion, one is granted for a second, written again after 400 ms, and expires. */
   async function expire(rewrittenToMs?: number) {
-    const { store, clock, watch, conclude, answers, trace } = makeStore();
+    const { store, clock, watch, conclude, answers, trace, metrics } = makeStore();
     Object.assign(trace, { mode: 'always', sinceUs: at(-1) });
     for (let run = 0; run < 5; run += 1) {
       watch(KEY, held(1000));
@@ -52,15 +53,20 @@ describe.each([
       store.tick();
       return answers.findings().findings.map(({ kind }) => kind);
     };
-    return { conclude, findings };
+    return { conclude, findings, metrics };
   }
 
   it.each([
     ['shortens the lease', 100],
     ['keeps the whole lease', 600],
     ['comes from a busy process, and moves the expiry', 800],
-  ])('creates no finding when it expires after a release that %s', async (_, leftMs) => {
-    expect(await (await expire(leftMs)).findings()).toEqual([]);
+  ])('counts as released when it expires after a release that %s', async (_, leftMs) => {
+    const { findings, metrics } = await expire(leftMs);
+    expect(await findings()).toEqual([]);
+    const ends = [...(await readSeries(metrics))].filter(
+      ([name, count]) => count && /expired|unknown_end|observed_released/.test(name),
+    );
+    expect(ends).toEqual([[expect.stringContaining('observed_released_total'), 6]]);
   });
 
   it.each([
