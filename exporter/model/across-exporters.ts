@@ -44,6 +44,7 @@ export const RECORDED = {
   renewals: 'resource:redis_lock_renewals:rate5m',
   renewalsPerMinute: 'resource:redis_lock_renewals:per_minute5m',
   paging: 'resource:redis_lock_loss_would_page:level',
+  pagingAnswer: 'resource:redis_lock_loss_would_page:rank',
   lost: 'resource:redis_lock_lost:increase15m',
   resources: 'resource_team_kind:redis_lock_resource_info:group',
   hotAttempts: 'resource_lock:redis_lock_hot_attempts:sum',

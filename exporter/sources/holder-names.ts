@@ -3,11 +3,13 @@ import { libraryById } from '../libraries/all.js';
 import type { Library } from '../libraries/library.js';
 import { BoundedMap } from '../model/bounded-map.js';
 import type { Observation, OwnerInfo } from '../model/events.js';
+import type { Log } from '../model/log.js';
 import { MAX_CLIENTS, parseClientList } from '../redis/client-list.js';
 import type { BatchCommand } from '../redis/connection.js';
 import type { Deployment } from '../redis/deployment.js';
 import { ignoreFailure } from '../redis/errors.js';
 import { Info } from '../redis/info.js';
+import { COMMANDS } from '../redis/rights.js';
 import { findOtherExporters, type OtherExporters } from './other-exporters.js';
 
 export interface HolderNamesOptions {
@@ -17,6 +19,7 @@ export interface HolderNamesOptions {
   readonly isTraced: boolean;
   /** The name that this exporter's own connections have in CLIENT LIST. */
   readonly connectionName?: string | undefined;
+  readonly log?: Log;
   readonly onInternalError: (error: unknown) => void;
 }
 
@@ -35,6 +38,8 @@ const MAX_CLOSED = 5000;
 const MAX_SERVERS = 100;
 /** Names are truncated to this length, which fits the longest name that our lock client gives its connection. */
 const MAX_NAME = 140;
+
+const isDenied = (reply: unknown): boolean => reply instanceof Error && reply.message.startsWith('NOPERM');
 
 /**
  * Adds readable names to holders: the connection's name from CLIENT LIST, or the name that a library stores beside
@@ -113,6 +118,13 @@ export class HolderNames {
     const [clients] = await this.#ask(key, [['INFO', 'clients']]);
     if ((Info.of(clients)?.number('connected_clients') ?? Infinity) > MAX_CLIENTS) return;
     const [reply] = await this.#ask(key, [['CLIENT', 'LIST']]);
+    if (isDenied(reply))
+      this.#options.log?.warn(
+        'Redis denies CLIENT LIST, so the exporter cannot see sidecars, and reads every hold',
+        {
+          needs: COMMANDS.connections,
+        },
+      );
     const listed = Buffer.isBuffer(reply) ? parseClientList(reply.toString('latin1')) : undefined;
     if (listed === undefined) return;
     this.otherExporters = findOtherExporters(listed, this.#options.connectionName);
@@ -151,7 +163,7 @@ export class HolderNames {
     if (this.#refused.has(name)) return [];
     const nodes = await this.#options.deployment.knownNodes().catch(ignoreFailure);
     const { replies = [] } = (await nodes?.masterOf(key)?.ask(commands).catch(ignoreFailure)) ?? {};
-    if (replies[0] instanceof Error && replies[0].message.startsWith('NOPERM')) this.#refused.add(name);
+    if (isDenied(replies[0])) this.#refused.add(name);
     return replies;
   }
 }

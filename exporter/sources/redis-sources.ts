@@ -9,6 +9,7 @@ import type { HeldKeys } from './client/held-keys.js';
 import { HolderNames } from './holder-names.js';
 import type { EmitEvent } from './keys/hold-follower.js';
 import { KeyspaceView } from './keys/keyspace.js';
+import { type NotedDatabases, NoteSearch } from './notes/note-search.js';
 import { NoteStream } from './notes/note-stream.js';
 import { nameWithWork } from './other-exporters.js';
 import type { cronSchedule } from './schedule.js';
@@ -71,6 +72,8 @@ export interface Surroundings extends ConnectionContext {
 
 interface SourcesContext extends Surroundings, SourcePorts {
   readonly servers: SharedServers;
+  /** Without it, the other databases are not checked for loss notes. */
+  readonly databases?: NotedDatabases;
   readonly onInternalError: OnInternalError;
 }
 
@@ -84,6 +87,8 @@ export interface RedisSources {
    * and shards use.
    */
   readonly notes: Pick<NoteStream, 'state' | 'read' | 'retry'> | undefined;
+  /** Defined if the loss notes of other databases are looked for. */
+  readonly noteSearch: Pick<NoteSearch, 'isWorking' | 'retry'> | undefined;
   readonly view: KeyspaceView;
   readonly holdsReported: Sweeping['holdsReported'];
   /** Whether the settings select this key. */
@@ -169,11 +174,28 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       settings.sampleMode !== 'held' && (settings.locksOf.includes(id) || context.usesLibrary(id)),
     selects: (name) => lockKeys.matches(name),
   });
-  const running = [sweep, followers, blocks];
+  const notes = settings.sampleMode === 'held' ? undefined : new NoteStream(deployment, clock);
+  const hasOthers = notes && !settings.isDatabaseNamed && settings.redisUrl.address.kind !== 'cluster';
+  const noteSearch =
+    hasOthers && context.databases
+      ? new NoteSearch({
+          ...asPart('client', { clock, log, onInternalError }),
+          home: deployment,
+          connect: () =>
+            connectRedis(
+              { ...settings, sampleFrom: 'master' },
+              { ...context, connectionName, onIncident() {} },
+            ).deployment,
+          isReady: () => notes.state === 'ok' && sweep.sampler.state().status === 'ok',
+          databases: context.databases,
+        })
+      : undefined;
+  const running = [sweep, followers, blocks, noteSearch];
   return {
     sampler: sweep.sampler,
     blocks,
-    notes: settings.sampleMode === 'held' ? undefined : new NoteStream(deployment, clock),
+    notes,
+    noteSearch,
     names: new HolderNames({
       ...asPart('connections', shared),
       connectionName,

@@ -12,6 +12,7 @@ import { cached } from '../model/cached.js';
 import type { OnInternalError } from '../model/internal-errors.js';
 import type { Log } from '../model/log.js';
 import { Ledger } from '../sources/client/ledger.js';
+import type { NotesOnly } from '../sources/notes/notes-only.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
@@ -60,6 +61,7 @@ export class StoreState {
   /** Wall time at which the store was created. */
   readonly sinceAtMs: number;
   readonly lossDetails: LossDetails = new LossDetails(this);
+  notesOnly: NotesOnly | undefined;
   readonly incidents: Incidents;
   readonly losses: Losses = new Losses(this);
 
@@ -160,6 +162,16 @@ export class StoreState {
     }
     const news = this.findings.add(finding, wallMs);
     if (news) this.findingLog.write(news, this.clock.monoMs());
+  }
+
+  /** The stream of loss notes. Undefined if this exporter reads none. */
+  get notes(): RedisSources['notes'] {
+    return (this.sampling ?? this.notesOnly)?.notes;
+  }
+
+  /** Whether sampling is on, and does not work at the moment. */
+  get isSamplingBroken(): boolean {
+    return this.sampling !== undefined && this.sampling.sampler.state().status !== 'ok';
   }
 
   /** The incidents of the server that has this lock. */

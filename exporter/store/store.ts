@@ -9,6 +9,7 @@ import {
 } from '../config/settings.js';
 import type { KeptFinding } from '../findings/list.js';
 import { StateFile } from '../findings/state-file.js';
+import type { NotesOnly } from '../sources/notes/notes-only.js';
 import type { RedisSources, SourcePorts } from '../sources/redis-sources.js';
 import { msToMultiple } from '../sources/schedule.js';
 import { StateGauges } from './answers/gauges.js';
@@ -31,6 +32,7 @@ export interface StoreContext extends StateContext {
   readonly startedMs?: number;
   /** Connects to Redis. Not called with `--sample-mode off`. */
   readonly connect: (settings: Settings, ports: SourcePorts) => RedisSources;
+  readonly connectNotes?: (settings: Settings) => NotesOnly;
   /**
    * Creates the inference, which detects lost locks of other libraries. Called once, and only if the settings need it.
    */
@@ -101,13 +103,15 @@ export class Store {
     const changed = changedOptions(state.settings, settings).filter(
       (option) => !['revealKeys', 'publishHotKeys', 'team'].includes(option),
     );
+    if (state.settings.isDatabaseNamed !== settings.isDatabaseNamed) changed.push('redisUrl');
     state.settings = settings;
     state.inference?.settingsChanged();
     state.clientNames = new ClientNames(settings, state.metrics);
     state.policies.publish();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     const old = state.sampling;
-    old?.notes?.retry();
+    state.notes?.retry();
+    old?.noteSearch?.retry();
     if (changed.length === 0 && old?.nameResources(selectionOf(settings)) !== false) return;
     await old?.stop();
     old?.close();
@@ -156,6 +160,7 @@ export class Store {
     this.freeze();
     await this.#stopped;
     this.state.sampling?.close();
+    this.state.notesOnly?.close();
     await this.stateFile?.close();
     this.#memory.leave();
     this.state.reports.ledgers.delete(this.state.ledger);
@@ -172,6 +177,8 @@ export class Store {
     metrics.publishTracing(undefined);
     state.sampling =
       settings.sampleMode === 'off' ? undefined : this.#context.connect(settings, this.#ports());
+    state.notesOnly?.close();
+    state.notesOnly = settings.isNotesOnly && this.#context.connectNotes?.(settings);
     if (discovers(settings)) state.sampling?.setFound(state.found);
   }
 

@@ -6,6 +6,8 @@ import type { OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
 import type { ReportPort, StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
+import type { NotedDatabases } from '../sources/notes/note-search.js';
+import { connectNotes } from '../sources/notes/notes-only.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
@@ -21,6 +23,9 @@ import { Store } from './store.js';
  * number below this.
  */
 const DATABASES = 16;
+
+const NOTES_ONLY = { isNotesOnly: true, sampleMode: 'off', trace: 'off' } as const;
+const FOUND_NOTES = 'another database has loss notes, which are read from now on';
 
 /**
  * Entry point of the inference, the optional part that detects lost locks of other libraries. One instance serves all
@@ -56,6 +61,8 @@ export class Stores {
   #given: readonly Settings[] = [];
   /** Databases that lock clients have named, each with the batches that came before its store was open. */
   readonly #ofClients = new Map<number, WaitingPort>();
+  /** Databases in which loss notes were found. */
+  readonly #withNotes = new Set<number>();
   #applied: Promise<void> = Promise.resolve();
   #isDiscovering = true;
 
@@ -79,7 +86,7 @@ export class Stores {
     return [...this.#byName.values()];
   }
 
-  /** Whether `--discover` or a lock client has added this store, for locks in another database. */
+  /** Whether `--discover`, a lock client or a loss note has added this store, for locks in another database. */
   isAdded({ settings }: Store): boolean {
     return !this.#given.some(({ store }) => store === settings.store);
   }
@@ -122,6 +129,10 @@ export class Stores {
     const open = this.all().find(
       ({ settings: { redisUrl } }) => redisUrl.db === db && serverKey(redisUrl) === server,
     );
+    if (open?.settings.isNotesOnly && !this.#ofClients.has(db)) {
+      this.#ofClients.set(db, new WaitingPort());
+      this.#addFoundStoresSoon();
+    }
     if (open) return { store: open.settings.store, port: open.clientEvents };
     const [first] = this.#given;
     const mayAdd =
@@ -137,6 +148,14 @@ export class Stores {
     return { store: storeOfDatabase(db), port };
   }
 
+  readonly #noted: NotedDatabases = {
+    isRead: (db) => this.all().some(({ settings }) => settings.redisUrl.db === db),
+    onFound: (db) => {
+      this.#withNotes.add(db);
+      this.#addFoundStoresSoon();
+    },
+  };
+
   #enqueue(step: () => Promise<void>): Promise<void> {
     const done = this.#applied.then(step);
     this.#applied = done.catch(() => {});
@@ -144,16 +163,18 @@ export class Stores {
   }
 
   /**
-   * Settings for the additional databases that `--discover` or lock clients have revealed. They are copied from the
-   * first configured store, so the user's rules and policies apply there too.
+   * Settings for the additional databases that `--discover`, lock clients or loss notes have revealed. They are copied from the
+   * first configured store, so the user's rules and policies apply there too. A note alone starts no scan or watch.
    */
   #foundStores(): Settings[] {
     const home = this.#byName.get(this.#given[0]?.store ?? '');
     if (home === undefined || this.#given[0]?.isDatabaseNamed) return [];
     const { settings, inference } = home.state;
-    return [...new Set([...(inference?.discovery.databases ?? []), ...this.#ofClients.keys()])]
+    const withLocks = new Set([...(inference?.discovery.databases ?? []), ...this.#ofClients.keys()]);
+    return [...new Set([...withLocks, ...(sampledBy(settings) === 'sweep' ? this.#withNotes : [])])]
       .map((db) => ({
         ...settings,
+        ...(!withLocks.has(db) && NOTES_ONLY),
         store: storeOfDatabase(db),
         redisUrl: { ...settings.redisUrl, db },
         isDatabaseNamed: true,
@@ -167,10 +188,18 @@ export class Stores {
 
   async #addFoundStores(): Promise<void> {
     const found = this.#foundStores();
-    const added = found.filter(({ store }) => !this.#byName.has(store));
+    const added = found.filter(
+      ({ store, sampleMode }) => this.#byName.get(store)?.settings.sampleMode !== sampleMode,
+    );
     if (added.length === 0 || !this.#isDiscovering) return;
-    for (const { store, redisUrl } of added)
-      this.#context.log.info(MESSAGES.foundDatabase, { store, database: redisUrl.db });
+    for (const settings of added) {
+      const { store, redisUrl, isNotesOnly } = settings;
+      this.#context.log.info(isNotesOnly ? FOUND_NOTES : MESSAGES.foundDatabase, {
+        store,
+        database: redisUrl.db,
+      });
+      await this.#byName.get(store)?.reconfigure(settings);
+    }
     await this.#match([...this.#given, ...found], { keepsSettings: true });
   }
 
@@ -192,9 +221,10 @@ export class Stores {
       metrics.removeStore(name);
     }
     await Promise.all([...kept, ...removed.map(([, store]) => store.close())]);
+    const sampled = this.all().filter(({ settings }) => !settings.isNotesOnly);
     await this.#inference?.setStores(
-      this.all(),
-      this.all().filter((store) => this.isAdded(store)),
+      sampled,
+      sampled.filter((store) => this.isAdded(store)),
     );
     if (!keepsSettings) metrics.settingsApplied(list.map(sampledBy));
   }
@@ -243,7 +273,9 @@ export class Stores {
       attachInference: (state, events) =>
         this.#inference?.attach(state, events, () => this.#addFoundStoresSoon()),
       metrics: context.metrics.addStore(settings.store, policiesOf(settings)),
-      connect: (current, ports) => connectSources(current, { ...context, ...ports, servers: this.#servers }),
+      connect: (current, ports) =>
+        connectSources(current, { ...context, ...ports, servers: this.#servers, databases: this.#noted }),
+      connectNotes: (current) => connectNotes(current, context),
     });
     await store.stateFile?.restore();
     return store;

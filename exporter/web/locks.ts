@@ -20,7 +20,7 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
  * @param rest the note to show below the list if it is truncated
  */
 export function heldSection(
-  { matching, locks }: LocksAnswer,
+  { matching, locks, omitsShortHolds }: LocksAnswer,
   stores: Stores,
   rest: Part,
   options: TableOptions = {},
@@ -29,7 +29,7 @@ export function heldSection(
     2 * Number(troubles.some(blocksWork)) + Number(Boolean(waiters));
   const rows = locks.toSorted((a, b) => urgency(b) - urgency(a));
   return html`<section>
-<h2>${amount(matching, 'lock')} held now</h2>
+<h2>${omitsShortHolds ? html`Held now <small>without short holds, which only the sidecars count</small>` : `${amount(matching, 'lock')} held now`}</h2>
 ${rows.length > 0 && heldTable(rows, stores, options)}
 ${matching > Math.min(rows.length, options.limit ?? Infinity) && html`<p class="note">${rest}</p>`}
 </section>`;

@@ -52,8 +52,6 @@ export interface ScanReport {
   readonly gaps: readonly Gap[];
   /** Databases that have keys, and could not be read. */
   readonly unread: readonly number[];
-  /** Other databases that contain the stream to which our lock client writes reports of lost locks. Default none. */
-  readonly noted?: readonly number[];
 }
 
 export interface DiscoveryLoopContext extends ConnectionContext {
@@ -242,7 +240,6 @@ class ScanReporter {
     const [scan, clock] = [this.#scan, this.#clock];
     if (clock.monoMs() < this.#dueMs) return;
     await scan.findDatabases(REPORT_MS / 2);
-    const noted = await scan.findNotes();
     const gaps = scan.gaps();
     if (await this.#nodes.missing()) gaps.push('other_nodes');
     await this.#checkData();
@@ -251,7 +248,7 @@ class ScanReporter {
     // pattern matches one.
     const isReady = !gaps.includes('cut') || this.#ageMs() >= EVIDENCE_MS;
     const databases = scan.families();
-    if (isReady && !this.isInvalid) this.#onReport({ databases, gaps, unread: scan.unread, noted });
+    if (isReady && !this.isInvalid) this.#onReport({ databases, gaps, unread: scan.unread });
     this.#dueMs = startMs + Math.max(REPORT_MS, (clock.monoMs() - startMs) / JUDGING_SHARE);
   }
 

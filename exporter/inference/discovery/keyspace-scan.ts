@@ -1,12 +1,11 @@
 import type { Clock } from '../../../contract/clock.js';
-import { NOTES_KEY } from '../../../contract/loss-notes.js';
 import type { Settings } from '../../config/settings.js';
 import { sum, sumBy } from '../../model/basics.js';
 import { sleep } from '../../model/sleep.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, NodeSet, SampledNode } from '../../redis/deployment.js';
-import { ignoreFailure, isLastingRefusal } from '../../redis/errors.js';
+import { ignoreFailure } from '../../redis/errors.js';
 import { countKeys, type KeysRead } from '../../redis/scan.js';
 import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import { Novelty, type TraceKnowledge } from './novelty.js';
@@ -22,8 +21,6 @@ export type Gap =
   | 'too_many_shapes'
   | 'other_nodes'
   | 'no_info';
-
-const NOTES_EVERY_MS = 5000;
 
 type OpenDatabase = (db: number) => Pick<Deployment, 'nodes' | 'close'>;
 
@@ -54,12 +51,6 @@ export class KeyspaceScan {
   readonly #watches: readonly ServerWatch[];
   readonly #others: OtherDatabases | undefined;
   #homeKeys = 0;
-  /**
-   * Databases that {@link findNotes} need not check again: the stream of loss reports was `found`, or Redis `refused`
-   * the check.
-   */
-  readonly #notes = new Map<number, 'found' | 'refused'>();
-  #notesDueMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: KeyspaceScanOptions) {
     const { nodes, clock, openDatabase, limitsOf, traceOf } = options;
@@ -147,24 +138,6 @@ export class KeyspaceScan {
    */
   async findDatabases(maxAgeMs = 0): Promise<void> {
     await this.#others?.update(maxAgeMs).catch(ignoreFailure);
-  }
-
-  /**
-   * Lists the other databases that contain the stream to which our lock client writes reports of lost locks ("notes").
-   * The stream may be the only sign of locks there, because a short job's lock can be gone before any scan.
-   */
-  async findNotes(): Promise<number[]> {
-    const nowMs = this.#options.clock.monoMs();
-    if (this.#others && nowMs >= this.#notesDueMs) {
-      this.#notesDueMs = nowMs + NOTES_EVERY_MS;
-      for (const { node } of this.#readers().slice(1)) {
-        if (this.#notes.has(node.db)) continue;
-        const [type] = await node.redis.batch([['TYPE', NOTES_KEY]]);
-        if (String(type) === 'stream') this.#notes.set(node.db, 'found');
-        else if (isLastingRefusal(type)) this.#notes.set(node.db, 'refused');
-      }
-    }
-    return [...this.#notes].flatMap(([db, answer]) => (answer === 'found' ? [db] : []));
   }
 
   /** Unsubscribes from key changes, and closes the connections to other databases. */

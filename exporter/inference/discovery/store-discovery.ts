@@ -204,7 +204,7 @@ export class StoreDiscovery implements Discovery {
    * Updates the discovered locks from discovery's latest sample of keys.
    * @param reportsDatabase whether this store also reports the locks found in the given other database
    */
-  apply({ databases, gaps, unread, noted = [] }: ScanReport, reportsDatabase: (db: number) => boolean): void {
+  apply({ databases, gaps, unread }: ScanReport, reportsDatabase: (db: number) => boolean): void {
     this.#report = { gaps: gaps.filter((gap) => gap !== 'cut' && gap !== 'failed'), unread };
     for (const db of this.#others.keys()) if (!reportsDatabase(db)) this.#others.delete(db);
     for (const [db, families] of databases) {
@@ -213,8 +213,6 @@ export class StoreDiscovery implements Discovery {
         this.#discoveredIn(db).add(families, this.#blankSettings(), this.#context.clock.monoMs());
     }
     for (const [db, { resources }] of this.#others) if (resources.size > 0) this.#databases.add(db);
-    for (const db of noted)
-      if (db !== this.#settings.redisUrl.db && reportsDatabase(db)) this.#databases.add(db);
     this.#judge();
     this.#log();
     this.#context.onReport();

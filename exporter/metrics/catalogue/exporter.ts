@@ -177,6 +177,13 @@ export const STORE_FAMILIES = {
     labels: ['store', 'mode', 'team'],
     help: 'Always 1, with one series for each store. mode is the --sample-mode: sweep (also for watch), held or off. team is absent without --team.',
   },
+  notes_up: {
+    ...GAUGE,
+    created: 'lazy',
+    unit: 'boolean',
+    labels: ['store', 'databases'],
+    help: '1 while the exporter reads the loss notes of this store (databases="own"), or checks the server’s other databases for notes ("others"). Absent in sidecars and shards.',
+  },
   verdict: {
     sources: [],
     type: 'gauge',

@@ -78,15 +78,18 @@ export function createAnswers(
     });
   };
   const locks = (query: LocksQuery) =>
-    masked(
-      answerLocks(query, store, sampling?.sampler, {
+    masked({
+      ...(leavesHoldsUnread(state, 'keys' in query ? undefined : query.resource) && {
+        omitsShortHolds: true as const,
+      }),
+      ...answerLocks(query, store, sampling?.sampler, {
         revealKeys,
         digestOf,
         sampled: sampledStore(state),
         holderOf: (owner) => ledger.holderOf(owner),
         clientsOf: (lock) => ledger.clientsOf(lock),
       }),
-    );
+    });
   return {
     findings: () => {
       const saving = of.stateFile?.state ?? ('off' as const);
@@ -127,14 +130,15 @@ export function createAnswers(
       const isTraced = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
       const judged = judgeStore({
         status,
+        isNotesOnly: state.settings.isNotesOnly,
         resources: state.history.followed(monoMs),
         recent,
         records: state.coverage.all,
         findings: findings.shown(),
         pagingEvents: state.metrics.lastEvents.recent(),
         troubles,
-        warnings: sampled && [
-          ...lockWarnings(sampled),
+        warnings: [
+          ...(sampled ? lockWarnings(sampled) : []),
           ...state.noteStatus.warnings().map((one) => ({ store, ...one })),
         ],
         hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
@@ -191,4 +195,11 @@ function withEvidence({ entries: recent, forgotten }: Timeline, findings: readon
     omitted: missing > 0 ? { after: older.size, entries: missing } : null,
     forgotten: 0,
   };
+}
+
+/** Whether short holds of this resource, or of any, are left to sidecars. */
+function leavesHoldsUnread({ coverage, clock }: Store['state'], resource: string | undefined): boolean {
+  return [...coverage.all].some(
+    ([name, record]) => (resource ?? name) === name && record.hasUntimedHolds(clock.monoMs()),
+  );
 }

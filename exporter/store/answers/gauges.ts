@@ -31,7 +31,14 @@ export class StateGauges {
     );
     this.#paging.tick(nowMs);
     hotKeys.publish();
+    this.#publishNotes();
     this.#countEvicted();
+  }
+
+  #publishNotes(): void {
+    const { metrics, notes, sampling, isSamplingBroken } = this.#state;
+    const own = notes && notes.state === 'ok' && !isSamplingBroken;
+    metrics.publishReadingNotes({ own, others: sampling?.noteSearch?.isWorking });
   }
 
   #countEvicted(): void {

@@ -37,6 +37,8 @@ interface LocksOptions {
 export type LocksAnswer = Omit<ReturnType<typeof answerLocks>, 'store'> & {
   /** Name of the monitored database. `null` if the response covers several; each lock then names its own. */
   readonly store: string | null;
+  /** Set if short holds are left to sidecars, so that more locks may be held than are listed. */
+  readonly omitsShortHolds?: true;
 };
 export type ShownLock = LocksAnswer['locks'][number];
 

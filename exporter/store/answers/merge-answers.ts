@@ -138,6 +138,7 @@ export function mergeLocks(all: readonly LocksAnswer[], limit: number | undefine
     sample,
     reason,
     takenAtMs: times.length > 0 ? Math.min(...times) : null,
+    ...(all.some(({ omitsShortHolds }) => omitsShortHolds) && { omitsShortHolds: true }),
     truncated: all.some(({ truncated }) => truncated),
     matching: all.reduce((total, { matching }) => total + matching, 0),
     locks: all

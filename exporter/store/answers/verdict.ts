@@ -62,6 +62,8 @@ export type Warning = Pick<Reason, 'store' | 'resource' | 'statement' | 'advice'
   Partial<Pick<Trouble, 'held'>>;
 
 export interface VerdictInput {
+  /** The store exists only for its loss notes, so it is not meant to be sampled. */
+  readonly isNotesOnly?: true | undefined;
   readonly status: StoreStatus;
   readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
@@ -110,7 +112,7 @@ export function judgeStore(all: VerdictInput): Verdict {
   const { status, resources, troubles, recent, kindOf, nowMs } = input;
   const { store } = status;
   const found = findingReasons(input);
-  const unread = unreadReason(status);
+  const unread = input.isNotesOnly ? undefined : unreadReason(status);
   const paging = [...(input.pagingEvents?.keys() ?? [])].filter((name) => (input.resource ?? name) === name);
   const counted = [...new Set([WHOLE_STORE, ...input.records.keys(), ...paging])].flatMap((resource) =>
     countedReasons(resource, input, found),

@@ -6,7 +6,6 @@ import { END_DELAY_MS, MAX_NOTES, NOTES_TTL_MS } from '../../../contract/loss-no
 import { ResourceCap } from '../../../contract/resource.js';
 import type { Note } from '../../../contract/wire/note.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
-import { discovers } from '../../config/settings.js';
 import type { Loss } from '../../findings/finding.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { BoundedMap } from '../../model/bounded-map.js';
@@ -87,10 +86,8 @@ export class NoteIntake {
   }
 
   async #read(): Promise<void> {
-    const { sampling, clock, noteStatus, coverage, metrics } = this.#state;
-    // Do not read the stream while the periodic sampling of Redis fails.
-    if (sampling?.notes === undefined || sampling.sampler.state().status !== 'ok') return;
-    const { notes } = sampling;
+    const { notes, isSamplingBroken, clock, noteStatus, coverage, metrics } = this.#state;
+    if (notes === undefined || isSamplingBroken) return;
     const before = notes.state;
     this.#ticks = IDLE_TICKS;
     this.#isReading = true;
@@ -187,10 +184,10 @@ export class NoteIntake {
    * never saw it.
    */
   #isResponsibleFor(note: Note, key: string | undefined, age: 'recent' | 'old'): boolean {
-    const { settings, sampling, ledger, noteStatus } = this.#state;
-    if (ledger.hasSender(note) || (key !== undefined && sampling?.selects(key))) return true;
+    const { settings, sampling, notesOnly, ledger, noteStatus } = this.#state;
+    if (ledger.hasSender(note) || (key !== undefined && (sampling ?? notesOnly)?.selects(key))) return true;
     const mayBeIgnored = key === undefined ? settings.ignore.length > 0 : matcherOf(settings.ignore)(key);
-    if (discovers(settings) && !mayBeIgnored) return true;
+    if (settings.discover && !mayBeIgnored) return true;
     if (age === 'recent') noteStatus.skipped(key !== undefined && mayBeIgnored ? 'ignored' : 'unselected');
     return false;
   }

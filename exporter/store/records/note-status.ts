@@ -32,7 +32,7 @@ interface StatusState {
   readonly clock: Clock;
   readonly log: Log;
   readonly coverage: Coverage;
-  readonly sampling: RedisSources | undefined;
+  readonly notes: RedisSources['notes'];
 }
 
 /**
@@ -75,7 +75,7 @@ export class NoteStatus {
   }
 
   #problem(): Notice | undefined {
-    const state = this.#state.sampling?.notes?.state ?? 'unknown';
+    const state = this.#state.notes?.state ?? 'unknown';
     return state === 'ok' || state === 'unknown' ? undefined : PROBLEMS[state];
   }
 

@@ -106,6 +106,23 @@ it('an exporter given only a Redis URL finds the loss note of a lock that it nev
   expect(await exporter.metrics()).not.toMatch(/resource="[^"]*(fence|losses)/);
 });
 
+it('a loss note from before the start is found in another database, which is neither scanned nor watched for it', async () => {
+  const redis = await own(startRedis());
+  const { lose } = await pod(redis.client({ db: 3 }));
+  await lose('lock:billing:1');
+  const monitor = await redis.client().monitor();
+  onTestFinished(() => monitor.disconnect());
+  const commands = new Set<string>();
+  monitor.on('monitor', (_time, [name], _source, db) => db === '3' && commands.add(name.toLowerCase()));
+  const exporter = await start('--redis-url', redis.url);
+  expect(await exporter.noted('lock:billing:1')).toMatchObject({ store: 'db3' });
+  await exporter.shows(LAST_EVENT, { store: 'db3' });
+  await lose('lock:billing:2');
+  expect(await exporter.shows(LOST, { store: 'db3' })).toBe(1);
+  expect(['xrevrange', 'scan', 'subscribe'].filter((name) => commands.has(name))).toEqual(['xrevrange']);
+  expect(await exporter.value('redis_lock_up', { store: 'db3' })).toBeUndefined();
+});
+
 it('the exporter keeps reading loss notes after their key had the wrong type, a huge entry, or restarted stream ids', async () => {
   const redis = await own(startRedis());
   const admin = redis.client();

@@ -10,6 +10,7 @@ const NO_SCRIPT = replyError('NOSCRIPT No matching script. Please use EVAL.');
 /** The commands about connections, scripts, channels and the server itself. */
 export const SERVER_COMMANDS: Readonly<Record<string, Command>> = {
   ping: () => ({ status: 'PONG' }),
+  select: (_, [db]) => (db === '0' ? { status: 'OK' } : new Error('ERR DB index is out of range')),
   time: ({ meter }) => [String(Math.floor(meter.nowUs() / 1e6)), String(meter.nowUs() % 1e6)],
   info: (server, sections) => sections.map((section) => infoOf(server, section)).join('\r\n'),
   'config|get': ({ config }, [name = '']) => {

@@ -68,7 +68,12 @@ describe('the JSON API and its reference documentation', () => {
       ...others
     } = documentedFields('A finding');
     const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
-    const { isAfterMaxHold: _afterMaxHold, ...lossFields } = documentedFields('A loss');
+    const {
+      renewalError: _error,
+      isServerChanged: _changed,
+      isAfterMaxHold: _afterMaxHold,
+      ...lossFields
+    } = documentedFields('A loss');
     expectFields([...shown, ...overruns, traced], fields);
     expectFields(
       [...shown, traced].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
@@ -103,7 +108,9 @@ describe('the JSON API and its reference documentation', () => {
       },
       { what: 'a sample of both keys' },
     );
-    expectFields([whole], documentedFields('locks'));
+    // That field needs sidecars, and has its own test.
+    const { omitsShortHolds: _, ...fields } = documentedFields('locks');
+    expectFields([whole], fields);
     expectFields(whole.locks as Json[], documentedFields('A held lock'));
   });
 

@@ -126,6 +126,8 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
         .locks.map(({ meanHoldMs }) => meanHoldMs),
     ).toEqual(Array(10).fill(null));
     expect(page()).toContain('the reports of the lock client');
+    expect(page()).toContain('without short holds');
+    expect(page()).not.toMatch(/\d locks? held now/);
   });
 
   it('shows hold times again 15 minutes after the last hold that it did not time', async () => {
