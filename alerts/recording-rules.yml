@@ -82,12 +82,34 @@ groups:
         or redis_lock_loss_would_page and on (cluster, namespace, job, store, resource) redis_lock_resource_source_info{source="client"}
         or 0.75 * redis_lock_loss_would_page
       )
-  # Tells the dashboards that these rules are loaded.
+  # Whether the loss of a pod that dies would page: 0 no, 1 notes cannot be read, 2 nobody reads notes, 3 usually, 4 yes, 5 turned off.
+  - record: resource:redis_lock_loss_would_page:rank
+    expr: |-
+      0 + 0 * (resource:redis_lock_loss_would_page:level == 0)
+      or 3 + 0 * (resource:redis_lock_loss_would_page:level == 0.75)
+      or 5 + 0 * (resource:redis_lock_loss_would_page:level == 0.5)
+      or 4 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace, store) redis_lock_notes_up{databases="own"} == 1)
+      or 4 + 0 * (resource:redis_lock_loss_would_page:level{store=~"db[0-9]+"} and on (cluster, namespace) redis_lock_notes_up{databases="others"} == 1
+        unless on (cluster, namespace, store) redis_lock_notes_up{databases="own"})
+      or 1 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace) redis_lock_notes_up == 0)
+      or 2 + 0 * (resource:redis_lock_loss_would_page:level)
+  # Older dashboards read this to see that the rules are loaded.
   - record: job:redis_lock_dashboard_rules:group
     expr: group by (cluster, namespace, job) (redis_lock_verdict)
   # Number of series in one scrape of all exporters.
   - record: job:redis_lock_samples:sum
     expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
+  # Attempts at each hot lock, over all exporters.
+  - record: resource_lock:redis_lock_hot_attempts:sum
+    expr: |-
+      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+        redis_lock_hot_attempts
+        or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
+          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
+      ))[30s:30s])
 - name: redis-lock-recording-holds
   rules:
   # P99 of the wait for a lock.
@@ -137,7 +159,7 @@ groups:
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
   rules:
-  # Share of the time for which each hot lock is held, over all exporters. Here and in the next two rules, the last term estimates the final minute of a sidecar that has just stopped.
+  # Share of the time for which each hot lock is held, over all exporters. In the rules for hot locks, the last term estimates the final minute of a sidecar that has just stopped.
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
       last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
@@ -149,17 +171,6 @@ groups:
           unless on (cluster, namespace, job, store, instance) redis_lock_store_info
         ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
       ), 1))[30s:30s])
-  # Attempts at each hot lock, over all exporters.
-  - record: resource_lock:redis_lock_hot_attempts:sum
-    expr: |-
-      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_attempts
-        or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      ))[30s:30s])
   # Holds of each hot lock in a minute, over all exporters.
   - record: resource_lock:redis_lock_hot_holds:sum
     expr: |-

@@ -511,9 +511,9 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
   const total = (gauge: string) =>
     `sum by (${RESOURCE}, lock) (sum_over_time(redis_lock_hot_${gauge}[${duration(ticketWindow)}]))`;
   const unwaited = {
-    comment: 'Hot locks with about one attempt for each call, so that refused callers do not wait.',
+    comment: 'Hot locks whose refused callers do not wait: a call makes about one attempt, or none retries.',
     record: 'resource_lock:redis_lock_hot_attempts:without_waiting',
-    expr: `${total('attempts')}\n<= ${limits.hotLockAttemptsPerCall} * (\n  ${total('holds')}\n  + ${total('gave_up_calls')}\n)`,
+    expr: `${total('attempts')}\n<= ${limits.hotLockAttemptsPerCall} * (\n  ${total('holds')}\n  + ${total('gave_up_calls')}\n)\nor ${attempts.record}\nunless on (${RESOURCE}) ${increases('acquire_retries_total', ticketWindow)} > 0`,
   };
   const ofResource = (aggregation: string) => `${aggregation} by (${RESOURCE}) (${attempts.record})`;
   const common = { subject: 'hot', signal: 'state', scope: 'resource' } as const;
@@ -532,7 +532,6 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
           expr: [
             `clamp_max(${perLock('hot_busy_ratio')}, 1)`,
             `and on (${RESOURCE}, lock) ${attempts.record}`,
-            `and on (${RESOURCE}) ${increases('acquire_retries_total', ticketWindow)} > 0`,
             `unless on (${RESOURCE}, lock) ${unwaited.record}`,
             // The recorded level decides. Written as `unless`, the alert also works without the file that records it.
             `unless on (${RESOURCE}, lock) max_over_time(${RECORDED.hotLevel}[${duration(bridge)}]) < ${ADVICE.saturated.level}`,

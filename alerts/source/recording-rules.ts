@@ -53,8 +53,9 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
     },
     outcomes(),
     pagingLevel(),
+    pagingRank(),
     {
-      comment: 'Tells the dashboards that these rules are loaded.',
+      comment: 'Older dashboards read this to see that the rules are loaded.',
       record: CURRENT_RULES,
       expr: `group by (${JOB}) (redis_lock_verdict)`,
     },
@@ -62,6 +63,11 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
       comment: 'Number of series in one scrape of all exporters.',
       record: 'job:redis_lock_samples:sum',
       expr: `sum by (${JOB}) (scrape_samples_post_metric_relabeling{job="${job}",${EXPORTERS_ONLY}})`,
+    },
+    {
+      comment: 'Attempts at each hot lock, over all exporters.',
+      record: RECORDED.hotAttempts,
+      expr: settled(hotTotal('hot_attempts', LOCKS)),
     },
   ];
   return [
@@ -139,6 +145,30 @@ function pagingLevel(): RecordingRule {
     comment: 'Whether a loss would page: 1 yes, 0.75 usually, 0.5 turned off in the settings, 0 no.',
     record: RECORDED.paging,
     expr: `max by (${RESOURCE}) (\n  ${levels.join('\n  or ')}\n)`,
+  };
+}
+
+/** Refines {@link pagingLevel} for a pod that dies with its sidecar, whose loss pages only through its note. */
+function pagingRank(): RecordingRule {
+  const level = RECORDED.paging;
+  const [site, store] = ['on (cluster, namespace)', 'on (cluster, namespace, store)'];
+  const notes = (databases: string) => `redis_lock_notes_up{databases="${databases}"}`;
+  // A database that is checked for notes counts as read, until its first note makes it a store that answers for itself.
+  const checked = `${level}{store=~"db[0-9]+"} and ${site} ${notes('others')} == 1\n  unless ${store} ${notes('own')}`;
+  const cases = [
+    [0, `${level} == 0`],
+    [3, `${level} == 0.75`],
+    [5, `${level} == 0.5`],
+    [4, `${level} and ${store} ${notes('own')} == 1`],
+    [4, checked],
+    [1, `${level} and ${site} redis_lock_notes_up == 0`],
+    [2, level],
+  ];
+  return {
+    comment:
+      'Whether the loss of a pod that dies would page: 0 no, 1 notes cannot be read, 2 nobody reads notes, 3 usually, 4 yes, 5 turned off.',
+    record: RECORDED.pagingAnswer,
+    expr: cases.map(([rank, resources]) => `${rank} + 0 * (${resources})`).join('\nor '),
   };
 }
 
@@ -284,14 +314,9 @@ function hotRules(): RecordingRule[] {
   return [
     {
       comment:
-        'Share of the time for which each hot lock is held, over all exporters. Here and in the next two rules, the last term estimates the final minute of a sidecar that has just stopped.',
+        'Share of the time for which each hot lock is held, over all exporters. In the rules for hot locks, the last term estimates the final minute of a sidecar that has just stopped.',
       record: HOT_BUSY_RULE,
       expr: settled(BUSY),
-    },
-    {
-      comment: 'Attempts at each hot lock, over all exporters.',
-      record: RECORDED.hotAttempts,
-      expr: settled(hotTotal('hot_attempts', LOCKS)),
     },
     {
       comment: 'Holds of each hot lock in a minute, over all exporters.',

@@ -51,7 +51,10 @@ function versions(): PanelSource {
 
 /** How many exporters were scraped. A line for each would be unreadable with many sidecars. */
 function targets(): PanelSource {
-  const exporters = (mode: string) => `count(${maxBy(['job', 'instance'], family('store_info', mode))})`;
+  // A central exporter also has stores without a scan, for the loss notes of other databases.
+  const central = maxBy(['job', 'instance'], family('store_info', 'mode="sweep"'));
+  const exporters = (mode: string) =>
+    `count(${maxBy(['job', 'instance'], family('store_info', mode))}${mode.includes('!=') ? ` unless ${central}` : ''})`;
   // Lets a line fall to 0 instead of ending, so that a step with a gap does not look whole.
   const orZero = (mode: string) =>
     `${exporters(mode)}\nor 0 * group(last_over_time(${family('store_info', mode)}[$__range] @ end()))`;

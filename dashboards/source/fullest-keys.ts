@@ -180,7 +180,7 @@ export function fullestKeys(): PanelSource {
         expr: ofEachLock(`(${advice()})\nand ${PEAK}`),
         due: 'minutes',
       },
-      { title: 'Minutes', unit: 'locale', decimals: 0, expr: ofEachLock(adviceMinutes()), due: 'trouble' },
+      { title: 'Minutes', unit: 'none', decimals: 0, expr: ofEachLock(adviceMinutes()), due: 'trouble' },
       { ...SHARE, title: 'Busy on average', decimals: 1, steps: BUSY, expr: withKeys(mean, ANY_PEAK) },
       { ...SHARE, title: 'Busy at its peak', steps: BUSY, expr: ofEachLock(USUAL_PEAK) },
       {

@@ -20,7 +20,7 @@ interface Answer {
 const PAGING = recorded(RECORDED.paging);
 
 /** The first that applies is shown. */
-const ANSWERS: readonly Answer[] = [
+const OF_EXPORTERS: readonly Answer[] = [
   {
     when: `max(${exporterTargets()}) == 0`,
     text: 'No: every exporter is down',
@@ -45,30 +45,44 @@ const ANSWERS: readonly Answer[] = [
     next: 'Check Redis, the network and the login. “Sample errors” below has the reason.',
     meaning: 'warn',
   },
+];
+
+/** The words for each rank of the recording rule. With working exporters, the lowest of all resources is shown. */
+const OF_RESOURCES: readonly Omit<Answer, 'when'>[] = [
   {
-    when: `${PAGING} == 0`,
     text: 'Not in every resource',
     next: 'Open the web UI, which says what each of the resources below needs.',
     meaning: 'warn',
   },
   {
-    when: `${PAGING} == 0.75`,
+    text: 'Not if its pod dies: notes cannot be read',
+    next: 'Give the central exporter the permissions for loss notes. Its log names them.',
+    meaning: 'warn',
+  },
+  {
+    text: 'Not if its pod dies: nobody reads notes',
+    next: 'Run a central exporter of this version for each Redis, with no database in its address.',
+    meaning: 'warn',
+  },
+  {
     text: 'Usually',
     next: 'Nothing. Losses of other libraries are inferred from Redis, so some are missed.',
     meaning: 'plain',
   },
-  { when: `${PAGING} == 1`, text: 'Yes', next: 'Nothing.', meaning: 'plain' },
+  { text: 'Yes', next: 'Nothing.', meaning: 'plain' },
   {
-    when: PAGING,
     text: 'No: turned off in the settings',
     next: 'Nothing, if no resource is meant to page.',
     meaning: 'unknown',
   },
 ];
 
-const ANSWER = anyOf(...ANSWERS.map(({ when }, at) => `${at + 1} * group(${when})`));
+const ANSWER = anyOf(
+  ...OF_EXPORTERS.map(({ when }, at) => `${at + 1} * group(${when})`),
+  `${OF_EXPORTERS.length + 1} + min(${recorded(RECORDED.pagingAnswer)})`,
+);
 const wordsOf = (part: 'text' | 'next'): Words =>
-  Object.fromEntries(ANSWERS.map((one, at) => [at + 1, [one[part], one.meaning]]));
+  Object.fromEntries([...OF_EXPORTERS, ...OF_RESOURCES].map((one, at) => [at + 1, [one[part], one.meaning]]));
 
 export function wouldPageTiles(): PanelSource[] {
   const tile = { unit: 'none', height: 3, queries: [{ expr: ANSWER }] } as const;
@@ -77,7 +91,7 @@ export function wouldPageTiles(): PanelSource[] {
       ...tile,
       title: 'Would a loss page now?',
       description:
-        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It cannot see Alertmanager, its silences or your pager.',
+        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It assumes that clients write loss notes, and that the central exporter selects their keys. It cannot see Alertmanager, its silences or your pager.',
       noData: 'Not known',
       width: 9,
       textPx: 17,

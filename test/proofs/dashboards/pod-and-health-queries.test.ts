@@ -11,7 +11,12 @@ function target(instance: string, series: Record<string, string>) {
 }
 
 const exporter = (instance: string, mode: string, values = '1x20', up = values) =>
-  target(instance, { up, exporter_build_info: values, [`store_info mode="${mode}"`]: values });
+  target(instance, {
+    up,
+    exporter_build_info: values,
+    [`store_info mode="${mode}"`]: values,
+    ...(mode === 'sweep' && { 'notes_up databases="own"': values }),
+  });
 const reports = (instance: string, kind = 'mutex') =>
   target(instance, {
     'resource_source_info resource="stock",source="client"': '1x20',
@@ -29,7 +34,12 @@ it.each([
     'the central exporter was replaced',
     [...SIDECAR, ...exporter('old', 'sweep', GONE), ...exporter('new', 'sweep', '_x13 1x7')],
   ],
-  ['Yes', 'there never was a central exporter', SIDECAR],
+  ['Not if its pod dies: nobody reads notes', 'there never was a central exporter', SIDECAR],
+  [
+    'Not if its pod dies: nobody reads notes',
+    'the central exporter does not say that it reads notes',
+    [...SIDECAR, ...CENTRAL.slice(0, -1)],
+  ],
   [
     'Not always: a central exporter is missing',
     'the central exporter has left',

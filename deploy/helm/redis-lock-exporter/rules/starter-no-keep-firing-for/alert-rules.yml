@@ -1055,7 +1055,7 @@ groups:
       max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
         redis_lock_hot_attempts
       )[2m:30s])
-  # Hot locks with about one attempt for each call, so that refused callers do not wait.
+  # Hot locks whose refused callers do not wait: a call makes about one attempt, or none retries.
   - record: resource_lock:redis_lock_hot_attempts:without_waiting
     expr: |-
       sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_attempts[15m]))
@@ -1063,6 +1063,8 @@ groups:
         sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_holds[15m]))
         + sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_gave_up_calls[15m]))
       )
+      or resource_lock:redis_lock_hot_attempts:max2m
+      unless on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
   # Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.
   - record: resource_lock:redis_lock_hot_busy_ratio:max2m
     expr: |-
@@ -1076,7 +1078,6 @@ groups:
         ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
       )[2m:30s]), 1)
       and on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:max2m
-      and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
       unless on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:without_waiting
       unless on (cluster, namespace, job, store, resource, lock) max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
