@@ -1,4 +1,4 @@
-// `npm test`: the checks, the quick unit tests, and one pass on a real Redis. `-- --all`: every stage, as in CI.
+// `npm test`: the checks, the quick unit tests, and the path from a lock to its page. `-- --all`: every stage, as in CI.
 // `-- --stage NAME…`: these stages. `-- FILE…`: the checks, then these files. The last line reads "N passed, N failed".
 import { constants } from 'node:os';
 import { fail, requireNode } from './setup.mjs';
@@ -86,7 +86,7 @@ function printSummary() {
   }
   row('total', performance.now());
   if (stages === QUICK_STAGES) console.log(WHAT_ALL_ADDS);
-  for (const name of skipped) console.log(`Skipped: ${name}`);
+  if (skipped.length > 0) console.log(`Skipped: ${skipped.join('; ')}`);
   for (const failure of failures.slice(0, MAX_REPEATED)) console.log(`FAILED: ${failure}`);
   console.log(`${countPassed()} passed, ${failures.length} failed`);
 }

@@ -1,7 +1,12 @@
 import { networkInterfaces } from 'node:os';
 import { it } from 'vitest';
+import { findBinary } from './require-binary.js';
 
-const FEATURES = { Linux: process.platform === 'linux', IPv6: hasAddress('::1') };
+const FEATURES = {
+  Linux: process.platform === 'linux',
+  IPv6: hasAddress('::1'),
+  promtool: Boolean(process.env.PROMTOOL_BIN || findBinary('promtool')),
+};
 
 /**
  * An `it` for a test that not every platform can run. The test's name ends with "(needs …)", by which `npm test` allows

@@ -1,38 +1,11 @@
 // Runs again with other versions of promtool.
 import { describe, expect, it } from 'vitest';
-import { ruleFiles, starterFile } from '../../../alerts/source/files.js';
+import { ruleFiles } from '../../../alerts/source/files.js';
 import { DEFAULT_OPTIONS } from '../../../alerts/source/rule.js';
 import { scaleDurations, THRESHOLDS } from '../../../alerts/source/thresholds.js';
-import { promtool } from '../../support/promtool.js';
 import { RULE_TESTS } from '../../unit/alerts/rule-tests.js';
-import { ALERTS, alertOfTest, alertsOf, readAlertsFile, shippedMemory } from '../../unit/alerts/shipped.js';
+import { alertOfTest, alertsOf, shippedMemory } from '../../unit/alerts/shipped.js';
 import { failedCases, type PromtoolCase } from './promtool-batch.js';
-
-const RULE_FILES = ['alert-rules.yml', 'recording-rules.yml', 'recording-rules-daily.yml'];
-
-describe('the shipped Prometheus rule files', () => {
-  it.each(RULE_FILES)('%s is what the generator writes', (name) => {
-    expect(readAlertsFile(name)).toBe(ruleFiles().get(name));
-  });
-
-  it('starter-rules.yml is up to date, and has 27 alerts that are identical to those in alert-rules.yml', () => {
-    expect(readAlertsFile('starter-rules.yml')).toBe(starterFile());
-    const rules = alertsOf('starter-rules.yml');
-    const names = new Set(rules.map(({ alert }) => alert));
-    expect(names.size).toBe(27);
-    expect(rules).toEqual(alertsOf('alert-rules.yml').filter(({ alert }) => names.has(alert)));
-  });
-
-  it('promtool accepts the rules', async () => {
-    const { ok, output } = await promtool([
-      'check',
-      'rules',
-      ...[...RULE_FILES, 'starter-rules.yml'].map((name) => `${ALERTS}/${name}`),
-    ]);
-    expect(output).not.toContain('FAILED');
-    expect(ok).toBe(true);
-  });
-});
 
 describe('promtool test rules', () => {
   const tests = [...RULE_TESTS];

@@ -1,6 +1,8 @@
+// Runs again with other versions of Redis.
+
+import { bindTogether } from '../../redis/lua/lock-store.js';
+import { describeScripts } from '../../redis/lua/script-suite.js';
 import { startRedis } from '../../support/redis-server.js';
-import { bindTogether } from './lock-store.js';
-import { describeScripts } from './script-suite.js';
 
 const oneServer = async () => {
   const server = await startRedis();
