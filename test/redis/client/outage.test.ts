@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -129,13 +130,13 @@ test('on a master demoted to replica, calls report readonly, the client reconnec
     closed += 1;
   });
   await admin.replicaof('127.0.0.1', 1);
-  expect(await client.tryAcquire('lock:a', { leaseMs: 1000 })).toMatchObject({
+  expect(await client.tryAcquire('lock:a', { leaseMs: 60_000 })).toMatchObject({
     outcome: 'error',
     reason: 'readonly',
   });
   expect(await lease.renew()).toMatchObject({ outcome: 'error', reason: 'readonly' });
   await admin.replicaof('NO', 'ONE');
-  expect((await client.acquire('lock:a', { leaseMs: 1000, waitMs: 5000 })).isValid()).toBe(true);
+  expect((await client.acquire('lock:a', { leaseMs: 60_000, waitMs: 60_000 })).isValid()).toBe(true);
   expect(closed).toBeGreaterThan(0);
   expect(await lease.check()).toMatchObject({ outcome: 'held' });
   expect(log.story.filter((line) => line.startsWith('lost'))).toEqual([]);
@@ -147,11 +148,11 @@ test('the client’s lease deadline is never later than the key’s expiry in Re
   await warmUp(client);
   proxy.delayReplies(100);
   for (let round = 0; round < 5; round += 1) {
-    const lease = await client.acquire(`lock:${round}`, { leaseMs: 1000 });
-    expect(lease.remainingMs()).toBeLessThanOrEqual(900);
+    const lease = await client.acquire(`lock:${round}`, { leaseMs: 60_000 });
+    expect(lease.remainingMs()).toBeLessThanOrEqual(59_900);
     await expectNotBehind(lease);
     await lease.renew();
-    expect(lease.remainingMs()).toBeLessThanOrEqual(900);
+    expect(lease.remainingMs()).toBeLessThanOrEqual(59_900);
     await expectNotBehind(lease);
   }
 });

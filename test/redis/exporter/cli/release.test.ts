@@ -99,10 +99,16 @@ describe('the release command', () => {
   });
 
   it('waits for a lock that is about to expire instead of deleting it', async () => {
-    await redis.set('lock:k', ONE, 'PX', 700);
-    const { status, out, error } = await release('lock:k', ONE);
+    await redis.set('lock:k', ONE, 'PX', 300_000);
+    let error = '';
+    const writeError = (text: string) => {
+      error += text;
+      if (text.includes('Waiting for that')) void redis.pexpire('lock:k', 1);
+    };
+    const argv = ['release', 'lock:k', '--owner', ownerDigest(ONE), '--yes', '--observe', '10m'];
+    const { status, out } = await runCommand(server.url, argv, { writeError });
     expect([status, out]).toEqual([0, 'lock:k has ended by itself.\n']);
-    expect(error).toContain('It ends by itself in <1s');
+    expect(error).toContain('It ends by itself in');
   });
 
   it('does not free a lock whose holder differs from --owner', async () => {

@@ -165,15 +165,19 @@ describe.each(MODES)('a sweep that reads keys by %s', (by) => {
 });
 
 // valkey-io/valkey#2651, redis/redis#416: the server's clock is set back, and locks would live for a day.
-it('a lock whose TTL jumps from seconds to a day shows in its resource’s latest expiry, but not in the earliest', async () => {
-  await redis.set('lock:n:1', 'v', 'PX', 5000);
-  await redis.set('lock:n:2', 'v', 'PX', 5000);
-  const made = makeSampler(server.port);
-  undo.push(() => made.stop());
-  await made.sampler.tick();
-  await redis.pexpire('lock:n:2', 86_400_000);
-  await made.sampler.tick();
-  const { takenAtMs, resources } = made.records.last;
-  expect((resources.get('n')?.latestExpiryMs ?? 0) - takenAtMs).toBeGreaterThan(86_000_000);
-  expect((resources.get('n')?.earliestExpiryMs ?? 0) - takenAtMs).toBeLessThanOrEqual(5000);
-});
+// Each key jumps once, because SCAN's order varies.
+it.each(['lock:n:1', 'lock:n:2'])(
+  'a lock whose TTL jumps from minutes to a day shows in its resource’s latest expiry, but not in the earliest (%s)',
+  async (key) => {
+    await redis.set('lock:n:1', 'v', 'PX', 300_000);
+    await redis.set('lock:n:2', 'v', 'PX', 300_000);
+    const made = makeSampler(server.port);
+    undo.push(() => made.stop());
+    await made.sampler.tick();
+    await redis.pexpire(key, 86_400_000);
+    await made.sampler.tick();
+    const { takenAtMs, resources } = made.records.last;
+    expect((resources.get('n')?.latestExpiryMs ?? 0) - takenAtMs).toBeGreaterThan(86_000_000);
+    expect((resources.get('n')?.earliestExpiryMs ?? Infinity) - takenAtMs).toBeLessThan(400_000);
+  },
+);
