@@ -63,6 +63,7 @@ export const TOOLS = {
   },
   'node-22': { ...conda('nodejs', '22', 'node'), title: 'Node.js', variable: 'NODE_22_BIN' },
   'node-24': { ...conda('nodejs', '24', 'node'), title: 'Node.js', variable: 'NODE_24_BIN' },
+  'node-26': { ...conda('nodejs', '26', 'node'), title: 'Node.js', variable: 'NODE_26_BIN' },
   'redis-8': { ...conda('redis-server', '8.8.0'), title: 'Redis', variable: 'REDIS_SERVER_BIN' },
   valkey: { ...conda('valkey-server', '9.1.0'), title: 'Valkey', variable: 'REDIS_SERVER_BIN' },
   'promtool-3': {

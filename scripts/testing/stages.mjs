@@ -23,7 +23,7 @@ const PROMETHEUS = ['prometheus', 'promtool', 'prometheus-alertmanager', 'amtool
 
 /** These run again with other versions: whole folders, and the files whose first lines ask for it. */
 const AGAIN = {
-  redis: [...folders('redis/client', 'redis/exporter', 'redis/lua'), ...testsMarked('Redis')],
+  redis: [...folders('redis/lua', 'redis/exporter/sources/sweep'), ...testsMarked('Redis')],
   node: [...folders('redis/behaviour'), ...testsMarked('Node.js')],
   promtool: testsMarked('promtool'),
 };
@@ -43,7 +43,7 @@ export const ALL_STAGES = [
     run: (options) =>
       runChecks({ ...CHECKS, 'types of the dashboard preview': [TSC, '-p', 'dashboards/preview'] }, options),
   },
-  vitest('unit', REDIS, folders('unit', 'quick')),
+  vitest('unit', [...REDIS, 'promtool'], folders('unit', 'quick')),
   vitest('slow-unit', [], folders('slow-unit')),
   vitest('redis', REDIS, folders('redis', 'compatibility')),
   vitest('e2e', [...REDIS, ...PROMETHEUS, 'vmalert', 'java', 'javac', 'openssl', 'browser'], folders('e2e')),
@@ -52,7 +52,7 @@ export const ALL_STAGES = [
   { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], folders('proofs')), onlyComputes: true },
   vitest(
     'package',
-    ['redis-server', 'postgres', 'git', 'test/package', 'node-22', 'node-24'],
+    ['redis-server', 'postgres', 'git', 'test/package', 'node-22', 'node-24', 'node-26'],
     folders('package'),
   ),
   vitest(

@@ -1,4 +1,3 @@
-// Runs again with other versions of Redis.
 import type { Redis } from 'ioredis';
 import { Mutex } from 'redis-semaphore';
 import { afterAll, beforeAll, expect, it } from 'vitest';

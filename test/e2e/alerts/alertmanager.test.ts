@@ -150,6 +150,7 @@ describe('Alertmanager inhibition rules', () => {
     ['AcquireFailing', 'AcquireFailureRateHigh'],
     ['AcquireFailureRateHigh', 'ContentionHigh'],
     ['HotLockSaturated', 'HotLockSkew'],
+    ['HotLockSaturated', 'AcquireFailureRateHigh'],
     ['RedisDown', 'AcquireFailing'],
     ['RedisDown', 'AcquireWaitHigh'],
     ['RedisDown', 'RenewalFailures'],

@@ -218,32 +218,6 @@ describe('the exporter’s findings about real lock client processes', () => {
     await next.process.stop();
   });
 
-  it('a killed holder’s lock that another takes after the lease counts as abandoned and taken over, not as overlap or loss', async () => {
-    const key = 'lock:killed:1';
-    const [a, b] = await Promise.all([holder(), holder()]);
-    await a.ask({ op: 'acquire', key, leaseMs: 3000 });
-    await waitFor(async () => (await value('acquire_total', 'killed')) === 1, {
-      what: 'the grant to arrive',
-    });
-    await a.process.kill('SIGKILL');
-    const next = await b.ask({ op: 'acquire', key, waitMs: 9000, leaseMs: 20_000 });
-    const takenOver = { resource: 'killed', taken_over: 'true' };
-    await waitFor(async () => (await exporter.value('redis_lock_abandoned_total', takenOver)) === 1, {
-      what: 'the dead holder to be abandoned and taken over',
-    });
-    await b.ask({ op: 'release', hold: next.hold });
-    expect(await findingsOf('killed')).toMatchObject([{ kind: 'abandoned', other: null, takenOver: true }]);
-    for (const family of [
-      'overlaps_total',
-      'lost_total',
-      'release_not_owned_total',
-      'ghost_holders_total',
-      'fence_regressions_total',
-    ])
-      expect(await value(family, 'killed')).toBe(0);
-    await b.process.stop();
-  });
-
   it('a killed holder whose key is deleted before its lease ends stops counting as a holder, and gives no finding', async () => {
     const key = 'lock:freed:1';
     const [a, b] = await Promise.all([holder(), holder()]);

@@ -1,4 +1,3 @@
-// Runs again with other versions of Redis.
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { once } from 'node:events';
 import type { Cluster, Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';

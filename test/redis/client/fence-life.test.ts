@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LockClient } from '../../../client/index.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { Redis } from 'ioredis';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import {

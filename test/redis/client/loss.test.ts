@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { LeaseLostError } from '../../../client/index.js';
 import { FakeClock } from '../../support/clocks.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { afterEach, expect, test, vi } from 'vitest';
 import { createLockConnection, type LockConnection } from '../../../client/index.js';
 import { CLIENT_RIGHTS } from '../../support/client-rights.js';

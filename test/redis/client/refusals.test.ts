@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';

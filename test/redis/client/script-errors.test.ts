@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LockClient } from '../../../client/index.js';

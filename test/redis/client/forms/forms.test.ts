@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { LeaseLostError, type LockClientOptions } from '../../../../client/index.js';

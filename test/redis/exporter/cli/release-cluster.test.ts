@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Cluster } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';

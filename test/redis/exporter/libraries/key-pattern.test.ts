@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';

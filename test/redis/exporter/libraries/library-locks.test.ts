@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { LIBRARIES } from '../../../../exporter/libraries/all.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import type { Cluster, Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { afterEach, describe, expect, it } from 'vitest';
 import { type RedisServer, type RedisServerOptions, startRedis } from '../../../support/redis-server.js';
 import { holdKey } from '../sources/sweep/held.js';

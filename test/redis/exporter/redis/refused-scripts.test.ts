@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { afterEach, expect, it } from 'vitest';
 import { startRedis } from '../../../support/redis-server.js';
 import { errorReply, type RespReply, redisErrors, type WireReply } from '../../../support/resp-reply.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { singleServer } from '../../../../exporter/redis/deployment.js';

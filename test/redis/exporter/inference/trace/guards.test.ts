@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it, vi } from 'vitest';
 import { checkServer, openMonitor } from '../../../../../exporter/inference/trace/monitor.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import type { Redis } from 'ioredis';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { openMonitor } from '../../../../../exporter/inference/trace/monitor.js';

@@ -1,3 +1,4 @@
+// Runs again with other versions of Redis.
 import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../../contract/clock.js';
