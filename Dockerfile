@@ -13,6 +13,8 @@ FROM node:24-trixie-slim AS exporter
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 WORKDIR /app
 COPY --from=build /app/package.json ./package.json
+# COPY keeps the mode that the file has in the clone, which a strict umask makes private.
+RUN chmod 644 /app/package.json
 # The program with its packages. LICENSES.txt in this folder lists them.
 COPY --from=build /app/dist/bundle/exporter ./dist/bundle/exporter
 # For the commands of the runbooks, by `docker exec` or `kubectl exec`.

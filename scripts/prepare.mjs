@@ -8,7 +8,9 @@ requireNode();
 const isNpmsClone = ROOT.includes('/_cacache/tmp/');
 // With --global npm links to its clone, and deletes the clone: it would end with status 0, and nothing installed.
 if (process.env.npm_config_global === 'true' && isNpmsClone) {
-  fail('npm cannot build for --global. Pack first: npm install --global "$(npm pack --silent GIT_ADDRESS)"');
+  fail(
+    'npm cannot build for --global. Pack first: npm install --global "$(npm pack --silent --allow-git=all GIT_ADDRESS)"',
+  );
 }
 // Types are checked by `npm test`; whoever installs need not wait for that.
 if (existsSync(join(ROOT, 'node_modules', 'typescript'))) await ensureBuilt(['--noCheck']);

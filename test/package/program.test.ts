@@ -11,6 +11,7 @@ import { makeGitAddress, npm, ROOT, run } from './install.js';
 const NODES = Object.entries({
   22: process.env.NODE_22_BIN,
   24: process.env.NODE_24_BIN,
+  26: process.env.NODE_26_BIN,
   [Number.parseInt(process.versions.node, 10)]: process.execPath,
 }).flatMap(([major, node]) => (node ? [{ major, node }] : []));
 
@@ -40,7 +41,7 @@ describe('the package, packed from a git address and installed with --global', (
       acl: ['exporter on >secret resetchannels -@all ~lock:* +@read +@scripting +select +time +info'],
     });
     address = await makeGitAddress(dir.path);
-    const pack = ['pack', '--silent', '--prefer-offline', address];
+    const pack = ['pack', '--silent', '--allow-git=all', '--prefer-offline', address];
     const file = await run('npm', pack, dir.path);
     await npm(['install', '--global', '--prefix', prefix, file], dir.path);
     cpSync(join(ROOT, 'test', 'package', 'projects'), join(prefix, 'lib', 'projects'), { recursive: true });
@@ -77,7 +78,9 @@ describe('the package, packed from a git address and installed with --global', (
     const elsewhere = join(dir.path, 'elsewhere');
     mkdirSync(elsewhere);
     const installation = npm(['install', '--global', '--prefix', elsewhere, address], dir.path);
-    await expect(installation).rejects.toThrow('npm install --global "$(npm pack --silent GIT_ADDRESS)"');
+    await expect(installation).rejects.toThrow(
+      'npm install --global "$(npm pack --silent --allow-git=all GIT_ADDRESS)"',
+    );
     expect(existsSync(join(elsewhere, 'bin', 'redis-lock-exporter'))).toBe(false);
   });
 });

@@ -34,6 +34,8 @@ const OTHERS = [
   '--global',
   '--prefix',
   '--silent',
+  '--loglevel',
+  '--allow-git',
   '--tag',
   '--target',
   '--isolation',
