@@ -34,12 +34,15 @@ function namedDestination() {
 }
 
 function manifest() {
-  const { name, version, license, engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const { name, version, license, repository, engines } = JSON.parse(
+    readFileSync(join(ROOT, 'package.json'), 'utf8'),
+  );
   return {
     name: `${name}-client`,
     version,
     description: `A Redis lock client that reports lost locks to ${name}.`,
     license,
+    repository,
     engines,
     type: 'commonjs',
     main: './index.cjs',

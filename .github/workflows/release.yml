@@ -60,6 +60,9 @@ jobs:
 
       - run: npm ci --ignore-scripts
 
+      - name: Name this repository in the packages, which npm's provenance needs
+        run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+
       - name: Build and test the package file
         if: matrix.arch == 'x64'
         run: |
@@ -108,7 +111,7 @@ jobs:
           if-no-files-found: error
           retention-days: 7
 
-  # The only job that may write. It runs no code of the repository or of its dependencies.
+  # Only the two jobs below may write. They run no code of the repository or of its dependencies.
   publish:
     needs: build
     runs-on: ubuntu-24.04
@@ -140,25 +143,6 @@ jobs:
           done
           docker buildx imagetools create --tag "$image" "$image-x64" "$image-arm64"
 
-      - name: Publish the packages, if an owner has added the secret NPM_TOKEN
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          if [[ -z $NPM_TOKEN ]]; then
-            echo "::notice::The packages are not published to npm, because the secret NPM_TOKEN is not set."
-            exit 0
-          fi
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          version=${GITHUB_REF_NAME#v}
-          tag=latest
-          if [[ $version == *-* ]]; then tag=next; fi
-          for name in redis-lock-exporter redis-lock-exporter-client; do
-            # npm refuses a version twice, so a repeated run skips it.
-            if [[ -n $(npm view "$name@$version" version 2> /dev/null) ]]; then continue; fi
-            npm publish "./files/$name-$version.tgz" --ignore-scripts --tag "$tag"
-          done
-
       # Last, because the steps above can be repeated after a failure, and this one cannot after a success.
       - name: Create the release
         env:
@@ -167,3 +151,35 @@ jobs:
           flags=(--repo "$GITHUB_REPOSITORY" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md)
           if [[ $GITHUB_REF_NAME == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$GITHUB_REF_NAME" "${flags[@]}" files/*
+
+  # No job waits for this one. npm must know this workflow as the trusted publisher of both packages.
+  npm:
+    needs: publish
+    if: vars.PUBLISH_TO_NPM == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      id-token: write
+    strategy:
+      fail-fast: false
+      matrix:
+        package: [redis-lock-exporter, redis-lock-exporter-client]
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          name: build-x64
+      # Trusted publishing needs npm 11.5.1 or later.
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          check-latest: true
+          package-manager-cache: false
+
+      - name: Publish the package
+        env:
+          PACKAGE: ${{ matrix.package }}
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          tag=latest
+          if [[ $version == *-* ]]; then tag=next; fi
+          npm publish "./files/$PACKAGE-$version.tgz" --ignore-scripts --tag "$tag"

@@ -41,6 +41,14 @@ it('a release is built only after CI, and published only after its build', () =>
   expect([ci.uses, build.needs, publish.needs]).toEqual(['./.github/workflows/ci.yml', 'ci', 'build']);
 });
 
+it('publishing to npm needs no secret, and comes after everything else', () => {
+  const text = readFileSync(join(FOLDER, 'release.yml'), 'utf8');
+  const { npm, ...others } = parse(text).jobs;
+  expect(text).not.toContain('secrets.');
+  expect([npm.needs, npm.permissions]).toEqual(['publish', { 'id-token': 'write' }]);
+  expect(JSON.stringify(others)).not.toMatch(/npm publish|"needs":\W*npm/);
+});
+
 it('the notes of a release are the upgrade guide, with links that lead into the tagged repository', () => {
   const { path, remove } = makeTempDir('notes');
   onTestFinished(remove);
