@@ -9,7 +9,7 @@ const ENTRIES = ['client', 'contract'];
 
 /**
  * Whoever changes what the package exports sees it here, and decides whether users must change something. A wanted
- * change is taken over with `npx vitest run test/proofs/client/public-api.test.ts -u`.
+ * change is taken over with `npm run generate`.
  */
 describe('the public API', () => {
   it('of each entry point matches its snapshot in docs/reference', async () => {
