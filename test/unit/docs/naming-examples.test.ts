@@ -12,7 +12,7 @@ const codeOf = (cell = '') => /^ `(.*?)`/.exec(cell)?.[1] ?? '';
 /** The cells of the table that has this head. */
 function rowsOf(page: string, head: string): string[][] {
   const [table = ''] = read(page).split(head)[1]?.split('\n\n') ?? [];
-  const rows = table.split('\n').slice(2);
+  const rows = table.trimEnd().split('\n').slice(2);
   expect(rows.length).toBeGreaterThan(3);
   return rows.map((row) => row.split('|').slice(1));
 }
@@ -30,8 +30,8 @@ describe.each(Object.entries(LAYOUTS))('resource names in the deployment layout 
     },
   );
 
-  it.each(rowsOf('upgrade.md', '| key | before'))(
-    'match the table in docs/upgrade.md for the key%s',
+  it.each(rowsOf('reference/compatibility.md', '| key | before'))(
+    'match the table of renamed resources for the key%s',
     (...cells) => {
       const [key = '', before, now, , rule] = cells.map((cell) => codeOf(cell));
       expect(nameOf(key)).toBe(now);
@@ -40,9 +40,9 @@ describe.each(Object.entries(LAYOUTS))('resource names in the deployment layout 
   );
 
   // Rows about Java's keys and merged names need discovery, whose own tests cover them.
-  const derived = ['reference/compatibility.md', 'reference/running.md']
-    .flatMap((page) => rowsOf(page, '| key | resource'))
-    .filter(([key = '']) => codeOf(key) && !/similar|eighth/.test(key));
+  const derived = rowsOf('reference/running.md', '| key | resource').filter(
+    ([key = '']) => codeOf(key) && !/similar|eighth/.test(key),
+  );
   it.each(derived)('match the example in the reference for the key%s', (key, name) => {
     const example = codeOf(key).replace('ULID', ULID).replace('NANOID', 'V1StGXR8_Z5jdHi6B-myT');
     expect(nameOf(example)).toBe(codeOf(name));
@@ -51,6 +51,11 @@ describe.each(Object.entries(LAYOUTS))('resource names in the deployment layout 
   it.each([
     ['lock:stock:1', { keyPrefix: 'app:' }, 'app:stock'],
     ['lock:dbBkpMgrSvc:1', {}, 'default'],
+    [`shop:cart_${ULID}`, {}, 'shop:cart'],
+    [`org_${ULID}:invoice:lock`, {}, 'invoice'],
+    ['run_state_V1StGXR8_Z5jdHi6B-myT', {}, 'run_state'],
+    [`lock:cart_${ULID}:step`, {}, 'cart'],
+    [`lock:${ULID}:cart`, {}, 'default'],
     ['lock:nightly-report', { config: 'resources: { nightly-report: { kind: cron } }' }, 'nightly-report'],
     ['lock:backup', { rules: ['lock:backup=backup'] }, 'backup'],
     ['jobs:report', { rules: ['jobs:report=report'] }, 'report'],
