@@ -117,13 +117,14 @@ itNeeds('promtool')('one lost lock pages at once, and a healthy resource does no
   const losses = (values: string) => ({ 'lost_total detected_by="deadline"': values });
   const counted = [
     ...seriesOf('b', 'counted', losses('0x3 1')),
+    ...seriesOf('b', 'moved', { 'lost_total detected_by="failover"': '0x3 1' }),
     ...seriesOf('b', 'healthy', losses('0x4')),
     ...seriesOf('b', 'recovered', losses('5x4')),
     ...seriesOf('b', 'muted', { ...losses('0x3 1'), 'resource_info kind="mutex",page="false"': '1x4' }),
   ];
   const pages = {
-    expr: 'count by (alertname, resource, severity, after_incident) (ALERTS{alertstate="firing",page="true"})',
-    exp_samples: ['reported', 'counted'].map((resource) => ({
+    expr: 'count by (alertname, resource, severity, after_incident) (ALERTS{alertstate="firing",page="true",resource!=""})',
+    exp_samples: ['reported', 'counted', 'moved'].map((resource) => ({
       labels: `{alertname="RedisLockLost",resource="${resource}",severity="critical",after_incident="false"}`,
       value: 1,
     })),
