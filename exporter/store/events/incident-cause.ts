@@ -9,6 +9,8 @@ import type { Incidents } from './incidents.js';
 
 /** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
 const ERROR_MS = 1500;
+/** After a stall, Redis may answer the work this long before the exporter notices its own reply. */
+const NOTICE_MS = 500;
 /** A client may move to the new master this long before the exporter leaves the old one. */
 const SWITCH_MS = 5000;
 /** Errors with which Redis refuses renewals during a failover or while it starts. */
@@ -60,7 +62,7 @@ function explainRenewals(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
 /** Work is taken to have waited for Redis if its lease ended in a stall, and the work ended right after that stall. */
 function explainSlowWork(lease: TimeSpan, stall: TimeSpan, endMs: number | undefined): IncidentCause {
   if (stall.fromMs > lease.untilMs || stall.untilMs < lease.untilMs) return {};
-  if (endMs === undefined || endMs < stall.untilMs) return { stallMs: lengthOf(stall) };
+  if (endMs === undefined || endMs < stall.untilMs - NOTICE_MS) return { stallMs: lengthOf(stall) };
   const lateMs = endMs - stall.untilMs;
   // This work would have outlasted its lease without the stall too.
   if (lateMs > lease.untilMs - stall.fromMs) return { stallMs: undefined };

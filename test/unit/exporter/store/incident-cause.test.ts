@@ -34,3 +34,14 @@ it.each([
   };
   expect(incidentCause(lost, { stall, failover, incidents: { has: () => false } })).toEqual({});
 });
+
+it.each([
+  [-2000, undefined],
+  [-200, 'stall'],
+  [200, 'stall'],
+])('work that ends %i ms after the exporter has seen a stall end gets the cause %s', (afterMs, cause) => {
+  const loss = { by: 'deadline', sinceGrantMs: 10_000, leaseMs: 10_000, loopDelayMs: 0 } as const;
+  const lost = { cause: 'slow_work', loss, lostMs: 110_000, work: { endMs: 15_000 + afterMs } } as const;
+  const seen = { stall: span(105, 115), failover: undefined, incidents: { has: () => false } };
+  expect(incidentCause(lost, seen)).toEqual({ cause, stallMs: 10_000 });
+});
