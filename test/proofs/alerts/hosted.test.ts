@@ -84,7 +84,10 @@ describe.each(FORMS.map((flags) => ({ flags })))(
           ? rules.slice(0, at).filter(({ expr }) => new RegExp(`${rule.record}(?![\\w:])`).test(expr))
           : [],
       );
-      expect(early).toEqual([]);
+      // The ticket for saturation reads the recorded level from another group, over a range that has earlier evaluations.
+      expect(early.map(({ expr }) => expr)).toEqual([
+        expect.stringContaining('redis_lock_hot_advice:level[2m]'),
+      ]);
     });
 
     it('has every recording rule that a paging alert reads in that alert’s group', async () => {

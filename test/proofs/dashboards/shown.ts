@@ -2,11 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
+import { REASONS } from '../../../exporter/model/reasons.js';
 import { type Choice, queryPanels, shippedDashboards, substitute } from '../../support/panel-queries.js';
 import { promtool } from '../../support/promtool.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 
 const TIMES = { rateInterval: '2m', range: '10m', intervalMs: 60_000 };
+/** The status raises this rank to a higher one with the same words. */
+const RAISED = REASONS.near_lease.rank;
 const PANELS = shippedDashboards().flatMap(queryPanels);
 
 type Value = string | number;
@@ -48,7 +51,7 @@ export function shows(shown: Shown, choice?: Choice) {
         value:
           typeof value === 'number'
             ? value
-            : Number(words.findLast(([, { text }]) => text === value)?.[0] ?? -1),
+            : Number(words.find(([code, { text }]) => text === value && Number(code) !== RAISED)?.[0] ?? -1),
       })),
     };
   });

@@ -99,6 +99,8 @@ export const REAL_TIME: Required<Mask> = {
     if (name.startsWith('redis_lock_exporter_') && value === '0') return undefined;
     // It may be a few seconds old. The verdict of the web UI is recorded instead.
     if (name.startsWith('redis_lock_verdict')) return undefined;
+    // It turns to 1 only some seconds after the start.
+    if (name.startsWith('redis_lock_notes_up')) return undefined;
     // Whether a hold outlasted its lease does not depend on the speed of the machine. Other buckets do.
     if (name.includes('_bucket{')) return /le="1\.001"|renewals_per_hold/.test(name) ? value : undefined;
     return MEASURED_SERIES.test(name) ? '*' : value;

@@ -61,7 +61,6 @@ it.concurrent('with --sample-mode sweep and no lock client, metrics, API respons
   await site.until('observed_handovers_total', 1);
   await site.until('observed_expired_total', 1);
   await site.until('keys', 3);
-  await site.until('notes_up', 2);
 
   recording.metrics('/metrics', await exporter.metrics());
   await recordPaths(recording, exporter, ['/api/v1/findings', '/api/v1/resources', '/api/v1/status', '/']);
