@@ -385,6 +385,14 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
     },
     { [MEAN_BUSY]: { stock: 0.6, job: 0.1 } },
   ],
+  'a nearly used lease, beside holds whose end is not known': [
+    { ...BASE, ...says('near_lease'), ...says('unknown_ends') },
+    { [TILE]: REASONS.near_lease.text, [ROWS]: { stock: REASONS.near_lease.text } },
+  ],
+  'a nearly used lease, while Redis is not read': [
+    { ...BASE, ...says('near_lease'), ...says('not_read') },
+    { [TILE]: REASONS.not_read.text },
+  ],
   'a loss that would page, and one that would not': [
     {
       ...WATCHED,
