@@ -96,6 +96,8 @@ async function review(lab: Lab, loads: Readonly<Record<string, Load>>, { minutes
   return {
     text,
     failedOf: (name: string) => Number(failed.get(name)),
-    notesOf: (name: string) => [...new Set(rowsOf(name).map((row) => row.split(/ {2,}/).at(-1)))],
+    notesOf: (name: string) => [
+      ...new Set(rowsOf(name).map((row) => row.split(/ {2,}/).at(-1)?.split(';')[0])),
+    ],
   };
 }

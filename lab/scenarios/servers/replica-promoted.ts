@@ -50,7 +50,7 @@ export const scenario: Scenario = {
 
     await monitor.shows({
       metrics: { overlaps_total: 1, 'lost_total{detected_by="renew"}': 2, split_brains_total: 0, up: 1 },
-      findings: { 'overlap stock server_changed': 1, 'lost stock server_changed': 1 },
+      findings: { 'overlap stock failover': 1, 'lost stock failover': 1 },
       firing: ['RedisLockOverlap stock', 'RedisLockLost stock', 'RedisLockReleaseNotOwned stock'],
     });
     await monitor.recordTimeline(TAKEN);

@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { verdictRules } from '../../../alerts/source/verdict-rule.js';
+import { RECORDED } from '../../../exporter/model/across-exporters.js';
 import { sumBy } from '../../../exporter/model/basics.js';
 import { REASONS, VERDICT_RULE } from '../../../exporter/model/reasons.js';
 import { MINUTE } from '../../simulation/clock.js';
@@ -42,6 +43,8 @@ const STEPS_TOWARDS = [...shippedMemory(), ...verdictRules('redis-lock')]
 
 function mayDiffer(name: string, expr: string): boolean {
   if (STEPS_TOWARDS.includes(name)) return true;
+  // With sidecars alone, nobody reads loss notes.
+  if (name === RECORDED.pagingAnswer) return true;
   if (name.startsWith('redis-lock-exporter') || name.startsWith('sidecars:')) return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));
 }
