@@ -1,6 +1,8 @@
 import { setImmediate as answered } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../../contract/clock.js';
 import type { Observation } from '../../../../exporter/model/events.js';
+import { createLog } from '../../../../exporter/model/log.js';
 import type { BatchCommand } from '../../../../exporter/redis/connection.js';
 import type { NodeSet } from '../../../../exporter/redis/deployment.js';
 import { HolderNames } from '../../../../exporter/sources/holder-names.js';
@@ -11,6 +13,7 @@ const LIST = 'id=5 addr=10.0.0.7:5100 name=shop-pod-1 age=9 idle=0 flags=N cmd=g
 
 /** A server with these replies, by the name of the command. */
 function makeNames(replies: Record<string, string | Error | null>) {
+  const lines: string[] = [];
   const sent: string[] = [];
   const clock = { nowMs: 0, monoMs: () => clock.nowMs };
   const ask = async (commands: readonly BatchCommand[]) => {
@@ -20,6 +23,7 @@ function makeNames(replies: Record<string, string | Error | null>) {
   };
   const names = new HolderNames({
     clock,
+    log: createLog('warn', (line) => lines.push(line), systemClock()),
     isTraced: true,
     onInternalError: (error) => expect.unreachable(String(error)),
     deployment: { knownNodes: async () => ({ masterOf: () => ({ ask }) }) as unknown as NodeSet },
@@ -30,7 +34,7 @@ function makeNames(replies: Record<string, string | Error | null>) {
     clock.nowMs += 2000;
     return ownerInfo?.name;
   };
-  return { see, sent, names };
+  return { see, sent, names, clock, lines };
 }
 
 describe('the name of a BullMQ worker', () => {
@@ -95,4 +99,17 @@ describe('the client name of a connection seen in MONITOR', () => {
       expect(sent.filter((command) => command === 'CLIENT LIST')).toHaveLength(lists ?? -1);
     }
   });
+});
+
+it('logs once that sidecars cannot be seen if Redis denies CLIENT LIST', async () => {
+  const { names, clock, lines } = makeNames({
+    INFO: 'connected_clients:3\r\n',
+    CLIENT: new Error('NOPERM no permissions'),
+  });
+  for (let hour = 0; hour < 3; hour += 1) {
+    names.searchExporters('lock:stock:1');
+    await answered();
+    clock.nowMs += 3_600_000;
+  }
+  expect(lines).toEqual([expect.stringContaining('+client|list')]);
 });
