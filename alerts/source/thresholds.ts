@@ -252,9 +252,9 @@ export const THRESHOLDS = {
     unsureHolders: 0.1,
     /** Share of the attempts that find the lock held. */
     contentionHigh: 0.5,
-    /** Share of the attempts that go to the hottest lock: clearly more than to all other hot locks together. */
     /** Attempts for each call above which callers are taken to wait. It exceeds 1, because holds count only at their end. */
     hotLockAttemptsPerCall: 1.25,
+    /** Share of the attempts that go to the hottest lock: clearly more than to all other hot locks together. */
     hotLockSkew: 0.6,
   },
   floors: {
