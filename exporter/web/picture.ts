@@ -153,7 +153,7 @@ function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, isGoneEarl
           untilUs: endUs,
           text:
             isGoneEarly && isReported
-              ? `${length(endUs)} after the loss was noticed; its start is not known`
+              ? `${length(endUs)} after the key was found gone; it may have gone earlier`
               : `${length(endUs)} without the lock`,
         }
       : undefined;
