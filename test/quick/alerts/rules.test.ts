@@ -86,14 +86,16 @@ itNeeds('promtool')('the recording rules give the four numbers of two sidecars',
     'resource:redis_lock_lost:increase15m': 60,
     'resource:redis_lock_renewals:rate5m': 0.2,
     'resource:redis_lock_renewals:per_minute5m': 12,
+    'resource:redis_lock_renewals:per_minute5m{resource="quiet"}': 0,
   };
   // The central exporter counts some of the same losses again.
   const central = seriesOf('central', 'stock', {
     lost_total: perMinute(3),
     release_not_owned_total: perMinute(1),
   });
+  const quiet = seriesOf('a', 'quiet', { 'resource_source_info source="client"': '1x16' });
   return expectOfRules(
-    [...seriesOf('a', 'stock', SIDECAR), ...seriesOf('b', 'stock', SIDECAR), ...central],
+    [...seriesOf('a', 'stock', SIDECAR), ...seriesOf('b', 'stock', SIDECAR), ...central, ...quiet],
     Object.entries(values).map(([rule, value]) => ({
       expr: `round(sum(${rule}), 0.0001)`,
       exp_samples: [{ labels: '{}', value }],
@@ -118,14 +120,18 @@ itNeeds('promtool')('one lost lock pages at once, and a healthy resource does no
   const counted = [
     ...seriesOf('b', 'counted', losses('0x3 1')),
     ...seriesOf('b', 'moved', { 'lost_total detected_by="failover"': '0x3 1' }),
+    ...seriesOf('b', 'flushed', {
+      'last_event_timestamp_seconds kind="lost"': '_x4 115',
+      'last_event_timestamp_seconds kind="incident"': '_x4 115',
+    }),
     ...seriesOf('b', 'healthy', losses('0x4')),
     ...seriesOf('b', 'recovered', losses('5x4')),
     ...seriesOf('b', 'muted', { ...losses('0x3 1'), 'resource_info kind="mutex",page="false"': '1x4' }),
   ];
   const pages = {
     expr: 'count by (alertname, resource, severity, after_incident) (ALERTS{alertstate="firing",page="true",resource!=""})',
-    exp_samples: ['reported', 'counted', 'moved'].map((resource) => ({
-      labels: `{alertname="RedisLockLost",resource="${resource}",severity="critical",after_incident="false"}`,
+    exp_samples: ['reported', 'counted', 'moved', 'flushed'].map((resource) => ({
+      labels: `{alertname="RedisLockLost",resource="${resource}",severity="critical",after_incident="${resource === 'flushed'}"}`,
       value: 1,
     })),
   };

@@ -29,7 +29,7 @@ const OTHER_TYPE = '\0other type';
 
 /**
  * The hand-written twin of the lock scripts in `lua/`, for every lock type. It needs no Redis and has its own clock, so
- * that tests are exact and fast. `model-redis.test.ts` and `test/redis/client/forms/script-model.test.ts` compare it with
+ * that tests are exact and fast. `model-redis.test.ts` and `test/quick/lua/script-model.test.ts` compare it with
  * the scripts on a real server.
  *
  * It leaves out `joinedToken` and the changing life of a fence key, which here always follows `fenceTtlMs`.

@@ -302,6 +302,13 @@ describe('recording a client event', () => {
     );
   });
 
+  it('counts a hold as renewed after a single renewal', async () => {
+    const metrics = makeMetrics();
+    metrics.recordEvent({ ...RELEASE, renewals: 1 });
+    const count = 'redis_lock_hold_lease_ratio_count{store="default",resource="stock",renewed="true"}';
+    expect((await readSeries(metrics)).get(count)).toBe(1);
+  });
+
   it('counts a value in a histogram bucket if it is at most the bucket’s bound', async () => {
     const metrics = makeMetrics();
     for (const holdMs of [0, 3000, 3003, 3004, 30_000, 30_001]) {

@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { isQueued } from '../../../../contract/forms.js';
-import type { FormArgs } from '../../../../lua/arguments.js';
-import { BINDINGS, keysOf } from '../../../../lua/bindings.js';
-import { nameScript, runScript, type ScriptConnection } from '../../../../lua/connection.js';
-import { fenceKey } from '../../../../lua/fence-key.js';
-import { FORM_SCRIPTS } from '../../../../lua/forms/form-scripts.js';
-import { helperKey, helperKeys } from '../../../../lua/forms/helper-keys.js';
-import { runs } from '../../../support/properties.js';
-import { type RedisServer, startRedis } from '../../../support/redis-server.js';
-import { formOf } from '../../../unit/client/model/model-queue.js';
-import { ModelRedis } from '../../../unit/client/model/model-redis.js';
-import { type Request, readRequest, replyTo } from '../../../unit/client/model/model-wire.js';
+import { isQueued } from '../../../contract/forms.js';
+import type { FormArgs } from '../../../lua/arguments.js';
+import { BINDINGS, keysOf } from '../../../lua/bindings.js';
+import { nameScript, runScript, type ScriptConnection } from '../../../lua/connection.js';
+import { fenceKey } from '../../../lua/fence-key.js';
+import { FORM_SCRIPTS } from '../../../lua/forms/form-scripts.js';
+import { helperKey, helperKeys } from '../../../lua/forms/helper-keys.js';
+import { runs } from '../../support/properties.js';
+import { type RedisServer, startRedis } from '../../support/redis-server.js';
+import { formOf } from '../../unit/client/model/model-queue.js';
+import { ModelRedis } from '../../unit/client/model/model-redis.js';
+import { type Request, readRequest, replyTo } from '../../unit/client/model/model-wire.js';
 
 const KEY = 'lock:a';
 /** Time passes in whole units and everything ends at half ones, so that the real time of the test does not matter. */
