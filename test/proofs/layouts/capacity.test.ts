@@ -29,6 +29,8 @@ interface Case {
   /** The default alerts that fire. Default: none. */
   readonly alerts?: readonly string[];
   readonly minutes?: number;
+  /** The dashboard leaves it out, because it is never busy. */
+  readonly isUnlisted?: true;
 }
 
 /** Long enough for `report` to read the middle from the recording rules, and both ends from the scraped series. */
@@ -138,6 +140,51 @@ const DEPLOYED: Readonly<Record<string, Case>> = {
   },
 };
 
+/** Healthy ways to call, in a third play. */
+const CALLS: Readonly<Record<string, Case>> = {
+  acquire: {
+    routine: { call: 'acquire', everyMs: 15_000, workMs: 500, deadlineMs: 5000, waitMs: 9000 },
+    advice: 'room',
+  },
+  renewed: {
+    routine: {
+      ...RENEWED,
+      call: 'acquire',
+      leaseMs: 3000,
+      everyMs: 60_000,
+      workMs: 4000,
+      waitMs: 30_000,
+      abortMs: 20_000,
+    },
+    advice: 'room',
+  },
+  tried: {
+    kind: 'try',
+    routine: { call: 'tryAcquire', everyMs: 15_000, workMs: 500, isScheduled: true },
+    advice: 'room',
+  },
+  // The exporters cannot know that these two are meant to be refused, so the advice names both readings.
+  minimum: {
+    routine: {
+      ...RENEWED,
+      everyMs: 60_000,
+      workMs: 500,
+      holdAtLeastMs: 30_000,
+      deadlineMs: 15_000,
+      isScheduled: true,
+    },
+    advice: 'giving_up',
+  },
+  loop: { routine: { everyMs: 15_000, workMs: 1000, retryMs: 300, isScheduled: true }, advice: 'giving_up' },
+  // The two pods' holds add up to 120 % of the time.
+  readers: {
+    routine: { call: 'read', everyMs: 10_000, workMs: 6000, waitMs: 5000, isScheduled: true },
+    advice: 'room',
+    isUnlisted: true,
+  },
+  semaphore: { routine: { call: 'semaphore', everyMs: at(5), workMs: 12_000, isScheduled: true } },
+};
+
 const listOf = (cases: typeof CASES) => Object.entries(cases).map(([name, one]) => ({ name, ...one }));
 const ALL = listOf(CASES);
 const jobOf = (name: string) => ({ key: `${name}:1`, leaseMs: 10_000, workMs: 0, pods: 'abc' });
@@ -169,10 +216,11 @@ const WORKLOAD = workloadOf(
   ],
   { fromMs: at(32), untilMs: at(32, 40) },
 );
-const WITH_DEPLOY = workloadOf(listOf(DEPLOYED), [
+const DEPLOY = [
   { name: 'b', fromMs: 0, untilMs: at(20, 20) },
   { name: 'c', fromMs: at(20), untilMs: Infinity },
-]);
+];
+const WITH_SEMAPHORES = ['--key-pattern', 'lock:*', '--locks-of', 'redis-semaphore'];
 
 const END_S = (START_MS + LENGTH_MS) / SECOND - 5;
 const WEEK = { range: '7d', rateInterval: '4m', intervalMs: MINUTE };
@@ -253,18 +301,22 @@ describe.each(['central', 'sidecar'] as const)(
     let played: Awaited<ReturnType<typeof play>>;
     let seen: Awaited<ReturnType<typeof review>>;
     let deployed: typeof seen;
+    let called: typeof seen;
     beforeAll(async () => {
       played = await play(WORKLOAD, { reportsTo, central: [] });
       seen = await review(played.series);
-      deployed = await review((await play(WITH_DEPLOY, { reportsTo, central: [] })).series);
+      const reviewDeploy = async (cases: typeof CASES, central: string[] = []) =>
+        review((await play(workloadOf(listOf(cases), DEPLOY), { reportsTo, central })).series);
+      deployed = await reviewDeploy(DEPLOYED);
+      called = await reviewDeploy(CALLS, WITH_SEMAPHORES);
     }, 1_800_000);
 
-    it.each([...ALL, ...listOf(DEPLOYED)])(
+    it.each(listOf({ ...CASES, ...DEPLOYED, ...CALLS }))(
       'the workload $name gets its advice for the same minutes in both, and only its expected default alerts',
-      ({ name, advice, minutes, alerts = [] }) => {
-        const { fired, shown, reports } = name in CASES ? seen : deployed;
+      ({ name, advice, minutes, isUnlisted, alerts = [] }) => {
+        const { fired, shown, reports } = name in CASES ? seen : name in CALLS ? called : deployed;
         expect(fired.filter(({ resource }) => resource === name).map((alert) => alert.name)).toEqual(alerts);
-        expect(shown.advice[name]).toBe(advice && adviceText(advice));
+        expect(shown.advice[name]).toBe(isUnlisted ? undefined : advice && adviceText(advice));
         if (minutes) expect(shown.minutes[name]).toBe(minutes);
         const [raw, withRules] = reports.map(({ hotLocks }) =>
           hotLocks.find(({ resource }) => resource === name),

@@ -6,6 +6,7 @@ import { Network } from '../../simulation/redis/network.js';
 import { ModelRedis } from '../../simulation/redis/server.js';
 import { labelsOf, SCRAPE_MS } from '../../simulation/scrapes.js';
 import type { WrittenSeries } from '../../support/remote-write.js';
+import { SCRIPTS } from './calls.js';
 import { type Call, Pod } from './pod.js';
 import type { Workload } from './workload.js';
 
@@ -79,7 +80,7 @@ export async function play(
   { reportsTo, central }: Layout,
 ): Promise<{ series: WrittenSeries[]; log: Call[] }> {
   const clock = new VirtualClock();
-  const server = new ModelRedis(clock, ourClient('heard').scripts);
+  const server = new ModelRedis(clock, [...ourClient('heard').scripts, ...SCRIPTS]);
   const network = new Network(server);
   const errors = network.modelErrors;
   const [targets, log]: [Target[], Call[]] = [[], []];

@@ -17,6 +17,7 @@ import { Chance } from '../../simulation/chance.js';
 import { SECOND } from '../../simulation/clock.js';
 import type { Reply, Words } from '../../simulation/redis/protocol.js';
 import type { ModelRedis } from '../../simulation/redis/server.js';
+import { holdSemaphore, runLocked } from './calls.js';
 import { isWithin, type Job, type Period, type Routine, type Workload } from './workload.js';
 
 /** One call, by the pod's own log and the replies of Redis. Nothing in it comes from the client's events. */
@@ -50,6 +51,8 @@ export class Pod {
   readonly #process: AppProcess;
   readonly #client: LockClient;
   readonly #log: Call[];
+  readonly #chance: Chance;
+  readonly #server: ModelRedis;
   /** The token of the last grant of each key, because a lease does not reveal its own. */
   readonly #lastTokens = new Map<string, string>();
   readonly #byToken = new Map<string, Call>();
@@ -64,6 +67,8 @@ export class Pod {
     this.#name = name;
     this.#process = process;
     this.#log = log;
+    this.#chance = chance.of('tokens');
+    this.#server = server;
     this.#client = new LockClient({
       redis: this.#connect(server, workload.outage),
       emitter: {
@@ -107,9 +112,19 @@ export class Pod {
     }
   }
 
-  #begin({ key, workMs, pods: _, renewsLate, ...options }: Job): void {
+  #begin(job: Job): void {
+    const run =
+      job.call === 'semaphore'
+        ? holdSemaphore(this.#server, this.#process, this.#chance.uuid(), job)
+        : this.#call(job);
+    const running = run.finally(() => this.#running.delete(running));
+    this.#running.add(running);
+  }
+
+  async #call(job: Job): Promise<void> {
+    const { key, workMs, renewsLate, retryMs, leaseMs } = job;
     const [resource = ''] = key.split(':');
-    const facts = { pod: this.#name, resource, workMs, leaseMs: options.leaseMs };
+    const facts = { pod: this.#name, resource, workMs, leaseMs };
     const log = (outcome: Call['outcome']) => {
       const call: Call = { ...facts, outcome, atMs: this.#process.monoMs(), renewalsMs: [] };
       this.#log.push(call);
@@ -120,14 +135,12 @@ export class Pod {
       await this.#process.sleep(workMs);
       if (renewsLate) await lease.renew();
     };
-    const running = this.#client
-      .withLock(`lock:${key}`, { watchdog: false, ...options }, work)
-      .catch((error) => {
-        if (error instanceof AcquireError) log(error instanceof LockContendedError ? 'refused' : 'failed');
-        else if (!(error instanceof RedisLockError)) throw error;
-      })
-      .finally(() => this.#running.delete(running));
-    this.#running.add(running);
+    await runLocked(this.#client, this.#process, job, work).catch(async (error) => {
+      if (error instanceof AcquireError) log(error instanceof LockContendedError ? 'refused' : 'failed');
+      else if (!(error instanceof RedisLockError)) throw error;
+      if (retryMs && error instanceof LockContendedError)
+        await this.#process.sleep(retryMs).then(() => this.#call(job));
+    });
   }
 
   /** Opens a connection that is closed during the outage, with the states and events of ioredis. */

@@ -23,6 +23,13 @@ export interface Job extends AcquireOptions {
   readonly pods?: string;
   /** It renews its lease by hand when its work is done. */
   readonly renewsLate?: true;
+  /** How it takes the lock. Default: `withLock`. A `semaphore` is a mutex of redis-semaphore, whose key begins with `mutex:`. */
+  readonly call?: 'acquire' | 'tryAcquire' | 'read' | 'semaphore';
+  /** Its `deadline`, and the time at which its `signal` aborts, both counted from the call. */
+  readonly deadlineMs?: number;
+  readonly abortMs?: number;
+  /** After a refusal, it calls again by itself after this pause. */
+  readonly retryMs?: number;
 }
 
 export interface Routine extends Job {

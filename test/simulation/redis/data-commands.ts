@@ -1,4 +1,4 @@
-import { bytesOf } from './keyspace.js';
+import { bytesOf, SortedSet } from './keyspace.js';
 import { globOf, OK, type Reply, replyError, type Words } from './protocol.js';
 import type { Command, ModelRedis } from './server.js';
 
@@ -30,6 +30,7 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
   type: ({ keys }, [key = '']) => {
     const value = keys.peek(key)?.value;
     if (value === undefined) return { status: 'none' };
+    if (value instanceof SortedSet) return { status: 'zset' };
     return { status: typeof value === 'string' ? 'string' : 'hash' };
   },
   'memory|usage': ({ keys }, [key = '']) => {
@@ -64,6 +65,21 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
         .slice(0, Number(count))
         .map(([id, fields]) => [id, JSON.parse(fields)]),
     ),
+  // Only as readers with equal leases use them: scores never fall, and the whole set is read.
+  zadd: (server, [key = '', score = '', member = '']) =>
+    withHash(server, key, (set) => {
+      server.keys.put(key, new SortedSet([...set, [member, score]]), server.keys.peek(key)?.expiresMs);
+      return 1;
+    }),
+  zrem: (server, [key = '', member = '']) =>
+    withHash(server, key, (set) => {
+      const entry = server.keys.peek(key);
+      if (!entry || !set.delete(member)) return 0;
+      if (set.size === 0) server.keys.remove(key, 'deleted');
+      else server.keys.notify(key, 'written', entry);
+      return 1;
+    }),
+  zrange: (server, [key = '']) => withHash(server, key, (set) => [...set].flat()),
   // The queues of fair locks, which the exporter looks for and no recipe has.
   llen: () => 0,
   zcard: () => 0,

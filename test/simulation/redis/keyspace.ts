@@ -3,6 +3,9 @@ import { Chance, hashOf } from '../chance.js';
 
 export type Value = string | Map<string, string>;
 
+/** Members with their scores, in the order in which they were added. */
+export class SortedSet extends Map<string, string> {}
+
 export interface Entry {
   readonly value: Value;
   /** Wall time. Infinity without expiry. */

@@ -5,7 +5,7 @@ import { callTime, type ModelScript, modelScript, type ScriptCall } from './scri
 
 const TOO_LARGE = -1;
 
-/** The exporter's own scripts, for strings and small hashes. */
+/** The exporter's own scripts, for strings, and small hashes and sorted sets. */
 export const SAMPLING_SCRIPTS: readonly ModelScript[] = [
   modelScript(TEXTS['exporter/readings'] + TEXTS['exporter/step'], (call, _keys, args) => {
     const [cursor = '', pattern = '', count = '', , maxValueBytes = '', ...patterns] = args;
@@ -36,7 +36,7 @@ function readKeys(call: ScriptCall, keys: Words, maxValueBytes: string): string 
       const { status: type } = call('TYPE', key) as Status;
       if (type === 'string')
         readings.push(left, true, contentOf(String(call('GETRANGE', key, '0', maxValueBytes))));
-      else readings.push(left, type, readHash(call, key));
+      else readings.push(left, type, readItems(call, key, type));
       asksType = !isFirst || type !== 'string';
       isFirst = false;
     }
@@ -44,8 +44,9 @@ function readKeys(call: ScriptCall, keys: Words, maxValueBytes: string): string 
   return jsonOf(readings);
 }
 
-function readHash(call: ScriptCall, key: string): Reply | undefined {
+function readItems(call: ScriptCall, key: string, type: string): Reply | undefined {
   call('MEMORY', 'USAGE', key, 'SAMPLES', String(PART_ITEMS));
+  if (type === 'zset') return call('ZRANGE', key, '0', String(PART_ITEMS - 1), 'WITHSCORES');
   return (call('HSCAN', key, '0', 'COUNT', String(PART_ITEMS)) as readonly Reply[])[1];
 }
 
