@@ -47,8 +47,7 @@ const [
   CLUSTER = '',
   CLUSTER_HELD = '',
   CLUSTER_REPLICA = '',
-  CONNECTIONS = '',
-  CLUSTER_CONNECTIONS = '',
+  CLUSTER_WATCH = '',
   TRACE = '',
   ...UNTESTED_LINES
 ] = ACL_LINES;
@@ -95,8 +94,9 @@ it('Redis accepts every ACL line and rule of the manual', async () => {
 });
 
 describe('the ACL permissions in docs/reference/redis-rights.md', () => {
-  it('have no ACL line that these tests leave out', () => {
+  it('have exactly the ACL lines that these tests use', () => {
     expect(UNTESTED_LINES).toEqual([]);
+    expect(TRACE).toContain('+monitor');
   });
 
   it.each([
@@ -188,7 +188,7 @@ describe('the ACL permissions in docs/reference/redis-rights.md', () => {
   });
 
   it('are enough for --watch-connections on a standalone server', async () => {
-    await expectConnections((await startAlone(CONNECTIONS)).url);
+    await expectConnections((await startAlone(WATCH)).url);
   });
 
   describe('on a cluster', () => {
@@ -200,7 +200,7 @@ describe('the ACL permissions in docs/reference/redis-rights.md', () => {
       const all = async () => (await ranges()).every((range) => range.length === 4);
       await waitFor(all, { what: 'the seed to know all replicas' });
       url = `redis+cluster://exporter:secret@127.0.0.1:${cluster.masters[2]?.port}`;
-      await cluster.client().set(KEY, 'token', 'PX', 120_000);
+      await cluster.client().set(KEY, 'token', 'PX', 600_000);
     });
     afterAll(() => cluster?.stop());
 
@@ -221,7 +221,7 @@ describe('the ACL permissions in docs/reference/redis-rights.md', () => {
     });
 
     it('are enough for --watch-connections', async () => {
-      await allow(CLUSTER_CONNECTIONS);
+      await allow(CLUSTER_WATCH);
       await expectConnections(url);
     });
 
