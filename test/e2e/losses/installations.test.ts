@@ -85,6 +85,7 @@ it.concurrent.for([
     const settle = async () => until(`timestamp(up) > ${(await prometheus.query('time()'))[0]?.value} + 17`);
 
     await until('redis_lock_acquire_total{resource="pay"}');
+    if (central) await until('redis_lock_notes_up');
     if (row.stops) await central?.process.stop();
     if (row.answer !== 'Yes') await settle();
     await expect.poll(answer).toBe(row.answer);
