@@ -132,7 +132,7 @@ export function substitute(expr: string, times: Times, choice: Choice = {}): str
     if (name === '__interval') return `${times.intervalMs}ms`;
     if (name === '__interval_ms') return String(times.intervalMs);
     // These lists are empty while all is well.
-    return chosen(choice[name] ?? (['saturated', 'giving_up'].includes(name) ? [] : undefined));
+    return chosen(choice[name] ?? (['high', 'saturated', 'giving_up'].includes(name) ? [] : undefined));
   });
 }
 

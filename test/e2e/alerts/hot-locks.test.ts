@@ -76,7 +76,7 @@ async function startHeatedExporter(context: TestContext) {
   return { localUrl: exporter.localUrl, page: async () => withTimestamps(text) };
 }
 
-it.concurrent('the busiest locks appear in the dashboard; a saturated lock raises a ticket, and a lock that draws most acquire attempts raises an info alert', async (context) => {
+it.concurrent('the busiest locks appear in the dashboard; a lock that draws most acquire attempts raises an info alert, and one for which nobody waits raises none', async (context) => {
   const exporter = await startHeatedExporter(context);
   const { body } = await httpGet(`${exporter.localUrl}/api/v1/hot`);
   const { locks, attempts, windowComplete } = JSON.parse(body) as {
@@ -105,15 +105,6 @@ it.concurrent('the busiest locks appear in the dashboard; a saturated lock raise
   const fullest = await readTable(FULLEST, 'resource', askHot);
   expect(fullest['Busy at its peak']?.get('till')).toBeCloseTo(till, 6);
 
-  const ticket = await desk.notified('/ticket firing RedisLockHotLockSaturated hot till');
-  expect(ticket.labels).toEqual({
-    ...alertLabels('HotLockSaturated', 'hot', 'till'),
-    severity: 'warning',
-    page: 'false',
-    signal: 'state',
-    subject: 'hot',
-    lock: lockId('hot', 'lock:till:1'),
-  });
   const [busy] = await ask('redis_lock_hot_busy_ratio{resource="throne"} > 0.8');
   expect(busy).toBeDefined();
   const note = await desk.notified('/note firing RedisLockHotLockSkew hot shop');
@@ -125,7 +116,7 @@ it.concurrent('the busiest locks appear in the dashboard; a saturated lock raise
     subject: 'hot',
   });
   expect(note.annotations.description).toContain(': one lock draws 83.33% of the attempts at the hot locks');
-  // Neither the leader nor the resource with only two locks has an alert.
+  // The leader, the till whose callers do not wait, and the resource with only two locks have no alert.
   await desk.expectNothingElse();
 });
 

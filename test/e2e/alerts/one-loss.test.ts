@@ -17,6 +17,8 @@ const loss = (resource: string) => ({
   [of(resource, 'release_not_owned_total', { role: 'application', cause: 'expired' })]: 1,
   [of(resource, 'release_total')]: 1,
   [of(resource, 'last_hold_lease_ratio')]: 1.5,
+  [of(resource, 'hold_lease_ratio_count', { renewed: 'false' })]: 1,
+  [of(resource, 'hold_lease_ratio_bucket', { renewed: 'false', le: '0.8' })]: 0,
 });
 const expiries = (resource: string, count: number) => ({
   [of(resource, 'observed_unreported_expired_total')]: count,
