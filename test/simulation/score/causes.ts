@@ -48,6 +48,7 @@ const CAUSES: Readonly<Record<'page' | 'ticket', Readonly<Record<string, readonl
     RedisLockLocksExpired: [threeExpiries],
     RedisLockWatchdogRunaway: [hang],
     RedisLockHoldNearLease: [lateHolder],
+    RedisLockLastHoldNearLease: [lateHolder],
     RedisLockNotTraced: [noMonitor],
     RedisLockCannotPage: [noMonitor, noToken],
   },
