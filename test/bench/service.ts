@@ -44,7 +44,7 @@ const COUNT_TOLERANCE = 0.02;
 
 /** Levels that were reached, with a margin for noise. They catch regressions, and are not goals. */
 const BARS = {
-  application: { 10: 2.3, 100: 1.7, 1000: 1.8 },
+  application: { 10: 2.4, 100: 2.2, 1000: 1.8 },
   central: { 10: 4.5, 100: 5.3, 1000: 3 },
   commands: { 10: 2, 100: 1.3, 1000: 1.2 },
 } as const satisfies Record<string, Record<Rate, number>>;
