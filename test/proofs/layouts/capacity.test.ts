@@ -182,7 +182,10 @@ const CALLS: Readonly<Record<string, Case>> = {
     advice: 'room',
     isUnlisted: true,
   },
-  semaphore: { routine: { call: 'semaphore', everyMs: at(5), workMs: 12_000, isScheduled: true } },
+  semaphore: {
+    routine: { call: 'semaphore', everyMs: at(5), workMs: 12_000, isScheduled: true },
+    advice: 'calls_unknown',
+  },
 };
 
 const listOf = (cases: typeof CASES) => Object.entries(cases).map(([name, one]) => ({ name, ...one }));
@@ -220,7 +223,8 @@ const DEPLOY = [
   { name: 'b', fromMs: 0, untilMs: at(20, 20) },
   { name: 'c', fromMs: at(20), untilMs: Infinity },
 ];
-const WITH_SEMAPHORES = ['--key-pattern', 'lock:*', '--locks-of', 'redis-semaphore'];
+/** Only the trace counts another library's releases, which the ticket for a lease needs. */
+const WITH_SEMAPHORES = ['--key-pattern', 'lock:*', '--locks-of', 'redis-semaphore', '--trace', 'always'];
 
 const END_S = (START_MS + LENGTH_MS) / SECOND - 5;
 const WEEK = { range: '7d', rateInterval: '4m', intervalMs: MINUTE };
