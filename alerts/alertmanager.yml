@@ -59,6 +59,10 @@ route:
         - matchers: ['severity=~"critical|warning"', 'signal="event"']
           receiver: lock-ticket-events
           group_by: [cluster, namespace, job, store, resource, alertname, team]
+          routes:
+            # It stays open for as long as a job keeps coming near its lease, and has nothing new to say meanwhile.
+            - matchers: ['alertname="RedisLockLastHoldNearLease"']
+              repeat_interval: 4d
         - matchers: ['severity="info"']
           receiver: lock-notes
           # Within the five days for which Alertmanager remembers a notification by default.
@@ -95,6 +99,11 @@ inhibit_rules:
     target_matchers: ['alertname="RedisLockAcquireFailureRateHigh"']
     equal: [cluster, namespace, store, resource]
 
+  # A lease that is too short is one ticket, whether its holds are renewed or not, and frequent or rare.
+  - source_matchers: ['alertname="RedisLockHoldNearLease"']
+    target_matchers: ['alertname=~"RedisLock(LeaseNearlyUsedUp|LastHoldNearLease)"']
+    equal: [cluster, namespace, store, resource]
+
   # Of one subject, critical mutes warning mutes info.
   - source_matchers: ['alertname=~"RedisLock.+"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock.+"', 'severity=~"warning|info"']
@@ -121,7 +130,7 @@ inhibit_rules:
   # time longer, while the failed calls are still in the windows of these alerts.
   - source_matchers: ['alertname=~"RedisLockRedis(Was)?Down"']
     target_matchers:
-      - 'alertname=~"RedisLock(Acquire(Failing|FailureRateHigh|WaitHigh)|ContentionHigh|NotAcquired|RenewalFailures|LeaseNearlyUsedUp|Sample(Stale|Truncated)|Not(Watched|Traced)|EventsMissing)"'
+      - 'alertname=~"RedisLock(Acquire(Failing|FailureRateHigh|WaitHigh)|ContentionHigh|NotAcquired|RenewalFailures|HoldNearLease|LeaseNearlyUsedUp|Sample(Stale|Truncated)|Not(Watched|Traced)|EventsMissing)"'
       - 'signal="state"'
     equal: [cluster, namespace, store]
 

@@ -54,10 +54,11 @@ export const ALERT_GROUPS: readonly AlertGroup[] = [
     comment: 'Tickets about holds that ended badly.',
     takes: about('ownership', 'fencing', 'foreign'),
   },
+  { name: 'leases', comment: 'Tickets about leases that are nearly used up.', takes: about('lease') },
   {
-    name: 'leases',
-    comment: 'Tickets about leases and schedules.',
-    takes: about('lease', 'expiry', 'schedule'),
+    name: 'schedules',
+    comment: 'Tickets about locks that stay, and jobs that do not run.',
+    takes: about('expiry', 'schedule'),
   },
   {
     name: 'renewals',

@@ -1,6 +1,6 @@
 import { counted, duration, increases, indent, p99AtLeast, policy, RESOURCE, rates } from './promql.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
-import type { Thresholds } from './thresholds.js';
+import { percent, type Thresholds } from './thresholds.js';
 
 /** Alerts on callers that do not get their lock. */
 export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
@@ -13,6 +13,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       needs: 'trace_always',
       severity: 'critical',
       ...when(failureRatio('5m', durations.pageWindow, floors.acquires), `> ${limits.acquireFailing}`),
+      threshold: `over ${percent(limits.acquireFailing)} of calls in ${duration(durations.pageWindow)}`,
       pending: durations.acquireFailingFor,
       keep: durations.acquireFailingKeep,
       summary: 'Most calls to acquire a Redis lock fail',
@@ -28,10 +29,11 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
         failureRatio('15m', durations.ticketWindow, floors.acquires),
         `> ${limits.acquireFailureRateHigh}`,
       ),
+      threshold: `over ${percent(limits.acquireFailureRateHigh)} of calls in ${duration(durations.ticketWindow)}`,
       pending: durations.acquireFailureRateHighFor,
       keep: durations.acquireFailureRateHighKeep,
       summary: 'Many calls to acquire a Redis lock fail',
-      says: `{{ $value | humanizePercentage }} of the calls to acquire within ${duration(durations.ticketWindow)} timed out, failed or had an unknown outcome. Contended tries are not among them.`,
+      says: `{{ $value | humanizePercentage }} of the calls to acquire within ${duration(durations.ticketWindow)} timed out, failed or had an unknown outcome. Calls that wait are counted apart from those that do not, and this is the higher share. Refused calls are not failures.`,
       next: 'Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try.',
     },
     {
@@ -52,6 +54,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
         },
         `> ${limits.acquireWaitSeconds}`,
       ),
+      threshold: `P99 over ${limits.acquireWaitSeconds}s`,
       pending: durations.acquireWaitHighFor,
       summary: 'Callers wait long for a Redis lock',
       says: 'the slowest 1 % of the callers wait {{ $value | humanizeDuration }} or longer for the lock.',
@@ -107,6 +110,7 @@ function contentionHigh(
       },
       `> ${limits.contentionHigh}`,
     ),
+    threshold: `over ${percent(limits.contentionHigh)} of attempts`,
     pending: durations.contentionHighFor,
     summary: 'A Redis lock is mostly found held',
     says: '{{ $value | humanizePercentage }} of the attempts found the lock held by another.',

@@ -89,6 +89,7 @@ function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
       ...common,
       severity: 'critical',
       ...pages,
+      threshold: `every lock, for ${limits.refusingSeconds}s`,
       // One evaluation is enough for `for`, because the threshold on the gauge already requires a lasting fault.
       pending: durations.evaluation,
       says: 'for {{ $value | humanizeDuration }}, Redis has refused writes ({{ $labels.reason }}) and granted no lock.',
@@ -98,6 +99,7 @@ function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
       ...common,
       severity: 'warning',
       ...when(refuses, `>= 0\nunless ${pages.expr}`),
+      threshold: 'some writes',
       pending: durations.refusingFor,
       says: 'Redis refuses writes ({{ $labels.reason }}), so calls for a lock fail.',
       next: 'Remove that cause in Redis.',

@@ -1,6 +1,6 @@
 import { bridged, duration, EXPORTERS_ONLY, INSTANCE, increases, JOB, policy, STORE } from './promql.js';
 import { type AlertSpec, when } from './rule.js';
-import type { Thresholds } from './thresholds.js';
+import { percent, type Thresholds } from './thresholds.js';
 
 /** Alerts on the exporter itself, so that missing data does not appear healthy. */
 export function exporterAlerts(thresholds: Thresholds, job: string): AlertSpec[] {
@@ -67,6 +67,7 @@ function unsureHolders({ durations, limits, floors }: Thresholds): AlertSpec {
       },
       `> ${limits.unsureHolders}`,
     ),
+    threshold: `over ${percent(limits.unsureHolders)} of holds`,
     pending: durations.unsureHoldersFor,
     summary: 'The exporter does not know whether many holds are still live',
     says: 'nothing can be said about {{ $value | humanizePercentage }} of the holds: their clients did not send their full list since a restart or a gap.',

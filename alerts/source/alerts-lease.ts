@@ -1,8 +1,7 @@
 import { keysOnce, PARTIAL } from '../../exporter/model/across-exporters.js';
-import { RENEW_LATE } from '../../exporter/model/late-renewals.js';
+import { fixedLeaseP99, nearLeaseAlerts } from './alerts-near-lease.js';
 import { notAcquired } from './not-acquired.js';
 import {
-  bridged,
   counted,
   duration,
   increases,
@@ -14,13 +13,13 @@ import {
   RESOURCE_AT,
 } from './promql.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
-import type { Thresholds } from './thresholds.js';
+import { percent, type Thresholds } from './thresholds.js';
 
 /** Alerts on leases that are too short for their work, or extended without end. */
 export function leaseAlerts(thresholds: Thresholds, job: string): AlertSpec[] {
   return [
-    ...quantileAlerts(thresholds),
-    lastHoldNearLease(thresholds),
+    holdBeyondLease(thresholds),
+    ...nearLeaseAlerts(thresholds),
     notAcquired(thresholds),
     ...watchdogRunaway(thresholds, job),
     renewalFailures(thresholds),
@@ -28,101 +27,20 @@ export function leaseAlerts(thresholds: Thresholds, job: string): AlertSpec[] {
 }
 
 const STATE = { subject: 'lease', signal: 'state', scope: 'resource' } as const;
-const FIXED = '{renewed="false"}';
 
-function quantileAlerts({ durations, limits, floors }: Thresholds): AlertSpec[] {
-  const { pageWindow, ticketWindow } = durations;
-  const holdByLease = (suffix: string, window: number) => ({
-    comment: `P99 of the hold time divided by the lease. Needs at least ${floors.holds} holds in ${duration(window)}. Renewed locks are left out.`,
-    record: `resource:redis_lock_hold_lease_ratio:p99_${suffix}`,
-    expr: p99AtLeast(
-      `hold_lease_ratio_bucket${FIXED}`,
-      `hold_lease_ratio_count${FIXED}`,
-      window,
-      floors.holds,
-    ),
-  });
-  return [
-    {
-      ...STATE,
-      name: 'HoldBeyondLease',
-      needs: 'trace',
-      severity: 'critical',
-      ...when(holdByLease('5m', pageWindow), `> ${limits.holdBeyondLease}`),
-      pending: durations.holdBeyondLeaseFor,
-      keep: durations.holdBeyondLeaseKeep,
-      summary: 'Work under a Redis lock outlives its lease, again and again',
-      says: 'the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): the end of the work is not protected.',
-      next: 'Raise the lease, or renew the lock.',
-    },
-    {
-      ...STATE,
-      name: 'HoldNearLease',
-      needs: 'watch',
-      severity: 'warning',
-      ...when(holdByLease('15m', ticketWindow), `> ${limits.holdNearLease}`),
-      pending: durations.holdNearLeaseFor,
-      summary: 'Work under a Redis lock takes nearly its whole lease',
-      says: 'the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): one pause and the lock is lost.',
-      next: 'Raise the lease, or renew the lock.',
-    },
-    {
-      ...STATE,
-      name: 'LeaseNearlyUsedUp',
-      needs: 'watch',
-      severity: 'warning',
-      ...when(
-        {
-          comment: `P99 of the share of a lease used before its renewal. Needs at least ${floors.holds} holds in ${duration(ticketWindow)}. Libraries that renew late are left out.`,
-          record: 'resource:redis_lock_lease_peak_use_ratio:p99_15m',
-          expr: [
-            p99AtLeast('lease_peak_use_ratio_bucket', 'renewals_per_hold_count', ticketWindow, floors.holds),
-            `unless on (${RESOURCE}) ${bridged(`resource_library_info{library=~"${RENEW_LATE}"}`, ticketWindow)}`,
-          ].join('\n'),
-        },
-        `> ${limits.leaseNearlyUsedUp}`,
-      ),
-      pending: durations.leaseNearlyUsedUpFor,
-      summary: 'Renewals of a Redis lock come nearly too late',
-      says: 'the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%.',
-      next: 'Look for a blocked process or a slow Redis.',
-    },
-  ];
-}
-
-function lastHoldNearLease({ durations, limits, floors }: Thresholds): AlertSpec {
-  const rare = `${increases('release_total', durations.ticketWindow)} < ${floors.holds}`;
-  // Require a recent release at the same exporter. The ratio gauge keeps its value until the next release, perhaps for
-  // a day, so the alert would otherwise keep firing.
-  const released = `${increases('release_total', durations.eventWindow, RESOURCE_AT)} > 0`;
-  // Leave out resources with a recent expiry. An expiry can set the ratio gauge too, but other alerts report it,
-  // perhaps minutes later as a loss.
-  const expired = `${increases('observed_unreported_expired_total', durations.eventWindow)} > 0`;
-  // Some libraries renew late by design, so a renewed hold counts only under our own watchdog, which renews at a third.
-  const rise = (counter: string) => increases(counter, durations.eventWindow, RESOURCE_AT);
-  const unplanned = [
-    `${rise(`hold_lease_ratio_count${FIXED}`)}`,
-    `  > ${rise(`hold_lease_ratio_bucket{renewed="false",le="${limits.lastHoldNearLease}"}`)}`,
-    `or ${rise('renewal_lateness_seconds_count')} > 0`,
-  ].join('\n    ');
-  const news = `${bridged('last_hold_lease_ratio', durations.bridge)}\n  and on (${RESOURCE_AT})\n  ${released}\n  and on (${RESOURCE_AT}) (\n    ${unplanned}\n  )`;
+function holdBeyondLease(thresholds: Thresholds): AlertSpec {
+  const { durations, limits } = thresholds;
   return {
     ...STATE,
-    name: 'LastHoldNearLease',
-    needs: 'trace_always',
-    severity: 'warning',
-    signal: 'event',
-    ...when(
-      {
-        comment: `Hold time divided by the lease for a recent release, in resources with fewer than ${floors.holds} releases and no expiry. A renewed hold counts only if the watchdog of our client was late.`,
-        record: 'resource:redis_lock_last_hold_lease_ratio:max',
-        expr: `max by (${RESOURCE}) (\n  ${news}\n)\nand ${rare}\nunless ${expired}`,
-      },
-      `> ${limits.lastHoldNearLease}`,
-    ),
-    keep: durations.eventKeep,
-    summary: 'The last hold of a rare Redis lock took nearly its whole lease',
-    says: 'the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts.',
+    name: 'HoldBeyondLease',
+    needs: 'trace',
+    severity: 'critical',
+    ...when(fixedLeaseP99(thresholds, '5m', durations.pageWindow), `> ${limits.holdBeyondLease}`),
+    threshold: `P99 of hold time over ${percent(limits.holdBeyondLease)} of a fixed lease`,
+    pending: durations.holdBeyondLeaseFor,
+    keep: durations.holdBeyondLeaseKeep,
+    summary: 'Work under a Redis lock outlives its lease, again and again',
+    says: 'the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): the end of the work is not protected.',
     next: 'Raise the lease, or renew the lock.',
   };
 }
@@ -171,6 +89,7 @@ function watchdogRunaway({ durations, limits, floors }: Thresholds, job: string)
         },
         `> ${limits.renewalsPerHold}`,
       ),
+      threshold: `P99 over ${limits.renewalsPerHold} renewals a hold`,
       pending: durations.watchdogRunawayFor,
       says: 'the P99 of renewals per hold is {{ $value | printf "%.0f" }}; the default maxHoldMs allows 30.',
       next: 'Find the work that takes so long.',
@@ -251,6 +170,7 @@ function renewalFailures({ durations, limits, floors }: Thresholds): AlertSpec {
       `> ${limits.renewalFailures}`,
       failed,
     ),
+    threshold: `over ${percent(limits.renewalFailures)} of renewals`,
     pending: durations.renewalFailuresFor,
     summary: 'Many renewals of a Redis lock fail',
     says: '{{ $value | humanizePercentage }} of the renewals failed or found the lock gone; each one brings a live hold closer to its end.',

@@ -104,7 +104,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
       next: 'Check what its holder wrote afterwards.',
     },
     { ...failover('unless'), severity: 'critical', keep: eventPageKeep, labels: { after_incident: 'true' } },
-    { ...failover('and'), severity: 'warning' },
+    { ...failover('and'), severity: 'warning', threshold: 'any, with page: false' },
     {
       ...event,
       name: 'MassLost',
@@ -116,6 +116,7 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
         'lost',
         `count without (resource) (\n  ${indent(lostTogether)}\n) >= ${limits.massLostResources}`,
       ),
+      threshold: `${limits.massLostResources} resources in ${duration(massLostWindow)}`,
       lists: { label: 'resource', series: `${LOSS_TIMES}{%s}` },
       summary: 'Many resources of one Redis lost locks',
       says: `{{ $value | printf "%.0f" }} resources lost locks within ${duration(massLostWindow)}. Each loss also pages its team.`,

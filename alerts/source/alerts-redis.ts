@@ -21,7 +21,7 @@ import {
 } from './promql.js';
 import { LOST, OVERRUNS, ofListedMutexes, recent } from './recent-events.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
-import type { Thresholds } from './thresholds.js';
+import { percent, type Thresholds } from './thresholds.js';
 
 /** Alerts on what the exporter sees in Redis itself, and on its ability to see it. */
 export function redisAlerts(thresholds: Thresholds): AlertSpec[] {
@@ -128,6 +128,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
         },
         `> ${sampleAge}`,
       ),
+      threshold: `older than ${duration(sampleAge)}`,
       pending: durations.sampleStaleFor,
       summary: 'The last sample of Redis is old',
       says: 'the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and expiries are not seen.',
@@ -183,6 +184,7 @@ function mostlyUnhealthyAlert(gauge: string, fine: string, { durations }: Thresh
     scope: 'store',
     ...when(share, `< 0.5\nunless ${redisDown(durations.bridge).expr}`),
     lists,
+    threshold: 'over 50% of the time',
     pending: durations.notWatchedFor,
     keep: durations.notWatchedKeep,
   } as const;
@@ -235,6 +237,7 @@ function unfollowed({ durations: { eventWindow, eventKeep } }: Thresholds): Aler
       },
       `> 0`,
     ),
+    threshold: 'an expiry that is not followed',
     lists: { label: 'reason', series: `${counts('{%s}')} > 0` },
     keep: eventKeep,
     summary: NOT_TRACED,
@@ -268,6 +271,7 @@ function cannotPage({ durations }: Thresholds): AlertSpec {
     reads: [able],
     expr: `count without (resource) (${able.record} < 0.5) > 0`,
     lists,
+    threshold: 'over 50% of the time',
     pending: durations.cannotPageFor,
     summary: 'A lost Redis lock would not page',
     says: `for ${duration(durations.cannotPageFor)} or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}.`,
@@ -289,6 +293,7 @@ function withoutExpiry({ durations }: Thresholds): AlertSpec[] {
   return [
     {
       ...common,
+      threshold: 'any, with expiry: required',
       severity: 'critical',
       ...when(
         {
@@ -399,6 +404,7 @@ function foreignExpired({ durations, limits, floors }: Thresholds): AlertSpec {
     signal: 'state',
     scope: 'resource',
     ...when(expired, `> ${limits.foreignExpired}\nunless ${lost.record}`, lost),
+    threshold: `over ${percent(limits.foreignExpired)} of locks`,
     pending: durations.foreignExpiredFor,
     summary: 'Many Redis locks end at their expiry, not by a release',
     says: '{{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock.',
@@ -468,6 +474,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
   const common = {
     name: 'LocksExpired',
     reads: [expired, toldApart],
+    threshold: `${Math.ceil(floors.expiredLocks)} in ${duration(eventWindow)}`,
     needs: 'sweep',
     subject: 'foreign',
     signal: 'event',
@@ -480,6 +487,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
       severity: 'critical',
       scope: 'resource',
       expr: `${several}\nunless ${wasToldApart}`,
+      threshold: `${common.threshold}, if holders are unknown`,
       says: 'several locks ended at their expiry. Their holders were killed, or worked on without the lock.',
       next: 'Check whether they are alive.',
     },
@@ -497,7 +505,7 @@ function locksExpired({ durations, floors }: Thresholds): AlertSpec[] {
 }
 
 function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
-  const { bridge, policyWindow, ticketWindow } = durations;
+  const { bridge, policyWindow, ticketWindow, saturationWindow } = durations;
   // Sum over the pods first, and only then take the maximum over time, because each pod may peak in a different minute.
   const perLock = (gauge: 'hot_busy_ratio' | 'hot_attempts', more: { isMeasuredOnly?: true } = {}) => {
     const total = hotTotal(gauge, { by: `${RESOURCE}, lock`, select: unfiltered, ...more });
@@ -515,6 +523,27 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
     record: 'resource_lock:redis_lock_hot_attempts:without_waiting',
     expr: `${total('attempts')}\n<= ${limits.hotLockAttemptsPerCall} * (\n  ${total('holds')}\n  + ${total('gave_up_calls')}\n)\nor ${attempts.record}\nunless on (${RESOURCE}) ${increases('acquire_retries_total', ticketWindow)} > 0`,
   };
+  // Require a series of attempts. A lock known only from change notifications has none, and may simply be held by one
+  // long job for which nobody waits.
+  const busy = {
+    comment: `Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.`,
+    record: 'resource_lock:redis_lock_hot_busy_ratio:max2m',
+    expr: [
+      `clamp_max(${perLock('hot_busy_ratio')}, 1)`,
+      `and on (${RESOURCE}, lock) ${attempts.record}`,
+      `unless on (${RESOURCE}, lock) ${unwaited.record}`,
+      // The recorded level decides. Written as `unless`, the alert also works without the file that records it.
+      `unless on (${RESOURCE}, lock) max_over_time(${RECORDED.hotLevel}[${duration(bridge)}]) < ${ADVICE.saturated.level}`,
+      `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
+    ].join('\n'),
+  };
+  // Count minutes, because each quiet minute would restart a `for`.
+  const fullMinutes = `(${busy.record} > ${limits.hotLockBusy})[${duration(saturationWindow)}:${duration(saturationWindow / 30)}]`;
+  const mostly = {
+    comment: `Mean busy share of a lock's saturated minutes, if they were at least ${floors.saturatedMinutes} of the last 30.`,
+    record: 'resource_lock:redis_lock_hot_busy_ratio:saturated30m',
+    expr: `avg_over_time(${fullMinutes})\nand count_over_time(${fullMinutes}) >= ${floors.saturatedMinutes}`,
+  };
   const ofResource = (aggregation: string) => `${aggregation} by (${RESOURCE}) (${attempts.record})`;
   const common = { subject: 'hot', signal: 'state', scope: 'resource' } as const;
   return [
@@ -523,30 +552,13 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
       name: 'HotLockSaturated',
       needs: 'client',
       severity: 'warning',
-      // Require a series of attempts. A lock known only from change notifications has none, and may simply be held by
-      // one long job for which nobody waits.
-      ...when(
-        {
-          comment: `Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.`,
-          record: 'resource_lock:redis_lock_hot_busy_ratio:max2m',
-          expr: [
-            `clamp_max(${perLock('hot_busy_ratio')}, 1)`,
-            `and on (${RESOURCE}, lock) ${attempts.record}`,
-            `unless on (${RESOURCE}, lock) ${unwaited.record}`,
-            // The recorded level decides. Written as `unless`, the alert also works without the file that records it.
-            `unless on (${RESOURCE}, lock) max_over_time(${RECORDED.hotLevel}[${duration(bridge)}]) < ${ADVICE.saturated.level}`,
-            `unless ${policy('kind=~"leader|cron"', policyWindow)}`,
-          ].join('\n'),
-        },
-        `> ${limits.hotLockBusy}`,
-        attempts,
-        unwaited,
-      ),
+      ...when(mostly, `> ${limits.hotLockBusy}`, attempts, unwaited, busy),
+      threshold: `over ${percent(limits.hotLockBusy)} busy in ${floors.saturatedMinutes} of 30 minutes`,
       extraLabels: 'lock',
-      pending: durations.hotLockSaturatedFor,
+      keep: durations.hotLockSaturatedKeep,
       summary: 'One Redis lock is held nearly all the time',
-      says: 'lock {{ $labels.lock }} is held {{ $value | humanizePercentage }} of the time. Waits grow without bound as this comes near 100%.',
-      next: 'Shorten its holds, or split it.',
+      says: 'lock {{ $labels.lock }} was held {{ $value | humanizePercentage }} of the time for most of half an hour. Waits grow without bound as this comes near 100%.',
+      next: 'Shorten its holds, or split it. If it is a batch whose callers are meant to queue, set kind: cron.',
     },
     {
       ...common,
@@ -566,6 +578,7 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
         `> ${limits.hotLockSkew}`,
         attempts,
       ),
+      threshold: `over ${percent(limits.hotLockSkew)} of attempts`,
       pending: durations.hotLockSkewFor,
       summary: 'One Redis lock draws most of the attempts',
       says: 'one lock draws {{ $value | humanizePercentage }} of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load.',

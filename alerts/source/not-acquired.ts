@@ -21,6 +21,7 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
     severity: 'warning',
     reads: [lastGrantRule(thresholds), interval],
     expr: `time() - ${LAST_GRANT} > ${limits.notAcquiredIntervals} * ${interval.record}`,
+    threshold: `over ${limits.notAcquiredIntervals} intervals`,
     pending: durations.notAcquiredFor,
     summary: 'A scheduled job has not taken its Redis lock within its interval',
     says: 'no grant for {{ $value | humanizeDuration }}, longer than the interval of its schedule: the job did not run, or ran without its lock.',

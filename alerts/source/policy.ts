@@ -63,12 +63,26 @@ export function teamRules(group: string, specs: readonly AlertSpec[], window: nu
         .map(({ expr, events }) => (events ? EVENTS_BY_INSTANCE : recordsIn(expr)[0])),
     );
     if (subjects.size === 0) return [];
-    const rows = `${publishedTeams(scope, window)}\nor on (${OWNED[scope]}) (\n  ${[...subjects].join('\n  or ')}\n)`;
-    return {
+    const on = `on (${OWNED[scope]})`;
+    const teams = (rows: string) => `group by (${OWNED[scope]}, team) (\n  ${indent(rows)}\n)`;
+    const published = publishedTeams(scope, window);
+    const kept = specs.find((spec) => spec.scope === scope && spec.keepsTeam)?.keepsTeam;
+    const keptRule = kept && {
+      comment: `The team of each ${scope} whose ticket may outlast its exporters.`,
+      record: `${scope}:redis_lock_team:kept_for_${group}`,
+      expr: teams(`${published}\nand ${on} ${kept.after}`),
+    };
+    const rows = [
+      published,
+      ...(keptRule ? [`last_over_time(${keptRule.record}[${duration(kept.seconds + window)}])`] : []),
+      `(\n  ${[...subjects].join('\n  or ')}\n)`,
+    ];
+    const rule = {
       comment: `The team of each ${scope} that this group may alert on. The label is missing where there is none.`,
       record: teamsOf(scope, group),
-      expr: `group by (${OWNED[scope]}, team) (\n  ${indent(rows)}\n)`,
+      expr: teams(rows.join(`\nor ${on} `)),
     };
+    return keptRule ? [keptRule, rule] : [rule];
   });
 }
 

@@ -1,4 +1,4 @@
-import { indent } from '../../exporter/model/across-exporters.js';
+import { indent, unfiltered } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 
 /** Labels that every aggregation keeps, so that routing and inhibition go on matching. */
@@ -41,6 +41,33 @@ export function duration(seconds: number): string {
 /** Builds `sum by (…) (increase(redis_lock_X[window]))`: the increase at each exporter, summed over all exporters. */
 export function increases(counter: string, window: number, by = RESOURCE): string {
   return `sum by (${by}) (increase(redis_lock_${counter}[${duration(window)}]))`;
+}
+
+/** A part of a histogram. Both limits must be bounds of its buckets. */
+interface Band {
+  readonly above: number;
+  readonly upTo?: number;
+  readonly matchers?: readonly string[];
+}
+
+/**
+ * Counts a histogram's observations in one band. The result is 0 exactly if there were none.
+ *
+ * It uses `delta`, because `increase` extrapolates a bucket that began near 0 less far than the others. Their difference
+ * would then show an observation that never was. After a restart, `delta` can only count too few.
+ */
+export function observations(histogram: string, band: Band, window: number, by = RESOURCE): string {
+  const { above, upTo, matchers = [] } = band;
+  const change = (series: string) => `delta(${series}[${duration(window)}])`;
+  // Prometheus 3 stores the bound 10 as 10.0.
+  const bucket = (bound: number) =>
+    unfiltered(
+      `${histogram}_bucket`,
+      ...matchers,
+      Number.isInteger(bound) ? `le=~"${bound}|${bound}.0"` : `le="${bound}"`,
+    );
+  const all = upTo === undefined ? unfiltered(`${histogram}_count`, ...matchers) : bucket(upTo);
+  return `sum by (${by}) (\n  ${change(all)}\n  - ignoring (le) ${change(bucket(above))}\n)`;
 }
 
 /** Selects the exporters that see a resource only in Redis, while its lock clients report to sidecars or shards. */

@@ -262,6 +262,16 @@ function unreportedLosses(): RecordingRule[] {
   ];
 }
 
+/**
+ * The rates of a histogram's buckets, all extrapolated alike. `rate` extrapolates a bucket that began at 0 less far, so
+ * the first healthy run of a rare job would show the P99 of its earlier, slow runs. Only a restart needs `rate`.
+ */
+function evenBucketRates(histogram: string): string {
+  const range = (part: string) => `redis_lock_${histogram}_${part}[${duration(PAGE_WINDOW)}]`;
+  const steady = `delta(${range('bucket')}) / ${PAGE_WINDOW}\n  unless ignoring (le) resets(${range('count')}) > 0`;
+  return `sum by (${RESOURCE}, le) (\n  ${steady}\n  or rate(${range('bucket')})\n)`;
+}
+
 function leaseRules(): RecordingRule[] {
   const p99 = (name: string, selector: string, what: string) => ({
     comment: `P99 of ${what}.`,
@@ -281,7 +291,7 @@ function leaseRules(): RecordingRule[] {
     {
       comment: 'Holds per second, by the largest share of a lease that they used.',
       record: RECORDED.leaseUse,
-      expr: rates(`${LEASE_USE.metric}_bucket`, PAGE_WINDOW, `${RESOURCE}, le`),
+      expr: evenBucketRates(LEASE_USE.metric),
     },
     {
       comment: 'P99 of the largest share of a lease that a hold used.',

@@ -105,10 +105,17 @@ export interface AlertSpec {
   readonly reads?: readonly RecordingRule[];
   /** Labels that the condition has beyond those of a resource or store, as a list for PromQL. */
   readonly extraLabels?: string;
+  /** The comparison in words, for the table that `rules` prints. An alert that fires for any case has none. */
+  readonly threshold?: string;
   /** The rule's `for`, in seconds. */
   readonly pending?: number;
   /** The rule's `keep_firing_for`, in seconds. */
   readonly keep?: number;
+  /**
+   * For an alert that outlasts the exporters of its resource, such as a CronJob's sidecars. It keeps the team that the
+   * resource had at its last sample of the recorded series `after`, because a new label would notify again.
+   */
+  readonly keepsTeam?: { readonly after: string; readonly seconds: number };
   /** It notifies nobody, and exists to mute other alerts. */
   readonly onlyMutes?: true;
   readonly summary: string;

@@ -909,7 +909,7 @@ groups:
       command: *ofStore
       findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}
       dashboard_url: http://127.0.0.1:3000/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-# Tickets about leases and schedules.
+# Tickets about leases that are nearly used up.
 - name: redis-lock-alerts-leases
   interval: 30s
   rules:
@@ -918,27 +918,161 @@ groups:
     expr: |-
       histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[15m])))
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])) >= 20
-  # P99 of the share of a lease used before its renewal. Needs at least 20 holds in 15m. Libraries that renew late are left out.
+  # Holds per second, by the largest share of a lease that they used.
+  - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases
+    expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
+  # P99 of the lease used. Needs at least 20 holds in 15m. Libraries that renew late by default are left out.
   - record: resource:redis_lock_lease_peak_use_ratio:p99_15m
     expr: |-
-      histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m])))
-      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+      histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases[10m]))
+      and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
-  # Hold time divided by the lease for a recent release, in resources with fewer than 20 releases and no expiry. A renewed hold counts only if the watchdog of our client was late.
+  # Upper bound of the most lease that a hold used in 15m, if that is over 0.8. Some libraries renew late by design, so a renewed hold counts only under our own watchdog.
+  - record: instance:redis_lock_lease_peak_use_ratio:max15m
+    expr: |-
+      histogram_quantile(1, sum by (cluster, namespace, job, store, resource, instance, le) (delta(redis_lock_lease_peak_use_ratio_bucket{le=~"0.8|0.9|0.95|1.001|1.05|.Inf"}[15m]))) > 0.8
+      and sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_release_total[15m])) > 0
+      and (
+        sum by (cluster, namespace, job, store, resource, instance) (
+          delta(redis_lock_hold_lease_ratio_count{renewed="false"}[15m])
+          - ignoring (le) delta(redis_lock_hold_lease_ratio_bucket{renewed="false",le="0.8"}[15m])
+        ) > 0
+        or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
+      )
+  # Holds that used over 0.8 of their lease and still ended in time, in 15m.
+  - record: resource:redis_lock_holds_near_lease:increase15m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (
+        delta(redis_lock_lease_peak_use_ratio_bucket{le="1.001"}[15m])
+        - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
+      ) > 0
+  # Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than 15m. A batch of a few minutes is one run instead.
+  - record: resource:redis_lock_holds_near_lease:stream
+    expr: |-
+      max_over_time(resource:redis_lock_holds_near_lease:increase15m[20m]) >= 5
+      and max_over_time(resource:redis_lock_lease_peak_use_ratio:p99_15m[20m]) > 0.8
+      and (
+        resource:redis_lock_holds_near_lease:increase15m > 1.2 * resource:redis_lock_holds_near_lease:increase15m offset 5m
+        or resource:redis_lock_holds_near_lease:increase15m offset 15m
+      )
+  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. The latter wait 10m, in case a stream begins.
+  - record: resource:redis_lock_holds_near_lease:of_job
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+      or sum by (cluster, namespace, job, store, resource) (
+        delta(redis_lock_hold_seconds_count[15m])
+        - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
+      ) > 0
+      and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:increase15m offset 10m
+  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. An expiry is left to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        max_over_time(redis_lock_last_hold_lease_ratio[2m])
-        and on (cluster, namespace, job, store, resource, instance)
-        sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_release_total[15m])) > 0
-        and on (cluster, namespace, job, store, resource, instance) (
-          sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_count{renewed="false"}[15m]))
-            > sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_hold_lease_ratio_bucket{renewed="false",le="0.8"}[15m]))
-          or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
+        last_over_time(redis_lock_last_hold_lease_ratio[15m]) > 0.8
+        and on (cluster, namespace, job, store, resource, instance) instance:redis_lock_lease_peak_use_ratio:max15m
+        or on (cluster, namespace, job, store, resource, instance) instance:redis_lock_lease_peak_use_ratio:max15m
+      )
+      and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:of_job
+      unless on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:stream
+      unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0
+  # P99 of the lease used, or that of the holds without a renewal if it is higher. Resources are left out while RedisLockLastHoldNearLease reports their holds.
+  - record: resource:redis_lock_lease_used:p99_15m
+    expr: |-
+      (resource:redis_lock_hold_lease_ratio:p99_15m > resource:redis_lock_lease_peak_use_ratio:p99_15m
+        or resource:redis_lock_lease_peak_use_ratio:p99_15m
+        or resource:redis_lock_hold_lease_ratio:p99_15m)
+      unless resource:redis_lock_last_hold_lease_ratio:max
+  # A run near its lease, if another within 25h was near it too. The offset skips this same run. Runs that lost their lock have paged, and do not count.
+  - record: resource:redis_lock_last_hold_lease_ratio:repeated
+    expr: |-
+      resource:redis_lock_last_hold_lease_ratio:max <= 1.001
+      and min_over_time(resource:redis_lock_last_hold_lease_ratio:max[25h] offset 20m) <= 1.001
+  # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
+  - record: resource:redis_lock_last_hold_lease_ratio:open
+    expr: |-
+      resource:redis_lock_last_hold_lease_ratio:max
+      or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
+  # The team of each resource whose ticket may outlast its exporters.
+  - record: resource:redis_lock_team:kept_for_leases
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        and on (cluster, namespace, job, store, resource) resource:redis_lock_last_hold_lease_ratio:max
+      )
+  # The team of each resource that this group may alert on. The label is missing where there is none.
+  - record: resource:redis_lock_team:for_leases
+    expr: |-
+      group by (cluster, namespace, job, store, resource, team) (
+        label_replace(
+          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
+          "team", "$1", "exported_team", "(.+)"
+        )
+        or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_team:kept_for_leases[1530m])
+        or on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_lease_used:p99_15m
+          or resource:redis_lock_lease_peak_use_ratio:p99_15m
+          or resource:redis_lock_last_hold_lease_ratio:open
         )
       )
-      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
-      unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0
+  - alert: RedisLockHoldNearLease
+    expr: |-
+      (resource:redis_lock_lease_used:p99_15m > 0.8)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: lease
+      signal: state
+    annotations:
+      summary: Work under a Redis lock takes nearly its whole lease
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost. Raise the lease. If the lock has a watchdog, look for a blocked process or a slow Redis."
+      command: *ofResource
+      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockLeaseNearlyUsedUp
+    expr: |-
+      (
+        resource:redis_lock_lease_peak_use_ratio:p99_15m > 0.8
+        unless resource:redis_lock_hold_lease_ratio:p99_15m > 0.8
+      )
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: lease
+      signal: state
+    annotations:
+      summary: Renewals of a Redis lock come nearly too late
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%. Look for a blocked process or a slow Redis."
+      command: *ofResource
+      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+  - alert: RedisLockLastHoldNearLease
+    expr: |-
+      (resource:redis_lock_last_hold_lease_ratio:open > 0.8)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+    keep_firing_for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: lease
+      signal: event
+    annotations:
+      summary: A job under a Redis lock took nearly its whole lease
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a run used about {{ $value | humanizePercentage }} of its lease. If runs keep coming so near, this ticket stays open until a day after the last of them. Raise the lease. If the lock has a watchdog, look for a blocked process. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      library: *library
+      command: *ofResource
+      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+# Tickets about locks that stay, and jobs that do not run.
+- name: redis-lock-alerts-schedules
+  interval: 30s
+  rules:
   # Time of the last grant of each scheduled job. The value is kept when exporters restart.
   - record: resource:redis_lock_last_acquired_timestamp_seconds:remembered
     expr: |-
@@ -973,7 +1107,7 @@ groups:
   - record: resource:redis_lock_orphan_keys:sum_max2m
     expr: sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_orphan_keys[2m]))
   # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_leases
+  - record: resource:redis_lock_team:for_schedules
     expr: |-
       group by (cluster, namespace, job, store, resource, team) (
         label_replace(
@@ -981,67 +1115,15 @@ groups:
           "team", "$1", "exported_team", "(.+)"
         )
         or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_hold_lease_ratio:p99_15m
-          or resource:redis_lock_lease_peak_use_ratio:p99_15m
-          or resource:redis_lock_last_hold_lease_ratio:max
-          or resource:redis_lock_last_acquired_timestamp_seconds:remembered
+          resource:redis_lock_last_acquired_timestamp_seconds:remembered
           or resource:redis_lock_expiry_missing:max2m
           or resource:redis_lock_orphan_keys:sum_max2m
         )
       )
-  - alert: RedisLockHoldNearLease
-    expr: |-
-      (resource:redis_lock_hold_lease_ratio:p99_15m > 0.8)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
-    for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: lease
-      signal: state
-    annotations:
-      summary: Work under a Redis lock takes nearly its whole lease
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): one pause and the lock is lost. Raise the lease, or renew the lock."
-      command: *ofResource
-      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockLeaseNearlyUsedUp
-    expr: |-
-      (resource:redis_lock_lease_peak_use_ratio:p99_15m > 0.8)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
-    for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: lease
-      signal: state
-    annotations:
-      summary: Renewals of a Redis lock come nearly too late
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%. Look for a blocked process or a slow Redis."
-      command: *ofResource
-      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockLastHoldNearLease
-    expr: |-
-      (resource:redis_lock_last_hold_lease_ratio:max > 0.8)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
-    keep_firing_for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: lease
-      signal: event
-    annotations:
-      summary: The last hold of a rare Redis lock took nearly its whole lease
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the hold released last used {{ $value | humanizePercentage }} of its lease. The lock is too rare for a P99; each hold counts. Raise the lease, or renew the lock. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
-      library: *library
-      command: *ofResource
-      findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-      dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockNotAcquired
     expr: |-
       (time() - resource:redis_lock_last_acquired_timestamp_seconds:remembered > 1.25 * resource:redis_lock_cron_interval_seconds:max)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
     for: 5m
     labels:
       severity: warning
@@ -1057,7 +1139,7 @@ groups:
   - alert: RedisLockWithoutExpiry
     expr: |-
       (resource:redis_lock_expiry_missing:max2m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
     for: 5m
     labels:
       severity: warning
@@ -1073,7 +1155,7 @@ groups:
   - alert: RedisLockOrphanKeys
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
     for: 10m
     labels:
       severity: warning
@@ -1316,6 +1398,11 @@ groups:
       unless on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:without_waiting
       unless on (cluster, namespace, job, store, resource, lock) max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+  # Mean busy share of a lock's saturated minutes, if they were at least 24 of the last 30.
+  - record: resource_lock:redis_lock_hot_busy_ratio:saturated30m
+    expr: |-
+      avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
+      and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
   # Share of the attempts that go to the hottest lock. Needs at least 100 attempts at 5 locks. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_hot_attempts:max_share
     expr: |-
@@ -1335,7 +1422,7 @@ groups:
           resource:redis_lock_acquire_failures:max_ratio15m
           or resource:redis_lock_acquire_wait_seconds:p99_15m
           or resource:redis_lock_contended:ratio15m
-          or resource_lock:redis_lock_hot_busy_ratio:max2m
+          or resource_lock:redis_lock_hot_busy_ratio:saturated30m
           or resource:redis_lock_hot_attempts:max_share
         )
       )
@@ -1352,7 +1439,7 @@ groups:
       signal: state
     annotations:
       summary: Many calls to acquire a Redis lock fail
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Calls that wait are counted apart from those that do not, and this is the higher share. Refused calls are not failures. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
       command: *ofResource
       findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
@@ -1390,9 +1477,9 @@ groups:
       dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockHotLockSaturated
     expr: |-
-      (resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)
+      (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0.8)
       * ignoring (team, lock) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
-    for: 30m
+    keep_firing_for: 30m
     labels:
       severity: warning
       page: "false"
@@ -1400,7 +1487,7 @@ groups:
       signal: state
     annotations:
       summary: One Redis lock is held nearly all the time
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} is held {{ $value | humanizePercentage }} of the time. Waits grow without bound as this comes near 100%. Shorten its holds, or split it."
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} was held {{ $value | humanizePercentage }} of the time for most of half an hour. Waits grow without bound as this comes near 100%. Shorten its holds, or split it. If it is a batch whose callers are meant to queue, set kind: cron."
       command: *ofResource
       findings_url: http://127.0.0.1:9723/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       dashboard_url: http://127.0.0.1:3000/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}

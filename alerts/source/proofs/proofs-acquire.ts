@@ -100,7 +100,7 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     goneAt: 118,
     labels: { severity: 'warning', page: 'false', subject: 'acquire', signal: 'state' },
     scope: 'resource',
-    says: '21% of the calls to acquire within 15m timed out, failed or had an unknown outcome. Contended tries are not among them.',
+    says: '21% of the calls to acquire within 15m timed out, failed or had an unknown outcome. Calls that wait are counted apart from those that do not, and this is the higher share. Refused calls are not failures.',
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1)],
       ...declaredTimeouts(),

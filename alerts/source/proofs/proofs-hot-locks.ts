@@ -27,14 +27,21 @@ const JUST_GRANTED = gauge('redis_lock_last_acquired_timestamp_seconds', AT_RESO
 export const HOT_LOCK_PROOFS: readonly Proof[] = [
   {
     alert: 'HotLockSaturated',
-    why: 'One lock is held 81 % of the time.',
-    lines: [busy(fault(0.2, 0.81)), WANTED, WAITING],
-    notYet: 98,
-    firesAt: 101,
+    why: 'One lock is held 81 % of the time, for half an hour.',
+    lines: [busy(fault(0.2, 0.81, 100)), WANTED, WAITING],
+    notYet: 92,
+    firesAt: 94,
+    stillAt: 135,
+    goneAt: 141,
     labels: { ...WARNING, subject: 'hot', lock: '0123456789abcdef' },
     scope: 'resource',
-    says: 'lock 0123456789abcdef is held 81% of the time. Waits grow without bound as this comes near 100%.',
+    says: 'lock 0123456789abcdef was held 81% of the time for most of half an hour. Waits grow without bound as this comes near 100%.',
     alsoFires: {
+      'it began earlier, and three minutes of every ten are quiet': [
+        busy((now) => (now >= 60 && now % 10 < 7 ? 0.9 : 0.5)),
+        WANTED,
+        WAITING,
+      ],
       'two pods hold it 41 % each': [1, 2].flatMap((pod) =>
         atSidecar(pod, busy(fault(0.1, 0.41)), WANTED, WAITING),
       ),
@@ -69,6 +76,8 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
           WAITING,
         ),
       ),
+      'a rush of 20 minutes': [busy(fault(0.2, 1, 90)), WANTED, WAITING],
+      'a rush of one minute in every five': [busy((now) => (now % 5 === 0 ? 1 : 0.2)), WANTED, WAITING],
       'exactly 0.8': [busy(fault(0.2, 0.8)), WANTED, WAITING],
       'a watched lock, for which nobody is known to wait': [busy(() => 1), WAITING],
       'a leader is always held': [busy(() => 1), WANTED, WAITING, policyLine({ kind: 'leader' })],

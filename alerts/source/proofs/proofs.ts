@@ -6,7 +6,9 @@ import { BLOCKED_PROOFS } from './proofs-blocked.js';
 import { EXPORTER_PROOFS } from './proofs-exporter.js';
 import { HOT_LOCK_PROOFS } from './proofs-hot-locks.js';
 import { incidentProofs } from './proofs-incidents.js';
+import { LASTING_TICKET } from './proofs-lasting.js';
 import { LEASE_PROOFS } from './proofs-lease.js';
+import { NEAR_LEASE_PROOFS } from './proofs-near-lease.js';
 import { OWNERSHIP_PROOFS } from './proofs-ownership.js';
 import { REDIS_PROOFS } from './proofs-redis.js';
 import { SCHEDULE_PROOFS } from './proofs-schedule.js';
@@ -21,6 +23,7 @@ export const PROOFS: readonly Proof[] = [
   ...ACQUIRE_PROOFS,
   ...BLOCKED_PROOFS,
   ...LEASE_PROOFS,
+  ...NEAR_LEASE_PROOFS,
   ...SCHEDULE_PROOFS,
   ...REDIS_PROOFS,
   ...HOT_LOCK_PROOFS,
@@ -31,5 +34,8 @@ export const PROOFS: readonly Proof[] = [
 
 /** Generates a test file for promtool from each proof, and returns the texts by file name. */
 export function proofFiles(specs: readonly AlertSpec[]): Map<string, string> {
-  return new Map(PROOFS.map((proof) => [proofFileName(proof), proofFile(proof, specs)]));
+  return new Map([
+    ...PROOFS.map((proof) => [proofFileName(proof), proofFile(proof, specs)] as const),
+    ['RedisLockLastHoldNearLease-lasting.yml', LASTING_TICKET],
+  ]);
 }

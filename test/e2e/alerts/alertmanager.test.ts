@@ -70,7 +70,7 @@ describe('Alertmanager routes', () => {
     const waits = routes
       .filter(({ receiver }) => /ticket|note/.test(receiver))
       .map(({ group_wait = '30s' }) => toSeconds(group_wait));
-    expect(waits).toHaveLength(3);
+    expect(waits).toHaveLength(4);
     expect(Math.min(...waits)).toBeGreaterThan(THRESHOLDS.durations.slowEvaluation);
   });
 
@@ -96,6 +96,7 @@ describe('Alertmanager routes', () => {
     ['RedisLockAcquireFailing', 'true', 'lock-page-states'],
     ['RedisLockAcquireFailing', 'false', 'lock-tickets'],
     ['RedisLockReleaseNotOwned', 'false', 'lock-ticket-events'],
+    ['RedisLockLastHoldNearLease', 'false', 'lock-ticket-events'],
     ['RedisLockExporterDown', 'false', 'lock-tickets'],
     ['RedisLockContentionHigh', 'false', 'lock-notes'],
     ['RedisLockRedisWasDown', 'false', 'nobody'],
@@ -147,6 +148,8 @@ describe('Alertmanager inhibition rules', () => {
     ['RedisDown', 'NotTraced'],
     ...['NotWatched', 'NotTraced', 'RedisDown'].map((blind) => [blind, 'CannotPage']),
     ['HoldBeyondLease', 'HoldNearLease'],
+    ['HoldNearLease', 'LeaseNearlyUsedUp'],
+    ['HoldNearLease', 'LastHoldNearLease'],
     ['AcquireFailing', 'AcquireFailureRateHigh'],
     ['AcquireFailureRateHigh', 'ContentionHigh'],
     ['HotLockSaturated', 'HotLockSkew'],

@@ -76,13 +76,24 @@ it.each(rowsOf(index))(
   },
 );
 
-it.each(specs.filter(({ scope }) => scope === 'resource'))(
-  'the runbook of $name begins with the findings or locks command for the resource',
-  ({ name }) => {
-    const [, first] = /```sh\n(.*)/.exec(readAlertsFile(`runbooks/RedisLock${name}.md`)) ?? [];
-    expect(first).toMatch(/^redis-lock-exporter (findings|locks) --resource stock/);
-  },
-);
+/** These tickets can open after their rush has ended, when only Prometheus still knows of it. */
+const AFTER_A_RUSH = ['HotLockSaturated', 'AcquireFailureRateHigh', 'AcquireWaitHigh'];
+/** These can outlast the pod that knew the slow hold. */
+const AFTER_A_RUN = ['LastHoldNearLease'];
+const firstCommandOf = (name: string) =>
+  /```sh\n(.*)/.exec(readAlertsFile(`runbooks/RedisLock${name}.md`))?.[1];
+
+it.each(
+  specs.filter(
+    ({ scope, name }) => scope === 'resource' && ![...AFTER_A_RUSH, ...AFTER_A_RUN].includes(name),
+  ),
+)('the runbook of $name begins with the findings or locks command for the resource', ({ name }) => {
+  expect(firstCommandOf(name)).toMatch(/^redis-lock-exporter (findings|locks) --resource stock/);
+});
+
+it.each([...AFTER_A_RUSH, ...AFTER_A_RUN])('the runbook of %s begins with a report on the past', (name) => {
+  expect(firstCommandOf(name)).toMatch(/^redis-lock-exporter report --prometheus \S+ .*--resource stock/);
+});
 
 it('the threshold example in alerts/README.md matches the shipped alert rule', () => {
   const [example] = parse(/```yaml\n(.*?)```/s.exec(index)?.[1] ?? '');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type Inhibition, labelsOf, mutes } from './inhibition.js';
+import { type Inhibition, inhibits, labelsOf, mutes } from './inhibition.js';
 import { alertsOf, readAlertsFile, recordingsOf } from './shipped.js';
 
 const pagesOf = (file: string) => alertsOf(file).filter(({ labels }) => labels.page === 'true');
@@ -43,4 +43,10 @@ it('the starter rules have each recording rule of the dashboards once', () => {
   const ofAlerts = new Set(recordingsOf('alert-rules.yml').map(({ record }) => record));
   const separate = ['recording-rules.yml', 'recording-rules-daily.yml'].flatMap(recordingsOf);
   expect(recordingsOf('starter-rules.yml').filter(({ record }) => !ofAlerts.has(record))).toEqual(separate);
+});
+
+it('the lasting ticket for a job near its lease mutes no other alert', () => {
+  const all = alertsOf('alert-rules.yml');
+  const source = labelsOf(all, 'LastHoldNearLease');
+  expect(all.filter(({ alert, labels }) => inhibits(source, { alertname: alert, ...labels }))).toEqual([]);
 });

@@ -11,6 +11,10 @@ export function longestWindow(expr: string): number {
     .selectors()
     // The window of a policy, or of a resource's sources, only bridges gaps.
     .filter(({ name }) => !/^redis_lock_resource_|shows_late_holders/.test(name))
+    // A job that came near its lease twice has a problem of its own, whose ticket is meant to outlast a page.
+    .filter(({ name }) => !name.endsWith(':repeated'))
+    // These only choose among recent holds, and so prolong nothing.
+    .filter(({ name }) => !/holds_near_lease:(stream|of_job)$/.test(name))
     .map(({ name, range = '0s' }) => {
       if (name.endsWith(':recent')) return THRESHOLDS.durations.eventWindow;
       // It remembers a time, which the next grant replaces at once.

@@ -123,7 +123,12 @@ groups:
     expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
   # Holds per second, by the largest share of a lease that they used.
   - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
-    expr: sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[5m]))
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, le) (
+        delta(redis_lock_lease_peak_use_ratio_bucket[5m]) / 300
+        unless ignoring (le) resets(redis_lock_lease_peak_use_ratio_count[5m]) > 0
+        or rate(redis_lock_lease_peak_use_ratio_bucket[5m])
+      )
   # P99 of the largest share of a lease that a hold used.
   - record: resource:redis_lock_lease_peak_use_ratio:p99_rate5m
     expr: histogram_quantile(0.99, resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m)

@@ -3,6 +3,8 @@ import { familyOf } from '../known-families.js';
 import { expressions, type Lint, type Pack, withAlert } from './lint.js';
 
 const RATES = ['rate', 'irate', 'increase'];
+/** These compare the buckets of a histogram without the error of `increase`; see `observations`. */
+const OF_BUCKETS = ['delta', 'resets'];
 /** These pass on each series with its own values, so a rate around them still sees each restart. */
 const KEEP_VALUES = ['label_replace', 'last_over_time'];
 
@@ -26,6 +28,7 @@ function bare(expr: string, { families }: Pack): string[] {
       if (within[0] === 'timestamp') return [];
       const counts = family?.type === 'counter' || family?.type === 'histogram';
       const reader = within.find((wrapper) => !KEEP_VALUES.includes(wrapper));
+      if (family?.type === 'histogram' && OF_BUCKETS.includes(reader ?? '')) return [];
       if (counts && !RATES.includes(reader ?? '')) return [`${name} is not right inside rate or increase`];
       return family?.type === 'gauge' && RATES.includes(within[0] ?? '') ? [`${name} is no counter`] : [];
     });

@@ -23,7 +23,8 @@ const FLOOR = />= [1-9]/;
 
 function floor(name: string, expr: string): string[] {
   const tree = parsePromql(expr);
-  const judged = tree.binaries().some(isRatio) || tree.functions().includes('histogram_quantile');
+  // A maximum is true of a single observation too.
+  const judged = tree.binaries().some(isRatio) || /histogram_quantile\((?!1,)/.test(expr);
   const floors = tree.binaries().filter(({ op, right }) => op === '>=' && /^\d+$/.test(right));
   // A share of scrapes does not depend on traffic.
   return judged && !expr.includes('count_over_time') && floors.length === 0

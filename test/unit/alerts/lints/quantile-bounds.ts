@@ -18,7 +18,10 @@ function faults(expr: string, { families, memory }: Pack): string[] {
   const sums = tree
     .aggregations()
     // A single bucket is an ordinary counter.
-    .filter(({ body }) => /_bucket\b(?!\{[^}]*\ble=")/.test(body) && !body.includes('histogram_quantile'));
+    .filter(
+      ({ body }) =>
+        /_bucket\b(?!\{[^}]*\ble=(?:"|~"\d+\|\d+\.0"))/.test(body) && !body.includes('histogram_quantile'),
+    );
   const limits = tree
     .binaries()
     .map((one) => ({ ...one, left: memory.find(({ record }) => record === one.left)?.expr ?? one.left }))
@@ -33,5 +36,7 @@ function faults(expr: string, { families, memory }: Pack): string[] {
 
 function topBucket(expr: string, families: Pack['families']): number {
   const [selector] = parsePromql(expr).selectors();
-  return Math.max(...(familyOf(selector?.name ?? '', families)?.buckets ?? []));
+  // Recorded buckets have the name of their histogram in the middle.
+  const name = selector?.name.replace(/^\w+:|:\w+$/g, '') ?? '';
+  return Math.max(...(familyOf(name, families)?.buckets ?? []));
 }

@@ -27,12 +27,16 @@ const EVENTS = [
   ],
 ].map((name) => `RedisLock${name}`);
 
+/** It waits by counting minutes, because each quiet minute would restart a `for`. */
+const COUNTS_MINUTES = 'RedisLockHotLockSaturated';
+
 /** Every alert waits with `for`, or is on the short list and keeps firing. */
 export const waits: Lint = {
   name: 'waits',
   check: ({ alerts }) =>
     alerts.flatMap((rule) => {
-      if (rule.labels.signal === 'state') return rule.for === undefined ? [`${rule.alert}: no for`] : [];
+      if (rule.labels.signal === 'state')
+        return rule.for === undefined && rule.alert !== COUNTS_MINUTES ? [`${rule.alert}: no for`] : [];
       if (!EVENTS.includes(rule.alert)) return [`${rule.alert}: not on the list of events`];
       const keep = toSeconds(rule.keep_firing_for ?? '0s');
       const longest = longestWindow(rule.expr);
