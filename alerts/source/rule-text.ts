@@ -1,5 +1,6 @@
 import { Document, isMap, isScalar, type Node, type Scalar, visit, type YAMLMap } from 'yaml';
-import type { RuleGroup } from './rule.js';
+import { duration } from './promql.js';
+import type { AlertSpec, RuleGroup } from './rule.js';
 
 /** The text of a rule file. Each `comment` becomes a line above its rule or group. */
 export function groupsText(groups: readonly RuleGroup<object>[]): string {
@@ -34,6 +35,29 @@ function withAliases(file: Document): (node: Scalar | YAMLMap, anchor: string) =
     if (!first) seen.set(text, node);
     return first ? file.createAlias(first, anchor) : node;
   };
+}
+
+const REACH = { critical: 'page', warning: 'ticket', info: 'note' } as const;
+
+/** A YAML comment with a table of these alerts, the pages first. It is all that most reviewers of the rules read. */
+export function alertTable(specs: readonly AlertSpec[]): string {
+  const rows = Object.entries(REACH).flatMap(([severity, reach]) =>
+    specs
+      .filter((spec) => spec.severity === severity)
+      .map(({ name, labels, threshold, pending, summary }) => [
+        `RedisLock${name}${labels?.sign ? ` (${labels.sign})` : ''}`,
+        reach,
+        threshold ?? 'any',
+        pending === undefined ? '-' : duration(pending),
+        summary,
+      ]),
+  );
+  const table = [['ALERT', 'KIND', 'THRESHOLD', 'FOR', 'MEANING'], ...rows];
+  const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
+  const lines = table.map((row) =>
+    `# ${row.map((cell, at) => cell.padEnd(widthOf(at))).join('  ')}`.trimEnd(),
+  );
+  return `#\n${[...new Set(lines)].join('\n')}\n`;
 }
 
 /** A YAML comment that is printed above the alerts, to help whoever has to approve them. */

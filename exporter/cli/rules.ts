@@ -1,6 +1,7 @@
+import { alertSpecs, isStarter } from '../../alerts/source/alert-rules.js';
 import { ruleGroups, starterGroups } from '../../alerts/source/groups.js';
 import { DEFAULT_OPTIONS } from '../../alerts/source/rule.js';
-import { groupsText, READING_HELP } from '../../alerts/source/rule-text.js';
+import { alertTable, groupsText, READING_HELP } from '../../alerts/source/rule-text.js';
 import { THRESHOLDS } from '../../alerts/source/thresholds.js';
 import { duration, InvalidValue, type ValueType } from '../config/values.js';
 import { MS_PER_SECOND } from '../model/basics.js';
@@ -96,7 +97,7 @@ export const RULES: Command = {
   purpose: 'prints the alerts for Prometheus',
   help: `Prints one file for rule_files of Prometheus 2.42 or later. It has the starter alerts: a lost lock,
 a lease that is too short or missing, failing calls, and an exporter that sees nothing.
-It also has the recording rules that the dashboards need.
+It begins with a table of them, and also has the recording rules that the dashboards need.
 Each URL that you give becomes a link in the alerts.
 
 ${flagsHelp(FLAGS)}
@@ -117,8 +118,9 @@ ${flagsHelp(FLAGS)}
     const groups = all
       ? [...ruleGroups(THRESHOLDS, options).values()].flat()
       : starterGroups(THRESHOLDS, options);
+    const table = alertTable(alertSpecs(THRESHOLDS, options).filter((spec) => all || isStarter(spec)));
     writeOut(
-      `# Written by redis-lock-exporter rules. Write it again after an upgrade.\n${READING_HELP}${groupsText(groups)}`,
+      `# Written by redis-lock-exporter rules. Write it again after an upgrade.\n${table}${READING_HELP}${groupsText(groups)}`,
     );
   },
 };
