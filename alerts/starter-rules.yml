@@ -1819,7 +1819,10 @@ groups:
         # failing_calls
         420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
         # near_lease
-        or 210 * group by (cluster, namespace, job, store, resource) (histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_lease_peak_use_ratio_bucket[15m]))) > 0.8
+        or 210 * group by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource) (
+            delta(redis_lock_lease_peak_use_ratio_count[15m])
+            - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
+          ) > (1 - 0.99) * sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m]))
           unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
       )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
@@ -1833,7 +1836,7 @@ groups:
         # safe
         or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
       )
-  # Part of the status that dashboards show: firing pages about the state of a resource, and exporters that are down, gone or of too old a version.
+  # Part of the status that dashboards show: firing pages about the state of a resource, open tickets, and exporters that are down, gone or of too old a version.
   - record: resource:redis_lock_verdict_of_monitoring:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1845,6 +1848,14 @@ groups:
         or 380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
+        # saturation_ticket
+        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing",page="false",severity!="info"})
+        # failure_ticket
+        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"})
+        # lease_ticket
+        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockLastHoldNearLease",alertstate="firing",page="false",severity!="info"})
+        # other_ticket
+        or 202 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"})
       )
   # The verdict of each resource. Each reason has a number, and the highest is the most urgent.
   - record: resource:redis_lock_verdict:max
@@ -1858,11 +1869,16 @@ groups:
         or label_replace(resource:redis_lock_verdict_of_overruled:max, "part", "5", "", "")
         or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "6", "", "")
       )
-  # The verdict as the dashboards show it: a lease that is nearly used up ranks above "Not known", unless a lock has no expiry.
+  # The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.
   - record: resource:redis_lock_status:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        resource:redis_lock_verdict:max > 372
+        resource:redis_lock_verdict:max > 373
+        or max by (cluster, namespace, job, store, resource) (
+          # failure_warning
+          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"}
+            and on (cluster, namespace, job, store, resource) resource_outcome:redis_lock_acquire_failures:ratio_rate5m{outcome="failed"} > 0)
+        )
         or max by (cluster, namespace, job, store, resource) (
           # lease_warning
           372 * group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason="near_lease"} unless on (cluster, namespace, job, store, resource) resource:redis_lock_verdict_overruled:group

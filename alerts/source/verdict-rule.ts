@@ -22,8 +22,8 @@ import {
   increases,
   indent,
   JOB,
+  observations,
   policy,
-  quantile,
   RESOURCE,
   STORE,
 } from './promql.js';
@@ -77,7 +77,7 @@ export function verdictRules(job: string): RecordingRule[] {
     ),
     part(
       'monitoring',
-      'firing pages about the state of a resource, and exporters that are down, gone or of too old a version',
+      'firing pages about the state of a resource, open tickets, and exporters that are down, gone or of too old a version',
       ranked(ofPrometheus()),
     ),
   ];
@@ -191,13 +191,15 @@ function split(): RecordingRule {
 /** Judges the resources of sidecars and shards by their sums, as `exporter/store/` judges those of one exporter. */
 function ofSums(): string {
   const { nearLease, failingWindowMs, failingShare } = TROUBLE_LIMITS;
-  const leaseUse = quantile(LEASE_USE.quantile, `${LEASE_USE.metric}_bucket`, RECENT_S);
+  // The P99 is above a bucket's bound exactly if over 1 % of the holds are.
+  const near = observations(LEASE_USE.metric, { above: nearLease }, RECENT_S);
+  const allowed = `(1 - ${LEASE_USE.quantile}) * ${increases(`${LEASE_USE.metric}_count`, RECENT_S)}`;
   const troubles = ranked([
     [
       'failing_calls',
       `max_over_time(${FAILING}[${duration(RECENT_S - failingWindowMs / 1000)}]) > ${failingShare}`,
     ],
-    ['near_lease', `${leaseUse} > ${nearLease}\nunless ${policy('kind="cron"', RECENT_S)}`],
+    ['near_lease', `${near} > ${allowed}\nunless ${policy('kind="cron"', RECENT_S)}`],
   ]);
   return `${ranked([['saturated', saturated()]])}\nor ${troubles}\nand on (${RESOURCE}) ${SPLIT}`;
 }
@@ -214,19 +216,29 @@ function saturated(): string {
   return `${RECORDED.hotLevel} == ${ADVICE.saturated.level}\nunless on (${RESOURCE}) redis_lock_resource_info{kind!~"mutex|try"}`;
 }
 
-/** Raises `near_lease` in a rule of its own, because the ranks of the verdict never change. */
+/**
+ * Raises two problems of the present above "Not known". They have a rule of their own, because the ranks of the verdict
+ * never change, and their hundreds give its level.
+ */
 function status(): RecordingRule {
   const near = `${VERDICT}{reason="near_lease"} unless on (${RESOURCE}) ${OVERRULED}\nor ${partName('sums')} == ${REASONS.near_lease.rank}`;
+  const failing = `${openTickets('AcquireFailureRateHigh')}\nand on (${RESOURCE}) ${RECORDED.outcomes}{outcome="failed"} > 0`;
   return {
     comment:
-      'The verdict as the dashboards show it: a lease that is nearly used up ranks above "Not known", unless a lock has no expiry.',
+      'The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.',
     record: STATUS_RULE,
     expr: highest([
-      `${VERDICT_RULE} > ${PROMETHEUS_REASONS.lease_warning.rank}`,
+      `${VERDICT_RULE} > ${PROMETHEUS_REASONS.failure_warning.rank}`,
+      ranked([['failure_warning', failing]]),
       `${ranked([['lease_warning', near]])}\nunless on (${RESOURCE}) ${VERDICT}{reason="no_expiry"}`,
       VERDICT_RULE,
     ]),
   };
+}
+
+/** Selects the firing tickets. @param names a regular expression for their names, without the prefix */
+function openTickets(names: string): string {
+  return `ALERTS{alertname=~"RedisLock${names}",alertstate="firing",page="false",severity!="info"}`;
 }
 
 function failingCalls(): RecordingRule {
@@ -263,6 +275,10 @@ function ofPrometheus(): Case[] {
       'paging',
       'ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"}',
     ],
+    ['saturation_ticket', openTickets('HotLockSaturated')],
+    ['failure_ticket', openTickets('AcquireFailureRateHigh')],
+    ['lease_ticket', openTickets('LastHoldNearLease')],
+    ['other_ticket', openTickets('.+')],
     ['exporter_down', `${DOWN} or ${VERDICT} and on (${JOB}) ${DOWN}`],
     ['not_read', `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`],
     ['exporter_old', `redis_lock_store_info unless on (${TARGET}) ${VERDICT}`],

@@ -31,7 +31,7 @@ export function verdictTile(): PanelSource {
   return stat({
     title: 'Status',
     description:
-      'Good: no loss seen. Work that runs without a lock is not seen. The verdict of the web UI on the last 15 minutes, or a loss earlier in the time shown. Unsafe: a lock was lost. Needs attention: work is blocked, or at risk. Not known: a lock expired, or something was not seen.',
+      'Good: no loss seen. Work that runs without a lock is not seen. The verdict of the web UI on the last 15 minutes, or a loss earlier in the time shown. Unsafe: a lock was lost. Needs attention: work is blocked or at risk, or a ticket is open. Not known: a lock expired, or something was not seen.',
     noData: NO_VERDICT,
     unit: 'none',
     width: 4,
@@ -46,7 +46,7 @@ export function troubleTile(): PanelSource {
     ...LIST,
     title: 'Where, and why?',
     description:
-      'Good: none. The three most urgent resources with a loss, with trouble, or of which too little is known. Click one for its details and the next step.',
+      'Good: none. The three most urgent resources with a loss, with trouble or an open ticket, or of which too little is known. Click one for its details and the next step.',
     noData: '–',
     unit: 'none',
     width: 7,
@@ -149,7 +149,7 @@ export function sinceWhen(): PanelSource {
   return timeline({
     title: 'Since when?',
     description:
-      'Good: one colour throughout. The worst status in each step. A status stays for up to 15 minutes after its cause, and one that rests on a share begins some minutes after it; the graphs show the exact times.',
+      'Good: one colour throughout. The worst status in each step. A status stays for up to 15 minutes after its cause, or while its ticket is open. One that rests on a share begins some minutes after it; the graphs show the exact times.',
     noData: NOT_KNOWN,
     unit: 'none',
     width: 12,

@@ -43,7 +43,8 @@ export const NEXT_STEPS: Words = Object.fromEntries(
 
 function meaningOf(rank: number): Meaning {
   if (rank >= LEVELS.unsafe || rank === PROMETHEUS_REASONS.unsafe_earlier.rank) return 'bad';
-  if (rank === PROMETHEUS_REASONS.lease_warning.rank) return 'warn';
+  const { lease_warning: lease, failure_warning: failure } = PROMETHEUS_REASONS;
+  if (rank === lease.rank || rank === failure.rank) return 'warn';
   if (rank >= LEVELS.blocked || (rank >= LEVELS.risk && rank < LEVELS.unknown)) return 'warn';
   return rank === REASONS.safe.rank || rank === REASONS.safe_since_start.rank ? 'plain' : 'unknown';
 }

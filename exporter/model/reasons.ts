@@ -29,6 +29,10 @@ function trouble(rank: number, kind: TroubleKind): ReasonRow {
   return { rank, text: `Needs attention: ${TROUBLES[kind].brief}`, advice: TROUBLES[kind].advice };
 }
 
+function ticket(rank: number, brief: string, advice: string): ReasonRow {
+  return { rank, text: `Needs attention: ${brief}`, advice };
+}
+
 function counted(rank: number, name: CountName): ReasonRow {
   const counter = VERDICT_COUNTERS.find(({ count }) => count === name);
   if (counter === undefined) throw new Error(`the verdict does not read the count ${name}`);
@@ -94,6 +98,8 @@ export const REASONS = {
 
 export type ReasonCode = keyof typeof REASONS;
 
+const NAMES_THE_KEY = '"redis-lock-exporter report --prometheus URL" names the key, also after the rush.';
+
 /** The reasons that no exporter can know. A recording rule and the dashboards add them. */
 export const PROMETHEUS_REASONS = {
   unsafe_earlier: {
@@ -106,6 +112,25 @@ export const PROMETHEUS_REASONS = {
   exporter_old: unknown(375, 'an exporter is too old', 'Upgrade it. Exporter health shows the versions.'),
   /** `near_lease` once more, above every "Not known" but those that mean that monitoring itself is broken. */
   lease_warning: trouble(372, 'near_lease'),
+  /** The ticket about failing calls is open, and calls still fail. It ranks like `lease_warning`. */
+  failure_warning: {
+    rank: 373,
+    text: 'Needs attention: many calls fail',
+    advice: TROUBLES.failing_calls.advice,
+  },
+  // An open ticket may be about a rush or a run that is over, so by itself it ranks below all that is wrong now.
+  saturation_ticket: ticket(208, 'a lock was saturated', `${TROUBLES.saturated.advice} ${NAMES_THE_KEY}`),
+  failure_ticket: ticket(206, 'many calls failed', `Shorten the holds, or split the lock. ${NAMES_THE_KEY}`),
+  lease_ticket: ticket(
+    204,
+    'a run nearly used its lease',
+    'Lengthen the lease. The ticket says how near the run came, and stays open for up to a day after the last such run.',
+  ),
+  other_ticket: ticket(
+    202,
+    'a ticket is open',
+    'The overview lists it under "Alerts and Redis". Follow the runbook of the alert.',
+  ),
   no_rules: {
     rank: 190,
     text: 'Not known: the rules are missing or old',
@@ -128,5 +153,5 @@ export const SHARE_REASONS = (
 
 /** The recording rule with the most urgent reason of each resource, over all exporters. */
 export const VERDICT_RULE = 'resource:redis_lock_verdict:max';
-/** The same with `lease_warning`, as the dashboards show it. */
+/** The same with `lease_warning` and `failure_warning`, as the dashboards show it. */
 export const STATUS_RULE = 'resource:redis_lock_status:max';
