@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { alertSpecs } from '../../../../alerts/source/alert-rules.js';
+import { DEFAULT_OPTIONS } from '../../../../alerts/source/rule.js';
+import { THRESHOLDS } from '../../../../alerts/source/thresholds.js';
 import type { CliTools } from '../../../../exporter/cli/run.js';
 import { loadConfig } from '../../../../exporter/config/load.js';
 import { writeRedisTarget } from '../../../../exporter/config/redis-url.js';
@@ -127,6 +130,26 @@ describe('the rules command', () => {
     expect(parse((await runCli(['rules', '--all', ...links])).out).groups).toEqual(
       ['alert-rules', 'recording-rules', 'recording-rules-daily'].flatMap(shipped),
     );
+  });
+
+  it.each([[[]], [['--all']]])(
+    'begins with a table of exactly the alerts that it prints, for the flags %j',
+    async (flags) => {
+      const { out } = await runCli(['rules', ...flags]);
+      const head = out.slice(0, out.indexOf('\ngroups:'));
+      const alerts = [...out.matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
+      expect(new Set(head.match(/(?<=^# )RedisLock\w+/gm))).toEqual(new Set(alerts));
+      expect(head).toMatch(/^# RedisLockLost +page +any +- +A Redis lock was lost/m);
+      expect(head).toMatch(/^# RedisLockHoldNearLease +ticket +P99 of lease used over 80% +15m /m);
+    },
+  );
+
+  it('states a threshold in that table for each alert that compares with a number other than 0', () => {
+    const compared = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS).filter(({ expr }) =>
+      /[<>]=? (0\.|[1-9])/.test(expr),
+    );
+    expect(compared.length).toBeGreaterThan(15);
+    expect(compared.filter(({ threshold }) => !threshold).map(({ name }) => name)).toEqual([]);
   });
 
   it('omits the links whose URL was not given, and uses the job label of --job', async () => {
