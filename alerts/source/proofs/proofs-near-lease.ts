@@ -132,7 +132,12 @@ const LEASE_NEARLY_USED_UP: Proof = {
   says: 'the P99 of the largest share of a lease used before it was extended is 85%; a healthy watchdog shows about 35%.',
   silent: {
     'every hold uses 0.8': holdLines([{ ...AT_LIMIT, ...OTHERS }]),
-    'all of 19 holds in the window': holdLines(stream(1.266, 1.266, OTHERS)),
+    'all of 19 holds in the window, beside a busy resource and a busy cluster': [
+      ...holdLines(stream(1.266, 1.266, OTHERS)),
+      ...[{ resource: 'mail' }, { cluster: 'us1' }].flatMap((other) =>
+        holdLines([healthy(100)], { ...AT_RESOURCE, ...other }),
+      ),
+    ],
     'a library that renews late by default': [
       ...holdLines(stream(100, 50, OTHERS)),
       library('redis-semaphore'),
@@ -206,7 +211,7 @@ const RUN_BESIDE_OTHERS: Proof = {
   alsoFires: {
     'a batch that raises the P99': holdLines([BATCH, healthy(2)]),
     'four runs in the window, which raise the P99': holdLines([
-      { perMinute: fault(0, 0.31), use: 0.85 },
+      { perMinute: fault(0, 0.38, ONSET + 12), use: 0.85 },
       healthy(2),
     ]),
     'a stream that is too thin for the P99': holdLines([{ perMinute: fault(0, 1), use: 0.85 }, healthy(200)]),
@@ -219,6 +224,11 @@ const RUN_BESIDE_OTHERS: Proof = {
   },
   silent: {
     'a stream of long holds, from its start to its end': LONG_STREAM,
+    'a stream that slows down': holdLines([
+      { perMinute: fault(0, 1.2, ONSET + 5), use: 0.85 },
+      { perMinute: fault(0, 0.8), use: 0.85 },
+      healthy(2),
+    ]),
     'a stream of five in the window': holdLines([{ perMinute: fault(0, 0.54), use: 0.85 }, healthy(2)]),
     'a hold lost its lock, which pages': holdLines([run(1.2), healthy(10)]),
     'a long run with room': holdLines([run(0.4), healthy(10)]),

@@ -40,6 +40,8 @@ const UNTOLD: Readonly<Record<string, string>> = {
   'troubleFor less': WITHIN_A_MINUTE,
   'evaluation less': WITHIN_A_MINUTE,
   'evaluation more': WITHIN_A_MINUTE,
+  'instance:redis_lock_lease_peak_use_ratio:max15m: no le=~"0.8|0.9|0.95|1.001|1.05|.Inf"':
+    'the matcher only saves reading the other buckets',
   'policyWindow more': 'a policy that outlives its exporter for longer changes nothing that fires',
 };
 
@@ -114,7 +116,8 @@ export function partMutants(shipped: readonly AlertRule[]): Mutant[] {
 }
 
 function memoryPartMutants(rule: RecordingRule, shipped: readonly AlertRule[]): Mutant[] {
-  return expressionsWithoutPart(rule.expr).flatMap(([part, expr]) =>
+  const parts = expressionsWithoutPart(rule.expr).filter(([part]) => !(`${rule.record}: ${part}` in UNTOLD));
+  return parts.flatMap(([part, expr]) =>
     readersOf(rule, shipped).map(
       (alert): Mutant => ({
         name: `${rule.record}: ${part}`,
