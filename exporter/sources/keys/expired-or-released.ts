@@ -160,6 +160,16 @@ export function mayBeMinimumHold({ facts, hold }: KnownKey): boolean {
 }
 
 /**
+ * Whether the work under a lock with `holdAtLeastMs` may have ended, so that the key's age is not that of a hold. A
+ * minimum hold is at most one lease, so a key that was seen for longer than its longest TTL is still held.
+ */
+export function mayOutlastWork(key: KnownKey): boolean {
+  if (key.hold?.isRewritten) return true;
+  const seenMs = key.lastSeen.monoMs - key.heldSince.monoMs;
+  return mayBeMinimumHold(key) && seenMs <= key.longestLeftMs + LATE_MS;
+}
+
+/**
  * Whether the token shows that our lock client wrote it: it is tagged as reporting events, or as using `holdAtLeastMs`.
  */
 export function isOfOurClient(facts: KnownKey['facts']): boolean {

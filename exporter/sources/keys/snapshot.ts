@@ -1,3 +1,4 @@
+import { mayOutlastWork } from './expired-or-released.js';
 import { expiryMonoMs, isUnreadCollection, type KnownKey } from './known-key.js';
 
 export interface SampledResource {
@@ -32,13 +33,14 @@ export class SnapshotBuilder {
   readonly libraries: Record<string, number> = {};
   readonly #totals = new Map<string, Totals>();
 
-  add(key: KnownKey): void {
+  /** @param isHeld its client has not reported a release */
+  add(key: KnownKey, { isHeld = false }: { readonly isHeld?: boolean | undefined } = {}): void {
     const totals = this.#totalsOf(key.resource);
     const expiresMonoMs = expiryMonoMs(key);
     totals.keys += 1;
     const { library = 'unknown' } = key.facts;
     this.libraries[library] = (this.libraries[library] ?? 0) + 1;
-    const { monoMs } = key.heldSince;
+    const monoMs = isHeld || !mayOutlastWork(key) ? key.heldSince.monoMs : Number.POSITIVE_INFINITY;
     totals.oldestMonoMs = Math.min(totals.oldestMonoMs, monoMs);
     if (key.isRenewed) totals.oldestRenewedMonoMs = Math.min(totals.oldestRenewedMonoMs, monoMs);
     if (expiresMonoMs === null) totals.withoutExpiry += Number(!isUnreadCollection(key));

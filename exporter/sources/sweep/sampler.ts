@@ -220,7 +220,7 @@ export class Sampler {
     const summaries = new SnapshotBuilder();
     let known = 0;
     for (const key of source.view.values()) {
-      summaries.add(key);
+      summaries.add(key, { isHeld: source.readsOnlyHeld });
       known += 1;
       if (known % KEYS_PER_TURN === 0) await nextTurn();
     }

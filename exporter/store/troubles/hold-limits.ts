@@ -69,7 +69,7 @@ export function isOneRunningHold(
   { isTraced }: { readonly isTraced: boolean },
 ): boolean {
   const { owner, facts, hold, longestLeftMs } = key;
-  if (owner === null || hold?.state === 'released') return false;
+  if (owner === null || hold?.state === 'released' || hold?.isRewritten) return false;
   if (facts.staysAfterRelease) return hold?.state === 'granted';
   if (isTraced) return true;
   // Too many renewals mean separate holds: taking the lock again at once with the same token looks like a renewal.

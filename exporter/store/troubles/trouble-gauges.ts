@@ -69,7 +69,11 @@ function waiters({ sources, monoMs }: SampledStore) {
 function oldestMutexes({ sources, uses, monoMs }: SampledStore) {
   const sinceMs = new Map<string, number>();
   for (const key of sources.view.values())
-    if (key.heldSince.monoMs < (sinceMs.get(key.resource) ?? Infinity) && uses.ofKey(key).use === 'mutex')
+    if (
+      key.heldSince.monoMs < (sinceMs.get(key.resource) ?? Infinity) &&
+      !key.hold?.isRewritten &&
+      uses.ofKey(key).use === 'mutex'
+    )
       sinceMs.set(key.resource, key.heldSince.monoMs);
   return [...sinceMs].map(([resource, ms]) => ({
     resource,
