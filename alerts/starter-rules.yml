@@ -1504,22 +1504,22 @@ groups:
   # Acquire calls per second.
   - record: resource:redis_lock_acquire:rate5m
     expr: sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m)
-  # Share of the acquire calls that timed out or had an error, by resource and mode.
+  # Share of the acquire calls that timed out or had an error, standbys included, by resource and mode.
   - record: resource_mode:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource, mode) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource, mode) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the acquire calls that timed out or had an error, by resource.
+  # Share of the acquire calls that timed out or had an error, standbys included, by resource.
   - record: resource:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store, resource) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the acquire calls that timed out or had an error, by store.
+  # Share of the acquire calls that timed out or had an error, standbys included, by store.
   - record: store:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
       / (sum by (cluster, namespace, job, store) (resource_mode:redis_lock_acquire:rate5m) > 0)
-  # Share of the acquire calls that timed out or had an error, by job.
+  # Share of the acquire calls that timed out or had an error, standbys included, by job.
   - record: job:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job) (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"} or 0 * resource_mode:redis_lock_acquire:rate5m)
@@ -1555,7 +1555,18 @@ groups:
   # The team and the kind of each resource.
   - record: resource_team_kind:redis_lock_resource_info:group
     expr: group by (cluster, namespace, job, store, resource, team, kind) (redis_lock_resource_info)
-  # Share of the calls that got no lock, by outcome: standby (expected, as with a leader), refused (at once) or failed.
+  # The failure rate: the share of the calls that timed out or had an error, without standbys.
+  - record: resource:redis_lock_failed_calls:ratio_rate5m
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (
+        resource_mode_reason:redis_lock_acquire_failures:rate5m{reason!~"contended|signal|shed|closed"}
+        unless (resource_mode_reason:redis_lock_acquire_failures:rate5m{reason=~"wait_limit|deadline"}
+          and on (cluster, namespace, job, store, resource) resource_team_kind:redis_lock_resource_info:group{kind=~"leader|cron|try"})
+        unless on (cluster, namespace, job, store, resource, mode) redis_lock_refusals_expected == 1
+        or 0 * resource:redis_lock_acquire:rate5m
+      )
+      / (resource:redis_lock_acquire:rate5m > 0)
+  # Share of the calls that got no lock, by outcome: standby (expected, as with a leader), refused (at once) or failed (all others, aborted calls included).
   - record: resource_outcome:redis_lock_acquire_failures:ratio_rate5m
     expr: |-
       sum by (cluster, namespace, job, store, resource, outcome) (

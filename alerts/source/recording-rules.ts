@@ -9,7 +9,7 @@ import {
   UNREPORTED_RULE,
   unfiltered,
 } from '../../exporter/model/across-exporters.js';
-import { COUNTS, LEASE_USE, matchersOf, STANDBYS } from '../../exporter/model/counts.js';
+import { COUNTS, EXPECTED_TIMEOUTS, LEASE_USE, matchersOf, STANDBYS } from '../../exporter/model/counts.js';
 import { ADVICE, levelQuery } from '../../exporter/model/hot-advice.js';
 import { HOT_RULES } from '../../exporter/model/report-series.js';
 import {
@@ -51,6 +51,7 @@ export function recordingGroups({ job }: RuleOptions): RuleGroup<RecordingRule>[
       record: RECORDED.resources,
       expr: `group by (${RESOURCE}, team, kind) (redis_lock_resource_info)`,
     },
+    failureRate(),
     outcomes(),
     pagingLevel(),
     pagingRank(),
@@ -107,26 +108,43 @@ function failureRules(): RecordingRule[] {
     ['job', JOB],
   ] as const;
   return levels.map(([level, by]) => ({
-    comment: `Share of the acquire calls that timed out or had an error, by ${level.replace('_', ' and ')}.`,
+    comment: `Share of the acquire calls that timed out or had an error, standbys included, by ${level.replace('_', ' and ')}.`,
     record: `${level}:redis_lock_acquire_failures:ratio_rate5m`,
     expr: failureRatio(by),
   }));
 }
 
+/** The calls without a lock that have one of these reasons, in a resource of one of these kinds. */
+function failuresOf({ kinds, reasons }: Readonly<Record<'kinds' | 'reasons', readonly string[]>>): string {
+  return `${RECORDED.failures}{reason=~"${reasons.join('|')}"}\nand on (${RESOURCE}) ${RECORDED.resources}{kind=~"${kinds.join('|')}"}`;
+}
+
+/** Counts the same calls as the alerts on failed calls, but over both modes together. */
+function failureRate(): RecordingRule {
+  const failed = [
+    `${RECORDED.failures}{${matchersOf(COUNTS.failedCalls)}}`,
+    `unless (${indent(failuresOf(EXPECTED_TIMEOUTS))})`,
+    `unless on (${RESOURCE}, mode) redis_lock_refusals_expected == 1`,
+    `or 0 * ${RECORDED.calls}`,
+  ];
+  return {
+    comment: 'The failure rate: the share of the calls that timed out or had an error, without standbys.',
+    record: RECORDED.failureRate,
+    expr: `sum by (${RESOURCE}) (\n  ${indent(failed.join('\n'))}\n)\n/ (${RECORDED.calls} > 0)`,
+  };
+}
+
 function outcomes(): RecordingRule {
-  const { failures, resources, callsByMode, calls } = RECORDED;
+  const { failures, callsByMode, calls } = RECORDED;
   const cases = [
-    [
-      'standby',
-      `${failures}{reason=~"${STANDBYS.reasons.join('|')}"}\nand on (${RESOURCE}) ${resources}{kind=~"${STANDBYS.kinds.join('|')}"}`,
-    ],
+    ['standby', failuresOf(STANDBYS)],
     ['refused', `${failures}{${matchersOf(COUNTS.refusedCalls)}}`],
     ['standby', `${failures}\nand on (${RESOURCE}, mode) redis_lock_refusals_expected == 1`],
     ['failed', `${failures} or 0 * ${callsByMode}`],
   ].map(([outcome, series = '']) => `label_replace(${indent(series)}, "outcome", "${outcome}", "", "")`);
   return {
     comment:
-      'Share of the calls that got no lock, by outcome: standby (expected, as with a leader), refused (at once) or failed.',
+      'Share of the calls that got no lock, by outcome: standby (expected, as with a leader), refused (at once) or failed (all others, aborted calls included).',
     record: RECORDED.outcomes,
     expr: `sum by (${RESOURCE}, outcome) (\n  ${indent(cases.join('\nor ignoring (outcome) '))}\n)\n/ ignoring (outcome) group_left () (sum by (${RESOURCE}) (${calls}) > 0)`,
   };

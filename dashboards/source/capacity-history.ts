@@ -7,7 +7,7 @@ import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { recorded } from './metrics.js';
 import type { PanelSource, Section } from './panel-source.js';
-import { outcomeShare, perPoint, RULE_STEP, total } from './recorded-sums.js';
+import { FAILURE_RATE, perPoint, REFUSED_SHARE, RULE_STEP, total } from './recorded-sums.js';
 import { BUSY } from './steps.js';
 import { table } from './table-panel.js';
 import { mutexesOfTeam, ofTeam } from './teams.js';
@@ -18,7 +18,7 @@ const NO_DAYS = 'No days yet, or the daily recording rules are not loaded';
 /** How busy locks are over the time shown, and what that costs their callers. */
 export function busyLocks(): Section {
   const worst = (figure: string) => maxBy(BY_RESOURCE, ofTeam(perPoint('max', figure)));
-  const graph = { width: 12, noData: NOTHING.traffic, minStep: RULE_STEP } as const;
+  const graph = { width: 8, noData: NOTHING.traffic, minStep: RULE_STEP } as const;
   return {
     title: 'When were they busy, and what did it cost callers?',
     collapsed: true,
@@ -36,13 +36,19 @@ export function busyLocks(): Section {
         ...graph,
         title: 'Failure rate',
         description:
-          'Good: low and steady. If it rises with steady traffic, holds get longer. The standbys of a leader or a cron job are left out.',
+          'Good: near 0. Share of the calls that timed out or had an error, without standbys. If it rises with steady traffic, holds get longer.',
         unit: 'percentunit',
         softMax: 0.05,
-        queries: [
-          { legend: NAMED, expr: worst(outcomeShare('failed')) },
-          { legend: `${NAMED}, refused`, expr: `${worst(outcomeShare('refused'))} > 0` },
-        ],
+        queries: [{ legend: NAMED, expr: worst(FAILURE_RATE) }],
+      }),
+      timeseries({
+        ...graph,
+        title: 'Refused calls',
+        description:
+          'Good: steady, if these callers may skip their work. Share of the calls that were turned away at once, without standbys. No alert pages for them.',
+        unit: 'percentunit',
+        softMax: 0.05,
+        queries: [{ legend: NAMED, expr: worst(REFUSED_SHARE) }],
       }),
     ],
   };

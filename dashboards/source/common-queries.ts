@@ -1,15 +1,8 @@
-import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
 import { sumBy } from './expressions.js';
 import { family, lookup, target } from './metrics.js';
 
 /** Legend of a resource's line. All graphs use the same one, because Grafana derives the line's colour from it. */
 export const NAMED = '{{resource}} ({{store}})';
-
-/**
- * Label matchers that split the calls that got no lock: those refused at once, and those that gave up or had an error.
- */
-export const REFUSED = matchersOf(COUNTS.refusedCalls).join(', ');
-export const FAILED = matchersOf(COUNTS.gaveUpCalls).join(', ');
 
 /**
  * `up` of the targets that were an exporter within the last day. It leaves out applications scraped under the same job.

@@ -8,7 +8,7 @@ import { SERIES_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { largestBucket, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
-import { outcomeShare, perPoint, RULE_STEP } from './recorded-sums.js';
+import { FAILURE_RATE, perPoint, RULE_STEP } from './recorded-sums.js';
 import { ANY, FAILURES, LEASE_USE } from './steps.js';
 import { ofTeam, unlessOtherTeam } from './teams.js';
 
@@ -26,22 +26,17 @@ export function fourNumbers(): PanelSource[] {
   return [failures(), leaseUse(), returnedZero(), renewals()];
 }
 
+/** Refused calls are not drawn, because healthy resources refuse up to all of theirs, and would fill graph and legend. */
 function failures(): PanelSource {
   return timeseries({
     ...GRAPH,
     title: 'Failure rate',
-    description: `Good: near 0. Share of the calls that gave up waiting, or had an error. “Refused” are those that found the lock held and did not wait; no alert pages for them. The standbys of a leader or a cron job are left out. ${EACH_POINT}`,
+    description: `Good: near 0. Share of the calls that timed out or had an error. Refused and aborted calls have not failed, nor have standbys. The overview’s table has the refused calls. ${EACH_POINT}`,
     noData: NOTHING.recordedCalls,
     unit: 'percentunit',
     softMax: 0.05,
     steps: FAILURES,
-    queries: [
-      { legend: NAMED, expr: maxBy(BY_RESOURCE, ofTeam(perPoint('max', outcomeShare('failed')))) },
-      {
-        legend: `${NAMED}, refused`,
-        expr: `${maxBy(BY_RESOURCE, ofTeam(perPoint('max', outcomeShare('refused'))))} > 0`,
-      },
-    ],
+    queries: [{ legend: NAMED, expr: maxBy(BY_RESOURCE, ofTeam(perPoint('max', FAILURE_RATE))) }],
   });
 }
 

@@ -156,7 +156,7 @@ export function fullestKeys(): PanelSource {
   return table({
     ...KEY_TABLE,
     title: 'Which keys are fullest, and how much more traffic can they take?',
-    description: `Good: has room. The most urgent first, then by the minutes for which the advice applied. Busy is the share of the time in which a key was held, and the peak is its busiest minute. Calls gave up because the key was held. Minutes that one long hold filled count for neither the peak nor these calls. Traffic can grow until the peak is 70 %, if callers can wait for ten holds and bursts get no larger. ${IF_SKIPPING} Leaders and throttles are left out. ${ABOUT_KEYS}`,
+    description: `Good: has room. The most urgent first, then by the minutes for which the advice applied. Busy is the share of the time in which a key was held, and the peak is its busiest minute. A call gave up if the key was held and it got no lock, with or without waiting. Minutes that one long hold filled count for neither the peak nor these calls. Traffic can grow until the peak is 70 %, if callers can wait for ten holds and bursts get no larger. ${IF_SKIPPING} Leaders and throttles are left out. ${ABOUT_KEYS}`,
     noData: NO_HOT_LOCKS,
     height: 10,
     sortColumns: 3,

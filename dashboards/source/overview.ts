@@ -1,5 +1,5 @@
 import { RECORDED } from '../../exporter/model/across-exporters.js';
-import { FAILED } from './common-queries.js';
+import { COUNTS, matchersOf } from '../../exporter/model/counts.js';
 import { maxBy, sumBy } from './expressions.js';
 import { fourNumbers } from './four-numbers.js';
 import { timeseries } from './graph-panel.js';
@@ -90,9 +90,9 @@ function redis(): PanelSource {
 
 function failures(): PanelSource {
   return timeseries({
-    title: 'Failed calls by reason',
+    title: 'Time-outs, errors and aborts',
     description:
-      'Good: near 0. wait_limit and deadline: the lock was busy. signal and closed: the caller ended the wait. connection, command_timeout, readonly and loading: look at Redis.',
+      'Good: near 0. wait_limit and deadline: the lock was busy, which is normal for standbys. signal and closed: the caller aborted the call. connection, command_timeout, readonly and loading: look at Redis.',
     noData: NOTHING.recordedCalls,
     unit: 'ops',
     width: 6,
@@ -101,7 +101,10 @@ function failures(): PanelSource {
     queries: [
       {
         legend: '{{reason}}',
-        expr: sumBy(['reason'], ofTeam(perPoint('max', recorded(RECORDED.failures, FAILED)))),
+        expr: sumBy(
+          ['reason'],
+          ofTeam(perPoint('max', recorded(RECORDED.failures, ...matchersOf(COUNTS.gaveUpCalls)))),
+        ),
       },
     ],
   });

@@ -1,8 +1,7 @@
 // Panels that split one resource by pod. They read the scraped series, because the recording rules add up the pods.
 
 import { RECORDED } from '../../exporter/model/across-exporters.js';
-import { LEASE_USE as LEASE, STANDBYS } from '../../exporter/model/counts.js';
-import { FAILED } from './common-queries.js';
+import { COUNTS, EXPECTED_TIMEOUTS, LEASE_USE as LEASE, matchersOf } from '../../exporter/model/counts.js';
 import { events, lostBy, ofReporters } from './counts.js';
 import {
   increaseShown,
@@ -28,12 +27,12 @@ const NEEDS_SIDECARS =
   'Only sidecars tell pods apart. Otherwise this shows the exporter to which they all report.';
 const GRAPH = { width: 8, unit: 'percentunit', minStep: RULE_STEP } as const;
 
-/** The share of each pod's calls that gave up or had an error, without standbys. @param count `rate` or an increase */
+/** The failure rate of each pod. @param count `rate` or an increase */
 function failedShare(count: (selector: string) => string): string {
-  const kinds = lookupRecorded(RECORDED.resources, `kind=~"${STANDBYS.kinds.join('|')}"`);
-  const waits = count(family('acquire_failures_total', `reason=~"${STANDBYS.reasons.join('|')}"`));
+  const kinds = lookupRecorded(RECORDED.resources, `kind=~"${EXPECTED_TIMEOUTS.kinds.join('|')}"`);
+  const waits = count(family('acquire_failures_total', `reason=~"${EXPECTED_TIMEOUTS.reasons.join('|')}"`));
   const standbys = `${waits}\n  and on (${ONE_RESOURCE.join(', ')}) last_over_time(${kinds}[$__range] @ end())`;
-  const failed = `${count(family('acquire_failures_total', FAILED))}\nunless (${standbys})`;
+  const failed = `${count(family('acquire_failures_total', ...matchersOf(COUNTS.failedCalls)))}\nunless (${standbys})`;
   // MONITOR shows the calls of all pods together, with the mode `unknown`.
   return share(sumBy(BY_POD, failed), sumBy(BY_POD, count(family('acquire_total', 'mode!="unknown"'))));
 }
@@ -77,7 +76,7 @@ export function failuresByPod(): PanelSource {
   return timeseries({
     ...GRAPH,
     title: 'Failed calls by pod',
-    description: `Good: near 0 in every pod. Share of the calls that gave up waiting, or had an error. Standbys are left out. ${NEEDS_SIDECARS}`,
+    description: `Good: near 0 in every pod. Share of the calls that timed out or had an error. Standbys are left out. ${NEEDS_SIDECARS}`,
     noData: 'No calls of a lock client seen',
     softMax: 0.05,
     steps: FAILURES,

@@ -20,7 +20,6 @@ export function total(selector: string, range: string, offset = ''): string {
   return `${TOTAL_STEP_S} * sum_over_time(${selector}[${range}:${TOTAL_STEP_S}s]${offset})`;
 }
 
-/** The share of each resource's calls in five minutes that had this outcome. Standbys have neither. */
-export function outcomeShare(outcome: 'failed' | 'refused'): string {
-  return recorded(RECORDED.outcomes, `outcome="${outcome}"`);
-}
+/** The share of each resource's calls in five minutes that failed, and that were refused. Standbys are in neither. */
+export const FAILURE_RATE = recorded(RECORDED.failureRate);
+export const REFUSED_SHARE = recorded(RECORDED.outcomes, 'outcome="refused"');

@@ -5,7 +5,7 @@ import { KEYS_LINK, RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
-import { outcomeShare, RULE_STEP } from './recorded-sums.js';
+import { FAILURE_RATE, REFUSED_SHARE, RULE_STEP } from './recorded-sums.js';
 import { ANY, FAILURES, LEASE_USE } from './steps.js';
 import { type Column, table } from './table-panel.js';
 import { mutexesOfTeam, ofTeam, unlessOtherTeam } from './teams.js';
@@ -19,7 +19,7 @@ export function resourceTable(): PanelSource {
   return table({
     title: 'Resources: counts of the time shown, and rates of the last 5 minutes',
     description:
-      'Good: no loss seen, and a loss pages. The most urgent first. Failed calls gave up or had an error. Refused calls found the lock held and did not wait. The standbys of a leader or a cron job are neither. Lease used is the P99, and a rare job keeps that of its last hold. Busy is the share of the last minute in which the hottest lock was held, at least. Rates cover all pods, whatever Instance is chosen. “–”: not measured. A name leads to the details, and a status to the keys in the web UI.',
+      'Good: no loss seen, and a loss pages. The most urgent first. Failed is the failure rate: calls that timed out or had an error. Refused calls were turned away at once. Aborted calls and standbys are neither. Lease used is the P99, and a rare job keeps that of its last hold. Busy is the share of the last minute in which the hottest lock was held, at least. Rates cover all pods, whatever Instance is chosen. “–”: not measured. A name leads to the details, and a status to the keys in the web UI.',
     noData: NOTHING.locks,
     width: 24,
     height: 10,
@@ -63,12 +63,12 @@ function ofNow(): Column[] {
   const worst = (figure: string) => maxBy(BY_RESOURCE, ofTeam(figure));
   const leaseUse = `${recorded(RECORDED.leaseUseP99)} >= 0`;
   return [
-    { ...SHARE, title: 'Failed', decimals: 1, steps: FAILURES, expr: worst(outcomeShare('failed')) },
+    { ...SHARE, title: 'Failed', decimals: 1, steps: FAILURES, expr: worst(FAILURE_RATE) },
     {
       ...SHARE,
       title: 'Refused',
       decimals: 1,
-      expr: worst(outcomeShare('refused')),
+      expr: worst(REFUSED_SHARE),
     },
     {
       ...SHARE,

@@ -35,6 +35,7 @@ export const RECORDED = {
   calls: 'resource:redis_lock_acquire:rate5m',
   callsByMode: 'resource_mode:redis_lock_acquire:rate5m',
   failures: 'resource_mode_reason:redis_lock_acquire_failures:rate5m',
+  failureRate: 'resource:redis_lock_failed_calls:ratio_rate5m',
   outcomes: 'resource_outcome:redis_lock_acquire_failures:ratio_rate5m',
   meanWait: 'resource:redis_lock_acquire_wait_seconds:mean5m',
   holds: 'resource:redis_lock_holds:rate5m',

@@ -23,6 +23,18 @@ export interface Count {
  */
 const REFUSED_AT_ONCE = ['contended', 'shed'] as const;
 
+/** In resources of these kinds, a call that waits in vain for a held lock has not failed. Errors still count. */
+export const EXPECTED_TIMEOUTS = {
+  kinds: ['leader', 'cron', 'try'],
+  reasons: ['wait_limit', 'deadline'],
+} as const;
+
+/** In resources of these kinds, the calls that find the lock held are meant to get no lock, whether they wait or not. */
+export const STANDBYS = {
+  kinds: ['leader', 'cron'],
+  reasons: ['contended', ...EXPECTED_TIMEOUTS.reasons],
+} as const;
+
 /** The definitions of all counts. The web UI, the dashboards, the alerts and the report share them. */
 export const COUNTS = {
   calls: { metrics: ['acquire_total'], from: 'both' },
@@ -38,12 +50,24 @@ export const COUNTS = {
     from: 'both',
   },
   /**
-   * The failures that alerts and the health verdict count. A try that finds the lock held is left out because that is
-   * normal, and an aborted call because the lock is not at fault.
+   * Time-outs and errors. A try that finds the lock held is left out because that is normal, and an aborted call because
+   * the lock is not at fault. The failure rate also leaves out {@link EXPECTED_TIMEOUTS}.
    */
   failedCalls: {
     metrics: ['acquire_failures_total'],
     where: { label: 'reason', isNot: ['contended', ...ABORT_REASONS] },
+    from: 'both',
+  },
+  /** The part of `refusedCalls` that found the lock held. */
+  contendedCalls: {
+    metrics: ['acquire_failures_total'],
+    where: { label: 'reason', is: 'contended' },
+    from: 'both',
+  },
+  /** The part of `failedCalls` that reached its wait limit or its deadline. */
+  timedOutCalls: {
+    metrics: ['acquire_failures_total'],
+    where: { label: 'reason', is: EXPECTED_TIMEOUTS.reasons },
     from: 'both',
   },
   renewals: { metrics: ['renewals_total'], from: 'both' },
@@ -112,8 +136,26 @@ export function matchersOf({ where }: Count): string[] {
   return [`${where.label}${where.isNot.length > 1 ? '!~' : '!='}"${where.isNot.join('|')}"`];
 }
 
-/** In resources of these kinds, the calls that fail for these reasons are standbys, which are meant to get no lock. */
-export const STANDBYS = {
-  kinds: ['leader', 'cron'],
-  reasons: ['contended', 'wait_limit', 'deadline'],
-} as const;
+/** Why a call got no lock. Each such call has exactly one of these outcomes, and the failure rate counts only `failed`. */
+export const CALL_OUTCOMES = ['failed', 'refused', 'aborted', 'standby'] as const;
+export type CallOutcomes = Readonly<Record<(typeof CALL_OUTCOMES)[number], number>>;
+
+/**
+ * Splits the calls that got no lock by their outcome.
+ * @param isKind whether the resource has this kind
+ */
+export function callOutcomes(
+  countOf: (name: CountName) => number,
+  isKind: (kind: string) => boolean,
+): CallOutcomes {
+  const refusals = STANDBYS.kinds.some(isKind) ? countOf('contendedCalls') : 0;
+  const timeouts = EXPECTED_TIMEOUTS.kinds.some(isKind) ? countOf('timedOutCalls') : 0;
+  // Counts that were combined over several exporters need not add up exactly.
+  const without = (name: CountName, part: number) => Math.max(0, countOf(name) - part);
+  return {
+    failed: without('failedCalls', timeouts),
+    refused: without('refusedCalls', refusals),
+    aborted: without('gaveUpCalls', countOf('failedCalls')),
+    standby: refusals + timeouts,
+  };
+}

@@ -1,3 +1,4 @@
+import type { CallOutcomes } from './counts.js';
 import type { Source } from './events.js';
 import type { ShownKey } from './revealed.js';
 
@@ -63,6 +64,8 @@ export interface CountedFigures {
   readonly failedCalls: number | null;
   readonly refusedCalls: number | null;
   readonly gaveUpCalls: number | null;
+  /** The calls that got no lock, by outcome. Absent if calls are not counted, and from older exporters. */
+  readonly outcomes?: CallOutcomes;
   readonly holds: number | null;
   /** Holds that were seen to finish, also those too short to measure. */
   readonly releases: number | null;

@@ -26,7 +26,7 @@ export const ADVICE = {
   saturated: { level: 6, finding: 'saturated', action: 'split this key, or shorten the work' },
   giving_up: { level: 5, finding: 'callers give up', action: 'raise waitMs, unless meant to skip' },
   nearly_full: { level: 4, finding: 'nearly full', action: 'plan a split' },
-  long_hold: { level: 3, finding: 'one long hold', action: 'check that holder' },
+  long_hold: { level: 3, finding: 'one long hold', action: 'check that holder, if it is unusual' },
   room: { level: 2, finding: 'has room', action: '' },
   calls_unknown: { level: 1, finding: 'below 70 %; failed calls not known', action: '' },
 } as const;

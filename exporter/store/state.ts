@@ -117,7 +117,11 @@ export class StoreState {
     this.coverage = coverage;
     const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
     this.uses = new Uses({ clock, coverage, ownPolicyOf });
-    this.history = new CountHistory({ store, readTotals: metrics.readTotals, coverage }, clock.monoMs());
+    const kindOf = (resource: string) => this.policies.of(resource).kind;
+    this.history = new CountHistory(
+      { store, readTotals: metrics.readTotals, coverage, kindOf },
+      clock.monoMs(),
+    );
     this.leaseUse = new LeaseUseLog(store, metrics.nameOf);
     this.hotKeys = new StoreHotKeys(this);
     this.findingLog = new FindingLog(log);

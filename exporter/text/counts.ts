@@ -14,15 +14,29 @@ export interface Figure {
   readonly notes: readonly string[];
 }
 
-const COUNTS = [
-  ['releasedInTime', 'released in time'],
-  ['allExpired', 'expired'],
-  ['refusedCalls', 'refused at once'],
-  ['gaveUpCalls', 'gave up'],
-] as const;
+type Read = (row: ResourceFigures) => number | null | undefined;
+
+interface Count {
+  readonly label: string;
+  readonly read: Read;
+  /** Its largest value is no sign of a problem, so no resource is named. */
+  readonly isGood?: true;
+  /** It is left out while it is 0. */
+  readonly isRare?: true;
+}
+
+/** Older exporters send no `outcomes`. Their standbys count as refused or failed. */
+const COUNTS: readonly Count[] = [
+  { label: 'released in time', read: (row) => row.releasedInTime, isGood: true },
+  { label: 'expired', read: (row) => row.allExpired },
+  { label: 'refused at once', read: (row) => row.outcomes?.refused ?? row.refusedCalls },
+  { label: 'failed', read: (row) => row.outcomes?.failed ?? row.failedCalls },
+  { label: 'aborted', read: (row) => row.outcomes?.aborted, isRare: true },
+  { label: 'on standby', read: (row) => row.outcomes?.standby, isRare: true },
+];
 const NAMED = 3;
 
-/** Computes the totals shown with the overall status. All are always returned, so that no heuristic can hide one. */
+/** Computes the totals shown with the overall status. They are plain counts, so that no heuristic can hide one. */
 export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]> {
   const figure = (label: string, value: string, { length }: readonly unknown[], where: string[]): Figure => {
     const gaps =
@@ -33,14 +47,14 @@ export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]>
       notes: length > 0 && rows.length > 1 ? [...where, ...gaps] : [],
     };
   };
-  const counts = COUNTS.map(([count, label]) => {
-    const known = ranked(rows, count);
+  const counts = COUNTS.flatMap(({ label, read, isGood, isRare }) => {
+    const known = ranked(rows, read);
     const [most] = known;
-    const where =
-      count !== 'releasedInTime' && most?.value ? [`${most.value.toLocaleString('en')} ${most.where}`] : [];
+    if (isRare && !most?.value) return [];
+    const where = !isGood && most?.value ? [`${most.value.toLocaleString('en')} ${most.where}`] : [];
     return figure(label, sumBy(known, ({ value }) => value).toLocaleString('en'), known, where);
   });
-  const [holds, grants] = [ranked(rows, 'oldestHoldMs'), ranked(rows, 'sinceGrantMs')];
+  const [holds, grants] = [ranked(rows, (row) => row.oldestHoldMs), ranked(rows, (row) => row.sinceGrantMs)];
   const oldest = holds.find(({ value }) => value > 0);
   const last = grants
     .slice(0, NAMED)
@@ -68,10 +82,11 @@ export function countsText(rows: Rows): string {
 }
 
 /** The measured values, the largest first. */
-function ranked(rows: Rows, field: (typeof COUNTS)[number][0] | 'oldestHoldMs' | 'sinceGrantMs') {
+function ranked(rows: Rows, read: Read) {
   return rows
-    .flatMap(({ [field]: value, resource }) =>
-      typeof value === 'number' ? { value, where: `in ${plainText(resource)}` } : [],
-    )
+    .flatMap((row) => {
+      const value = read(row);
+      return typeof value === 'number' ? { value, where: `in ${plainText(row.resource)}` } : [];
+    })
     .sort((a, b) => b.value - a.value);
 }

@@ -1,7 +1,7 @@
 import { ADVICE, ADVICE_NAMES, type Advice, adviceText, IF_SKIPPING } from '../model/hot-advice.js';
 
 const IN_ONE_POD =
-  'Callers give up in this pod. The key may be saturated by all pods together, so see `report --prometheus` for advice.';
+  'Callers give up in this pod. `report --prometheus` shows how busy all pods together keep the key.';
 
 /**
  * Says what to do, in one line for each of these kinds of advice that asks for something.
@@ -13,7 +13,7 @@ export function actionLines(
 ): string[] {
   return ADVICE_NAMES.filter((advice) => given.includes(advice) && ADVICE[advice].action).map((advice) => {
     if (advice !== 'giving_up') return `${adviceText(advice)}.`;
-    return isPartial ? IN_ONE_POD : `${adviceText(advice)}. ${IF_SKIPPING}`;
+    return `${isPartial ? IN_ONE_POD : `${adviceText(advice)}.`} ${IF_SKIPPING}`;
   });
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../model/basics.js';
+import { CALL_OUTCOMES } from '../model/counts.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures, Use } from '../model/figures.js';
@@ -62,7 +63,7 @@ const NUMBERS: readonly NumberColumn[] = [
   {
     title: 'Failure rate',
     cell: failedCell,
-    by: ({ calls, refusedCalls, gaveUpCalls }) => calls && ((refusedCalls ?? 0) + (gaveUpCalls ?? 0)) / calls,
+    by: ({ calls, outcomes }) => calls && (outcomes?.failed ?? 0) / calls,
   },
   { title: 'Lease used, P99', cell: leaseCell, by: ({ leaseUseP99 }) => leaseUseP99?.above },
   { title: 'Unlock returned 0', cell: notOwnedCell, by: ({ notOwned }) => notOwned },
@@ -271,8 +272,7 @@ function renewalsCell({
 
 function failedCell({
   calls,
-  refusedCalls,
-  gaveUpCalls,
+  outcomes,
   sources,
   reportsElsewhere,
   traceProblem,
@@ -280,12 +280,11 @@ function failedCell({
   if (calls === null && traceProblem === 'overloaded') return CPU;
   if (calls === null && reportsElsewhere) return REPORTS;
   if (calls === null) return sources.includes('trace_always') ? JOINED_CALLS : FULL_TRACE;
-  if (calls === 0) return dash('no calls');
-  const [refused, gaveUp] = [(refusedCalls ?? 0) / calls, (gaveUpCalls ?? 0) / calls];
-  const parts =
-    refused + gaveUp > 0 &&
-    html`<small>${percentText(refused)} refused</small><small>${percentText(gaveUp)} failed</small>`;
-  return html`${figure(percentText(refused + gaveUp), `of ${amount(calls, 'call')}`)}${parts}`;
+  if (calls === 0 || outcomes === undefined) return dash('no calls');
+  const others = CALL_OUTCOMES.filter((outcome) => outcome !== 'failed' && outcomes[outcome] > 0).map(
+    (outcome) => html`<small>${percentText(outcomes[outcome] / calls)} ${outcome}</small>`,
+  );
+  return html`${figure(percentText(outcomes.failed / calls), `of ${amount(calls, 'call')}`)}${others}`;
 }
 
 function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Html | Unmeasured {

@@ -1,9 +1,10 @@
+import { sumBy } from '../../exporter/model/basics.js';
 import { shortTime } from '../../exporter/model/durations.js';
 import type { ResourceFigures } from '../../exporter/model/figures.js';
 import { percentText } from '../../exporter/text/plain.js';
 
-type Count = 'calls' | 'refusedCalls' | 'gaveUpCalls' | 'renewals' | 'notOwned' | 'lost';
-export type Figures = Pick<ResourceFigures, Count | 'periodMs' | 'leaseUseP99'>;
+type Count = 'calls' | 'renewals' | 'notOwned' | 'lost';
+export type Figures = Pick<ResourceFigures, Count | 'outcomes' | 'periodMs' | 'leaseUseP99'>;
 
 /** Reads the figures that the page shows. Empty if the exporter does not answer. */
 export async function readFigures(localUrl: string): Promise<readonly Figures[]> {
@@ -22,10 +23,12 @@ export function summarise(resources: readonly Figures[]): string | undefined {
   if (sum('calls') === 0) return undefined;
   const periodMs = Math.max(...resources.map((one) => one.periodMs));
   const rate = (name: Count) => ((sum(name) * 1000) / periodMs).toFixed(1);
+  const share = (outcome: 'refused' | 'failed') =>
+    percentText(sumBy(resources, ({ outcomes }) => outcomes?.[outcome] ?? 0) / sum('calls'));
   const figures = [
     `${rate('calls')} acquires/s`,
-    `${percentText(sum('refusedCalls') / sum('calls'))} refused`,
-    `${percentText(sum('gaveUpCalls') / sum('calls'))} failed`,
+    `${share('refused')} refused`,
+    `${share('failed')} failed`,
     `worst lease use P99 ${leaseUseText(resources)}`,
     `${rate('renewals')} renewals/s`,
     `unlock returned 0: ${sum('notOwned')}`,

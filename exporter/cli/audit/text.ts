@@ -26,7 +26,7 @@ const right = (title: string, text: (row: ResourceRow) => string) =>
 const COLUMNS: readonly Column<ResourceRow>[] = [
   { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 16 },
   right('GRANTS', ({ grants }) => String(grants)),
-  right('FAILURE\nRATE', ({ failedCalls, failedRatio }) =>
+  right('GOT NO\nLOCK', ({ failedCalls, failedRatio }) =>
     failedCalls ? `${percentText(failedRatio)} (${failedCalls})` : String(failedCalls ?? UNKNOWN),
   ),
   right('WAIT\nP99', ({ waitP99Ms }) => time(waitP99Ms)),

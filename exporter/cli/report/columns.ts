@@ -17,11 +17,11 @@ export const RESOURCE: Column<{ readonly resource: string }> = {
   minWidth: 16,
 };
 const CALLS = number('CALLS', ({ calls }) => calls);
-const FAILURE_RATE = percent('FAILURE\nRATE', failureRate);
-const REFUSED = percent('REFUSED', ({ refusedRatio, standbyRatio }) => (standbyRatio ? null : refusedRatio));
-const FAILED = percent('FAILED', (report) =>
-  report.standbyRatio ? failureRate(report) : report.gaveUpRatio,
-);
+const FAILURE_RATE = percent('FAILURE\nRATE', ({ failureRate }) => failureRate);
+const REFUSED = percent('REFUSED', ({ outcomes }) => outcomes?.refused ?? null);
+/** Most resources have none of these calls, so 0 is a dash, which lets the table leave the column out. */
+const ABORTED = percent('ABORTED', ({ outcomes }) => outcomes?.aborted || null);
+const STANDBY = percent('STANDBY', ({ outcomes }) => outcomes?.standby || null);
 const WAIT = orBound(
   time('WAIT\nP99', ({ waitP99Ms }) => waitP99Ms, '>1m'),
   'waitP99AtMostMs',
@@ -59,7 +59,8 @@ export const USAGE_COLUMNS: readonly Figure[] = [
   CALLS,
   FAILURE_RATE,
   REFUSED,
-  FAILED,
+  ABORTED,
+  STANDBY,
   WAIT,
   HOLDS,
   number('HELD\nAT ONCE', ({ heldAtOnce }) => heldAtOnce && Number(heldAtOnce.toPrecision(2))),
@@ -84,7 +85,18 @@ export const LOSSES: readonly Figure[] = [RESOURCE, UNLOCKS, EXPIRED, LOST, OVER
  * Columns to drop, in this order, until the table fits the terminal. Failure rate, lease use, "unlock returned 0" and
  * renewals are among those that always stay.
  */
-const OPTIONAL = [[HOLD], [WAIT], [GROWTH], [EXPIRED], [HOLDS], [REFUSED, FAILED], [CALLS], [LEASE]];
+const OPTIONAL = [
+  [STANDBY],
+  [HOLD],
+  [WAIT],
+  [GROWTH],
+  [EXPIRED],
+  [HOLDS],
+  [CALLS],
+  [LEASE],
+  [ABORTED],
+  [REFUSED],
+];
 /** Table width when the output is not a terminal. */
 const USUAL_WIDTH = 120;
 
@@ -96,7 +108,7 @@ export function overviewColumns(
 ): Figure[] {
   let columns: Figure[] = [
     ...places,
-    ...[RESOURCE, CALLS, FAILURE_RATE, REFUSED, FAILED, WAIT],
+    ...[RESOURCE, CALLS, FAILURE_RATE, REFUSED, ABORTED, STANDBY, WAIT],
     ...(reports.some(({ calls }) => calls === null) ? [HOLDS] : []),
     ...[GROWTH, HOLD, LEASE, USED, UNLOCKS, RENEWALS, EXPIRED, LOST],
     ...(reports.some(({ overlaps }) => overlaps) ? [OVERLAPS] : []),
@@ -110,22 +122,18 @@ export function overviewColumns(
 }
 
 const MEANINGS: Readonly<Record<string, string>> = {
-  [FAILURE_RATE.title]: 'FAILURE RATE is the share of calls that got no lock, without standbys.',
-  REFUSED: 'REFUSED calls were turned away at once; FAILED calls gave up or had an error.',
+  [FAILURE_RATE.title]:
+    'FAILURE RATE is the share of calls that timed out or had an error, without standbys.',
+  REFUSED: 'REFUSED calls were turned away at once.',
+  ABORTED: 'ABORTED calls were ended by their caller.',
+  STANDBY: 'STANDBY calls were meant to get no lock, by the kind of their resource.',
   GROWTH: 'GROWTH compares the calls of the last whole weeks with those of as many weeks before.',
-  [USED.title]: 'LEASE USED is the hold time against the lease.',
+  [USED.title]: 'LEASE USED is the share of a lease that passed before the release or the next renewal.',
   BEYOND: 'BEYOND counts the holds that outlasted their lease.',
   [EXPIRED.title]: 'UNREPORTED EXPIRIES are locks that expired without a report from a lock client.',
   LOST: 'LOST locks ended while their holder was alive.',
-  NOTE: 'Where leases are renewed, LEASE USED counts from the last renewal. Where they are mixed, LEASE is their mean.',
+  NOTE: 'Where leases are mixed, LEASE is their mean.',
 };
-
-/** The share of the calls that got no lock, without standbys. `null` if only standbys got none. */
-function failureRate({ refusedRatio, gaveUpRatio, standbyRatio, calls }: ResourceReport): number | null {
-  if (refusedRatio === null || gaveUpRatio === null) return null;
-  const share = Math.min(1, refusedRatio + gaveUpRatio) - (standbyRatio ?? 0);
-  return standbyRatio && Math.round(share * (calls ?? 0)) <= 0 ? null : share;
-}
 
 /** Explains the columns that have a value. */
 export function legendText(reports: readonly ResourceReport[], columns: readonly Figure[]): string {

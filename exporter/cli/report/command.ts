@@ -93,7 +93,7 @@ ${helpEntry('--store NAME', 'only this store')}
     const reports = all.filter((one) => resource === undefined || one.resource === resource);
     const { source, periodMs, hotLocks, warnings = [], infos = [] } = numbers;
     if (json) {
-      const resources = reports.map(({ summary: _, ...fields }) => fields);
+      const resources = reports.map(({ summary: _, outcomes: _outcomes, ...fields }) => fields);
       const report = { source, periodMs, warnings, infos, resources, hotLocks, fixedNames };
       tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
     } else if (csv) {
@@ -113,7 +113,7 @@ function ignoreRefusal(error: unknown): undefined {
 }
 
 function reportCsv(reports: readonly ResourceReport[]): string {
-  const rows = reports.map(({ review: _, summary: _summary, ...values }) => ({
+  const rows = reports.map(({ review: _, summary: _summary, outcomes: _outcomes, ...values }) => ({
     ...values,
     sources: values.sources.join(' '),
   }));

@@ -1,5 +1,12 @@
 import { sumBy } from '../../model/basics.js';
-import { COUNTS, type CountName, LEASE_USE, STANDBYS } from '../../model/counts.js';
+import {
+  type CallOutcomes,
+  COUNTS,
+  type CountName,
+  callOutcomes,
+  LEASE_USE,
+  STANDBYS,
+} from '../../model/counts.js';
 import { SOURCES } from '../../model/events.js';
 import { type Quantiles, quantilesOf } from './quantiles.js';
 import type { CountedSeries } from './series.js';
@@ -16,7 +23,11 @@ export type ReportSource = (typeof REPORT_SOURCES)[number];
 export interface ResourceNumbers extends Quantiles {
   /** Calls to acquire. */
   readonly calls: number | null;
-  /** Share of the calls that ended without the lock, excluding contended tries and aborted calls. */
+  /** Share of the calls that had each outcome. Used only in the text output, not in JSON or CSV. */
+  readonly outcomes: CallOutcomes | null;
+  /** Share of the calls that timed out or had an error, without standbys. */
+  readonly failureRate: number | null;
+  /** Like {@link failureRate}, but with the time-outs of standbys. */
   readonly failedRatio: number | null;
   /** Share of the calls that were refused at once. `gaveUpRatio` is the share that got no lock for any other reason. */
   readonly refusedRatio: number | null;
@@ -109,10 +120,7 @@ export function numbersOf(
   };
 }
 
-function callNumbers(
-  counted: CountedSeries,
-  sources: readonly ReportSource[],
-): Pick<ResourceNumbers, 'calls' | 'failedRatio' | 'refusedRatio' | 'gaveUpRatio' | 'standbyRatio'> {
+function callNumbers(counted: CountedSeries, sources: readonly ReportSource[]) {
   const isKnown = (name: string) =>
     sources.includes('client') ||
     counted.has(name, { mode: 'unknown' }) ||
@@ -120,14 +128,17 @@ function callNumbers(
   const calls = counted.largest('calls');
   const share = (name: CountName) =>
     calls > 0 && isKnown('acquire_failures_total') ? Math.min(1, counted.largest(name) / calls) : null;
-  const hasStandbys = STANDBYS.kinds.some((kind) => counted.has('resource_info', { kind }));
+  const isKind = (kind: string) => counted.has('resource_info', { kind });
+  const outcomes = share('failedCalls') === null ? null : callOutcomes((name) => share(name) ?? 0, isKind);
   const standbys = sumBy(STANDBYS.reasons, (reason) => counted.sum('acquire_failures_total', { reason }));
   return {
     calls: countIf(isKnown('acquire_total'), calls),
+    outcomes,
+    failureRate: outcomes?.failed ?? null,
     failedRatio: share('failedCalls'),
     refusedRatio: share('refusedCalls'),
     gaveUpRatio: share('gaveUpCalls'),
-    standbyRatio: hasStandbys && calls > 0 ? Math.min(1, standbys / calls) : null,
+    standbyRatio: STANDBYS.kinds.some(isKind) && calls > 0 ? Math.min(1, standbys / calls) : null,
   };
 }
 

@@ -75,6 +75,7 @@ function resourceReport(
     unmatchedReleases,
     renewalsPerMinute,
     standbyRatio,
+    failureRate,
     sources,
     periodMs: _,
     ...rest
@@ -102,6 +103,7 @@ function resourceReport(
     unmatchedReleases,
     renewalsPerMinute,
     standbyRatio,
+    failureRate,
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

@@ -82,10 +82,10 @@ export function reportText(
 
 function overviewLines(reports: readonly ResourceReport[], form: TextLayout): string[] {
   const { places, width } = form;
-  const needsAttention = ({ summary, lostWhileAlive, overlaps, failedRatio }: ResourceReport) =>
+  const needsAttention = ({ summary, lostWhileAlive, overlaps, failureRate }: ResourceReport) =>
     summary.needsAction ||
     Boolean(lostWhileAlive || overlaps) ||
-    (failedRatio ?? 0) >= TROUBLE_LIMITS.failingShare;
+    (failureRate ?? 0) >= TROUBLE_LIMITS.failingShare;
   const shown = reports.filter((report, at) => at < MAX_ROWS || needsAttention(report));
   const columns = overviewColumns(shown, places, width);
   const omitted = reports.length - shown.length;

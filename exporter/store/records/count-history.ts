@@ -1,7 +1,7 @@
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { sum, sumBy } from '../../model/basics.js';
-import { COUNT_NAMES, type CountName, type Counts, LEASE_USE } from '../../model/counts.js';
+import { COUNT_NAMES, type CountName, type Counts, callOutcomes, LEASE_USE } from '../../model/counts.js';
 import type { Source } from '../../model/events.js';
 import { type CountedFigures, type FigureStep, followsHolds, STEP_MS, STEPS } from '../../model/figures.js';
 import { VERDICT_COUNTERS, type VerdictCounter } from '../../model/verdict.js';
@@ -31,6 +31,7 @@ interface HistoryContext {
   readonly store: string;
   readonly readTotals: () => Totals;
   readonly coverage: Pick<Coverage, 'shown'>;
+  readonly kindOf: (resource: string) => string;
 }
 
 /**
@@ -134,7 +135,7 @@ export class CountHistory {
   }
 
   figures(nowMs: number, listed = this.#context.coverage.shown()): CountedFigures[] {
-    const { store } = this.#context;
+    const { store, kindOf } = this.#context;
     const { periodMs, steps: allSteps } = this.recent(nowMs, listed);
     return listed.map(([resource, record]) => {
       const { sources = [], reportsElsewhere, watchedSinceMs = nowMs, delivery, grantedMs } = record;
@@ -149,7 +150,7 @@ export class CountHistory {
         reportsElsewhere,
         periodMs,
         followedMs: Math.min(periodMs, nowMs - watchedSinceMs),
-        ...knownCounts(steps, sources),
+        ...knownCounts(steps, sources, kindOf(resource)),
         ...(record.isMarked && delivery.isUnheard && { isUnheard: true }),
         ...(reportsElsewhere && !delivery.isUnheard && { renewals: sumOf(steps, 'renewals') || null }),
         // If the resource's lock clients do not report here, use the count of all releases seen in Redis. It also
@@ -230,7 +231,7 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
  * Sums each counter over the time steps. A sum of 0 becomes `null` (unknown) if the way in which the resource is
  * monitored now (`sources`) cannot detect such events.
  */
-function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[]) {
+function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[], kind: string) {
   const has = (...wanted: Source[]) => wanted.some((source) => sources.includes(source));
   const exists = (name: CountName) => steps.at(-1)?.[name] !== undefined;
   const count = (name: CountName | 'holds' | 'releasedInTime', isSeen: boolean) =>
@@ -247,6 +248,12 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
     failedCalls: count('failedCalls', calls !== null),
     refusedCalls: calls === null ? null : sumOf(steps, 'refusedCalls'),
     gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
+    ...(calls !== null && {
+      outcomes: callOutcomes(
+        (name) => sumOf(steps, name),
+        (one) => one === kind,
+      ),
+    }),
     holds: count('holds', followsHolds(sources)),
     releases: Math.max(sumOf(steps, 'released'), sumOf(steps, 'holds')) || none,
     releasedInTime: count('releasedInTime', followsHolds(sources)),

@@ -4,7 +4,7 @@ import { TRACED_MODE } from '../../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy, sum } from '../../model/basics.js';
-import { LEASE_USE } from '../../model/counts.js';
+import { callOutcomes, LEASE_USE } from '../../model/counts.js';
 import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
 import { adviceOfMinute } from '../../model/hot-advice.js';
 import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
@@ -255,6 +255,7 @@ function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Tr
     const { kind } = policyOf(resource);
     const isPresent: Readonly<Partial<Record<TroubleKind, boolean>>> = {
       failing_calls: areCallsFailing(steps, {
+        kind,
         suffers: sampled?.refused.suffers(resource, sampled.monoMs) ?? false,
       }),
       stuck: kind !== 'leader' && sumOf(steps, 'givenUp') > 0,
@@ -278,20 +279,25 @@ function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Tr
  */
 function areCallsFailing(
   steps: readonly ResourceTotals[],
-  { suffers }: { readonly suffers: boolean },
+  { kind, suffers }: { readonly kind: string; readonly suffers: boolean },
 ): boolean {
+  const failedIn = (period: readonly ResourceTotals[]) =>
+    callOutcomes(
+      (name) => sumOf(period, name),
+      (one) => one === kind,
+    ).failed;
   const { failingWindowMs, failingCalls, failingShare } = TROUBLE_LIMITS;
   return Object.keys(steps.at(-1)?.byMode ?? {}).some((mode) => {
     if (mode === TRACED_MODE && !suffers) return false;
     const ofMode = steps.map(({ byMode }) => byMode?.[mode] ?? {});
-    if (sumOf(ofMode, 'failedCalls') === 0) return false;
+    if (failedIn(ofMode) === 0) return false;
     const length = failingWindowMs / STEP_MS;
     // Check only periods of full length where possible, because a shorter one would disagree with the failure rate on
     // the dashboards.
     return ofMode.slice(0, Math.max(1, ofMode.length - length + 1)).some((_, at) => {
       const window = ofMode.slice(at, at + length);
       const calls = sumOf(window, 'calls');
-      return calls >= failingCalls && sumOf(window, 'failedCalls') > failingShare * calls;
+      return calls >= failingCalls && failedIn(window) > failingShare * calls;
     });
   });
 }

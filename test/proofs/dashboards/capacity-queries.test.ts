@@ -192,7 +192,10 @@ describe('the capacity dashboard’s panels of the busiest keys', () => {
       hot('job-1', 1, { ...RUSH, holds: 1 }),
       hot('solo-1', 0.9, { contended: 0 }),
     ]);
-    const advice = { job: 'One long hold: check that holder', solo: 'Nearly full: plan a split' };
+    const advice = {
+      job: 'One long hold: check that holder, if it is unusual',
+      solo: 'Nearly full: plan a split',
+    };
     await expectOf(series, [
       ranks([], 'saturated'),
       ...shows({ [`${KEYS} / Advice`]: advice, [TO_SPLIT]: 'none' }),

@@ -68,7 +68,6 @@ export const FIGURES: Readonly<Record<string, Figure>> = {
     truth: (calls, nowMs) => rate(calls, nowMs, SECOND),
   },
   'graph of failed calls': { panel: 'Failure rate', truth: worst(failed) },
-  'graph of refused calls': { panel: 'Failure rate', query: 'B', hidesZero: true, truth: worst(refused) },
   'graph Lease used': { panel: 'Lease used', truth: worst(leaseUsed) },
   'graph Unlock returned 0': { panel: 'Unlock returned 0', count: 'bars', truth: returnedZero },
   'graph Renewals a minute': { panel: 'Renewals a minute', truth: worst(renewed) },

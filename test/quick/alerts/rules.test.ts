@@ -72,6 +72,7 @@ const SIDECAR = {
 
 itNeeds('promtool')('the recording rules give the four numbers of two sidecars', () => {
   const values = {
+    'resource:redis_lock_failed_calls:ratio_rate5m': 0.03,
     'resource:redis_lock_acquire_failures:ratio_rate5m': 0.03,
     'store:redis_lock_acquire_failures:ratio_rate5m': 0.03,
     'job:redis_lock_acquire_failures:ratio_rate5m': 0.03,

@@ -43,7 +43,7 @@ describe.each(['auto', 'off'])('the verdict box of the web UI with --trace %s', 
     hold('lock:order:1', MINUTE, { leaseMs: 2 * MINUTE });
     await pass(20_500);
     const calls =
-      trace === 'auto' ? '0 refused at once 0 gave up' : 'refused at once not measured gave up not measured';
+      trace === 'auto' ? '0 refused at once 0 failed' : 'refused at once not measured failed not measured';
     expect(box()).toContain(`2 released in time 1 expired ${calls} Oldest hold now 20s`);
   });
 
@@ -76,7 +76,7 @@ it('the web UI counts a lock client’s releases, expiries and failed calls, and
   b('lock:stock:1', 100, { waitMs: 0 });
   b('lock:stock:1', 100, { waitMs: 500 });
   await pass(30 * SECOND);
-  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 gave up.*Last grant 3\ds ago/);
+  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 failed.*Last grant 3\ds ago/);
   expect(page()).toContain('>Yes<');
 });
 

@@ -49,8 +49,8 @@ it('with no findings, the findings command prints a stuck holder first, and note
       ...FINDINGS,
       findings: [],
       resources: [
-        { resource: 'ledger', gaveUpCalls: 7 },
-        { resource: 'stock', gaveUpCalls: 1 },
+        { resource: 'ledger', failedCalls: 7 },
+        { resource: 'stock', failedCalls: 1 },
       ],
     },
     {
@@ -66,7 +66,7 @@ it('with no findings, the findings command prints a stuck holder first, and note
   );
   expect(out).toMatch(/^A holder may be stuck\. Resource: ledger\n/);
   expect(out).toContain("\n\nNo loss seen since the exporter's start 1h ago.");
-  expect(out).toContain('expired: not measured, refused at once: not measured, 7 gave up.');
+  expect(out).toContain('expired: not measured, refused at once: not measured, 7 failed.');
   expect(out).toContain('But note: locks were not monitored for a while.');
   expect(out).toContain('ledger:1 is held by pod-1 for at least 20m.');
 });

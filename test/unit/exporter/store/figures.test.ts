@@ -16,7 +16,7 @@ function createBench() {
   };
   const metrics = createMetrics(options).addStore('s', { byResource: new Map(), byDefault: DEFAULT_POLICY });
   const coverage = new Coverage({ metrics, hasOwner: () => false });
-  const history = new CountHistory({ store: 's', ...metrics, coverage }, 0);
+  const history = new CountHistory({ store: 's', ...metrics, coverage, kindOf: () => 'mutex' }, 0);
   coverage.of('order').key = 'order:1';
   const release = (peakUse: number) =>
     metrics.recordEvent({

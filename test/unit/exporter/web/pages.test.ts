@@ -194,10 +194,10 @@ describe('the verdict on the web UI’s overview', () => {
     expect(page).toMatch(/Now:<\/b> Redis cannot be read.*<h1>.*lost/s);
   });
 
-  it('names the resource in which callers gave up, and says for how many resources that is not measured', () => {
-    const resources = [WATCHED, { ...WATCHED, resource: 'cart', gaveUpCalls: 1860 }];
+  it('names the resource in which calls failed, and says for how many resources that is not measured', () => {
+    const resources = [WATCHED, { ...WATCHED, resource: 'cart', failedCalls: 1860 }];
     expect(pageOf({ resources })).toContain(
-      '<b>1,860</b> <span>gave up</span> <small>1,860 in cart, not measured in 1 of 2 resources',
+      '<b>1,860</b> <span>failed</span> <small>1,860 in cart, not measured in 1 of 2 resources',
     );
   });
 

@@ -4,8 +4,7 @@ import { type Figures, summarise } from '../../../../lab/demo/summary.js';
 const STOCK: Figures = {
   periodMs: 10_000,
   calls: 200,
-  refusedCalls: 40,
-  gaveUpCalls: 10,
+  outcomes: { failed: 10, refused: 40, aborted: 6, standby: 8 },
   renewals: 20,
   notOwned: 3,
   lost: 4,
@@ -14,8 +13,6 @@ const STOCK: Figures = {
 const WATCHED: Figures = {
   periodMs: 10_000,
   calls: null,
-  refusedCalls: null,
-  gaveUpCalls: null,
   renewals: 10,
   notOwned: null,
   lost: null,

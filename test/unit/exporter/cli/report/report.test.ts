@@ -121,7 +121,7 @@ describe('the report command against one exporter', () => {
     const { out } = await runCli(['report', '--resource', 'stock'], tools);
     expect(out).toContain('Based on 1000 holds in less than a day (1h); the longest took over 2.5s');
     expect(out).toContain('nobody: the work must end within the lease. 2 holds did not');
-    expect(out).toMatch(/^stock +1,100 +9\.1% +0% +9\.1% +≤1s/m);
+    expect(out).toMatch(/^stock +1,100 +5% +0% +4\.1% +≤1s/m);
     expect(out).toMatch(/^stock +≤2.5s +10s +≤25%/m);
     expect(out).not.toContain('=a');
   });
@@ -154,7 +154,7 @@ describe('the report command against one exporter', () => {
     const { out } = await runCli(['report', '--csv'], tools);
     expect(out).toContain(`default,"'=a ""b""",3,`);
     expect(out.split('\r\n')[0]).toMatch(
-      /^store,resource,calls,failedRatio,.*,gaveUpRatio,unmatchedReleases,renewalsPerMinute,standbyRatio$/,
+      /^store,resource,calls,failedRatio,.*,gaveUpRatio,unmatchedReleases,renewalsPerMinute,standbyRatio,failureRate$/,
     );
   });
 });

@@ -133,9 +133,9 @@ describe('the report’s columns for failure rate, lease use, failed unlocks and
     const lines = linesOf([], samples);
     const at = lines.indexOf('Resources') + 1;
     expect(lines.slice(at, at + 3)).toEqual([
-      '                 FAILURE     LEASE      UNLOCK  RENEWALS',
-      'RESOURCE  CALLS     RATE  USED P99  RETURNED 0  A MINUTE  LOST  OVERLAPS',
-      'sale      1,000      30%       70%           7        48     3         1',
+      '          FAILURE              LEASE      UNLOCK  RENEWALS',
+      'RESOURCE     RATE  REFUSED  USED P99  RETURNED 0  A MINUTE  LOST  OVERLAPS',
+      'sale          10%      20%       70%           7        48     3         1',
     ]);
   });
 
