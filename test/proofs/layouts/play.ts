@@ -74,16 +74,21 @@ class Target {
   }
 }
 
-/** Plays the workload in virtual time, with the real client and exporters on the simulation's Redis. */
+/**
+ * Plays the workload in virtual time, with the real client and exporters on the simulation's Redis.
+ * @param onScrape is called after each scrape, while the clock stands still, with the exporters by name
+ */
 export async function play(
   workload: Workload,
   { reportsTo, central }: Layout,
+  onScrape?: (exporters: ReadonlyMap<string, SimulatedExporter>, wallMs: number) => Promise<void>,
 ): Promise<{ series: WrittenSeries[]; log: Call[] }> {
   const clock = new VirtualClock();
   const server = new ModelRedis(clock, [...ourClient('heard').scripts, ...SCRIPTS]);
   const network = new Network(server);
   const errors = network.modelErrors;
   const [targets, log]: [Target[], Call[]] = [[], []];
+  const exporters = new Map<string, SimulatedExporter>();
   const start = async (name: string, own: readonly string[]) => {
     const reporters = { onLog() {}, onInternalError: (error: unknown) => errors.push(error) };
     const { settingsFile } = workload;
@@ -98,6 +103,7 @@ export async function play(
     });
     const target = new Target(name, exporter, clock.wallMs());
     targets.push(target);
+    exporters.set(name, exporter);
     await exporter.start();
     return target;
   };
@@ -117,6 +123,7 @@ export async function play(
     }
     if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS)
       for (const target of targets) await target.scrape(clock.wallMs());
+    if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS) await onScrape?.(exporters, clock.wallMs());
     for (const error of errors) throw error;
   }
   return { series: targets.flatMap((target) => target.series()), log };
