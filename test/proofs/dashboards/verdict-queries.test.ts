@@ -184,7 +184,7 @@ const CASES: Record<string, readonly [Series, Shown, Choice?]> = {
         ([reason, calls]) => one('acquire_failures_total', `${lock()}, reason="${reason}"`, `0+${calls}x20`),
       ),
     ),
-    { 'Resources / Refused': { stock: 0.5 }, 'Resources / Failed': { stock: 0.07 } },
+    { 'Resources / Refused': { stock: 0.5 }, 'Resources / Failed': { stock: 0.05 } },
   ],
   'a storm in the last two of ten minutes': [
     {
