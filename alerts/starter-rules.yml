@@ -1743,7 +1743,11 @@ groups:
   - record: resource:redis_lock_reported_failures:max_ratio5m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m]))
+        sum by (cluster, namespace, job, store, resource, mode) (
+          increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
+          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[5m])
+            and on (cluster, namespace, job, store, resource) resource_team_kind:redis_lock_resource_info:group{kind=~"leader|cron|try"})
+        )
         / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)
       )
   # Jobs with an exporter that is down. A stopped sidecar is ignored for 1m, because service discovery may still list it.
@@ -1888,7 +1892,7 @@ groups:
         or max by (cluster, namespace, job, store, resource) (
           # failure_warning
           373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"}
-            and on (cluster, namespace, job, store, resource) resource_outcome:redis_lock_acquire_failures:ratio_rate5m{outcome="failed"} > 0)
+            and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0)
         )
         or max by (cluster, namespace, job, store, resource) (
           # lease_warning

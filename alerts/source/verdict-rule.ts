@@ -3,7 +3,13 @@
 // exporters and keep the highest rank. A sidecar sees only its own pod, so ratios are computed again over all sidecars.
 
 import { AT_EXPORTER, PARTIAL, RECORDED, unfiltered } from '../../exporter/model/across-exporters.js';
-import { COUNTS, type CountName, LEASE_USE, matchersOf } from '../../exporter/model/counts.js';
+import {
+  COUNTS,
+  type CountName,
+  EXPECTED_TIMEOUTS,
+  LEASE_USE,
+  matchersOf,
+} from '../../exporter/model/counts.js';
 import { RECENT_MS } from '../../exporter/model/figures.js';
 import { ADVICE } from '../../exporter/model/hot-advice.js';
 import {
@@ -222,7 +228,7 @@ function saturated(): string {
  */
 function status(): RecordingRule {
   const near = `${VERDICT}{reason="near_lease"} unless on (${RESOURCE}) ${OVERRULED}\nor ${partName('sums')} == ${REASONS.near_lease.rank}`;
-  const failing = `${openTickets('AcquireFailureRateHigh')}\nand on (${RESOURCE}) ${RECORDED.outcomes}{outcome="failed"} > 0`;
+  const failing = `${openTickets('AcquireFailureRateHigh')}\nand on (${RESOURCE}) ${RECORDED.failureRate} > 0`;
   return {
     comment:
       'The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.',
@@ -244,12 +250,15 @@ function openTickets(names: string): string {
 function failingCalls(): RecordingRule {
   const { failingWindowMs, failingCalls: floor } = TROUBLE_LIMITS;
   const rise = (counter: string) => increases(counter, failingWindowMs / 1000, `${RESOURCE}, mode`);
+  const over = (counter: string) => `increase(redis_lock_${counter}[${duration(failingWindowMs / 1000)}])`;
+  const { kinds, reasons } = EXPECTED_TIMEOUTS;
+  const timeouts = over(`acquire_failures_total{reason=~"${reasons.join('|')}"}`);
+  const standbys = `${timeouts}\n    and on (${RESOURCE}) ${RECORDED.resources}{kind=~"${kinds.join('|')}"}`;
+  const failed = `sum by (${RESOURCE}, mode) (\n  ${over(counted('failedCalls'))}\n  unless (${standbys})\n)`;
   return {
     comment: `Share of the reported calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least ${floor} calls.`,
     record: FAILING,
-    expr: highest([
-      `${rise(counted('failedCalls'))}\n/ (${rise('acquire_total{mode!="unknown"}')} >= ${floor})`,
-    ]),
+    expr: highest([`${failed}\n/ (${rise('acquire_total{mode!="unknown"}')} >= ${floor})`]),
   };
 }
 

@@ -41,8 +41,6 @@ export const scenario: Scenario = {
       findings: { 'lost limited slow_work': 1 },
       firing: ['RedisLockWatchdogRunaway limited'],
       pending: ['RedisLockWatchdogRunaway unlimited'],
-      // Depends on how much of the exporter's first minute was left after the start.
-      mayBePending: ['RedisLockHotLockSaturated unlimited'],
     });
   },
 };

@@ -10,7 +10,6 @@ const CALLERS_PER_WORKER = 10;
 const WORK_MS = 200;
 /** Holds of each quiet key. With fewer, it would be a passing key, which has no series. */
 const QUIET_HOLDS = 6;
-const SATURATED = 'RedisLockHotLockSaturated sale';
 
 export const scenario: Scenario = {
   title: 'A storm on one key',
@@ -69,8 +68,6 @@ export const scenario: Scenario = {
         'RedisLockAcquireFailureRateHigh sale',
         'RedisLockContentionHigh sale',
         'RedisLockHotLockSkew sale',
-        // The minute includes the start of Prometheus, so the share may be on either side of the rule's limit.
-        ...(busy > 0.8 ? [SATURATED] : []),
       ],
     });
   },

@@ -45,8 +45,8 @@ export const scenario: Scenario = {
         observed_expired_total: 0,
         observed_released_total: 0,
       },
-      // A sweep that meets a moving key calls itself incomplete. On a slow machine A holds for most of a minute.
-      mayBePending: ['RedisLockSampleTruncated', 'RedisLockHotLockSaturated item'],
+      // A sweep that meets a moving key calls itself incomplete.
+      mayBePending: ['RedisLockSampleTruncated'],
     });
   },
 };

@@ -266,9 +266,9 @@ describe.each(['central', 'sidecar'] as const)(
 
     it.each(ALL.filter(({ alert }) => !alert))(
       'no status asks for attention to the healthy workload $name',
-      ({ name, kind }) => {
+      ({ name }) => {
         expect(webTable(seen.page)[name]?.Resource).not.toMatch(/attention|failed/i);
-        if (!kind) expect(seen.status[name]).toMatch(/^(No loss seen|Not judged)/);
+        expect(seen.status[name]).toMatch(/^(No loss seen|Not judged)/);
       },
     );
 

@@ -13,6 +13,9 @@ const FORGOTTEN_MS = MEMORY_MS + MINUTE + LAG_MS;
 const STUCK_MS = MINUTE;
 /** A key is saturated at 80 %. The last minute of a pod is estimated, so either status is right within five points. */
 const SATURATED = { may: 0.75, must: 0.85 };
+/** For how long the tickets about a full key and a hanging holder stay open after their cause. */
+const SATURATION_TICKET_MS = 40 * MINUTE;
+const HANG_TICKET_MS = 3 * MINUTE;
 
 const RANKS = { ...REASONS, ...PROMETHEUS_REASONS };
 
@@ -51,10 +54,8 @@ function damage(calls: readonly Call[], nowMs: number): Reasons {
 function problems(calls: readonly Call[], nowMs: number): Reasons {
   const { outage } = WORKLOAD;
   const failures = calls.filter(({ outcome }) => outcome === 'failed');
-  const remembered = Array.from(
-    { length: Math.min(nowMs, FORGOTTEN_MS) / MINUTE },
-    (_, at) => nowMs - at * MINUTE,
-  );
+  const earlier = (forMs: number) =>
+    Array.from({ length: Math.min(nowMs, forMs) / MINUTE }, (_, at) => nowMs - at * MINUTE);
   const isHeld = (forMs: number, endedMs: number) =>
     granted(calls).some(
       ({ atMs, workMs }) => workMs > forMs && atMs + forMs <= nowMs && nowMs < atMs + workMs + endedMs,
@@ -70,13 +71,19 @@ function problems(calls: readonly Call[], nowMs: number): Reasons {
       must: share(calls, nowMs, 'failed')[0] > 0.5 && rate(calls, nowMs, WINDOW_MS)[0] >= 20,
       may:
         failures.some(({ atMs }) => atMs <= nowMs) &&
-        remembered.some((atMs) => share(calls, atMs, 'failed')[1] > 0.5),
+        earlier(FORGOTTEN_MS).some((atMs) => share(calls, atMs, 'failed')[1] > 0.5),
     },
     not_read: { must: isWithin(outage, nowMs), may: isWithin(outage, nowMs) },
     // Only an exporter without the clients' events has these two doubts.
     unknown_ends: { must: false, may: nowMs > outage.untilMs && granted(calls).some(endsInOutage) },
     gap: { must: false, may: nowMs > outage.fromMs },
     lease_warning: { must: leastUsed >= 0.8, may: mostUsed > 0.8 },
+    // A ticket may outlast its cause, but only a resource that had that problem may show one.
+    saturation_ticket: {
+      must: false,
+      may: earlier(SATURATION_TICKET_MS).some((atMs) => busyShare(calls, atMs) >= SATURATED.may),
+    },
+    other_ticket: { must: false, may: isHeld(STUCK_MS, HANG_TICKET_MS + LAG_MS) },
     safe_since_start: { must: false, may: true },
     safe: { must: true, may: true },
   };
