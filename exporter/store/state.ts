@@ -116,7 +116,7 @@ export class StoreState {
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;
     const ownPolicyOf = (name: string) => this.settings.policies.get(name) ?? this.settings.commonPolicy;
-    this.uses = new Uses({ clock, coverage, ownPolicyOf });
+    this.uses = new Uses({ clock, coverage, ownPolicyOf, lockOf: this.lockOf });
     const kindOf = (resource: string) => this.policies.of(resource).kind;
     this.history = new CountHistory(
       { store, readTotals: metrics.readTotals, coverage, kindOf },

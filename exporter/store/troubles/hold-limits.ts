@@ -33,7 +33,7 @@ export function usualHoldMs(habit: Habit | undefined, record: Sources): number |
 /** Age above which a hold counts as overdue or stuck; `Infinity` if nothing shows how long it should take. */
 export function holdLimitMs(
   key: KnownKey,
-  { use, isKnown, habit }: KeyUse,
+  { use, isKnown, habit, isUntimed }: KeyUse,
   record: Sources,
   policy: ResourcePolicy,
 ): number {
@@ -41,7 +41,7 @@ export function holdLimitMs(
   if (policy.holdLimitMs !== undefined) return policy.holdLimitMs;
   if (use !== 'mutex') return Infinity;
   const isReleased = ['mutex', 'try'].includes(policy.kind) && habit.hasLimit;
-  if (isReleased && usualHoldMs(habit, record) !== undefined) return habit.longMs;
+  if (isReleased && !isUntimed && usualHoldMs(habit, record) !== undefined) return habit.longMs;
   const byUse = TROUBLE_LIMITS.longHoldFactor * habit.longestMs;
   return key.isRenewed ? Math.max(byUse, stuckMsOf(key.longestLeftMs)) : Infinity;
 }

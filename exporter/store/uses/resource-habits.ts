@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isCatchAll } from '../../libraries/fixed-names.js';
 import { MAX_KEPT_KEY_BYTES } from '../../model/revealed.js';
-import { Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
+import { type EndedHold, Habit, MIN_ENDS, savedHabitSchema } from './habit.js';
 import type { KeyGroup } from './key-group.js';
 import { longestOf, usualMsOf, withDuration } from './longest.js';
 
@@ -44,6 +44,8 @@ export class ResourceHabits {
   whole = new Habit();
   readonly #groups = new Map<string, UsedGroup>();
   #hasUnnamedHistory = false;
+  /** Ids of the locks whose reported holds have made the usual hold time. It stops growing beyond `MAX_GROUPS`. */
+  readonly #usualLocks = new Set<string>();
   /**
    * The longest and the shortest usual hold time, from holds whose acquisition was seen. The shortest is tracked as the
    * largest inverse (1 / ms). These are kept apart from the usage patterns, which also learn from estimated hold times,
@@ -81,6 +83,18 @@ export class ResourceHabits {
     const { holds, inverses } = this.#measured;
     if (holds.period.count === 0) return true;
     return ageMs < usualMsOf(holds) && ageMs + withinMs >= 1 / usualMsOf(inverses);
+  }
+
+  /** Learns from a release that a lock client reports. Such a report names its lock only by id. */
+  reported(lock: string, hold: EndedHold, nowMs: number): void {
+    this.whole.released(hold, nowMs);
+    if (this.#usualLocks.size <= MAX_GROUPS && hold.heldMs <= this.whole.longMs) this.#usualLocks.add(lock);
+  }
+
+  /** Whether the usual hold time comes from a few other locks, such as the frequent jobs beside a nightly one. */
+  isUsualOfOthers(lock: string): boolean {
+    const { size } = this.#usualLocks;
+    return size > 0 && size <= MAX_GROUPS && !this.#usualLocks.has(lock);
   }
 
   find({ id }: KeyGroup): UsedGroup | undefined {

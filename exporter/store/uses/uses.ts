@@ -24,6 +24,8 @@ export interface KeyUse {
   readonly habit: Habit;
   /** The resource's `hold-limit`, if that setting is why the key counts as a mutex. */
   readonly holdLimitMs?: number | undefined;
+  /** The key has a fixed name, and `habit` has only the hold times of other keys, which say nothing about its work. */
+  readonly isUntimed?: true;
 }
 
 /** The properties of a hold that decide the use of its key. */
@@ -41,6 +43,7 @@ interface UsesContext {
   readonly coverage: Pick<Coverage, 'of'>;
   /** The policy by the user's settings alone. */
   readonly ownPolicyOf: (resource: string) => ResourcePolicy;
+  readonly lockOf: (key: string) => string;
 }
 
 /**
@@ -64,7 +67,12 @@ export class Uses {
     const { resource, name: key, facts, isRenewed, leftMs } = known;
     const group = this.#groups.get(known) ?? groupOf(key, { hasLease: leftMs !== null });
     this.#groups.set(known, group);
-    return this.#decide({ resource, key, library: facts.library, isRenewed }, group);
+    const use = this.#decide({ resource, key, library: facts.library, isRenewed }, group);
+    if (!group.isFixed) return use;
+    // A sidecar has no groups, because it sees no releases in Redis.
+    const { habits } = this.#context.coverage.of(resource);
+    const isUntimed = use.habit === habits.whole && habits.isUsualOfOthers(this.#context.lockOf(key));
+    return isUntimed ? { ...use, isUntimed } : use;
   }
 
   /** The use of a key whose hold has ended, or for which a caller was refused. */
@@ -151,11 +159,11 @@ export class Uses {
 
   /** Learns from a release that a lock client reports. */
   reported(
-    { resource, owner, holdMs, leaseMs, renewals }: ClientEvent & { kind: 'release' },
+    { resource, lock, owner, holdMs, leaseMs, renewals }: ClientEvent & { kind: 'release' },
     nowMs: number,
   ): void {
     const hold = { owner, heldMs: holdMs, leaseMs, isRenewed: renewals > 0 };
-    this.#context.coverage.of(resource).habits.whole.released(hold, nowMs);
+    this.#context.coverage.of(resource).habits.reported(lock, hold, nowMs);
   }
 
   /** Records that a holder sent a command for its lock after the lock was gone. */
