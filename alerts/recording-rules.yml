@@ -371,11 +371,11 @@ groups:
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
         # saturation_ticket
-        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing",page="false",severity!="info"})
+        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockHotLockSaturated",alertstate="firing"})
         # failure_ticket
-        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"})
+        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"})
         # lease_ticket
-        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockLastHoldNearLease",alertstate="firing",page="false",severity!="info"})
+        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"})
         # other_ticket
         or 202 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"})
       )
@@ -398,7 +398,7 @@ groups:
         resource:redis_lock_verdict:max > 373
         or max by (cluster, namespace, job, store, resource) (
           # failure_warning
-          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"}
+          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"}
             and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0)
         )
         or max by (cluster, namespace, job, store, resource) (

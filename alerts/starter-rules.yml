@@ -786,14 +786,17 @@ groups:
         resource:redis_lock_holds_near_lease:increase15m > 1.2 * resource:redis_lock_holds_near_lease:increase15m offset 5m
         or resource:redis_lock_holds_near_lease:increase15m offset 15m
       )
-  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. The latter wait 10m, in case a stream begins.
+  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. From 3 releases on, they wait 10m, in case a stream has just begun.
   - record: resource:redis_lock_holds_near_lease:of_job
     expr: |-
-      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
-      or sum by (cluster, namespace, job, store, resource) (
-        delta(redis_lock_hold_seconds_count[15m])
-        - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
-      ) > 0
+      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 3
+      or (
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+        or sum by (cluster, namespace, job, store, resource) (
+          delta(redis_lock_hold_seconds_count[15m])
+          - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
+        ) > 0
+      )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:increase15m offset 10m
   # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. An expiry is left to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
@@ -1864,11 +1867,11 @@ groups:
         # exporter_old
         or 375 * group by (cluster, namespace, job, store, resource) (redis_lock_store_info unless on (cluster, namespace, job, instance) redis_lock_verdict)
         # saturation_ticket
-        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing",page="false",severity!="info"})
+        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockHotLockSaturated",alertstate="firing"})
         # failure_ticket
-        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"})
+        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"})
         # lease_ticket
-        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockLastHoldNearLease",alertstate="firing",page="false",severity!="info"})
+        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"})
         # other_ticket
         or 202 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"})
       )
@@ -1891,7 +1894,7 @@ groups:
         resource:redis_lock_verdict:max > 373
         or max by (cluster, namespace, job, store, resource) (
           # failure_warning
-          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing",page="false",severity!="info"}
+          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"}
             and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0)
         )
         or max by (cluster, namespace, job, store, resource) (

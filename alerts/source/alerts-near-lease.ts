@@ -167,12 +167,13 @@ function runRules(
       `and (\n  ${count.record} > ${limits.nearHoldsGrowth} * ${ago(runDelay / 2)}\n  or ${ago(eventWindow)}\n)`,
     ].join('\n'),
   };
+  const releases = increases('release_total', ticketWindow);
   const job = {
-    comment: `Resources whose holds are judged one by one. They have fewer than ${floors.holds} releases in ${duration(ticketWindow)}, or holds of over ${limits.jobSeconds} s. The latter wait ${duration(runDelay)}, in case a stream begins.`,
+    comment: `Resources whose holds are judged one by one. They have fewer than ${floors.holds} releases in ${duration(ticketWindow)}, or holds of over ${limits.jobSeconds} s. From ${floors.streamHolds} releases on, they wait ${duration(runDelay)}, in case a stream has just begun.`,
     record: 'resource:redis_lock_holds_near_lease:of_job',
     expr: [
-      `${increases('release_total', ticketWindow)} < ${floors.holds}`,
-      `or ${observations('hold_seconds', { above: limits.jobSeconds }, eventWindow)} > 0`,
+      `${releases} < ${floors.streamHolds}`,
+      `or (\n  ${releases} < ${floors.holds}\n  or ${indent(observations('hold_seconds', { above: limits.jobSeconds }, eventWindow))} > 0\n)`,
       `and on (${RESOURCE}) ${ago(runDelay)}`,
     ].join('\n'),
   };

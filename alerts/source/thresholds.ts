@@ -144,7 +144,7 @@ export const THRESHOLDS = {
     holdNearLeaseFor: 15 * MINUTE,
     leaseNearlyUsedUpFor: 15 * MINUTE,
     /**
-     * How long a slow run beside frequent holds waits for its ticket. By then it shows whether more such holds follow,
+     * How long a slow run beside other holds waits for its ticket. By then it shows whether more such holds follow,
      * which the P99 then judges.
      */
     runDelay: 10 * MINUTE,
@@ -279,6 +279,8 @@ export const THRESHOLDS = {
     acquires: TROUBLE_LIMITS.failingCalls,
     /** Minimum number of holds in the window, so that a P99 does not rest on just a few. */
     holds: 20,
+    /** Minimum number of releases in the window that may be the start of a stream, and so must wait for `runDelay`. */
+    streamHolds: 3,
     /** Minimum number of holds near their lease in the window for a stream. Fewer are the runs of a few jobs. */
     nearHolds: 5,
     /**

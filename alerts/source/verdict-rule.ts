@@ -228,7 +228,7 @@ function saturated(): string {
  */
 function status(): RecordingRule {
   const near = `${VERDICT}{reason="near_lease"} unless on (${RESOURCE}) ${OVERRULED}\nor ${partName('sums')} == ${REASONS.near_lease.rank}`;
-  const failing = `${openTickets('AcquireFailureRateHigh')}\nand on (${RESOURCE}) ${RECORDED.failureRate} > 0`;
+  const failing = `${firing('AcquireFailureRateHigh')}\nand on (${RESOURCE}) ${RECORDED.failureRate} > 0`;
   return {
     comment:
       'The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.',
@@ -242,9 +242,8 @@ function status(): RecordingRule {
   };
 }
 
-/** Selects the firing tickets. @param names a regular expression for their names, without the prefix */
-function openTickets(names: string): string {
-  return `ALERTS{alertname=~"RedisLock${names}",alertstate="firing",page="false",severity!="info"}`;
+function firing(name: string): string {
+  return `ALERTS{alertname="RedisLock${name}",alertstate="firing"}`;
 }
 
 function failingCalls(): RecordingRule {
@@ -284,10 +283,10 @@ function ofPrometheus(): Case[] {
       'paging',
       'ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"}',
     ],
-    ['saturation_ticket', openTickets('HotLockSaturated')],
-    ['failure_ticket', openTickets('AcquireFailureRateHigh')],
-    ['lease_ticket', openTickets('LastHoldNearLease')],
-    ['other_ticket', openTickets('.+')],
+    ['saturation_ticket', firing('HotLockSaturated')],
+    ['failure_ticket', firing('AcquireFailureRateHigh')],
+    ['lease_ticket', firing('LastHoldNearLease')],
+    ['other_ticket', 'ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"}'],
     ['exporter_down', `${DOWN} or ${VERDICT} and on (${JOB}) ${DOWN}`],
     ['not_read', `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`],
     ['exporter_old', `redis_lock_store_info unless on (${TARGET}) ${VERDICT}`],

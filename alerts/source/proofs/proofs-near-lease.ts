@@ -154,8 +154,8 @@ const LONG_AGO = run(0.85, { perMinute: once(1, 5) });
 
 const RARE_RUN: Proof = {
   ...RUN,
-  why: 'A hold of 0.81 leases of a lock that is held 19 times in 15 minutes: one more, and the P99 would judge it.',
-  lines: holdLines([healthy(1.2), run(0.81, { seconds: 1 })]),
+  why: 'A hold of 0.81 leases of a lock that is held fewer than three times in 15 minutes.',
+  lines: holdLines([healthy(0.1), run(0.81, { seconds: 1 })]),
   notYet: 69,
   firesAt: 70,
   stillAt: 97,
@@ -175,6 +175,7 @@ const RARE_RUN: Proof = {
       ...holdLines([run(0.81, OTHERS)]),
       ...holdLines([run(0.3, WATCHDOG)], SECOND),
     ],
+    'a stream that begins with three holds a minute': holdLines([{ perMinute: fault(0, 3), use: 0.85 }]),
     'exactly 0.8': holdLines([run(0.8, WATCHDOG)]),
     'a lock of another library expired, and its holder is not back yet': [
       ...holdLines([run(1)]),
@@ -209,6 +210,10 @@ const RUN_BESIDE_OTHERS: Proof = {
   says: saysOfRun('95%'),
   skip: { gap: 'the ticket comes ten minutes after the first scrape that shows the run' },
   alsoFires: {
+    'a short hold of a lock that is held 19 times in 15 minutes': holdLines([
+      healthy(1.19),
+      run(0.81, { seconds: 1 }),
+    ]),
     'a batch that raises the P99': holdLines([BATCH, healthy(2)]),
     'four runs in the window, which raise the P99': holdLines([
       { perMinute: fault(0, 0.38, ONSET + 12), use: 0.85 },

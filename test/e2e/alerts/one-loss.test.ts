@@ -17,6 +17,9 @@ const loss = (resource: string) => ({
   [of(resource, 'release_not_owned_total', { role: 'application', cause: 'expired' })]: 1,
   [of(resource, 'release_total')]: 1,
   [of(resource, 'last_hold_lease_ratio')]: 1.5,
+  [of(resource, 'lease_peak_use_ratio_bucket', { le: '0.8' })]: 0,
+  [of(resource, 'lease_peak_use_ratio_bucket', { le: '1.05' })]: 0,
+  [of(resource, 'lease_peak_use_ratio_bucket', { le: '+Inf' })]: 1,
   [of(resource, 'hold_lease_ratio_count', { renewed: 'false' })]: 1,
   [of(resource, 'hold_lease_ratio_bucket', { renewed: 'false', le: '0.8' })]: 0,
 });

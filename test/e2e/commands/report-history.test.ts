@@ -175,7 +175,16 @@ describe.each(Object.keys(MIXED))(
       async (alert, resources) => {
         const { expr = '', reads = [] } =
           leaseAlerts(THRESHOLDS, job).find(({ name }) => name === alert) ?? {};
-        const inlined = reads.reduce((text, rule) => text.replace(rule.record, `(${rule.expr})`), expr);
+        // These streams are no job's runs, so that series stays empty.
+        const inlined = reads
+          .filter(({ record }) => !record.includes('last_hold'))
+          .reduceRight(
+            (text, rule) =>
+              text
+                .replace(new RegExp(`${rule.record}\\[(\\w+)\\]`), `(${rule.expr})[$1:1m]`)
+                .replaceAll(rule.record, `(${rule.expr})`),
+            expr,
+          );
         expect(Object.keys(await highest(inlined, job)).sort()).toEqual(resources);
       },
     );

@@ -314,6 +314,8 @@ describe('the team label of alerts', () => {
       if (!owned.includes(alert)) return [];
       const file = parse(text);
       const [{ input_series: series, interval, alert_rule_test: checks }] = file.tests;
+      // The tests of the lasting ticket check no labels. Its other proofs do.
+      if (checks === undefined) return [];
       const expected = checks.flatMap((check: { exp_alerts?: object[] }) => check.exp_alerts ?? []);
       // One rule of this alert is about a whole job, which has no team.
       if (alert === 'RedisLockExporterAbsent' && !expected[0].exp_labels.store) return [];

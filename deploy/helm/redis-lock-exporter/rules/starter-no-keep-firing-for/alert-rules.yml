@@ -846,14 +846,17 @@ groups:
         resource:redis_lock_holds_near_lease:increase15m > 1.2 * resource:redis_lock_holds_near_lease:increase15m offset 5m
         or resource:redis_lock_holds_near_lease:increase15m offset 15m
       )
-  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. The latter wait 10m, in case a stream begins.
+  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. From 3 releases on, they wait 10m, in case a stream has just begun.
   - record: resource:redis_lock_holds_near_lease:of_job
     expr: |-
-      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
-      or sum by (cluster, namespace, job, store, resource) (
-        delta(redis_lock_hold_seconds_count[15m])
-        - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
-      ) > 0
+      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 3
+      or (
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+        or sum by (cluster, namespace, job, store, resource) (
+          delta(redis_lock_hold_seconds_count[15m])
+          - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
+        ) > 0
+      )
       and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:increase15m offset 10m
   # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. An expiry is left to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
