@@ -1,5 +1,5 @@
-// A model of Alertmanager's routes, muting and notification log, for receivers without `send_resolved`. It exists because
-// the real server's clock cannot be set. `alert-hours.ts` compares the two.
+// A model of Alertmanager's routes, muting, timers and notification log. It exists because the real server's clock cannot
+// be set. `alert-hours.ts` compares `flush` with the real server.
 import { parse } from 'yaml';
 import { toSeconds } from '../../alerts/source/routing.js';
 import { fits, type Inhibition, inhibits } from '../unit/alerts/inhibition.js';
@@ -12,6 +12,8 @@ interface Route {
   readonly receiver: string;
   readonly matchers?: string[];
   readonly group_by: string[];
+  readonly group_wait: string;
+  readonly group_interval: string;
   readonly repeat_interval: string;
   readonly routes?: Route[];
 }
@@ -30,11 +32,25 @@ export interface Page {
   readonly alerts: readonly Labels[];
 }
 
+/** A notification, with the reason why it was sent. */
+export interface Message extends Page {
+  readonly reason: 'new' | 'resolved' | 'repeat';
+  /** The firing alerts that the last notification of the group did not list. */
+  readonly added: readonly Labels[];
+}
+
+interface Group {
+  readonly name: string;
+  readonly route: Route;
+  /** The alerts that have fired since the last flush. */
+  readonly alerts: Set<Labels>;
+}
+
 export class AlertmanagerModel {
   readonly #config: {
     route: Route;
     inhibit_rules: Inhibition[];
-    receivers: { name: string; webhook_configs?: { url: string }[] }[];
+    receivers: { name: string; webhook_configs?: { url: string; send_resolved?: boolean }[] }[];
   };
   /** The last notification of each group. */
   readonly #log = new Map<string, Omit<Page, 'path'>>();
@@ -51,30 +67,69 @@ export class AlertmanagerModel {
     );
   }
 
-  /** Flushes every group once, and returns the notifications. */
+  /** Flushes every group once, and returns the notifications that list a firing alert. */
   flush(state: AlertState): Page[] {
-    const { minute, firing } = state;
-    const groups = new Map<string, { route: Route; alerts: Labels[] }>();
-    // Muted alerts are dropped before the log is read, also those that have just ended.
-    for (const alert of new Set([...this.#before, ...firing])) {
-      if (this.isMuted(alert, state)) continue;
-      const route = routeOf(alert, this.#config.route);
-      const name = JSON.stringify([route, route.group_by.map((label) => alert[label])]);
-      const group = groups.get(name) ?? { route, alerts: [] };
-      if (firing.includes(alert)) group.alerts.push(alert);
-      groups.set(name, group);
+    const groups = new Map<string, Group>();
+    for (const alert of [...this.#before, ...state.firing]) {
+      const group = this.#groupOf(alert);
+      groups.set(group.name, groups.get(group.name) ?? group);
+      groups.get(group.name)?.alerts.add(alert);
     }
-    this.#before = firing;
-    return [...groups].flatMap(([name, { route, alerts }]) => {
-      const last = this.#log.get(name);
-      const isKnown = last && alerts.length > 0 && alerts.every((alert) => last.alerts.includes(alert));
-      if (isKnown && (minute - last.minute) * 60 < toSeconds(route.repeat_interval)) return [];
+    this.#before = state.firing;
+    return [...groups.values()]
+      .flatMap((group) => this.#flushGroup(group, state))
+      .filter(({ reason }) => reason !== 'resolved')
+      .map(({ minute, path, alerts }) => ({ minute, path, alerts }));
+  }
+
+  /** Flushes each group after its `group_wait`, and then at every `group_interval`. Each state lasts until the next. */
+  play(states: readonly AlertState[]): Message[] {
+    const groups = new Map<string, Group & { dueMinute: number }>();
+    const messages: Message[] = [];
+    for (const [at, state] of states.entries()) {
+      for (const alert of state.firing) {
+        const group = this.#groupOf(alert);
+        const dueMinute = state.minute + toSeconds(group.route.group_wait) / 60;
+        groups.set(group.name, groups.get(group.name) ?? { ...group, dueMinute });
+        groups.get(group.name)?.alerts.add(alert);
+      }
+      const untilMinute = states[at + 1]?.minute ?? state.minute;
+      for (const group of groups.values()) {
+        if (group.dueMinute >= untilMinute) continue;
+        messages.push(...this.#flushGroup(group, { ...state, minute: group.dueMinute }));
+        group.dueMinute += toSeconds(group.route.group_interval) / 60;
+        for (const alert of group.alerts) if (!state.firing.includes(alert)) group.alerts.delete(alert);
+        if (group.alerts.size === 0) groups.delete(group.name);
+      }
+    }
+    return messages;
+  }
+
+  #groupOf(alert: Labels): Group {
+    const route = routeOf(alert, this.#config.route);
+    const name = JSON.stringify([route, route.group_by.map((label) => alert[label])]);
+    return { name, route, alerts: new Set() };
+  }
+
+  #flushGroup({ name, route, alerts: all }: Group, state: AlertState): Message[] {
+    const { minute, firing } = state;
+    // Muted alerts are dropped before the log is read, also those that have just ended.
+    const unmuted = [...all].filter((alert) => !this.isMuted(alert, state));
+    if (unmuted.length === 0) return [];
+    const alerts = unmuted.filter((alert) => firing.includes(alert));
+    const last = this.#log.get(name) ?? { minute, alerts: [] };
+    const added = alerts.filter((alert) => !last.alerts.includes(alert));
+    const hooks = this.#config.receivers.find((one) => one.name === route.receiver)?.webhook_configs ?? [];
+    const wantResolved = hooks.filter(({ send_resolved = true }) => send_resolved);
+    const send = (reason: Message['reason'], to: typeof hooks) => {
       this.#log.set(name, { minute, alerts });
-      const hooks = this.#config.receivers.find((one) => one.name === route.receiver)?.webhook_configs ?? [];
-      return alerts.length > 0
-        ? hooks.map(({ url }) => ({ minute, path: new URL(url).pathname, alerts }))
-        : [];
-    });
+      return to.map(({ url }) => ({ minute, path: new URL(url).pathname, alerts, added, reason }));
+    };
+    if (added.length > 0) return send('new', hooks);
+    if (alerts.length === 0) return send('resolved', last.alerts.length > 0 ? wantResolved : []);
+    if (Math.round((minute - last.minute) * 60) >= toSeconds(route.repeat_interval))
+      return send('repeat', hooks);
+    return alerts.length < unmuted.length && wantResolved.length > 0 ? send('resolved', wantResolved) : [];
   }
 }
 
