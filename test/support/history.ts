@@ -1,5 +1,6 @@
 // A real Prometheus with days of written samples, and with what the recording rules would have made of them.
 
+import { groupBy } from '../../exporter/model/basics.js';
 import { type PrometheusServer, startPrometheus } from './prometheus-server.js';
 import { remoteWrite, type WrittenSeries } from './remote-write.js';
 
@@ -66,13 +67,25 @@ export async function replayRule(
   steps: Steps,
   isRunning: (labels: Record<string, string>, atS: number) => boolean = () => true,
 ): Promise<WrittenSeries[]> {
-  const { result } = await askHistory(url, rule.expr, steps);
-  return result.map(({ metric, values }) => {
-    const labels = { ...metric, ...rule.labels, __name__: rule.record };
-    const byTime = new Map(values.map(([atS, text]) => [atS, Number(text)]));
-    return {
-      labels,
-      samples: samplesOf(steps, (atS) => (isRunning(labels, atS) ? byTime.get(atS) : undefined)),
-    };
-  });
+  const lines = await askLines(url, rule.expr, steps, { ...rule.labels, __name__: rule.record });
+  return lines.map(({ labels, byTime }) => ({
+    labels,
+    samples: samplesOf(steps, (atS) => (isRunning(labels, atS) ? byTime.get(atS) : undefined)),
+  }));
+}
+
+/**
+ * The results of a range query, without their metric's name and with these labels added. Results that then have the same
+ * labels are joined, because `a or b` has the name of `a` at some times and that of `b` at others.
+ */
+export async function askLines(url: string, query: string, steps: Steps, added: object = {}) {
+  const { result } = await askHistory(url, query, steps);
+  const lines = result.map(({ metric: { __name__, ...own }, values }) => ({
+    labels: { ...own, ...added } as Record<string, string>,
+    values,
+  }));
+  return [...groupBy(lines, ({ labels }) => JSON.stringify(labels)).values()].map((parts) => ({
+    labels: parts[0].labels,
+    byTime: new Map(parts.flatMap(({ values }) => values.map(([atS, text]) => [atS, Number(text)]))),
+  }));
 }
