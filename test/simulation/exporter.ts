@@ -1,8 +1,10 @@
+import { Socket } from 'node:net';
 import { loadConfig } from '../../exporter/config/load.js';
 import { type Settings, storesOf } from '../../exporter/config/settings.js';
 import { type Answers, answersFrom } from '../../exporter/http/answers.js';
 import { createParts } from '../../exporter/main.js';
 import { createLog } from '../../exporter/model/log.js';
+import { sleep } from '../../exporter/model/sleep.js';
 import { intervalSchedule } from '../../exporter/sources/schedule.js';
 import { statusOfStores } from '../../exporter/store/answers/status.js';
 import { publishVerdicts } from '../../exporter/store/answers/verdict-gauge.js';
@@ -23,6 +25,8 @@ const STOP_MS = 2 * SECOND;
 interface ExporterOptions {
   readonly clock: VirtualClock;
   readonly network: Network;
+  /** Models that stand in for other databases than 0, by their number. */
+  readonly databases?: ReadonlyMap<number, Network>;
   readonly chance: Chance;
   /** The command line after the address of Redis. */
   readonly flags: readonly string[];
@@ -40,6 +44,8 @@ export class SimulatedExporter {
   readonly #clock: VirtualClock;
   readonly #settings: Settings;
   readonly #parts: ReturnType<typeof createParts>;
+  /** Identifies Prometheus to the exporter. It is never connected. */
+  readonly #scraper = new Socket();
 
   constructor(options: ExporterOptions) {
     const { clock, network, flags, onLog, onInternalError, busyMs = () => 0 } = options;
@@ -55,7 +61,7 @@ export class SimulatedExporter {
       version: '0',
       processMetrics: false,
       busyMs,
-      connector: connectorOf(network),
+      connector: connectorOf(network, options.databases),
       startDrain: drainOf(network),
       scheduleSweeps: (expression: string) => {
         if (expression !== SWEEP.expression)
@@ -94,11 +100,26 @@ export class SimulatedExporter {
 
   /** The text of `/metrics`. */
   async scrape(): Promise<string> {
-    const { metrics, ingest } = this.#parts;
+    const { metrics, ingest, finalScrape } = this.#parts;
     metrics.setProducers(ingest.forgetIdle());
     let page = '';
-    for await (const part of metrics.render()) page += part;
+    for await (const part of finalScrape.render(this.#scraper)) page += part;
+    finalScrape.scraped(this.#scraper);
     return page;
+  }
+
+  /** Ends a sidecar as SIGTERM does, so it waits for its last scrape. The caller keeps the clock running. */
+  async terminate(): Promise<void> {
+    const { stores, finalScrape } = this.#parts;
+    const freeze = () => {
+      for (const store of stores.all()) store.freeze();
+    };
+    finalScrape.beginEnd({ waitMs: this.#settings.finalScrapeWaitMs, isCentral: false });
+    await stores.stopDiscovery();
+    await sleep(this.#clock, this.#settings.shutdownGraceMs);
+    await finalScrape.untilShown(freeze);
+    freeze();
+    for (const store of stores.all()) await store.close();
   }
 
   /** Moves the clock on by a few seconds. */

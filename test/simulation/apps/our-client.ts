@@ -79,6 +79,12 @@ const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
   return 'released';
 });
 
+/** Covers only keys with an expiry. */
+export const CHECK = modelScript(BINDINGS.check.source, (call, keys, args) => {
+  const reply = String(ownScript('', () => 'held').run(call, keys, args));
+  return reply.startsWith('held') ? `${reply} ${call('PTTL', keys[0] ?? '')}` : reply;
+});
+
 /** Leaves out the limits, which take a storm of losses. */
 const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
   const read = () => call('XREVRANGE', key, '+', '-', 'COUNT', '100');

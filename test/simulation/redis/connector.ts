@@ -8,11 +8,15 @@ import type { Client } from './client.js';
 import type { Network } from './network.js';
 import { decodeReply, type Reply, type Words, wordOf } from './protocol.js';
 
-/** Stands in for the exporter's two classes around ioredis, and sends what they send. */
-export function connectorOf(network: Network): Connector {
+/**
+ * Stands in for the exporter's two classes around ioredis, and sends what they send.
+ * @param databases models that stand in for other databases than 0, because a model has only one
+ */
+export function connectorOf(network: Network, databases?: ReadonlyMap<number, Network>): Connector {
+  const networkOf = ({ db }: ConnectionSettings) => databases?.get(db) ?? network;
   return {
-    commands: (settings) => new ModelCommands(network, settings),
-    changes: (_settings, handlers) => new ModelChanges(network, handlers),
+    commands: (settings) => new ModelCommands(networkOf(settings), settings),
+    changes: (settings, handlers) => new ModelChanges(networkOf(settings), handlers),
   };
 }
 
