@@ -1,0 +1,37 @@
+// What the shipped routes send.
+import { MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
+import { AlertmanagerModel, type Labels, type Message } from '../../support/alertmanager-model.js';
+import { timesOf } from '../../support/history.js';
+import { readAlertsFile } from '../../unit/alerts/shipped.js';
+import { type Alert, STEPS } from './rules.js';
+
+export interface Notification {
+  readonly atMs: number;
+  /** Its alerts about the resource. */
+  readonly alerts: readonly string[];
+}
+
+export function messagesOf(alerts: readonly Alert[]): Message[] {
+  const states = timesOf(STEPS).map((atS) => ({
+    minute: (atS * SECOND - START_MS) / MINUTE,
+    firing: alerts.filter(({ firing }) => firing.has(atS)).map(({ labels }) => labels),
+    silences: [],
+  }));
+  return new AlertmanagerModel(readAlertsFile('alertmanager.yml')).play(states);
+}
+
+/**
+ * Returns the messages that ask somebody to act on this resource: those that announce one of its alerts, and reminders.
+ * Tickets about states share one group for each store, so a message also lists the tickets that were open before. It counts
+ * only for the tickets that caused it. A message that says "resolved" asks for nothing, and does not count.
+ * @param resource undefined for the alerts about a whole store or an exporter
+ */
+export function notificationsOf(messages: readonly Message[], resource: string | undefined): Notification[] {
+  const isAbout = (alert: Labels) => alert.resource === resource;
+  return messages
+    .map(({ minute, reason, alerts, added }) => ({
+      atMs: Math.round(minute * MINUTE),
+      alerts: (reason === 'repeat' ? alerts : added).filter(isAbout).map(({ alertname = '' }) => alertname),
+    }))
+    .filter(({ alerts }) => alerts.length > 0);
+}

@@ -1,0 +1,82 @@
+import { AcquireError, type Lease, LeaseLostError, LockClient } from '../../../client/index.js';
+import { connectionOf, emitterOf } from '../../simulation/apps/our-client.js';
+import { AppProcess } from '../../simulation/apps/process.js';
+import type { Caller } from '../../simulation/apps/recipe.js';
+import type { Chance } from '../../simulation/chance.js';
+import type { ModelRedis } from '../../simulation/redis/server.js';
+import { holdSemaphore, runLocked } from '../layouts/calls.js';
+import type { Job } from '../layouts/workload.js';
+
+/** How a call ended: `done`, `lost`, or the outcome of an acquire that got no lock. */
+export type Outcome = 'done' | 'lost' | AcquireError['outcome'];
+
+interface PodOptions {
+  readonly name: string;
+  readonly server: ModelRedis;
+  readonly db: number;
+  readonly chance: Chance;
+  readonly report: Caller['report'];
+  /** Gets the key of each call, without `lock:`. */
+  readonly onOutcome: (key: string, outcome: Outcome) => void;
+}
+
+/** A process with the real lock client. The uses decide which calls it makes. */
+export class Pod {
+  readonly process: AppProcess;
+  readonly #options: PodOptions;
+  readonly #client: LockClient;
+  readonly #running = new Set<Promise<unknown>>();
+
+  constructor(options: PodOptions) {
+    const { name, server, db, chance, report } = options;
+    const process = new AppProcess(server, name, chance.uuid());
+    const connection = process.connect();
+    const send = (...words: string[]) => process.sleep(1).then(() => server.execute(connection, words));
+    const tokens = chance.of('tokens');
+    this.process = process;
+    this.#options = options;
+    this.#client = new LockClient({
+      redis: { ...connectionOf({ send }), options: { db } as object },
+      emitter: emitterOf({ process, chance, report }, 'heard'),
+      clock: process,
+      random: chance.of('client').random,
+      fillRandom: (bytes) => bytes.set(Buffer.from(tokens.hex(2 * bytes.length), 'hex')),
+      jointCommands: false,
+      onWarning() {},
+    });
+  }
+
+  /** Takes the job's lock for its work, which by default only waits for `workMs`. */
+  run(job: Job, work = (_lease: Lease) => this.process.sleep(job.workMs)): Promise<Outcome> {
+    const { server, chance } = this.#options;
+    return this.call(job.key, (client) =>
+      job.call === 'semaphore'
+        ? holdSemaphore(server, this.process, chance.uuid(), job)
+        : runLocked(client, this.process, job, work),
+    );
+  }
+
+  /** Runs any call of the client, and counts its outcome under this key. */
+  async call(key: string, use: (client: LockClient) => Promise<void>): Promise<Outcome> {
+    const running = use(this.#client).then((): Outcome => 'done', outcomeOf);
+    this.#running.add(running);
+    const outcome = await running;
+    this.#running.delete(running);
+    this.#options.onOutcome(key, outcome);
+    return outcome;
+  }
+
+  /** Follows the guide's recipe for SIGTERM: it takes no new work, finishes the running work, and closes the client. */
+  async stop(): Promise<void> {
+    this.process.isStopping = true;
+    await Promise.all(this.#running);
+    await this.#client.close({ workMs: 10_000 });
+    this.process.end();
+  }
+}
+
+function outcomeOf(error: unknown): Outcome {
+  if (error instanceof AcquireError) return error.outcome;
+  if (error instanceof LeaseLostError) return 'lost';
+  throw error;
+}

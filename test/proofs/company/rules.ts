@@ -1,0 +1,94 @@
+// Evaluates the default rules on a history in a real Prometheus. Each rule is one range query over the whole time, which
+// is many times faster than promtool, and forgets nothing. Two things differ from a running Prometheus: a rule that
+// reads another group gets the result of the same evaluation and not of the one before, and `ALERTS` has no pending alerts.
+import { toSeconds } from '../../../alerts/source/routing.js';
+import type { AlertRule, Rule } from '../../../alerts/source/rule.js';
+import { SECOND, START_MS } from '../../simulation/clock.js';
+import type { Labels } from '../../support/alertmanager-model.js';
+import { askLines, replayRule, type Steps, samplesOf, timesOf, writeHistory } from '../../support/history.js';
+import { parsePromql } from '../../support/promql.js';
+import { groupsOf } from '../../unit/alerts/shipped.js';
+import { LENGTH_MS } from './apps.js';
+
+/** All groups are evaluated every 30 s, also those that page and are shipped with 5 s. */
+export const STEPS: Steps = { start: START_MS / SECOND + 2, end: (START_MS + LENGTH_MS) / SECOND, step: 30 };
+
+/** An alert with one set of labels. */
+export interface Alert {
+  readonly labels: Labels;
+  /** The Unix seconds of the evaluations at which it fired. */
+  readonly firing: ReadonlySet<number>;
+}
+
+const SHIPPED = groupsOf('starter-rules.yml').flatMap(({ rules }) => rules);
+
+const outputOf = (rule: Rule) => ('record' in rule ? rule.record : 'ALERTS');
+
+/** The names of the series that a query reads, also where a matcher of `__name__` lists them. */
+export function namesIn(expr: string): string[] {
+  return parsePromql(expr)
+    .selectors()
+    .flatMap(({ name, matchers }) => {
+      const listed = name || matchers.find(({ label }) => label === '__name__')?.value;
+      if (!listed || !/^[\w:|]+$/.test(listed))
+        throw new Error(`cannot tell which series this reads: ${expr}`);
+      return listed.split('|');
+    });
+}
+
+/**
+ * Returns all alerts, and the recording rules that they or these queries read. Each comes after the rules that it reads.
+ * @throws Error for a rule that reads its own result, which a range query cannot replay
+ */
+export function rulesFor(queries: readonly string[]): Rule[] {
+  const ordered = new Set<Rule>();
+  const add = (name: string, readers: readonly string[]) => {
+    if (readers.includes(name)) throw new Error(`${name} reads itself: ${readers.join(', ')}`);
+    for (const rule of SHIPPED.filter((one) => outputOf(one) === name && !ordered.has(one))) {
+      for (const input of namesIn(rule.expr)) add(input, [...readers, name]);
+      ordered.add(rule);
+    }
+  };
+  for (const name of ['ALERTS', ...queries.flatMap(namesIn)]) add(name, []);
+  return [...ordered];
+}
+
+/** Writes what the rules would have recorded, with the firing alerts as `ALERTS`, and returns those alerts. */
+export async function replayRules(url: string, rules: readonly Rule[]): Promise<Alert[]> {
+  const all: Alert[] = [];
+  for (const rule of rules) {
+    if ('record' in rule) {
+      await writeHistory(url, await replayRule(url, rule, STEPS));
+      continue;
+    }
+    const alerts = await replayAlert(url, rule);
+    const series = alerts.map(({ labels, firing }) => ({
+      labels: { ...labels, __name__: 'ALERTS', alertstate: 'firing' },
+      samples: samplesOf(STEPS, (atS) => (firing.has(atS) ? 1 : undefined)),
+    }));
+    await writeHistory(url, series);
+    all.push(...alerts);
+  }
+  return all;
+}
+
+async function replayAlert(url: string, rule: AlertRule): Promise<Alert[]> {
+  const lines = await askLines(url, rule.expr, STEPS, { ...rule.labels, alertname: rule.alert });
+  return lines
+    .map(({ labels, byTime }) => ({ labels, firing: firingTimes(rule, byTime) }))
+    .filter(({ firing }) => firing.size > 0);
+}
+
+/** Applies `for` and `keep_firing_for` to the times at which the expression had a result, as Prometheus does. */
+function firingTimes(rule: AlertRule, results: ReadonlyMap<number, number>): Set<number> {
+  const [forS, keepS] = [toSeconds(rule.for ?? '0s'), toSeconds(rule.keep_firing_for ?? '0s')];
+  const firing = new Set<number>();
+  let changedS = STEPS.start;
+  for (const atS of timesOf(STEPS)) {
+    const [hasResult, beforeS] = [results.has(atS), atS - STEPS.step];
+    if (hasResult !== results.has(beforeS)) changedS = atS;
+    const goesOn = firing.has(beforeS) && (hasResult || atS - changedS < keepS);
+    if (goesOn || (hasResult && atS - changedS >= forS)) firing.add(atS);
+  }
+  return firing;
+}
