@@ -181,7 +181,7 @@ describe.each(Object.keys(MIXED))(
           .reduceRight(
             (text, rule) =>
               text
-                .replace(new RegExp(`${rule.record}\\[(\\w+)\\]`), `(${rule.expr})[$1:1m]`)
+                .replace(new RegExp(`${rule.record}\\[(\\w+)\\]`, 'g'), `(${rule.expr})[$1:1m]`)
                 .replaceAll(rule.record, `(${rule.expr})`),
             expr,
           );

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ResourceHabits } from '../../../../exporter/store/uses/resource-habits.js';
 
 /** A resource whose lock client has reported 20 short holds of each lock. */
-function after(locks: readonly string[]) {
+function having(locks: readonly string[]) {
   const habits = new ResourceHabits();
   const release = (lock: string, heldMs: number) =>
     habits.reported(lock, { owner: undefined, heldMs, leaseMs: 600_000, isRenewed: false }, 1_000_000);
@@ -12,7 +12,7 @@ function after(locks: readonly string[]) {
 
 describe('the usual hold time that a sidecar learns from reports', () => {
   it('applies to the frequent jobs that made it, and not to a nightly job beside them', () => {
-    const { habits, release } = after(['clean', 'sync']);
+    const { habits, release } = having(['clean', 'sync']);
     release('archive', 560_000);
     expect(['clean', 'sync', 'archive'].map((lock) => habits.isUsualOfOthers(lock))).toEqual([
       false,
@@ -22,19 +22,19 @@ describe('the usual hold time that a sidecar learns from reports', () => {
   });
 
   it('still applies to a frequent job after it has hung once', () => {
-    const { habits, release } = after(['clean', 'sync']);
+    const { habits, release } = having(['clean', 'sync']);
     release('clean', 560_000);
     expect(habits.isUsualOfOthers('clean')).toBe(false);
   });
 
   it('applies to every key of a resource with so many that their names must be ids', () => {
-    const { habits } = after(Array.from({ length: 101 }, (_, user) => `user ${user}`));
+    const { habits } = having(Array.from({ length: 101 }, (_, user) => `user ${user}`));
     expect(habits.isUsualOfOthers('a new user')).toBe(false);
   });
 
   it('applies to every key if it was restored after a restart', () => {
     const restored = new ResourceHabits();
-    restored.restore(after(['clean']).habits.save());
+    restored.restore(having(['clean']).habits.save());
     expect(restored.isUsualOfOthers('clean')).toBe(false);
   });
 });
