@@ -117,6 +117,8 @@ export interface LossFacts {
   /** Fencing token of the lock's latest grant, if a reply from Redis included it. */
   readonly latestFence: number | undefined;
   readonly measured?: Measured;
+  /** The failed renewal that may explain the loss. Its error becomes the `cause`. */
+  readonly renewalFailure?: FailureFacts | undefined;
 }
 
 /** The work's result and its release, when the work resolved under a lost lease. */
@@ -147,7 +149,7 @@ export class LeaseLostError<Result = unknown> extends RedisLockError {
   readonly latestFence: number | undefined;
 
   constructor(label: LockLabel, facts: LossFacts) {
-    super('lease_lost', describeLoss(label, facts));
+    super('lease_lost', describeLoss(label, facts), causeOf(facts.renewalFailure ?? {}));
     this.reason = facts.measured && causeOfLoss(facts.measured);
     this.by = facts.by;
     this.resource = label.resource;
@@ -245,7 +247,7 @@ function wordOf({ reason, redisCode, cause }: FailureFacts): string {
   return why === undefined ? word : `${word}, because ${why}`;
 }
 
-function causeOf(failure: AcquireFailure): { cause?: unknown } {
+function causeOf(failure: AcquireFailure | Partial<FailureFacts>): { cause?: unknown } {
   return 'cause' in failure && failure.cause !== undefined ? { cause: failure.cause } : {};
 }
 

@@ -15,6 +15,7 @@ export const LOSS_FIELDS = [
   'isScoped',
   'renewalError',
   'isServerChanged',
+  'form',
 ] as const;
 export type LossFacts = Readonly<Pick<LostEvent, (typeof LOSS_FIELDS)[number]>>;
 
@@ -59,6 +60,17 @@ function wasPaused({
   // If renewals failed too, only the part of the pause within the lease can have kept them from succeeding.
   const countedMs = renewalError === undefined ? pauseMs : pauseMs - overdueMs;
   return countedMs >= leaseMs * PAUSE_SHARE[overdueMs > TIMER_DELAY_MS ? 'atLeaseEnd' : 'survived'];
+}
+
+/** Two times of one hold that differ by less than this are the same, because each was rounded. */
+const ROUNDING_MS = 1;
+
+/**
+ * Time from the grant to the sending of the last renewal that Redis confirmed. Zero if there was none, or if an older
+ * client does not say.
+ */
+export function renewedAtMs({ sinceGrantMs, leaseAgeMs = sinceGrantMs }: LossFacts): number {
+  return sinceGrantMs - leaseAgeMs > ROUNDING_MS ? sinceGrantMs - leaseAgeMs : 0;
 }
 
 /** Time from the grant to the start of the hold's last lease. It is estimated for an older client. */

@@ -9,7 +9,7 @@ import type { AcquirePlan } from '../options/options.js';
 import type { SendTime } from '../redis/command.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import type { ServerClock, ServerTime } from '../redis/server-clock.js';
-import type { CheckResult, ReleaseResult } from '../results.js';
+import type { CheckResult, FailureFacts, ReleaseResult } from '../results.js';
 import type { RosterMember } from '../roster.js';
 import type { LeaseTerm } from './lease-term.js';
 
@@ -61,7 +61,7 @@ export interface HeldLock extends RosterMember {
   /** The Redis process that last confirmed the lease. */
   readonly confirmedBy: RedisRun;
   /** Why renewals have failed since then. */
-  renewalError: string | undefined;
+  renewalFailure: FailureFacts | undefined;
   /** The writes that the work has reported. */
   readonly writes: Writes | undefined;
   /** Set once a note of the loss is left. */

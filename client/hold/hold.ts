@@ -9,7 +9,7 @@ import type { NoteEnd } from '../notes/loss-notes.js';
 import type { SendTime } from '../redis/command.js';
 import type { RedisRun } from '../redis/redis-run.js';
 import { ServerClock, type ServerTime } from '../redis/server-clock.js';
-import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
+import type { CheckResult, FailureFacts, ReleaseResult, RenewResult } from '../results.js';
 import { NOT_LISTED } from '../roster.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { setImmediate } from '../scheduling/real-time.js';
@@ -57,7 +57,7 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly #context: ClientContext;
   readonly serverClock = new ServerClock();
   confirmedBy: RedisRun;
-  renewalError: string | undefined;
+  renewalFailure: FailureFacts | undefined;
   writes: Writes | undefined;
   noteEnd: NoteEnd | undefined;
   #state: HoldState = 'held';
@@ -296,7 +296,7 @@ export class Hold implements DeadlineItem, HeldLock {
   extend(leaseMs: number, sent: SendTime, time: ServerTime): void {
     this.term.extend(leaseMs, sent, time.receivedMs);
     this.confirmedBy = time.redisRun;
-    this.renewalError = undefined;
+    this.renewalFailure = undefined;
     this.serverClock.add(time);
     this.#context.deadlines.set(this, this.term.endMs);
     this.#context.holds.leaseChanged(this);

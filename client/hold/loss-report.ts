@@ -3,6 +3,7 @@ import type { ClientContext } from '../client-context.js';
 import type { LossFacts } from '../errors.js';
 import { duration } from '../events/client-event.js';
 import { latestGrant } from '../reply-to-result.js';
+import type { FailureFacts } from '../results.js';
 import type { FoundLoss, HeldLock } from './held-lock.js';
 
 /**
@@ -10,7 +11,7 @@ import type { FoundLoss, HeldLock } from './held-lock.js';
  * `maxHoldMs`.
  */
 export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLoss): LossFacts {
-  const { identity, grant, term, renewalError, confirmedBy } = hold;
+  const { identity, grant, term, renewalFailure, confirmedBy } = hold;
   const { nowMs, answer, isAfterMaxHold } = found;
   // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
   const sleptMs = nowMs < term.leaseEndMs ? hold.sleptThroughMs() : 0;
@@ -28,7 +29,7 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
     pauseMs: duration(Math.max(context.loopDelay.worstSince(term.confirmedMs, nowMs), sleptMs)),
     watchdog: grant.plan.watchdog,
     isScoped: grant.plan.isScoped,
-    ...(renewalError && { renewalError }),
+    ...(renewalFailure && { renewalError: nameOf(renewalFailure) }),
     ...(answer &&
       confirmedBy.id &&
       redisRun?.id &&
@@ -52,5 +53,17 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
     answer && redisRun && { serverUs: answer.serverUs, redisRun },
     leaveNote,
   );
-  return { by, sinceGrantMs, measured: fields, fence: identity.fence, latestFence: latest.latestFence };
+  return {
+    by,
+    sinceGrantMs,
+    measured: fields,
+    fence: identity.fence,
+    latestFence: latest.latestFence,
+    renewalFailure,
+  };
+}
+
+/** The reason of a failure, or the first word of Redis's reply if the contract has no reason for that word. */
+function nameOf({ reason, redisCode }: FailureFacts): string {
+  return (reason === 'other' && redisCode?.match(/^\w{1,32}/)?.[0]) || reason;
 }

@@ -267,9 +267,9 @@ class Renewal implements CommandHandler<RenewReply> {
   }
 
   /** Keeps a refusal rather than a later missing reply, because the end of the lease cuts the last attempt short. */
-  #rememberFailure({ reason, redisCode }: FailedResult): void {
-    if (isUnanswered(reason)) this.#hold.renewalError ??= reason;
-    else this.#hold.renewalError = (reason === 'other' && redisCode?.match(/^\w{1,32}/)?.[0]) || reason;
+  #rememberFailure(failure: FailedResult): void {
+    if (isUnanswered(failure.reason)) this.#hold.renewalFailure ??= failure;
+    else this.#hold.renewalFailure = failure;
   }
 
   #end(result: RenewResult): void {

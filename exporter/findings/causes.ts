@@ -1,3 +1,5 @@
+import { REMEDIES } from '../../contract/remedies.js';
+
 /** The texts that describe one probable cause of a lost lock, for the different places in which it is shown. */
 interface CauseRow {
   /** Full description, for the reference of the HTTP API. */
@@ -7,13 +9,11 @@ interface CauseRow {
   /** Phrase for the loss's line in the timeline of its lock. */
   readonly explanation: string;
   /**
-   * How to prevent such a loss. If it is {@link LONGER_LEASE}, users get advice specific to the hold and its lock
+   * How to prevent such a loss. If it is `REMEDIES.longerLease`, users get advice specific to the hold and its lock
    * library instead.
    */
   readonly fix: string;
 }
-
-export const LONGER_LEASE = 'Make the lease longer than the slowest work, or renew it during the work.';
 
 /** Every probable cause of a loss. */
 export const CAUSES = {
@@ -21,84 +21,84 @@ export const CAUSES = {
     meaning: 'The whole process stood still: its event loop was blocked for at least half of the last lease.',
     summary: 'the process stood still',
     explanation: 'probably a pause: the whole process stood still',
-    fix: 'Find out why the process stood still: garbage collection, a blocked event loop or a CPU limit. If that cannot be avoided, raise `leaseMs`.',
+    fix: REMEDIES.findPause,
   },
   slow_work: {
     meaning:
-      'The work took longer than the lease, or than `maxHoldMs` with a watchdog. In a finding from the trace, a pause of the process can look the same.',
+      'The work, or a step between two calls of `renew()`, took longer than the lease. With a watchdog, it took longer than `maxHoldMs`. In a finding from the trace, a pause of the process can look the same.',
     summary: 'the work took longer than the lease',
-    explanation: 'probably slow work: the process ran, the work took longer than the lease',
-    fix: LONGER_LEASE,
+    explanation: 'probably slow work: the process ran, and neither renewed nor released in time',
+    fix: REMEDIES.longerLease,
   },
   renewal_failed: {
     meaning:
       'The process was running, but Redis did not confirm the watchdog’s renewals in time. `loss.renewalError` says why.',
     summary: 'renewals failed',
     explanation: 'probably renewals that failed: the process ran, no renewal was confirmed in time',
-    fix: 'Check the connection between the holder and Redis. Raise `leaseMs` to outlast short outages.',
+    fix: REMEDIES.checkConnection,
   },
   server_changed: {
     meaning: 'The Redis server changed after the grant, by a failover or a restart.',
     summary: 'another Redis server replied',
     explanation: 'another Redis server replied than the one that had granted',
-    fix: 'A failover can lose locks, so let your storage check the fencing token.',
+    fix: REMEDIES.fenceAfterFailover,
   },
   deleted: {
     meaning:
       'The key was gone or replaced before its lease ended: DEL, eviction, FLUSHALL, or a write of another value; the exporter cannot tell which.',
     summary: 'the key was deleted or evicted',
     explanation: 'the key was deleted, evicted or replaced before its lease ended',
-    fix: 'Find out who deleted or overwrote the key, and whether Redis evicts keys.',
+    fix: REMEDIES.findDeleter,
   },
   early_release: {
     meaning:
       'The holder released the lock, but used its token again over a second later, when another holder had the lock.',
     summary: 'the holder released it too early',
     explanation: 'probably released before the work was done',
-    fix: 'Release once, after all the work: look for a nested unlock or a missing `await`. Stop the renewals before the release.',
+    fix: REMEDIES.releaseOnce,
   },
   overwritten: {
     meaning: 'The trace saw the next holder write the key within the lease, without NX or another condition.',
     summary: 'the next holder overwrote the key',
     explanation: 'the next holder overwrote the key',
-    fix: 'The key was written without `NX` while it was held, so this lock keeps nobody out. Take it with `SET … NX PX …`, and renew it only by a script that checks its owner.',
+    fix: REMEDIES.acquireWithNx,
   },
   flush: {
     meaning: 'Redis dropped the lock by FLUSHDB or FLUSHALL.',
     summary: 'Redis was flushed',
     explanation: 'Redis was flushed',
-    fix: 'Find out who flushed Redis, and let that program delete only its own keys.',
+    fix: REMEDIES.findFlusher,
   },
   restart: {
     meaning: 'Redis dropped the lock by a restart without its data.',
     summary: 'Redis restarted without its data',
     explanation: 'Redis restarted without its data',
-    fix: 'Find out why Redis restarted. To keep locks across restarts, run `CONFIG SET appendonly yes` while it has memory and disk to spare, and only then add that to its file.',
+    fix: REMEDIES.persistLocks,
   },
   eviction: {
     meaning:
       'Redis evicted the lock because its memory was full. Either Redis reported that eviction, or the key vanished during evictions without a traced release.',
     summary: 'Redis evicted the key',
     explanation: 'Redis evicted the key',
-    fix: 'Move the locks to a Redis without a cache. Do not set `noeviction` on a full Redis, which would then refuse every lock.',
+    fix: REMEDIES.separateFromCache,
   },
   failover: {
     meaning: 'The lock was held during a failover. The field `failover` has the details.',
     summary: 'a failover',
     explanation: 'in a failover',
-    fix: 'A failover can lose locks, so let your storage refuse stale writes.',
+    fix: REMEDIES.refuseStaleWrites,
   },
   stall: {
     meaning:
       'Redis did not reply for a second or more after the grant or the last renewal. If the holder sent a late command, the stall accounts for its delay.',
     summary: 'Redis did not answer for a while',
     explanation: 'Redis did not answer for a while',
-    fix: 'Find out why Redis did not answer: a slow command, a fork, a restart or the network.',
+    fix: REMEDIES.findStall,
   },
   unknown: {
     meaning: 'The reports do not show the cause.',
     explanation: 'cause not known',
-    fix: LONGER_LEASE,
+    fix: REMEDIES.longerLease,
   },
 } as const satisfies Readonly<Record<string, CauseRow>>;
 

@@ -358,10 +358,16 @@ export class Findings {
       this.#unmatchedReport(lock, { sinceUs: holder.grantUs ?? endUs, endUs });
     const known = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown;
     if (!known?.loss) return this.#push(finding, wallMs, lost).shown;
-    const { loss, work, stallMs } = known;
+    const { loss, work, stallMs, hasRestarted } = known;
     // A grant within the lease shows that the key was removed, which a holder that met its deadline cannot know.
     const cause = finding.cause === 'deleted' && !wasSeenRemoved(known) ? finding.cause : known.cause;
-    return this.#push(finding, wallMs, lost, { loss, cause, stallMs, ...(work && { work }) }).shown;
+    return this.#push(finding, wallMs, lost, {
+      loss,
+      cause,
+      stallMs,
+      ...(hasRestarted && { hasRestarted }),
+      ...(work && { work }),
+    }).shown;
   }
 
   /** Updates the listed split brain when its proof or its length arrives later. */

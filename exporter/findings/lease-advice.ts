@@ -1,10 +1,10 @@
 // Builds the advice that is shown with a finding (a detected incident) in which a lock's lease ran out.
 
+import { REMEDIES } from '../../contract/remedies.js';
 import { libraryAdvice, logAdvice, sessionAdvice } from '../libraries/advice.js';
 import { libraryById } from '../libraries/all.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime } from '../model/durations.js';
-import { LONGER_LEASE } from './causes.js';
 import type { TraceFacts } from './trace-facts.js';
 
 /**
@@ -13,8 +13,6 @@ import type { TraceFacts } from './trace-facts.js';
  */
 export const FAR_BELOW_LEASE = 1 / 3;
 const HANGS = 'a deadlock, a call without a timeout, or a pause of the process';
-const LATE_RENEWALS =
-  'The renewals stopped or came late, so look for a pause or a lost connection, and make the lease longer than that.';
 
 /** The fields of a finding that the advice on its lease follows from. */
 export interface LeaseFacts {
@@ -79,8 +77,7 @@ function fixOf(finding: LeaseFacts, renewals: number): string {
   // The library is only guessed from the token's format, so give general advice first. The application may use another
   // library with similar tokens, or a wrapper with other settings.
   const title = libraryById(library ?? undefined)?.title;
-  const first =
-    general === LATE_RENEWALS ? 'Make the lease longer than the longest gap between renewals.' : general;
+  const first = general === REMEDIES.lateRenewals ? REMEDIES.longerLeaseThanGap : general;
   return [measured(finding), first, `If this is ${title}, used directly: ${own}`].filter(Boolean).join(' ');
 }
 
@@ -89,10 +86,8 @@ function fixOf(finding: LeaseFacts, renewals: number): string {
  * the expiry that looks like a first renewal could be any script that compares the token.
  */
 function generalFix({ hold, trace, shortenedToMs }: LeaseFacts): string {
-  if (hold?.renewals || shortenedToMs !== undefined) return LATE_RENEWALS;
-  return trace?.by === 'renew'
-    ? 'Make the lease longer than the slowest work and the longest pause.'
-    : LONGER_LEASE;
+  if (hold?.renewals || shortenedToMs !== undefined) return REMEDIES.lateRenewals;
+  return trace?.by === 'renew' ? REMEDIES.longerLeaseThanPause : REMEDIES.longerLease;
 }
 
 function measured({ hold, suspectUntilUs }: LeaseFacts): string | undefined {

@@ -2,6 +2,7 @@
 
 import { adviseOnLoss, type LossAdvice } from '../../contract/loss-advice.js';
 import { type LossFacts, lastLeaseFromMs } from '../../contract/loss-cause.js';
+import { REMEDIES } from '../../contract/remedies.js';
 import type { WorkEnd } from '../../contract/wire/event.js';
 import { US_PER_MS } from '../model/basics.js';
 import { measuredTime as time } from '../model/durations.js';
@@ -16,6 +17,7 @@ export interface ReportedFacts {
   readonly cause?: string | null;
   readonly failover?: FailoverEffect | undefined;
   readonly stallMs?: number | undefined;
+  readonly hasRestarted?: true;
   readonly usualHoldMs?: number;
   readonly provenBy?: string | null;
   readonly holder?: { readonly grantUs?: number | undefined };
@@ -23,7 +25,7 @@ export interface ReportedFacts {
 
 /** Undefined if no client has reported the loss, or if a newer exporter has named the cause. */
 export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undefined {
-  const { loss, cause, stallMs } = finding;
+  const { loss, cause, stallMs, hasRestarted } = finding;
   if (!loss) return undefined;
   const lease = `the lease of ${time(loss.leaseMs)}`;
   switch (cause) {
@@ -37,17 +39,16 @@ export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undef
       return finding.failover === 'expired'
         ? {
             why: `A failover of Redis kept renewals from succeeding within ${lease}.`,
-            change: 'Raise `leaseMs` to twice the time that a failover takes.',
+            change: REMEDIES.outlastFailover,
           }
         : {
             why: 'Redis failed over, and the new master did not have the key.',
-            change: CAUSES.server_changed.fix,
+            change: REMEDIES.fenceAfterFailover,
           };
     case 'stall':
       return {
-        why: `Redis did not answer${stallMs ? ` for about ${time(stallMs)}` : ''}, and ${lease} ended.`,
-        change:
-          'Remove the slow command, if `SLOWLOG GET` shows one. Otherwise raise `leaseMs` to twice that outage.',
+        why: `Redis ${hasRestarted ? 'restarted and ' : ''}did not answer${stallMs ? ` for about ${time(stallMs)}` : ''}, and ${lease} ended.`,
+        change: hasRestarted ? REMEDIES.outlastRestart : REMEDIES.outlastStall,
       };
     case 'slow_work':
       return adviseOnSlowWork(loss, finding);

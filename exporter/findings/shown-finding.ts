@@ -50,6 +50,8 @@ export interface ShownFinding extends ShownKey {
   readonly work?: WorkEnd;
   /** For how long Redis did not answer the exporter around the end of the lease, if that may explain the loss. */
   readonly stallMs?: number | undefined;
+  /** Set with the cause `stall`, if the exporter saw that Redis had restarted in that outage. */
+  readonly hasRestarted?: true;
   readonly hold: ExpiredHold | null;
   /**
    * Set if the holder's process was seen alive after its lock expired. Never false, because nothing in Redis proves

@@ -114,7 +114,7 @@ export class TracedEnds {
     const isGuessWrong = hold.details.isLibraryGuessed && by === 'release' && late.proof === 'connection';
     const details: Partial<ShownFinding> = {
       ...(isGuessWrong && { library: null }),
-      cause: causeOfLoss(late, lastStallOf(late.key), state.clock.monoMs()),
+      cause: causeOfLateCommand(late, lastStallOf(late.key), state.clock.monoMs()),
       ...(isProven && { provenBy: by }),
       trace: { holder: 'came_back', by, backUs: late.serverUs },
       ...(by === 'release' && { suspectUntilUs: late.serverUs }),
@@ -180,7 +180,7 @@ function exactFields(end: ExpiredEvent, finding: ShownFinding): Partial<ShownFin
  * Decides why a lock was lost. An expiry is blamed on slow work if the lock was never renewed and Redis did not stall.
  * If it was renewed, the cause is `unknown`, because MONITOR cannot show why the renewals stopped.
  */
-function causeOfLoss(late: LateCommand, stall: TimeSpan | undefined, nowMs: number): Cause {
+function causeOfLateCommand(late: LateCommand, stall: TimeSpan | undefined, nowMs: number): Cause {
   const { endedBy, isOverwritten, end, serverUs } = late;
   if (endedBy === 'removed') return isOverwritten ? 'overwritten' : 'deleted';
   const lateMs = (serverUs - end.serverUs) / US_PER_MS;

@@ -27,7 +27,7 @@ interface DatedLoss extends Pick<ShownFinding, 'cause' | 'work'> {
   readonly lostMs: number;
 }
 
-export type IncidentCause = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs'>>;
+export type IncidentCause = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'hasRestarted'>>;
 
 /** Returns the fields to change in the loss's finding. */
 export function incidentCause({ cause, loss, work, lostMs }: DatedLoss, seen: SeenInRedis): IncidentCause {
@@ -37,9 +37,20 @@ export function incidentCause({ cause, loss, work, lostMs }: DatedLoss, seen: Se
   const { renewalError = 'connection' } = loss;
   if (cause === 'deleted' || cause === 'server_changed') return explainRemoval(lease, seen);
   if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError)))
-    return explainRenewals(lease, seen);
+    return withRestart(explainRenewals(lease, seen), lease, seen);
   if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !seen.stall) return {};
-  return explainSlowWork(lease, seen.stall, work && grantMs + work.endMs);
+  return withRestart(explainSlowWork(lease, seen.stall, work && grantMs + work.endMs), lease, seen);
+}
+
+/** Marks a stall in which Redis restarted. The new process may have started only after the lease. */
+function withRestart(
+  found: IncidentCause,
+  lease: TimeSpan,
+  { incidents, stall }: SeenInRedis,
+): IncidentCause {
+  const untilMs = Math.max(lease.untilMs, (found.stallMs && stall?.untilMs) || 0) + ERROR_MS;
+  const hasRestarted = found.cause === 'stall' && incidents.has('restart', { fromMs: lease.fromMs, untilMs });
+  return hasRestarted ? { ...found, hasRestarted } : found;
 }
 
 function explainRemoval(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
