@@ -39,9 +39,14 @@ export function causeOfLoss(facts: LossFacts): LossCause {
 /** Whether Redis replied that the key was gone while its lease should still have run. */
 function hasVanished(facts: LossFacts): boolean {
   const { by, watchdog, sinceGrantMs, leaseMs, leaseAgeMs = watchdog ? 0 : sinceGrantMs } = facts;
-  if (by === 'deadline' || by === 'max_hold') return false;
+  if (isFoundByTimer(facts)) return false;
   // The reply to a release may come after the lease, but work that had outlasted it would be lost by `deadline`.
   return leaseAgeMs < leaseMs || (by === 'release' && facts.pauseMs !== undefined);
+}
+
+/** Whether the client found the loss by its own clock, without a reply of Redis. */
+export function isFoundByTimer({ by }: LossFacts): boolean {
+  return by === 'deadline' || by === 'max_hold';
 }
 
 export function hasReachedMaxHold({ by, isAfterMaxHold = false }: LossFacts): boolean {

@@ -1,4 +1,5 @@
 import { suggest } from '../config/values.js';
+import { withDamage } from '../findings/damage.js';
 import { judgeFinding } from '../findings/kinds.js';
 import { resourcesOf, type ShownFinding } from '../findings/shown-finding.js';
 import { shortTime } from '../model/durations.js';
@@ -104,7 +105,9 @@ ${GROUP_HELP}`,
 /**
  * Formats one finding: its summary, its other facts, and then a bar chart of the nearby holds or the whole timeline.
  */
-function findingText(finding: FindingAnswer, nowMs: number, shown: 'bars' | 'timeline'): string {
+function findingText(answer: FindingAnswer, nowMs: number, shown: 'bars' | 'timeline'): string {
+  // An older exporter sends no `damage`.
+  const finding = withDamage(answer, answer.entries);
   const { id, store, keysRevealed, entries } = finding;
   const facts = findingFacts(finding, nowMs);
   const width = Math.max(...facts.map(([label]) => label.length));

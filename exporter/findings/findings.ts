@@ -15,7 +15,7 @@ import {
   DEFAULT_FINDING_LIMITS,
   type FindingLimits,
   FindingList,
-  type KeptFinding,
+  KeptFinding,
   type WholeFinding,
 } from './list.js';
 import { fitsHold, type HoldSpan, isCountedAsLost, unseenLoss, withReport } from './loss-report.js';
@@ -304,11 +304,11 @@ export class Findings {
   /** Lists a finding of an earlier run. It counts neither in {@link total} nor in any metric. */
   restore({ entries, ...shown }: WholeFinding): void {
     const earlier = this.list.find(shown.id);
-    const kept = { shown, evidence: new Evidence(entries) };
-    if (earlier?.shown.kind === shown.kind) Object.assign(earlier, kept);
+    const evidence = new Evidence(entries);
+    if (earlier?.shown.kind === shown.kind) Object.assign(earlier, { shown, evidence });
     else {
       if (earlier) this.list.remove(earlier);
-      this.list.add(kept);
+      this.list.add(new KeptFinding(shown, evidence));
     }
   }
 
@@ -407,7 +407,7 @@ export class Findings {
       const { report, holder, resource } = replaced.shown;
       Object.assign(shown, withReport(shown, report, holder.ownerInfo?.name), { resource });
     }
-    const kept = { shown, evidence: replaced?.evidence ?? new Evidence() };
+    const kept = new KeptFinding(shown, replaced?.evidence ?? new Evidence());
     kept.evidence.collect(shown, timelineOf(finding.lock), leaseOf);
     this.list.add(kept);
     return kept;

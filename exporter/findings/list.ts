@@ -1,3 +1,4 @@
+import { withDamage } from './damage.js';
 import type { Evidence } from './evidence.js';
 import { kindRow, SEVERITIES } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
@@ -7,9 +8,31 @@ import type { TimelineEntry } from './timeline.js';
  * A finding (a detected incident, such as a lost lock) as it is kept in memory. `shown` is replaced when more facts
  * arrive.
  */
-export interface KeptFinding {
-  shown: ShownFinding;
-  readonly evidence: Evidence;
+export class KeptFinding {
+  #shown: ShownFinding;
+  evidence: Evidence;
+  /** The evidence from which the damage in `#shown` was derived. Its list only grows, or is replaced. */
+  #derivedFrom: { readonly entries: readonly TimelineEntry[]; readonly length: number } | undefined;
+
+  constructor(shown: ShownFinding, evidence: Evidence) {
+    this.#shown = shown;
+    this.evidence = evidence;
+  }
+
+  /** The same object until a fact or an entry arrives. The damage is derived here, so that no update can skip it. */
+  get shown(): ShownFinding {
+    const { entries } = this.evidence;
+    const isCurrent = this.#derivedFrom?.entries === entries && this.#derivedFrom.length === entries.length;
+    if (!this.#shown.loss || isCurrent) return this.#shown;
+    this.#derivedFrom = { entries, length: entries.length };
+    this.#shown = withDamage(this.#shown, entries);
+    return this.#shown;
+  }
+
+  set shown(shown: ShownFinding) {
+    this.#shown = shown;
+    this.#derivedFrom = undefined;
+  }
 }
 
 /** A finding with its timeline, as `/api/v1/findings/ID` shows it and as it is saved. */

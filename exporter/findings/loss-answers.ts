@@ -1,14 +1,16 @@
 // The three answers for a loss that our lock client has reported: why, what may be damaged, and what to change.
 
 import { adviseOnLoss, type LossAdvice } from '../../contract/loss-advice.js';
-import { type LossFacts, lastLeaseFromMs } from '../../contract/loss-cause.js';
+import { causeOfLoss, type LossFacts } from '../../contract/loss-cause.js';
 import { REMEDIES } from '../../contract/remedies.js';
 import type { WorkEnd } from '../../contract/wire/event.js';
 import { US_PER_MS } from '../model/basics.js';
 import { measuredTime as time } from '../model/durations.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, wasSeenRemoved } from './causes.js';
+import { type Damage, type Protection, timeAt, timeWithoutLockText } from './damage.js';
 import { FAR_BELOW_LEASE } from './lease-advice.js';
+import type { ShownFinding } from './shown-finding.js';
 
 /** The fields of a finding that the answers follow from. */
 export interface ReportedFacts {
@@ -20,13 +22,25 @@ export interface ReportedFacts {
   readonly hasRestarted?: true;
   readonly usualHoldMs?: number;
   readonly provenBy?: string | null;
-  readonly holder?: { readonly grantUs?: number | undefined };
 }
 
 /** Undefined if no client has reported the loss, or if a newer exporter has named the cause. */
 export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undefined {
-  const { loss, cause, stallMs, hasRestarted } = finding;
-  if (!loss) return undefined;
+  const { loss } = finding;
+  const advice = loss && adviseByCause(loss, finding);
+  if (!advice) return undefined;
+  // A key that went early does not excuse work that would have lost it anyway.
+  const own = loss.by === 'deadline' && wasSeenRemoved(finding) && causeOfLoss(loss);
+  const second = (own === 'slow_work' || own === 'pause') && adviseByCause(loss, { ...finding, cause: own });
+  if (!second) return advice;
+  return {
+    why: `${advice.why} There is a second problem. ${second.why}`,
+    change: `${advice.change} For the second problem: ${second.change}`,
+  };
+}
+
+function adviseByCause(loss: LossFacts, finding: ReportedFacts): LossAdvice | undefined {
+  const { cause, stallMs, hasRestarted } = finding;
   const lease = `the lease of ${time(loss.leaseMs)}`;
   switch (cause) {
     case 'flush':
@@ -82,39 +96,40 @@ function adviseOnSlowWork(
 }
 
 /** Says how long the holder worked without its lock, and which writes it reported. */
-export function describeDamage(loss: LossFacts, finding: ReportedFacts): string {
-  const { work } = finding;
-  const isRemoved = wasSeenRemoved(finding);
-  if (loss.by === 'max_hold' && !isRemoved)
-    return 'None is known, because the key still protected the work when the client gave it up.';
-  if (!work)
+export function describeDamage(loss: LossFacts, finding: ShownFinding): string {
+  const { work, damage } = finding;
+  if (!damage && loss.by === 'max_hold')
+    return 'None is known, because the client stopped the work before its lease ended.';
+  if (!work || damage?.endMs === undefined)
     return 'The end of the work is not known, so the holder may still be writing. Check the storage.';
-  const safeMs = lastLeaseFromMs(loss) + (isRemoved ? 0 : loss.leaseMs);
-  // A client's clock stops while its machine sleeps, and only `sinceGrantMs` includes that time.
-  const endMs = loss.by === 'deadline' ? Math.max(work.endMs, loss.sinceGrantMs) : work.endMs;
-  const extent = `The holder worked for ${isRemoved ? 'up to ' : ''}${time(Math.max(0, endMs - safeMs))} without the lock.`;
+  const extent = `The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
   if (loss.isScoped === undefined) return `${extent} Check its writes in the timeline and the storage.`;
-  return `${extent} ${describeWrites(work, endMs > work.endMs ? 0 : safeMs, finding.holder?.grantUs)}`;
+  return `${extent} ${describeWrites(work, damage, finding)}`;
 }
 
-/** @param safeMs the age of the hold until which it certainly had the lock */
+const COMMITS: Readonly<Record<Protection, string>> = {
+  under_lock: 'while it had the lock, which Redis confirmed afterwards',
+  unconfirmed: 'when the key may already have been gone',
+  without_lock: 'after its lock had ended',
+};
+
 function describeWrites(
   { committedMs, acceptedMs, rejectedMs }: WorkEnd,
-  safeMs: number,
-  grantUs: number | undefined,
+  { commit }: Damage,
+  finding: ShownFinding,
 ): string {
-  const at = (ms: number): string =>
-    grantUs === undefined
-      ? `${time(ms)} after the grant`
-      : `at ${new Date(grantUs / US_PER_MS + ms).toISOString().slice(11, 19)} UTC`;
-  const isLate = (committedMs ?? -1) >= safeMs;
+  const at = (ms: number): string => {
+    const us = timeAt(finding, ms);
+    if (us === undefined) return `${time(ms)} after the grant`;
+    return `at ${new Date(us / US_PER_MS).toISOString().slice(11, 19)} UTC`;
+  };
   const reported = [
-    committedMs !== undefined &&
-      `It reported a commit ${at(committedMs)}${isLate ? '' : ', while it had the lock'}.`,
+    commit && committedMs !== undefined && `It reported a commit ${at(committedMs)}, ${COMMITS[commit]}.`,
     acceptedMs !== undefined &&
       `The storage accepted a fenced write ${at(acceptedMs)}, so do not undo or repeat it.`,
     rejectedMs !== undefined && `The storage refused a fenced write ${at(rejectedMs)}.`,
   ].filter(Boolean);
   if (reported.length === 0) return 'It reported no write, but may have made one. Check the storage.';
-  return `${reported.join(' ')} ${isLate && acceptedMs === undefined ? 'Check that write, unless it was fenced.' : 'Check for other writes.'}`;
+  const isSuspect = commit !== undefined && commit !== 'under_lock' && acceptedMs === undefined;
+  return `${reported.join(' ')} ${isSuspect ? 'Check that write and any earlier one, unless they were fenced.' : 'Check for other writes.'}`;
 }

@@ -4,6 +4,7 @@ import type { WorkEnd } from '../../contract/wire/event.js';
 import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
 import type { EventKind } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
+import type { Damage } from './damage.js';
 import {
   type Expiry,
   type Finding,
@@ -48,6 +49,8 @@ export interface ShownFinding extends ShownKey {
   readonly loss: LossFacts | null;
   /** How the work of a lost hold ended. Absent until its client has reported that. */
   readonly work?: WorkEnd;
+  /** When the holder of a `loss` had its lock. Absent for a hold that was only given up. */
+  readonly damage?: Damage;
   /** For how long Redis did not answer the exporter around the end of the lease, if that may explain the loss. */
   readonly stallMs?: number | undefined;
   /** Set with the cause `stall`, if the exporter saw that Redis had restarted in that outage. */

@@ -53,6 +53,9 @@ const findingSchema = z.looseObject({
   suspectUntilUs: time.nullable(),
   hold: z.looseObject({ sinceUs: time, heldMs: z.number(), leaseMs: number }).nullable(),
   work: workEndSchema.loose().optional(),
+  damage: z
+    .looseObject({ confirmedMs: z.number(), goneMs: z.number(), endMs: z.number().optional() })
+    .optional(),
   holderSeenAlive: z.literal(true).optional(),
   holderAliveUs: time.optional(),
   trace: z

@@ -44,7 +44,7 @@ export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFin
 }
 
 function barsOf(entries: readonly TimelineEntry[]): HoldBar[] {
-  return orderByServer(entries).flatMap(holdBars);
+  return orderByServer(entries).flatMap((server) => holdBars(server));
 }
 
 function entriesOf({ timed }: HoldBar): TimelineEntry[] {

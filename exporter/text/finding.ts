@@ -1,6 +1,7 @@
 // Describes a finding in words. A finding is the record of one lock that expired, was lost or had two holders.
 
 import { causeRow, isDropCause } from '../findings/causes.js';
+import { timeAt } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
 import { isDropOnOneMaster, judgeFinding, rowOf } from '../findings/kinds.js';
 import { adviseOnReportedLoss, describeDamage } from '../findings/loss-answers.js';
@@ -226,9 +227,14 @@ function leaseText({ hold, loss, report }: ShownFinding): string | undefined {
   return leaseMs === undefined ? undefined : leaseTime(leaseMs);
 }
 
-function windowText({ suspectFromUs, suspectUntilUs }: ShownFinding): string | undefined {
+function windowText(finding: ShownFinding): string | undefined {
+  const { suspectFromUs, suspectUntilUs, damage } = finding;
   if (typeof suspectFromUs !== 'number') return undefined;
-  return `from ${timeText(suspectFromUs)}${typeof suspectUntilUs === 'number' ? ` until ${timeText(suspectUntilUs)}` : ''}`;
+  const fromUs = Math.min(suspectFromUs, (damage && timeAt(finding, damage.goneMs)) ?? Infinity);
+  const window = `from ${timeText(fromUs)}${typeof suspectUntilUs === 'number' ? ` until ${timeText(suspectUntilUs)}` : ''}`;
+  const confirmedUs = (damage && timeAt(finding, damage.confirmedMs)) ?? fromUs;
+  if (fromUs - confirmedUs < US_PER_MS) return window;
+  return `${window}. Earlier ones are not cleared either, back to ${timeText(confirmedUs)}, when Redis last confirmed the lock`;
 }
 
 function timeText(us: number): string {

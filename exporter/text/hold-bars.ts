@@ -1,4 +1,6 @@
+import type { LossFacts } from '../../contract/loss-cause.js';
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
+import type { Damage } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
@@ -12,20 +14,25 @@ export interface HoldBar {
   ownUs: number;
   /** When the lease ended, or an earlier time at which the lock was found gone. Infinite for a lock without a lease. */
   leaseEndUs: number;
-  /** The lock disappeared before its lease ended, at some time after `ownUs`. */
-  isGoneEarly: boolean;
+  /** The lock may have disappeared at any time between `ownUs` and `leaseEndUs`. */
+  isEndUncertain: boolean;
   /** When the work ended; left out while that is not known. */
   endUs?: number;
   /** The last time after `leaseEndUs` at which the holder still used the lock. */
   lateUs?: number;
   /** Its lock is known to have ended without a release. */
   hasExpired: boolean;
+  /** Set for a loss that our lock client has measured. */
+  lost?: { readonly damage: Damage; readonly loss: LossFacts };
   /** Its entries, the grant first. */
   readonly timed: { readonly entry: TimelineEntry; readonly us: number }[];
 }
 
-/** The holds that one server granted, in the order of their grants. */
-export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
+/** The holds that one server granted, in the order of their grants. A lost hold is drawn by its finding's damage. */
+export function holdBars(
+  { timed, elsewhere }: ServerEntries,
+  findings: readonly HoldEvidence[] = [],
+): HoldBar[] {
   const bars: HoldBar[] = [];
   const byOwner = new Map<string, HoldBar>();
   for (const { entry, us } of [...timed, ...elsewhere]) {
@@ -41,7 +48,7 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
         grantUs: us,
         ownUs: us,
         leaseEndUs,
-        isGoneEarly: false,
+        isEndUncertain: false,
         hasExpired: false,
         timed: [{ entry, us }],
       };
@@ -50,6 +57,10 @@ export function holdBars({ timed, elsewhere }: ServerEntries): HoldBar[] {
     } else if (bar) addTo(bar, entry, us, leaseEndUs);
   }
   for (const [at, bar] of bars.entries()) trimToNextGrant(bar, bars[at + 1]);
+  for (const { holder, damage, loss } of findings) {
+    const bar = byOwner.get(holder.owner ?? '');
+    if (bar && damage && loss) applyDamage(bar, damage, loss);
+  }
   return bars;
 }
 
@@ -61,6 +72,8 @@ export interface HoldEvidence {
   readonly holder: Pick<Party, 'owner' | 'grantUs'>;
   readonly suspectFromUs: number | null;
   readonly holderAliveUs?: number;
+  readonly damage?: Damage | undefined;
+  readonly loss?: LossFacts | null;
 }
 
 /**
@@ -118,7 +131,6 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
   const { kind, outcome, settledUs, leaseAgeMs = 0, leaseMs = 0 } = entry;
   // A paused holder notices the end of its lease late.
   const overdueUs = Math.max(0, leaseAgeMs - leaseMs) * US_PER_MS;
-  if (kind === 'lost' && entry.source === 'client') reopenIfDeleted(bar);
   bar.timed.push({ entry, us });
   bar.hasExpired ||= kind === 'expired' || showsGone(entry);
   if (outcome === 'renewed') bar.leaseEndUs = leaseEndUs;
@@ -127,20 +139,23 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
     bar.leaseEndUs = Math.min(bar.leaseEndUs, us - overdueUs);
   else if (showsGone(entry) && us < bar.leaseEndUs - EARLY_END_US) {
     bar.leaseEndUs = us;
-    bar.isGoneEarly = true;
+    bar.isEndUncertain = true;
   }
   if (!isFinding(entry) && kind !== 'expired' && bar.hasExpired && us > bar.leaseEndUs) bar.lateUs = us;
   // Make the hold at least 1 µs long, so that it is still drawn.
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
 }
 
-/** Change notifications take a deleted key for a release. If its holder then reports a loss, the work went on. */
-function reopenIfDeleted(bar: HoldBar): void {
-  const release = bar.timed.findLast(({ entry }) => entry.kind === 'release');
-  if (release?.entry.source !== 'watch') return;
-  bar.leaseEndUs = release.us;
-  bar.isGoneEarly = true;
-  delete bar.endUs;
+function applyDamage(bar: HoldBar, damage: Damage, loss: LossFacts): void {
+  const at = (ageMs: number) => bar.grantUs + ageMs * US_PER_MS;
+  bar.lost = { damage, loss };
+  bar.ownUs = at(damage.confirmedMs);
+  bar.leaseEndUs = at(damage.goneMs);
+  bar.isEndUncertain = true;
+  bar.hasExpired = true;
+  // Change notifications take a deleted key for a release, so only the holder can say when its work ended.
+  if (damage.endMs === undefined) delete bar.endUs;
+  else bar.endUs = at(damage.endMs);
 }
 
 /**

@@ -34,6 +34,8 @@ export interface ShownTimeline extends ShownKey {
   readonly findings?: readonly string[];
   /** The expired holds whose holders were seen alive afterwards. */
   readonly seenAlive?: readonly HoldEvidence[];
+  /** The holds whose clients have reported their loss. */
+  readonly losses?: readonly HoldEvidence[];
 }
 
 /** Maximum number of other holders on an overlap's line. */
@@ -84,7 +86,10 @@ export function timelineText(timeline: ShownTimeline): string {
       `Its findings: ${findings.slice(0, MAX_FINDINGS).join(', ')}${findings.length > MAX_FINDINGS ? ', …' : ''}`,
     );
   // Print both kind and outcome, even if redundant ("acquire acquired"), because scripts search this output for them.
-  const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`, timeline.seenAlive);
+  const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`, [
+    ...(timeline.seenAlive ?? []),
+    ...(timeline.losses ?? []),
+  ]);
   return `${[...lines, ...forgottenLines(timeline)].join('\n')}\n\n${list}`;
 }
 
@@ -259,7 +264,7 @@ function shortMs(ms: number): number {
 
 /**
  * The holds of one server as bars on one scale, with a legend and the scale's ends: `#` work under the lease, `?` the
- * period in which the lock disappeared early, `!` work without the lock, `>` not known to have ended. None without a
+ * period in which a lost lock may have gone, `!` work without the lock, `>` not known to have ended. None without a
  * grant.
  */
 function barLines(
@@ -268,13 +273,13 @@ function barLines(
   labelOf: Labels,
   evidence: readonly HoldEvidence[],
 ): string[] {
-  const bars = holdBars(server);
+  const bars = holdBars(server, evidence);
   if (bars.length === 0) return [];
   const beyond = evidence.filter((one) => extendByEvidence(bars, one)).length > 0 ? 'alive' : 'work';
   const ends = bars.map(lastUsOf);
   const endUs = Math.max(...ends, ...server.timed.map(({ us }) => us ?? startUs), startUs + 1);
   const end = `${((endUs - startUs) / US_PER_MS).toFixed(3)} ms`;
-  const doubt = bars.some(({ isGoneEarly }) => isGoneEarly) ? ' ? lock lost at an unknown moment,' : '';
+  const doubt = bars.some(({ isEndUncertain }) => isEndUncertain) ? ' ? lock lost at an unknown moment,' : '';
   return [
     '',
     `Holds on one scale: # work under the lease,${doubt} ! ${beyond} without it, > not known to have ended`,
@@ -313,12 +318,12 @@ function barText(bar: HoldBar, startUs: number, lastUs: number): string {
 }
 
 function markOf(
-  { ownUs, leaseEndUs, isGoneEarly, endUs, lateUs }: HoldBar,
+  { ownUs, leaseEndUs, isEndUncertain, endUs, lateUs }: HoldBar,
   fromUs: number,
   toUs: number,
 ): string {
   if (endUs === undefined && fromUs >= (lateUs ?? leaseEndUs)) return '>';
   // Work without the lease always gets at least one cell.
   if ((endUs ?? lateUs) !== undefined && toUs > leaseEndUs) return '!';
-  return isGoneEarly && toUs > ownUs ? '?' : '#';
+  return isEndUncertain && toUs > ownUs ? '?' : '#';
 }

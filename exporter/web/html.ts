@@ -108,7 +108,7 @@ svg .dim{fill:var(--dim)}svg .bad{fill:var(--bad)}
 .axis{stroke:var(--line)}.limit{stroke:var(--text);stroke-width:1.5}
 figcaption{display:flex;flex-wrap:wrap;gap:0 1.1rem}
 .key{display:inline-block;width:.75em;height:.75em;margin-right:.35em;border-radius:2px;background:var(--shape)}.sign{margin-right:.35em}
-.work{--shape:var(--hold)}.beyond{--shape:var(--bad)}.expiry{--shape:var(--expiry)}.overlap{--shape:var(--bad-tint)}.open{--shape:transparent}
+.work{--shape:var(--hold)}rect.unconfirmed,.key.unconfirmed{--shape:var(--hold);opacity:.4}.beyond{--shape:var(--bad)}.expiry{--shape:var(--expiry)}.overlap{--shape:var(--bad-tint)}.open{--shape:transparent}
 rect{fill:var(--shape)}.key.overlap{border:1px solid var(--bad)}
 rect.open{stroke:var(--hold);stroke-dasharray:4 3}.key.open{border:1px dashed var(--hold)}.beyond.open{--hold:var(--bad)}
 line.renewal{stroke:var(--card);stroke-width:2}

@@ -55,7 +55,7 @@ ${latest && html`<section class="verdict ${judgeFinding(latest).answer}"><p><b>L
 ${held.length > 0 && html`<h2>Held now</h2>${heldTable(held, storesOf(scene))}${held.map(waitersSection)}`}
 ${holdsSection(holdsFigure(entries, { owner, others: findings }))}
 ${findings.length > 1 && findingsSection(scene, { linePer: 'finding', limit: LISTED_FINDINGS, rest: 'search for the lock' })}
-${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, forgottenLines(timeline))}
+${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, findings, forgottenLines(timeline))}
 ${timeline.keysRevealed === false && html`<p class="note">${withCode(REVEAL_HINT)}</p>`}
 </main>`;
   return frame({ title: `Lock ${lock}`, body });
@@ -103,7 +103,7 @@ ${summary.map(([label, text]) => html`<p><b>${label}:</b> ${withCode(capital(tex
 ${holdsSection(holdsFigure(entries, { finding }))}
 <h2>Facts</h2>
 <dl class="card facts">${details.map(([label, text]) => html`<div><dt>${label}</dt><dd>${label === 'Trace' && traceUrl ? html`<a href="${traceUrl}">${holder.traceId}</a>` : text}</dd></div>`)}</dl>
-${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries)}
+${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries, [finding])}
 </main>
 <footer>${!keysRevealed && withCode(REVEAL_HINT)} <a href="/api/v1/findings/${id}">JSON of finding ${id}</a></footer>`;
   return frame({ title: `Finding ${id}`, body });
@@ -120,8 +120,9 @@ function holdsSection(figure: Html | undefined): Part {
 function foldedTimeline(
   title: string,
   entries: readonly TimelineEntry[],
+  findings: readonly ShownFinding[],
   notes: readonly string[] = [],
 ): Html {
   return html`<details><summary>${title}</summary>
-<div class="card" tabindex="0" role="region" aria-label="${title}"><pre>${[...notes, entriesText(entries)].join('\n')}</pre></div></details>`;
+<div class="card" tabindex="0" role="region" aria-label="${title}"><pre>${[...notes, entriesText(entries, findings)].join('\n')}</pre></div></details>`;
 }

@@ -2,6 +2,7 @@
 // finding is the record of a lock that expired, was lost or had two holders. An owner is the digest of a holder's
 // token.
 
+import { type Protection, protectionAt, timeWithoutLockText } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
@@ -53,6 +54,7 @@ export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject)
   return html`<figure class="card">${pictures}<figcaption class="note">${legend(html`${pictures}`, [
     ['work', 'held'],
     ['open', 'held, no end seen'],
+    ['unconfirmed', 'not confirmed by Redis: the key may have been gone'],
     ['beyond', 'worked without the lock'],
     ['beyond open', 'may have worked without the lock'],
     ['beyond by-lock', 'alive without the lock, until its process used a lock again'],
@@ -60,6 +62,8 @@ export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject)
     ['overlap', 'two holders overlapped'],
     ['renewal', 'renewed', '|'],
     ['commit', 'commit', '◆'],
+    ['commit unconfirmed', 'commit to check', '◇'],
+    ['commit without-lock', 'commit without the lock', '◈'],
     ['loss', 'expired, or loss noticed', '✕'],
   ])}</figcaption></figure>`;
 }
@@ -83,7 +87,7 @@ function missingGrant(entries: readonly TimelineEntry[], finding: ShownFinding |
 
 /** The holds of one server: a row for each, with its holder, its renewals and commits, and the overlaps behind them. */
 function timelinePicture(server: ServerEntries, subject: Subject): Html | undefined {
-  const bars = chooseBars(withFindings(holdBars(server), subject));
+  const bars = chooseBars(withFindings(server, subject));
   if (bars.length === 0) return undefined;
   const fromUs = Math.min(...bars.map(({ grantUs }) => grantUs));
   const toUs = Math.max(...bars.map(barEndUs), fromUs + 1);
@@ -102,9 +106,11 @@ ${bars.map((bar, row) => barOf(bar, LABEL + topOf(row), xOf))}
 </svg>`;
 }
 
-function withFindings(bars: readonly HoldBar[], { owner, finding, others = [] }: Subject): Bar[] {
+function withFindings(server: ServerEntries, { owner, finding, others = [] }: Subject): Bar[] {
+  const findings = [...others, ...(finding ? [finding] : [])];
+  const bars = holdBars(server, findings);
   const chosen = finding ? barAbout(bars, finding) : bars.findLast(({ grant }) => grant.owner === owner);
-  const alive = [...(finding ? [finding] : []), ...others].filter(({ holderAliveUs }) => holderAliveUs);
+  const alive = findings.filter(({ holderAliveUs }) => holderAliveUs);
   return bars.map((bar) => {
     const own = alive.find((one) => barAbout(bars, one) === bar && bar.hasExpired);
     // Prefer the holder from the finding if it has an address. MONITOR can supply one, but change notifications cannot.
@@ -133,13 +139,14 @@ function barEndUs(bar: Bar): number {
 }
 
 /** The time after the end of the lock in which the holder is known to have been alive, and how that is known. */
-function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, isGoneEarly, timed }: Bar) {
+function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, lost }: Bar) {
   const length = (untilUs: number) => measuredTime((untilUs - leaseEndUs) / US_PER_MS);
-  const isReported = timed.some(
-    ({ entry }) => entry.kind === 'lost' && entry.source === 'client' && entry.outcome !== 'max_hold',
-  );
-  if (endUs === undefined && isReported) {
-    const knownUs = lateUs ?? leaseEndUs;
+  if (lost?.damage.endMs !== undefined) {
+    const text = timeWithoutLockText(lost.damage, lost.damage.endMs, lost.loss);
+    return { kind: 'beyond', untilUs: endUs ?? leaseEndUs, text };
+  }
+  if (lost) {
+    const knownUs = Math.max(lateUs ?? 0, leaseEndUs);
     return {
       kind: 'beyond open',
       untilUs: knownUs + (knownUs - grantUs) * OPEN_SHARE,
@@ -148,14 +155,7 @@ function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, isGoneEarl
   }
   if (endUs !== undefined)
     return endUs > leaseEndUs
-      ? {
-          kind: 'beyond',
-          untilUs: endUs,
-          text:
-            isGoneEarly && isReported
-              ? `${length(endUs)} after the key was found gone; it may have gone earlier`
-              : `${length(endUs)} without the lock`,
-        }
+      ? { kind: 'beyond', untilUs: endUs, text: `${length(endUs)} without the lock` }
       : undefined;
   if (lateUs !== undefined)
     return { kind: 'beyond', untilUs: lateUs, text: `at least ${length(lateUs)} without the lock` };
@@ -166,9 +166,10 @@ function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, isGoneEarl
 }
 
 function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {
-  const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired } = bar;
+  const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired, lost } = bar;
   const beyond = timeWithoutLock(bar);
   const heldUs = Math.min(lastUsOf(bar), leaseEndUs);
+  const sureUs = lost ? Math.min(bar.ownUs, heldUs) : heldUs;
   const details = [
     partyText(holder),
     `owner ${shortOwner(grant.owner)}`,
@@ -180,17 +181,18 @@ function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {
   return html`<g>
 <title>${details.filter(Boolean).join(', ')}</title>
 ${textAt('who', xOf(grantUs), xOf(heldUs), y - 4, label)}${textAt('who narrow', 0, 0, y - 4, label)}
-${rectangle(endUs === undefined && !hasExpired ? 'open' : 'work', xOf(grantUs), xOf(heldUs), y, BAR)}
-${beyond && rectangle(beyond.kind, xOf(leaseEndUs), xOf(beyond.untilUs), y, BAR)}
-${beyond && textAt('bad', xOf(leaseEndUs), xOf(beyond.untilUs), y + BAR + NOTE - 2, beyond.text)}
-${bar.timed.map(({ entry, us }) => !(beyond && entry.kind === 'expired') && eventMark(entry, xOf(us), y))}
+${rectangle(endUs === undefined && !hasExpired ? 'open' : 'work', xOf(grantUs), xOf(sureUs), y, BAR)}
+${sureUs < heldUs && rectangle('unconfirmed', xOf(sureUs), xOf(heldUs), y, BAR)}
+${beyond && beyond.untilUs > leaseEndUs && rectangle(beyond.kind, xOf(leaseEndUs), xOf(beyond.untilUs), y, BAR)}
+${beyond && textAt('bad', xOf(Math.min(leaseEndUs, beyond.untilUs)), xOf(beyond.untilUs), y + BAR + NOTE - 2, beyond.text)}
+${bar.timed.map(({ entry, us }) => (entry.kind === 'commit' ? commitMark(bar, entry, us, xOf, y) : !(beyond && entry.kind === 'expired') && eventMark(entry, xOf(us), y)))}
 </g>`;
 }
 
-function lengthText({ grant, grantUs, endUs, hasExpired, isGoneEarly }: Bar, heldUs: number): string {
+function lengthText({ grant, grantUs, endUs, hasExpired, isEndUncertain }: Bar, heldUs: number): string {
   const heldMs = (heldUs - grantUs) / US_PER_MS;
   const atLeast = grant.reason === 'first_seen' ? 'at least ' : '';
-  if (isGoneEarly && grant.source === 'client') return `had it for at most ${leaseTime(heldMs)}`;
+  if (isEndUncertain && grant.source === 'client') return `had it for at most ${leaseTime(heldMs)}`;
   if (hasExpired) return `had it for ${atLeast}${leaseTime(heldMs)}`;
   return endUs === undefined ? 'no end seen' : measuredTime(heldMs);
 }
@@ -205,13 +207,34 @@ function rectangle(kind: string, from: number, to: number, y: number, height: nu
   return html`<rect class="${kind}" x="${from}%" y="${y}" width="${Math.max(0.1, to - from).toFixed(2)}%" height="${height}"/>`;
 }
 
-/** A renewal is a line, a commit a diamond, a loss a cross. */
+/** A renewal is a line, and a loss a cross. */
 function eventMark({ kind, outcome }: TimelineEntry, x: number, y: number): Html | undefined {
   if (outcome === 'renewed')
     return html`<line class="renewal" x1="${x}%" x2="${x}%" y1="${y}" y2="${y + BAR}"/>`;
-  if (kind !== 'commit' && kind !== 'lost' && kind !== 'expired') return undefined;
-  const [name, mark] = kind === 'commit' ? ['commit', '◆'] : ['loss', '✕'];
-  return html`<text class="${name}" x="${x}%" y="${y + 12}" text-anchor="middle">${mark}</text>`;
+  return kind === 'lost' || kind === 'expired' ? mark('loss', '✕', x, y) : undefined;
+}
+
+const COMMIT_MARKS: Readonly<Record<Protection, readonly [name: string, sign: string]>> = {
+  under_lock: ['commit', '◆'],
+  unconfirmed: ['commit unconfirmed', '◇'],
+  without_lock: ['commit without-lock', '◈'],
+};
+
+/** A commit is a diamond. That of a lost hold is placed by the same age from which the finding's text judges it. */
+function commitMark(
+  bar: Bar,
+  { spanMs }: TimelineEntry,
+  us: number,
+  xOf: (us: number) => number,
+  y: number,
+): Html {
+  if (!bar.lost || spanMs === undefined) return mark(...COMMIT_MARKS.under_lock, xOf(us), y);
+  const atUs = Math.min(bar.grantUs + spanMs * US_PER_MS, barEndUs(bar));
+  return mark(...COMMIT_MARKS[protectionAt(bar.lost.damage, spanMs)], xOf(atUs), y);
+}
+
+function mark(name: string, sign: string, x: number, y: number): Html {
+  return html`<text class="${name}" x="${x}%" y="${y + 12}" text-anchor="middle">${sign}</text>`;
 }
 
 function describe(bars: readonly HoldBar[], overlaps: number): string {

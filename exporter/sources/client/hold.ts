@@ -120,6 +120,8 @@ export class Hold implements Linked<Hold> {
   workedServer: string | undefined = undefined;
   /** Redis's clock when it replied to the release. */
   releasedUs: number | undefined = undefined;
+  /** When change notifications showed the key gone within its lease. It may have been released. */
+  freedUs: number | undefined = undefined;
   /** Why the lock was lost, by its client's measurements. */
   cause: LossCause | undefined = undefined;
 

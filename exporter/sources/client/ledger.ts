@@ -238,9 +238,10 @@ export class Ledger {
   }
 
   /** Records that a sample found this owner's key gone before its lease ended. */
-  freed(owner: string): void {
+  freed(owner: string, seen?: { readonly serverUs: number; readonly serverId?: string | undefined }): void {
     const hold = this.#table.find(owner);
     if (hold === undefined) return;
+    if (seen && seen.serverId === hold.serverId) hold.freedUs ??= seen.serverUs;
     hold.mark('freed');
     hold.producer.isInDatabase = true;
   }

@@ -74,6 +74,11 @@ export function createAnswers(
         }) =>
           holderAliveUs === undefined ? [] : [{ holder: { owner, grantUs }, suspectFromUs, holderAliveUs }],
       ),
+      losses: kept.flatMap(({ shown: { holder, suspectFromUs, damage, loss } }) =>
+        damage
+          ? [{ holder: { owner: holder.owner, grantUs: holder.grantUs }, suspectFromUs, damage, loss }]
+          : [],
+      ),
       ...withEvidence(state.timelines.read(lock), kept),
     });
   };

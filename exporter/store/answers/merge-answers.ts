@@ -119,6 +119,7 @@ export function mergeTimelines(first: ShownTimeline, others: readonly ShownTimel
       .sort((a, b) => a.atMs - b.atMs),
     findings: all.flatMap(({ findings = [] }) => findings),
     seenAlive: all.flatMap(({ seenAlive = [] }) => seenAlive),
+    losses: all.flatMap(({ losses = [] }) => losses),
     omitted: null,
     forgotten: sumBy(all, ({ forgotten = 0, omitted }) => forgotten + (omitted?.entries ?? 0)),
   };

@@ -1,6 +1,7 @@
 import { wasGrantedBeforeEnd } from '../../../../contract/later-grant.js';
 import {
   causeOfLoss,
+  isFoundByTimer,
   LOSS_FIELDS,
   type LossCause,
   type LossFacts,
@@ -10,6 +11,7 @@ import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 import type { Note } from '../../../../contract/wire/note.js';
 import { EARLY_END_US } from '../../../../contract/wire/outcomes.js';
 import type { Cause } from '../../../findings/causes.js';
+import { EARLY_REMOVAL_MS, isOneKey } from '../../../findings/damage.js';
 import type { Loss } from '../../../findings/finding.js';
 import { type Hold, partyOf } from '../hold.js';
 
@@ -86,12 +88,9 @@ export function describeNote(note: Note): Loss {
  * client does not say how old its lease was, but the time of Redis's reply does.
  */
 function causeUnknownToClient(hold: Hold, event: LostEvent, serverId: string | undefined): Cause | undefined {
+  if (event.by === 'deadline' && removedUs(hold) !== undefined) return 'deleted';
   if (isFoundByTimer(event)) return seenCause(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
   return event.leaseAgeMs === undefined ? seenCause(hold, event.serverUs, serverId) : undefined;
-}
-
-function isFoundByTimer({ by }: LostEvent): boolean {
-  return by === 'deadline' || by === 'max_hold';
 }
 
 /** A key that a reply showed missing may have vanished at any time after its last grant or renewal. */
@@ -109,9 +108,16 @@ function factsOf(event: LostEvent): LossFacts {
  * The time by which an expired hold's key was certainly gone: the end of its lease, or the time of an earlier sample
  * that found the key gone.
  */
-function goneBefore({ suspicion, serverId, leaseEndUs }: Hold): number | undefined {
+function goneBefore(hold: Hold): number | undefined {
+  const { suspicion, serverId } = hold;
+  const leaseEndUs = removedUs(hold) ?? hold.leaseEndUs;
   if (suspicion === undefined || suspicion.serverId !== serverId) return leaseEndUs;
   return Math.min(suspicion.seenUs, leaseEndUs ?? suspicion.seenUs);
+}
+
+/** When the key was seen to go, if that was well before the deadline at which its holder gave up. */
+function removedUs({ freedUs = Infinity, leaseEndUs = 0, form }: Hold): number | undefined {
+  return isOneKey(form) && freedUs < leaseEndUs - EARLY_REMOVAL_MS * 1000 ? freedUs : undefined;
 }
 
 type Ending<Kind> = Extract<LockEvent, { kind: Kind; outcome: 'expired' | 'stolen' }>;
