@@ -164,7 +164,7 @@ describe('a lock’s timeline as text', () => {
     const scale = text.split('\n').find((line) => line.endsWith('600.000 ms'));
     expect(scale).toHaveLength('aaaaaaaa  |'.length + 60);
     expect(scale?.indexOf('0')).toBe('aaaaaaaa  |'.length);
-    expect(text).toContain('probably slow work: the process ran, the work took longer than the lease');
+    expect(text).toContain('probably slow work: the process ran, and neither renewed nor released in time');
     expect(text).not.toContain('slow_work');
   });
 
