@@ -1,5 +1,6 @@
 // Stages ordinary causes of a loss on real servers, for a lock with a watchdog and one without, and reads what the
 // client's error, its sidecar and the central exporter say.
+import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
@@ -44,7 +45,7 @@ interface Case extends Setup {
 }
 
 const SLOW: Answers = { client: ['slow_work', /longer than the lease.*CPU.*watchdog: true/s] };
-const PAUSE: Answers = { client: ['pause', /stood still.*watchdog does not help/s] };
+const PAUSE: Answers = { client: ['pause', /stood still.*twice the pause/s] };
 const NO_REPLY: Answer = ['renewal_failed', /no reply.*BLPOP/s];
 const GONE: Answer = ['deleted', /not known by whom/];
 const STALL: Answer = ['stall', /Redis did not answer.*SLOWLOG/s];
@@ -141,6 +142,15 @@ const CASES: readonly Case[] = [
     ...refused(/NOREPLICAS.*Bring back/s),
   },
   {
+    name: 'a failed snapshot',
+    args: ['--save', '3600 1'],
+    stage: async ({ admin }) => {
+      await rm(((await admin.config('GET', 'dir')) as string[])[1] ?? '', { recursive: true });
+      await outlast(admin.bgsave(), () => admin.config('SET', 'save', ''));
+    },
+    ...refused(/MISCONF.*INFO persistence/s),
+  },
+  {
     name: 'a demoted master',
     stage: async ({ admin }) =>
       outlast(admin.replicaof('127.0.0.1', await freePort()), () => admin.replicaof('NO', 'ONE')),
@@ -232,7 +242,7 @@ it.concurrent.for(CASES)(
       await expect.poll(() => answerOf(site.sidecar, name)).toBeOneOf([client, central, ...outage].map(like));
       const damage = one.isForgotten
         ? /end of the work is not known/
-        : /without the lock. It reported a commit/;
+        : /without the lock.*\. It reported a commit/;
       for (const exporter of [site.central, site.sidecar])
         await expect.poll(async () => (await answerOf(exporter, name)).text).toMatch(damage);
     }

@@ -45,3 +45,14 @@ it.each([
   const seen = { stall: span(105, 115), failover: undefined, incidents: { has: () => false } };
   expect(incidentCause(lost, seen)).toEqual({ cause, stallMs: 10_000 });
 });
+
+it.each([
+  ['within the outage', 113_000, { hasRestarted: true }],
+  ['long before the lease', 50_000, {}],
+])('a stall is marked as a restart only if Redis started in it: %s', (_name, startedMs, marked) => {
+  const lost = { cause: 'renewal_failed', loss: { ...LOSS, renewalError: 'connection' }, lostMs: 110_000 };
+  const has = (kind: string, { fromMs, untilMs }: ReturnType<typeof span>) =>
+    kind === 'restart' && fromMs <= startedMs && startedMs <= untilMs;
+  const seen = { stall: span(102, 114), failover: undefined, incidents: { has } };
+  expect(incidentCause(lost, seen)).toEqual({ cause: 'stall', stallMs: 12_000, ...marked });
+});
