@@ -31,7 +31,9 @@ export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undef
   if (!advice) return undefined;
   // A key that went early does not excuse work that would have lost it anyway.
   const own = loss.by === 'deadline' && wasSeenRemoved(finding) && causeOfLoss(loss);
-  const second = (own === 'slow_work' || own === 'pause') && adviseByCause(loss, { ...finding, cause: own });
+  const second =
+    (own === 'slow_work' || own === 'pause') &&
+    adviseOnLoss(own, loss, { time, workMs: finding.work?.endMs });
   if (!second) return advice;
   return {
     why: `${advice.why} There is a second problem. ${second.why}`,
