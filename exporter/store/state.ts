@@ -17,7 +17,7 @@ import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
 import type { SeenInRedis } from './events/incident-cause.js';
-import { Incidents } from './events/incidents.js';
+import { Incidents, type ServerIncidents } from './events/incidents.js';
 import { LossDetails } from './events/loss-details.js';
 import { Losses } from './events/losses.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
@@ -34,6 +34,12 @@ import { Uses } from './uses/uses.js';
 
 const MAX_CACHED_LOCKS = 2048;
 
+/** One Redis server, Sentinel group or cluster, whose databases are stores of this process. */
+export interface Server {
+  readonly incidents: ServerIncidents;
+  readonly stores: readonly StoreState[];
+}
+
 export interface StateContext {
   readonly clock: Clock;
   readonly random: Random;
@@ -45,6 +51,8 @@ export interface StateContext {
    * store alone.
    */
   readonly reports?: ClientReports;
+  /** Finds the server at a store's address. Default: the store shares nothing with others. */
+  readonly serverOf?: (settings: Settings) => Server;
 }
 
 /**
@@ -99,6 +107,7 @@ export class StoreState {
   readonly lockOf = cached(MAX_CACHED_LOCKS, (key) =>
     lockId(this.settings.store, Buffer.from(key, 'latin1')),
   );
+  readonly #server: () => Server | undefined;
 
   constructor(settings: Settings, context: StateContext, onFindingEvicted: (kept: KeptFinding) => void) {
     const { clock, log, metrics } = context;
@@ -109,7 +118,8 @@ export class StoreState {
     this.metrics = metrics;
     this.onInternalError = context.onInternalError;
     this.sinceAtMs = clock.wallMs();
-    this.incidents = new Incidents(clock);
+    this.#server = () => context.serverOf?.(this.settings);
+    this.incidents = new Incidents(clock, () => this.#server()?.incidents);
     this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     this.reports = context.reports ?? new ClientReports();
     this.clientNames = new ClientNames(settings, metrics);
@@ -178,13 +188,17 @@ export class StoreState {
     return this.sampling !== undefined && this.sampling.sampler.state().status !== 'ok';
   }
 
-  /** The incidents of the server that has this lock. */
+  /**
+   * The incidents of the server that has this lock. Only a watch sees stalls and failovers, so a store whose own watch
+   * saw none, or that has no watch, asks the other stores of its server.
+   */
   seenInRedis(lock: string): SeenInRedis {
-    const [key, reach] = [this.keyOf(lock) ?? '', this.inference?.reach];
+    const key = this.keyOf(lock) ?? '';
+    const reaches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.inference?.reach ?? []);
     return {
       incidents: this.incidents,
-      stall: reach?.lastStallOf(key),
-      failover: reach?.lastFailoverOf(key),
+      stall: reaches.map((reach) => reach.lastStallOf(key)).find(Boolean),
+      failover: reaches.map((reach) => reach.lastFailoverOf(key)).find(Boolean),
     };
   }
 

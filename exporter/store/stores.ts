@@ -12,10 +12,11 @@ import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
 import { freedByPerson } from './events/freed-by-person.js';
+import { ServerIncidents } from './events/incidents.js';
 import type { RedisEvents } from './events/redis-events.js';
 import type { Inference } from './inference-port.js';
 import { MemoryLimits, Quota } from './limits.js';
-import type { StoreState } from './state.js';
+import type { Server, StoreState } from './state.js';
 import { Store } from './store.js';
 
 /**
@@ -56,6 +57,8 @@ export class Stores {
   readonly #reports = new ClientReports();
   readonly #servers = new SharedServers(new Quota());
   readonly #byName = new Map<string, Store>();
+  /** By `serverKey`. An entry lasts as long as any store has that server, whatever the store's name. */
+  readonly #incidents = new Map<string, ServerIncidents>();
   #inference: InferencePlugin | undefined;
   /** Settings of the stores that the user configured. */
   #given: readonly Settings[] = [];
@@ -156,6 +159,14 @@ export class Stores {
     },
   };
 
+  #serverOf({ redisUrl }: Settings): Server {
+    const server = serverKey(redisUrl);
+    const incidents = this.#incidents.get(server) ?? new ServerIncidents();
+    this.#incidents.set(server, incidents);
+    const states = this.all().map(({ state }) => state);
+    return { incidents, stores: states.filter(({ settings }) => serverKey(settings.redisUrl) === server) };
+  }
+
   #enqueue(step: () => Promise<void>): Promise<void> {
     const done = this.#applied.then(step);
     this.#applied = done.catch(() => {});
@@ -221,6 +232,8 @@ export class Stores {
       metrics.removeStore(name);
     }
     await Promise.all([...kept, ...removed.map(([, store]) => store.close())]);
+    const servers = new Set(list.map(({ redisUrl }) => serverKey(redisUrl)));
+    for (const server of this.#incidents.keys()) if (!servers.has(server)) this.#incidents.delete(server);
     const sampled = this.all().filter(({ settings }) => !settings.isNotesOnly);
     await this.#inference?.setStores(
       sampled,
@@ -270,6 +283,7 @@ export class Stores {
       memory: this.#memory,
       startedMs: this.#startedMs,
       reports: this.#reports,
+      serverOf: (current) => this.#serverOf(current),
       attachInference: (state, events) =>
         this.#inference?.attach(state, events, () => this.#addFoundStoresSoon()),
       metrics: context.metrics.addStore(settings.store, policiesOf(settings)),

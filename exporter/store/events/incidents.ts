@@ -12,6 +12,28 @@ const INCIDENT_CAUSES: readonly string[] = [
 /** The exporter and a holder may notice the same incident this far apart, because each reconnects at its own pace. */
 const TOLERANCE_MS = 5000;
 const MAX_REMEMBERED = 32;
+/** Reports of one kind within this time are one incident of a server, which several of its stores have noticed. */
+const SAME_INCIDENT_MS = 2000;
+
+/** Times are monotonic. */
+interface Incident {
+  readonly kind: IncidentKind;
+  readonly seenMs: number;
+  readonly atMs: number;
+}
+
+/** The restarts and outages of one Redis server, which hit all of its databases. */
+export class ServerIncidents {
+  /** The oldest first. */
+  all: readonly Incident[] = [];
+
+  add(incident: Incident): void {
+    const isKnown = this.all.some(
+      ({ kind, seenMs }) => kind === incident.kind && incident.seenMs - seenMs < SAME_INCIDENT_MS,
+    );
+    if (!isKnown) this.all = withIncident(this.all, incident);
+  }
+}
 
 export interface LossCircumstances {
   readonly cause: string | null | undefined;
@@ -24,14 +46,27 @@ export interface LossCircumstances {
 /**
  * Decides which losses belong to an incident of Redis: a restart, a failover, a flush or an outage. Alertmanager sends
  * those losses as one page. A wrong decision changes only the grouping, and never hides a loss.
+ *
+ * A store knows what it noticed itself, and what the other stores of its server noticed. Otherwise a store that opened
+ * later, or that only reads loss notes, would judge a loss differently than the holder's sidecar, and both would page.
  */
 export class Incidents {
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
-  /** The oldest first, with monotonic times. */
-  #all: { readonly kind: IncidentKind; readonly seenMs: number; readonly atMs: number }[] = [];
+  readonly #server: () => ServerIncidents | undefined;
+  /** The incidents that this store noticed, the oldest first. */
+  #own: readonly Incident[] = [];
 
-  constructor(clock: Pick<Clock, 'monoMs' | 'wallMs'>) {
+  /** @param server returns the incidents of the store's present server, which a reload can change */
+  constructor(
+    clock: Pick<Clock, 'monoMs' | 'wallMs'>,
+    server: () => ServerIncidents | undefined = () => undefined,
+  ) {
     this.#clock = clock;
+    this.#server = server;
+  }
+
+  get #all(): Incident[] {
+    return [...this.#own, ...(this.#server()?.all ?? [])];
   }
 
   /**
@@ -41,7 +76,10 @@ export class Incidents {
    */
   begin(kind: IncidentKind, agoMs = 0): void {
     const seenMs = this.#clock.monoMs();
-    this.#all = [...this.#all.slice(1 - MAX_REMEMBERED), { kind, seenMs, atMs: seenMs - agoMs }];
+    const incident = { kind, seenMs, atMs: seenMs - agoMs };
+    this.#own = withIncident(this.#own, incident);
+    // A flush may have emptied only this database.
+    if (kind !== 'flush') this.#server()?.add(incident);
   }
 
   /** Whether an incident of this kind began within this span of monotonic time. */
@@ -55,4 +93,8 @@ export class Incidents {
     const isInLease = (ms: number) => ms >= lostMs - leaseMs - TOLERANCE_MS && ms <= lostMs + TOLERANCE_MS;
     return INCIDENT_CAUSES.includes(cause ?? '') || this.#all.some(({ seenMs }) => isInLease(seenMs));
   }
+}
+
+function withIncident(all: readonly Incident[], incident: Incident): Incident[] {
+  return [...all.slice(1 - MAX_REMEMBERED), incident];
 }
