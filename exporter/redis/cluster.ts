@@ -75,6 +75,7 @@ export class ClusterDeployment implements Deployment {
   /** Asks the nodes in turn until one answers, those with a working connection first. */
   async #readSlotMap(): Promise<SlotRange[]> {
     let reason: RedisReason = 'connection';
+    let cause: unknown;
     const all = [...this.#nodes.values()];
     const working = all.filter(({ redis }) => redis.errorReason() === undefined);
     for (const node of [...working, ...all.filter((one) => !working.includes(one))]) {
@@ -83,12 +84,13 @@ export class ClusterDeployment implements Deployment {
       const ranges = readSlots(reply, addressOf(node.name));
       if (ranges !== undefined && ranges.length > 0) return ranges;
       reason = reply instanceof Error ? node.redis.explain(redisReasonOf(reply)) : 'bad_reply';
+      cause = reply;
       // A connection that timed out may be dead, so waiting would not help.
       if (reason === 'command_timeout') node.redis.reconnect();
     }
     // No known node answers. All may have been replaced, and the seed names may resolve to the new nodes.
     this.#connectSeeds();
-    throw new StepFailure(reason);
+    throw new StepFailure(reason, { cause });
   }
 
   #updateNodes(ranges: readonly SlotRange[]): NodeSet {

@@ -63,11 +63,12 @@ export function connectRedis(settings: Settings, context: ConnectionContext): Co
   });
   const address = writeRedisAddress(settings.redisUrl);
   const explain = (error: unknown) => {
-    const failure = readFailure(error).reason;
+    const { reason: failure, refusal } = readFailure(error);
     // A refused login closes the connection, so commands fail with a connection error. Report the real cause.
     const reason = failure === 'connection' && isLoginRefused ? 'no_auth' : failure;
-    const hint = failureHint(reason, settings, { error: lastError });
-    return [`${address} cannot be read: ${reason}`, lastError, hint].filter(Boolean).join('; ');
+    const text = lastError ?? refusal;
+    const hint = failureHint(reason, settings, { error: text });
+    return [`${address} cannot be read: ${reason}`, text, hint].filter(Boolean).join('; ');
   };
   return { deployment, address, lastError: () => lastError, explain };
 }

@@ -2,14 +2,23 @@ import { RedisLockError } from '../../contract/errors.js';
 import { reasonOfReply } from '../../contract/redis-reason.js';
 import type { RedisReason } from '../../contract/wire/outcomes.js';
 
+export interface Failure {
+  readonly reason: RedisReason;
+  /** Why the server refused, without keys. Undefined if it sent no error reply. */
+  readonly refusal?: string | undefined;
+}
+
 /** A failed request. The message omits the error text of Redis, which may contain keys. */
 export class StepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly reason: RedisReason;
+  readonly refusal: string | undefined;
 
-  constructor(reason: RedisReason, options?: { cause?: unknown }) {
+  /** @param options `refusal` defaults to the text of `cause`, if that is an error reply */
+  constructor(reason: RedisReason, options?: { cause?: unknown; refusal?: string }) {
     super(`The request to Redis failed: ${reason}`, options);
     this.reason = reason;
+    this.refusal = options?.refusal ?? textOfReply(options?.cause);
   }
 
   /** Wraps an error reply or a connection error. */
@@ -18,9 +27,9 @@ export class StepFailure extends Error {
   }
 }
 
-/** Returns the reason of a {@link StepFailure}. Rethrows any other error, which is an internal error. */
-export function readFailure(error: unknown): { reason: RedisReason } {
-  if (error instanceof StepFailure) return { reason: error.reason };
+/** Describes a {@link StepFailure}. Rethrows any other error, which is an internal error. */
+export function readFailure(error: unknown): Failure {
+  if (error instanceof StepFailure) return { reason: error.reason, refusal: error.refusal };
   throw error;
 }
 
@@ -107,6 +116,22 @@ export function refusalText(refusal: unknown, names: readonly Buffer[]): string 
   ];
   const ends = marks.map((mark) => text.indexOf(mark)).filter((at) => at >= 0);
   return text.slice(0, Math.min(MAX_LENGTH, ...ends)).trim();
+}
+
+/**
+ * The text of an error reply, cut off before any key of its command. The exporter sends keys as Buffers. A script's
+ * error has no text here, because it can name a key that the script found itself.
+ */
+function textOfReply(error: unknown): string | undefined {
+  if (!(error instanceof Error) || error.name !== 'ReplyError') return undefined;
+  if (commandOf(error)?.startsWith('eval')) return undefined;
+  const args = (error as { command?: { args?: unknown[] } }).command?.args ?? [];
+  return refusalText(error, args.filter(Buffer.isBuffer)) || undefined;
+}
+
+/** Whether Valkey refused a command because the user's ACL rule `db=` leaves out the database. */
+export function isDatabaseRefused(text: string): boolean {
+  return /NOPERM.*\baccess database/.test(text);
 }
 
 /** Errors about the command and not its key: the user may not run it, or the server does not have it. */

@@ -2,12 +2,18 @@ import type { RedisReason } from '../../contract/wire/outcomes.js';
 import type { Settings } from '../config/settings.js';
 import { toScanPattern } from '../libraries/patterns.js';
 import { selectedPatterns } from '../libraries/selection.js';
+import { isDatabaseRefused } from './errors.js';
 
 /** OpenSSL's messages for a certificate that no trusted authority has signed. */
 const UNTRUSTED = /self[- ]signed certificate|unable to (get (local )?issuer|verify the first) certificate/;
 
 const PIN = 'pin the server’s own certificate by putting it into the file of --redis-ca';
 const ALWAYS_VERIFIED = 'Verification cannot be turned off; see docs/deploy.md#connect-to-redis';
+
+/** The refusal of a sample that reads no keys, which a Sentinel would answer like a Redis. */
+export const IS_SENTINEL = 'the server is a Sentinel';
+const SENTINEL_HINT =
+  'if this is the port of a Sentinel, which has no keys, name it with --redis-url redis+sentinel://host:port/master-name';
 
 /** Limits the patterns in a hint, to keep it readable. More are rare. */
 const MAX_PATTERNS = 16;
@@ -16,7 +22,7 @@ type HintSettings = Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf' | '
   Partial<Pick<Settings, 'redisCa' | 'redisUser'>>;
 
 interface ConnectionHistory {
-  /** Text of the connection's last error. */
+  /** Text of the server's refusal, or of the connection's last error. */
   readonly error?: string | undefined;
   /** Redis has answered before, which proves that the URL has the right scheme. Default false. */
   readonly hasWorked?: boolean;
@@ -35,7 +41,12 @@ export function failureHint(
   if (history.error?.includes('DB index is out of range'))
     return `this Redis has no database ${settings.redisUrl.db}: --redis-url ends in its number, 0 to 15 by default`;
   if (reason === 'connection') return connectionHint(settings, history);
+  const { error = '' } = history;
+  if (reason === 'other' && settings.redisUrl.address.kind !== 'sentinel')
+    return error === IS_SENTINEL || error.includes('unknown command') ? SENTINEL_HINT : undefined;
   if (reason !== 'no_permission') return undefined;
+  if (isDatabaseRefused(error))
+    return `the user may not use database ${settings.redisUrl.db}: give it alldbs, or add that number to its rule db=`;
   const patterns = selectedPatterns(settings).map((pattern) => `~${toScanPattern(pattern).toString()}`);
   const more = patterns.length > MAX_PATTERNS ? ' …' : '';
   const keys = patterns.slice(0, MAX_PATTERNS).join(' ');

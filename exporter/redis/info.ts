@@ -27,6 +27,11 @@ export class Info {
     return isClusterNode(this.#text);
   }
 
+  /** Whether the server is a Sentinel. Valkey calls the field `server_mode`. Section `server`. */
+  get isSentinel(): boolean {
+    return (this.id('redis_mode') ?? this.id('server_mode')) === 'sentinel';
+  }
+
   /** Whether the server is a replica. Section `replication`. */
   get isReplica(): boolean {
     return this.id('role') === 'slave';

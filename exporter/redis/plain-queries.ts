@@ -12,6 +12,7 @@ import { isContentReply } from '../../lua/exporter/key-content.js';
 import type { KeyReading, LiveKey, NamedReading } from '../../lua/exporter/sampling-scripts.js';
 import type { BatchCommand, SampleRedis } from './connection.js';
 import { isCommandRefused, StepFailure, stateOfRefusal } from './errors.js';
+import { IS_SENTINEL } from './failure-hint.js';
 import type { ReadServerInfo } from './info.js';
 import { type Answers, MeteredCommands } from './metered-commands.js';
 import {
@@ -72,7 +73,8 @@ export function createCommandQueries(
       return { cursor: found.cursor, serverUs: scan.timeUs, costUs, found: keys.length, keys, hasDeferred };
     },
     query: async (keys) => {
-      const { id: serverId } = await readServerInfo();
+      const { id: serverId, section } = await readServerInfo();
+      if (section?.isSentinel) throw new StepFailure('other', { refusal: IS_SENTINEL });
       const commands = new MeteredCommands(redis, clock);
       const { readings, timeUs, isServerTime } = await readKeys(commands, keys, refused);
       const { costUs } = commands;

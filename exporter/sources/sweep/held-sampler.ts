@@ -25,6 +25,8 @@ export interface HeldSampleResult {
   readonly errors: readonly RedisReason[];
   /** The nodes that failed, each with its reason. Empty if the list of nodes itself could not be fetched. */
   readonly failures: readonly NodeFailure[];
+  /** The server's refusal to list the nodes, without keys. */
+  readonly refusal?: string | undefined;
   readonly hasFailed: boolean;
   readonly counts: Readonly<Record<KeyReading['state'], number>>;
   /** Redis's clock at the last reply; undefined if there was no reply. */
@@ -85,7 +87,7 @@ async function readKeys(
 ): Promise<HeldSampleResult> {
   const sample = new HeldSample(options, onReading);
   const set = await options.deployment.nodes().catch(readFailure);
-  if (!('sweep' in set)) return { ...sample.sums, errors: [set.reason], failures: [], hasFailed: true };
+  if (!('sweep' in set)) return { ...sample.sums, errors: [set.reason], refusal: set.refusal, failures: [], hasFailed: true };
   const nodes = [...(await groupByNode(set, locks, options.heldKeys))];
   const results = await Promise.all(nodes.map(([node, nodeLocks]) => readNode(node, nodeLocks, sample)));
   const failures = results.filter((failure) => failure !== undefined);
@@ -188,8 +190,8 @@ async function readNode(
     } while (at < locks.length);
     return undefined;
   } catch (error) {
-    const { reason } = readFailure(error);
+    const { reason, refusal } = readFailure(error);
     if (reason === 'command_timeout' || known !== undefined) node.redis.reconnect();
-    return { name: node.name, reason: node.redis.explain(reason) };
+    return { name: node.name, reason: node.redis.explain(reason), refusal };
   }
 }

@@ -39,14 +39,14 @@ export class KeyspaceSource implements SampleSource {
 
   async sample(signal: AbortSignal): Promise<SampleOutcome> {
     const set = await this.#options.deployment.nodes().catch(readFailure);
-    if (!('sweep' in set)) return { kind: 'failed', reason: set.reason };
+    if (!('sweep' in set)) return { kind: 'failed', ...set };
     this.#dropSweepersExcept(set.sweep);
     const startMs = this.#options.clock.monoMs();
     const outcomes = await this.#sweepAll(set.sweep, signal);
     this.#options.duty.spend(startMs, Math.max(0, ...outcomes.map(({ counts }) => counts.costUs)));
-    const failures = set.sweep.flatMap(({ name }, at) => {
+    const failures = set.sweep.flatMap(({ name }, at): NodeFailure[] => {
       const outcome = outcomes[at];
-      return outcome?.kind === 'failed' ? [{ name, reason: outcome.reason }] : [];
+      return outcome?.kind === 'failed' ? [{ name, reason: outcome.reason, refusal: outcome.refusal }] : [];
     });
     const working = set.sweep.filter(({ name }) => !failures.some((failure) => failure.name === name));
     const missing = working.length === 0 ? undefined : await set.missing();

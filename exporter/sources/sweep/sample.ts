@@ -1,4 +1,5 @@
 import type { RedisReason } from '../../../contract/wire/outcomes.js';
+import type { Failure } from '../../redis/errors.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
 import type { SampledResource } from '../keys/snapshot.js';
 import type { SweepCounts } from './sweep.js';
@@ -69,12 +70,11 @@ export interface SampleGaps {
 /** How one sample of all lock keys, or of all held ones, ended. */
 export type SampleOutcome =
   | ({ readonly kind: 'good'; readonly counts: SweepCounts } & SampleGaps)
-  | {
+  | (Failure & {
       readonly kind: 'failed';
-      readonly reason: RedisReason;
       /** With `cluster_down`: names of the nodes that did not answer. */
       readonly failedNodes?: readonly string[];
-    }
+    })
   | { readonly kind: 'stopped' };
 
 export interface SampleSource {
@@ -90,9 +90,8 @@ export interface SampleSource {
   forget(): void;
 }
 
-export interface NodeFailure {
+export interface NodeFailure extends Failure {
   readonly name: string;
-  readonly reason: RedisReason;
 }
 
 /**
@@ -102,6 +101,6 @@ export interface NodeFailure {
 export function failedSample(failures: readonly NodeFailure[]): SampleOutcome {
   const others = failures.filter(({ reason }) => reason !== 'cluster_down');
   if (others.length === failures.length)
-    return { kind: 'failed', reason: others[0]?.reason ?? 'cluster_down' };
+    return { kind: 'failed', reason: others[0]?.reason ?? 'cluster_down', refusal: others[0]?.refusal };
   return { kind: 'failed', reason: 'cluster_down', failedNodes: others.map(({ name }) => name) };
 }

@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Timer } from '../../../contract/clock.js';
-import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { SweptKey } from '../client/held-keys.js';
 import { NotableKeys, type SampledLock, sampledLock, sweptKey } from '../keys/sampled-lock.js';
@@ -29,8 +28,9 @@ export interface SamplerOptions {
   readonly onInternalError: (error: unknown) => void;
   /**
    * Called when sampling starts to fail or to work, or when the reasons why it misses keys change; not for each sample.
+   * @param refusal why the server refused the failed sample, without keys
    */
-  readonly onChange?: (state: SamplerState, before: SamplerState) => void;
+  readonly onChange?: (state: SamplerState, before: SamplerState, refusal?: string) => void;
 }
 
 export interface LastSample extends SweepCounts, SampleGaps {
@@ -182,7 +182,7 @@ export class Sampler {
     const outcome = await source.sample(this.#stopping.signal);
     // During shutdown nothing is published or withdrawn, because the last sample is still valid.
     if (this.#state.status === 'stopped' || outcome.kind === 'stopped') return;
-    if (outcome.kind === 'failed') this.#fail(outcome.reason, outcome.failedNodes);
+    if (outcome.kind === 'failed') this.#fail(outcome);
     else await this.#succeed(outcome, startMs);
   }
 
@@ -198,18 +198,18 @@ export class Sampler {
     onInternalError(error);
     try {
       source.forget();
-      if (this.#state.status !== 'stopped') this.#fail('other');
+      if (this.#state.status !== 'stopped') this.#fail({ kind: 'failed', reason: 'other' });
     } catch (another) {
       onInternalError(another);
     }
   }
 
-  #fail(reason: RedisReason, failedNodes: readonly string[] = []): void {
+  #fail({ reason, refusal, failedNodes = [] }: SampleOutcome & { kind: 'failed' }): void {
     const { port } = this.#options;
     this.#staleTimer?.cancel();
     const failedLooks = this.#state.failedLooks + 1;
     // Update the state first, so that it is correct even if the port or a listener throws.
-    const announce = this.#setState({ status: 'failed', reason, failedNodes, failedLooks });
+    const announce = this.#setState({ status: 'failed', reason, failedNodes, failedLooks }, refusal);
     port.sampleError(reason);
     port.withdrawSample(reason);
     announce();
@@ -270,13 +270,13 @@ export class Sampler {
   /**
    * Changes the state. Returns a function that calls `onChange` if needed, so that the caller decides when to notify.
    */
-  #setState(to: Partial<SamplerState>): () => void {
+  #setState(to: Partial<SamplerState>, refusal?: string): () => void {
     const before = this.#state;
     this.#state = { ...before, ...to };
     const { status, reason, last } = this.#state;
     const isSame =
       status === before.status && reason === before.reason && gapsOf(last) === gapsOf(before.last);
-    return isSame ? () => {} : () => this.#options.onChange?.(this.#state, before);
+    return isSame ? () => {} : () => this.#options.onChange?.(this.#state, before, refusal);
   }
 }
 

@@ -130,8 +130,8 @@ function makeSampler(
       },
     },
     onInternalError,
-    onChange: (state, before) => {
-      logSampling(log, { state, before }, settings, context.lastError());
+    onChange: (state, before, refusal) => {
+      logSampling(log, { state, before }, settings, { refusal, lastError: context.lastError() });
       context.onChange();
     },
   });
@@ -145,12 +145,12 @@ const NODE_HINT =
 
 const MAX_KEYS_HINT = 'there are more lock keys than --sample-max-keys: raise it';
 
-/** @param error text of the last connection error; logged only if the reason concerns the connection */
+/** Logs a change of the sampler's state. The last connection error is logged only if it can be the reason. */
 function logSampling(
   log: Log,
   { state, before }: Readonly<Record<'state' | 'before', SamplerState>>,
   settings: Settings,
-  error: string | undefined,
+  { refusal, lastError }: Readonly<Record<'refusal' | 'lastError', string | undefined>>,
 ): void {
   const { status, reason, last, failedNodes } = state;
   if (status === 'ok') {
@@ -168,14 +168,16 @@ function logSampling(
     return;
   }
   const redisReason = reason === 'starting' || reason === 'stale' ? undefined : reason;
-  const isConnectionReason =
-    reason === 'other' || reason === 'connection' || reason === 'no_auth' || reason === 'command_timeout';
+  const isConnectionReason = reason === 'connection' || reason === 'no_auth' || reason === 'command_timeout';
+  // A refused SELECT is an error of the connection too, and the sample then sends no command.
+  const maySelectFail = reason === 'other' || reason === 'no_permission';
+  const error = isConnectionReason ? lastError : (refusal ?? (maySelectFail ? lastError : undefined));
   log.warn(MESSAGES.notSampling, {
     status,
     reason,
     redis: writeRedisAddress(settings.redisUrl),
     failedNodes: failedNodes?.join(' ') || undefined,
-    error: isConnectionReason ? error : undefined,
+    error,
     hint: failureHint(redisReason, settings, { error, hasWorked: last !== undefined }),
   });
 }

@@ -1,8 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
-import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { NamedReading } from '../../../lua/exporter/sampling-scripts.js';
 import type { LockKeys } from '../../libraries/patterns.js';
-import { readFailure } from '../../redis/errors.js';
+import { type Failure, readFailure } from '../../redis/errors.js';
 import type { Queries, StepReply } from '../../redis/queries.js';
 import type { StepSize } from '../../redis/scan.js';
 import type { KeyspaceView } from '../keys/keyspace.js';
@@ -56,7 +55,7 @@ export type SweepOutcome = { readonly counts: SweepCounts } & (
   | { readonly kind: 'done'; readonly serverUs: number }
   | { readonly kind: 'cut'; readonly by: CutReason; readonly cursor: string }
   | { readonly kind: 'stopped' }
-  | { readonly kind: 'failed'; readonly reason: RedisReason }
+  | ({ readonly kind: 'failed' } & Failure)
 );
 
 export const NO_COUNTS: SweepCounts = Object.freeze({
@@ -109,7 +108,7 @@ class Sweep {
     } catch (error) {
       // Wait for the step in flight, at most one command timeout. Only the first error matters.
       await pending.catch(() => {});
-      return { kind: 'failed', counts: this.counts, reason: readFailure(error).reason };
+      return { kind: 'failed', counts: this.counts, ...readFailure(error) };
     }
   }
 
