@@ -1595,10 +1595,11 @@ groups:
       0 + 0 * (resource:redis_lock_loss_would_page:level == 0)
       or 3 + 0 * (resource:redis_lock_loss_would_page:level == 0.75)
       or 5 + 0 * (resource:redis_lock_loss_would_page:level == 0.5)
+      or 2 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace, store) redis_lock_notes_up{databases="clients"})
       or 4 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace, store) redis_lock_notes_up{databases="own"} == 1)
       or 4 + 0 * (resource:redis_lock_loss_would_page:level{store=~"db[0-9]+"} and on (cluster, namespace) redis_lock_notes_up{databases="others"} == 1
         unless on (cluster, namespace, store) redis_lock_notes_up{databases="own"})
-      or 1 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace) redis_lock_notes_up == 0)
+      or 1 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace) redis_lock_notes_up{databases!="clients"} == 0)
       or 2 + 0 * (resource:redis_lock_loss_would_page:level)
   # Older dashboards read this to see that the rules are loaded.
   - record: job:redis_lock_dashboard_rules:group

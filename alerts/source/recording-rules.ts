@@ -177,9 +177,11 @@ function pagingRank(): RecordingRule {
     [0, `${level} == 0`],
     [3, `${level} == 0.75`],
     [5, `${level} == 0.5`],
+    // The notes of a client in another database are not among those of its store.
+    [2, `${level} and ${store} ${notes('clients')}`],
     [4, `${level} and ${store} ${notes('own')} == 1`],
     [4, checked],
-    [1, `${level} and ${site} redis_lock_notes_up == 0`],
+    [1, `${level} and ${site} redis_lock_notes_up{databases!="clients"} == 0`],
     [2, level],
   ];
   return {

@@ -18,7 +18,9 @@ const MIN_MASTERS = 3;
  */
 export class Masters extends EventEmitter implements LockConnection {
   readonly isCluster = true;
-  readonly options: LockConnection['options'] & { readonly db: number | undefined };
+  readonly options: LockConnection['options'] & {
+    readonly redisOptions: { readonly db: number | undefined };
+  };
   readonly all: readonly LockConnection[];
   readonly majority: number;
   readonly #stops: (() => void)[] = [];
@@ -30,7 +32,10 @@ export class Masters extends EventEmitter implements LockConnection {
     this.all = [...all];
     this.majority = Math.floor(all.length / 2) + 1;
     const [db, ...others] = new Set(all.map(databaseOf));
-    this.options = { keyPrefix: all[0]?.options.keyPrefix, db: others.length === 0 ? db : undefined };
+    this.options = {
+      keyPrefix: all[0]?.options.keyPrefix,
+      redisOptions: { db: others.length === 0 ? db : undefined },
+    };
   }
 
   get status(): string {

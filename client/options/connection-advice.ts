@@ -1,4 +1,4 @@
-import type { LockConnection } from '../redis/lock-connection.js';
+import { databaseOf, type LockConnection } from '../redis/lock-connection.js';
 import type { LockWarning, Warnings } from '../warnings.js';
 
 /** The settings that decide whether a connection is safe for locks, of `Redis` and `Cluster` alike. */
@@ -51,6 +51,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   cluster_auto_pipelining: (_, { isCluster, options }) =>
     isCluster && misroutesScripts(options as Settings)
       ? 'The Cluster has enableAutoPipelining on: an older ioredis then groups scripts without regard to their keys, so that concurrent locks fail. Upgrade to ioredis 5.11.1 or later, or set autoPipeliningIgnoredCommands to ["eval", "evalsha"].'
+      : undefined,
+  cluster_database: (_, connection) =>
+    connection.isCluster && databaseOf(connection)
+      ? `The Cluster selects database ${databaseOf(connection)}: the exporter reads only database 0 of a Cluster, so a lost lock does not page if its pod dies. Give the locks a connection without db, in all processes at once, because locks in different databases do not exclude each other.`
       : undefined,
 };
 

@@ -192,6 +192,12 @@ function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void 
 
 function connectCluster(options: ClusterConnectionOptions, { pauseMs }: ReconnectPace): Cluster {
   const { keyPrefix, lazyConnect = false, tls } = options;
+  if ('db' in options && Number(options.db) > 0)
+    warnThroughNode({
+      code: 'cluster_database',
+      message:
+        'createLockConnection ignores db for a Cluster, and the locks are in database 0. Remove db, and check that every other user of these locks is in database 0 too.',
+    });
   return new Cluster([...options.cluster], {
     ...omitUndefined({ keyPrefix }),
     lazyConnect,

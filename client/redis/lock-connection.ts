@@ -36,9 +36,13 @@ export function checkConnection(option: string, connection: LockConnection): voi
   );
 }
 
-/** The database that the connection's options select. A later SELECT is not seen. */
-export function databaseOf({ options }: LockConnection): number | undefined {
-  const db = Number('db' in options ? options.db : undefined);
+/**
+ * The database that the connection's options select. A later SELECT is not seen. A Cluster selects only the `db` of its
+ * `redisOptions`.
+ */
+export function databaseOf({ options, isCluster }: LockConnection): number | undefined {
+  const given = options as { readonly db?: unknown; readonly redisOptions?: { readonly db?: unknown } };
+  const db = Number((isCluster ? given.redisOptions : given)?.db);
   return Number.isSafeInteger(db) && db >= 0 ? db : undefined;
 }
 

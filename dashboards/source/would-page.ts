@@ -45,6 +45,12 @@ const OF_EXPORTERS: readonly Answer[] = [
     next: 'Check Redis, the network and the login. “Sample errors” below has the reason.',
     meaning: 'warn',
   },
+  {
+    when: family('notes_up', 'databases="clients"'),
+    text: 'Not sure: a client uses another database',
+    next: 'Give the exporters the database of the client. The log of the client’s exporter names both databases.',
+    meaning: 'warn',
+  },
 ];
 
 /** The words for each rank of the recording rule. With working exporters, the lowest of all resources is shown. */
@@ -61,7 +67,7 @@ const OF_RESOURCES: readonly Omit<Answer, 'when'>[] = [
   },
   {
     text: 'Not if its pod dies: nobody reads notes',
-    next: 'Run a central exporter of this version for each Redis, with no database in its address.',
+    next: 'Run a central exporter of this version for each Redis, with no database in its address. Under stores, list each database, such as 2 as the store db2.',
     meaning: 'warn',
   },
   {
@@ -91,7 +97,7 @@ export function wouldPageTiles(): PanelSource[] {
       ...tile,
       title: 'Would a loss page now?',
       description:
-        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It assumes that clients write loss notes, and that the central exporter selects their keys. It cannot see Alertmanager, its silences or your pager.',
+        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It assumes that clients write loss notes, that the central exporter selects their keys, and that all exporters of a store have the same address. It cannot see Alertmanager, its silences or your pager.',
       noData: 'Not known',
       width: 9,
       textPx: 17,

@@ -283,7 +283,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     publishVerdict: (all: readonly (readonly [resource: string, reason: ReasonCode])[]) =>
       own.verdict.publish(all.map((values) => ({ values, value: REASONS[values[1]].rank }))),
     /** Shows in which databases loss notes are read. Undefined means that the exporter is not meant to read them. */
-    publishReadingNotes: (databases: Readonly<Record<'own' | 'others', boolean | undefined>>) =>
+    publishReadingNotes: (databases: Readonly<Record<'own' | 'others' | 'clients', boolean | undefined>>) =>
       own.notes_up.publish(
         Object.entries(databases).flatMap(([name, isRead]) =>
           isRead === undefined ? [] : { values: [name], value: Number(isRead) },

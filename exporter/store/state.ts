@@ -22,6 +22,7 @@ import { LossDetails } from './events/loss-details.js';
 import { Losses } from './events/losses.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
+import { ClientDatabases } from './records/client-databases.js';
 import { CountHistory } from './records/count-history.js';
 import { Coverage } from './records/coverage.js';
 import { LeaseUseLog } from './records/lease-use.js';
@@ -77,6 +78,7 @@ export class StoreState {
   readonly ledger: Ledger;
   readonly reports: ClientReports;
   clientNames: ClientNames;
+  readonly clientDatabases: ClientDatabases = new ClientDatabases(this);
   readonly noteStatus: NoteStatus = new NoteStatus(this);
 
   // State that is kept for each resource (a group of locks).

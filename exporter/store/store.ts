@@ -107,6 +107,7 @@ export class Store {
     state.settings = settings;
     state.inference?.settingsChanged();
     state.clientNames = new ClientNames(settings, state.metrics);
+    state.clientDatabases.forget();
     state.policies.publish();
     await this.stateFile?.setRevealKeys(settings.revealKeys);
     const old = state.sampling;

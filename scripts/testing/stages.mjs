@@ -75,7 +75,11 @@ export const ALL_STAGES = [
     },
   },
   vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], AGAIN.redis),
-  vitest('valkey', ['valkey', 'redis-cli', 'test/peers', 'openssl'], AGAIN.redis),
+  vitest(
+    'valkey',
+    ['valkey', 'redis-cli', 'test/peers', 'openssl', 'prometheus'],
+    [...AGAIN.redis, 'test/e2e/losses/installations.test.ts'],
+  ),
   { ...vitest('promtool-3', ['promtool-3'], AGAIN.promtool), onlyComputes: true },
 ];
 

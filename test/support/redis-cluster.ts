@@ -1,6 +1,6 @@
 import { Cluster, type ClusterOptions, type Redis } from 'ioredis';
 import { onFreePort } from './free-port.js';
-import { BRIEF_GOODBYE, type RedisServer, startRedis } from './redis-server.js';
+import { BRIEF_GOODBYE, type RedisServer, type RedisServerOptions, startRedis } from './redis-server.js';
 import { waitFor } from './wait-for.js';
 
 /** Number of hash slots of every Redis cluster. */
@@ -17,6 +17,8 @@ export interface RedisClusterOptions {
   masters?: number;
   /** Default 0. */
   replicasPerMaster?: number;
+  /** Options of every node. */
+  server?: RedisServerOptions;
 }
 
 /** A running Redis cluster of one test. */
@@ -41,7 +43,8 @@ export async function startCluster(options: RedisClusterOptions = {}): Promise<R
     await Promise.all(nodes.map(({ server }) => server.stop()));
   };
   try {
-    for (let count = masters * (1 + replicasPerMaster); count > 0; count -= 1) nodes.push(await startNode());
+    for (let count = masters * (1 + replicasPerMaster); count > 0; count -= 1)
+      nodes.push(await startNode(options.server));
     await join(nodes, masters);
   } catch (error) {
     await stop();
@@ -68,7 +71,7 @@ interface ClusterNode {
 }
 
 /** The default bus port, 10000 above, may lie outside the range of ports; so it is chosen as well. */
-function startNode(): Promise<ClusterNode> {
+function startNode(options: RedisServerOptions = {}): Promise<ClusterNode> {
   return onFreePort(async (busPort) => {
     const args = [
       '--cluster-enabled',
@@ -78,7 +81,7 @@ function startNode(): Promise<ClusterNode> {
       '--cluster-node-timeout',
       '2000',
     ];
-    const server = await startRedis({ args });
+    const server = await startRedis({ ...options, args: [...args, ...(options.args ?? [])] });
     return { server, busPort, admin: server.client() };
   });
 }

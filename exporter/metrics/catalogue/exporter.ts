@@ -182,7 +182,7 @@ export const STORE_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: ['store', 'databases'],
-    help: '1 while the exporter reads the loss notes of this store (databases="own"), or checks the server’s other databases for notes ("others"). Absent in sidecars and shards.',
+    help: '1 while the exporter reads the loss notes of this store (databases="own"), or checks the server’s other databases for notes ("others"). Both are absent in sidecars and shards. Any exporter shows 0 with databases="clients" if a lock client of this store uses another database.',
   },
   verdict: {
     sources: [],

@@ -3,7 +3,7 @@ import { NOTES_KEY } from '../../../contract/loss-notes.js';
 import type { Log } from '../../model/log.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
-import { ignoreFailure, isLastingRefusal } from '../../redis/errors.js';
+import { ignoreFailure, isDatabaseRefused, isLastingRefusal } from '../../redis/errors.js';
 import { COMMANDS } from '../../redis/rights.js';
 import { msToMultiple } from '../schedule.js';
 
@@ -12,6 +12,10 @@ const EVERY_MS = 5000;
 const REFUSED_MS = 900_000;
 /** Bounds the commands of one search on a server with very many databases. The others come in later searches. */
 const MAX_AT_ONCE = 32;
+
+const UNREAD = 'loss notes in other databases are not read';
+const LIST_THEM =
+  'give the exporter’s user alldbs instead of db=, and reload the exporter; or list the allowed databases under stores';
 
 export interface NoteSearchOptions {
   /** The exporter's own database. */
@@ -41,6 +45,8 @@ export class NoteSearch {
   /** The databases that the present round has not checked yet. */
   #waiting: number[] = [];
   #refusedMs: number | undefined;
+  /** The missing ACL rule that the log named last. */
+  #loggedNeed: string | undefined;
   #isStopped = false;
 
   constructor(options: NoteSearchOptions) {
@@ -106,10 +112,14 @@ export class NoteSearch {
   #accepts(replies: readonly unknown[]): boolean {
     const { log, clock } = this.#options;
     if (!replies.some(isLastingRefusal)) return !replies.some((reply) => reply instanceof Error);
-    if (this.#refusedMs === undefined)
-      log.info('loss notes in other databases are not read, because Redis refuses that', {
-        needs: COMMANDS.database,
-      });
+    const isLimited = replies.some((reply) => reply instanceof Error && isDatabaseRefused(reply.message));
+    const needs = isLimited ? 'alldbs' : COMMANDS.database;
+    if (needs !== this.#loggedNeed) {
+      if (isLimited)
+        log.warn(`${UNREAD}, because the user may not use all of them`, { needs, hint: LIST_THEM });
+      else log.info(`${UNREAD}, because Redis refuses that`, { needs });
+    }
+    this.#loggedNeed = needs;
     this.#refusedMs = clock.monoMs();
     return false;
   }

@@ -87,7 +87,8 @@ async function readKeys(
 ): Promise<HeldSampleResult> {
   const sample = new HeldSample(options, onReading);
   const set = await options.deployment.nodes().catch(readFailure);
-  if (!('sweep' in set)) return { ...sample.sums, errors: [set.reason], refusal: set.refusal, failures: [], hasFailed: true };
+  if (!('sweep' in set))
+    return { ...sample.sums, errors: [set.reason], refusal: set.refusal, failures: [], hasFailed: true };
   const nodes = [...(await groupByNode(set, locks, options.heldKeys))];
   const results = await Promise.all(nodes.map(([node, nodeLocks]) => readNode(node, nodeLocks, sample)));
   const failures = results.filter((failure) => failure !== undefined);

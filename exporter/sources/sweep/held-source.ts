@@ -79,7 +79,9 @@ export class HeldSource implements SampleSource {
  * Builds the outcome of a failed sample. If the list of nodes could not be fetched, it has a reason but names no node.
  */
 function failedHeldSample({ errors, failures, refusal }: HeldSampleResult): SampleOutcome {
-  return failures.length > 0 ? failedSample(failures) : { kind: 'failed', reason: errors[0] ?? 'other', refusal };
+  return failures.length > 0
+    ? failedSample(failures)
+    : { kind: 'failed', reason: errors[0] ?? 'other', refusal };
 }
 
 function whyIncomplete({ errors, failures, counts }: HeldSampleResult): IncompleteReason[] {

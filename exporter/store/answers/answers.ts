@@ -144,6 +144,7 @@ export function createAnswers(
         troubles,
         warnings: [
           ...(sampled ? lockWarnings(sampled) : []),
+          ...state.clientDatabases.warnings().map((one) => ({ store, ...one })),
           ...state.noteStatus.warnings().map((one) => ({ store, ...one })),
         ],
         hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,

@@ -36,9 +36,10 @@ export class StateGauges {
   }
 
   #publishNotes(): void {
-    const { metrics, notes, sampling, isSamplingBroken } = this.#state;
+    const { metrics, notes, sampling, isSamplingBroken, clientDatabases } = this.#state;
     const own = notes && notes.state === 'ok' && !isSamplingBroken;
-    metrics.publishReadingNotes({ own, others: sampling?.noteSearch?.isWorking });
+    const clients = clientDatabases.others.length > 0 ? false : undefined;
+    metrics.publishReadingNotes({ own, others: sampling?.noteSearch?.isWorking, clients });
   }
 
   #countEvicted(): void {

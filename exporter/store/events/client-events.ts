@@ -72,6 +72,7 @@ export class ClientEvents implements ReportPort {
   }
 
   heartbeat(batch: BatchFacts): void {
+    this.#state.clientDatabases.reported(batch);
     this.publish(this.#state.ledger.heartbeat(batch));
   }
 

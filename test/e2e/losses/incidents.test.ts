@@ -1,11 +1,15 @@
 // Which losses the exporters publish under the kind `incident`, with a real Redis and a real lock client.
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { createHttpEmitter, LockClient } from '../../../client/index.js';
 import { startExporterProcess } from '../../support/exporter-process.js';
 import { startSentinel } from '../../support/redis-sentinel.js';
 import { startRedis } from '../../support/redis-server.js';
+import { signalProcess } from '../../support/signal-process.js';
+import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
 
 const KEY = 'lock:stock:1';
@@ -39,10 +43,10 @@ describe.concurrent.for([
     return { locks, exporters, inIncident };
   }
 
-  async function withOneServer(context: TestContext) {
+  async function withOneServer(context: TestContext, db = 0) {
     const server = await startRedis();
     context.onTestFinished(() => server.stop());
-    const redis = server.client({ retryStrategy: () => 50 });
+    const redis = server.client({ db, retryStrategy: () => 50 });
     return { server, redis, ...(await startSite(context, server.url, redis)) };
   }
 
@@ -50,6 +54,15 @@ describe.concurrent.for([
 
   it('marks a lock that is lost in a Redis restart', async (context) => {
     const { server, redis, locks, inIncident } = await withOneServer(context);
+    const lease = await locks.acquire(KEY, LEASE);
+    await server.restart();
+    await answers(redis);
+    await lease.release();
+    expect(await inIncident()).toEqual(modes.map(() => true));
+  });
+
+  it('marks a loss in another database, whose store opens only after the restart', async (context) => {
+    const { server, redis, locks, inIncident } = await withOneServer(context, 2);
     const lease = await locks.acquire(KEY, LEASE);
     await server.restart();
     await answers(redis);
@@ -91,4 +104,44 @@ describe.concurrent.for([
     await lease.release();
     expect(await inIncident()).toEqual(modes.map(() => false));
   });
+});
+
+it('a store that a reload adds knows the restart of its own server, and not that of another', async (context) => {
+  const [restarted, steady] = await Promise.all([startRedis(), startRedis()]);
+  const dir = makeTempDir('incidents');
+  context.onTestFinished(async () => {
+    await Promise.all([restarted.stop(), steady.stop()]);
+    dir.remove();
+  });
+  const file = join(dir.path, 'settings.yml');
+  const list = (urls: Record<string, string>) => {
+    const stores = Object.entries(urls).map(([store, url]) => ({ store, 'redis-url': url }));
+    writeFileSync(file, JSON.stringify({ stores }));
+  };
+  list({ first: restarted.url });
+  const exporter = await startExporterProcess(['--config', file]);
+  context.onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
+  const isUp = (store: string) => waitFor(() => exporter.value('redis_lock_up', { store }), { what: store });
+  await isUp('first');
+  await restarted.kill();
+  await exporter.process.stdout.next(/ECONNREFUSED/, { what: 'the outage' });
+  await restarted.restart();
+
+  list({ same: `${restarted.url}/2`, other: `${steady.url}/2` });
+  signalProcess(exporter.process.pid, 'SIGHUP');
+  const isInIncident = async (store: string, redis: Redis) => {
+    await isUp(store);
+    const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl, onWarning() {} });
+    const locks = new LockClient({ redis, store, emitter, commandTimeoutMs: 10_000, onWarning() {} });
+    const lease = await locks.acquire(KEY, LEASE);
+    await redis.del(KEY);
+    await lease.release();
+    await locks.close();
+    const timeOf = (kind: string) =>
+      exporter.value('redis_lock_last_event_timestamp_seconds', { store, kind });
+    await waitFor(() => timeOf('lost'), { what: 'the loss' });
+    return (await timeOf('incident')) !== undefined;
+  };
+  expect(await isInIncident('same', restarted.client({ db: 2 }))).toBe(true);
+  expect(await isInIncident('other', steady.client({ db: 2 }))).toBe(false);
 });

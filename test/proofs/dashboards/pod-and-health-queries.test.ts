@@ -41,6 +41,11 @@ it.each([
     [...SIDECAR, ...CENTRAL.slice(0, -1)],
   ],
   [
+    'Not sure: a client uses another database',
+    'a client locks in another database than its store',
+    [...SIDECAR, ...CENTRAL, ...target('a', { 'notes_up databases="clients"': '0x20' })],
+  ],
+  [
     'Not always: a central exporter is missing',
     'the central exporter has left',
     [...SIDECAR, ...exporter('central', 'sweep', GONE)],

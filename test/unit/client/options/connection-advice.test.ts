@@ -1,5 +1,5 @@
 import { Cluster, Redis } from 'ioredis';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createLockConnection, judgeConnection } from '../../../../client/index.js';
 
 /** What is said of a connection that never connects. */
@@ -75,3 +75,23 @@ test.each([
     connection.disconnect();
   },
 );
+
+test.each<[object, boolean]>([
+  [{ redisOptions: { db: 2 } }, true],
+  [{ redisOptions: { db: 0 } }, false],
+  // ioredis ignores this one.
+  [{ db: 2 }, false],
+])('whether a Cluster with the options %o causes a warning about its database: %s', (options, warns) => {
+  const codes = codesOf(new Cluster([], { lazyConnect: true, ...options }));
+  expect(codes.includes('cluster_database')).toBe(warns);
+});
+
+test('createLockConnection warns that it ignores the db of a Cluster, and does not move the locks', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const options = { lazyConnect: true, cluster: [{ host: '127.0.0.1', port: 1 }], db: 2 };
+  expect(codesOf(createLockConnection(options))).toEqual([]);
+  expect(warn.mock.calls).toMatchObject([
+    [expect.stringContaining('ignores db'), { code: 'cluster_database' }],
+  ]);
+});

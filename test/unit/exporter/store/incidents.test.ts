@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { Incidents } from '../../../../exporter/store/events/incidents.js';
+import { Incidents, ServerIncidents } from '../../../../exporter/store/events/incidents.js';
 import { FakeClock } from '../../../support/clocks.js';
+import { makeStore } from './make-store.js';
 
 it.each([
   { loss: 'is attributed to a Redis incident that began during its last lease', afterS: 30, isPart: true },
@@ -32,4 +33,36 @@ it.each([
   incidents.begin('outage');
   clock.stall(600_000);
   expect(incidents.includes({ cause, leaseMs: 30_000, atMs })).toBe(isPart);
+});
+
+it.each([
+  ['outage', true],
+  ['restart', true],
+  ['flush', false],
+] as const)(
+  'whether the %s of one database is an incident of another on its server: %s',
+  (kind, isShared) => {
+    const [clock, server] = [new FakeClock(1_700_000_000_000), new ServerIncidents()];
+    const [noticing, other] = [new Incidents(clock, () => server), new Incidents(clock, () => server)];
+    noticing.begin(kind);
+    expect(noticing.includes({ cause: 'deleted' })).toBe(true);
+    expect(other.includes({ cause: 'deleted' })).toBe(isShared);
+    expect(other.has(kind, { fromMs: -Infinity, untilMs: Infinity })).toBe(isShared);
+  },
+);
+
+it('an outage that many stores notice does not evict the earlier incidents of their server', () => {
+  const [clock, server] = [new FakeClock(1_700_000_000_000), new ServerIncidents()];
+  new Incidents(clock, () => server).begin('restart');
+  for (let stores = 0; stores < 100; stores += 1) new Incidents(clock, () => server).begin('outage');
+  expect(server.all.map(({ kind }) => kind)).toEqual(['restart', 'outage']);
+});
+
+it('a store without a watch knows the failover that another store of its server saw', () => {
+  const watching = makeStore();
+  watching.redis.failoverMs = 50_000;
+  const server = { incidents: new ServerIncidents(), stores: [watching.store.state] };
+  const argv = ['--sample-mode', 'off'];
+  expect(makeStore({ argv, server }).store.state.seenInRedis('lock').failover?.untilMs).toBe(50_000);
+  expect(makeStore({ argv }).store.state.seenInRedis('lock').failover).toBeUndefined();
 });

@@ -14,6 +14,7 @@ import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
 import type { RedisSources, SampledRedis, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
 import { createAnswers } from '../../../../exporter/store/answers/answers.js';
 import { MemoryLimits } from '../../../../exporter/store/limits.js';
+import type { Server } from '../../../../exporter/store/state.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { LiveKey } from '../../../../lua/exporter/sampling-scripts.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
@@ -31,6 +32,7 @@ export interface TestStoreOptions {
   firstIncrementHoldMs?: number;
   resourceCap?: number;
   memory?: MemoryLimits;
+  server?: Server;
   notes?: RedisSources['notes'];
   selects?: RedisSources['selects'];
   sampledKeys?: () => SweptKey[];
@@ -50,7 +52,7 @@ export function redisson(holder: string, leftMs: number | null): LiveKey {
 
 /** A store named `orders` whose Redis and ticks are played by the test. A key's resource is its first segment. */
 export function makeStore(options: TestStoreOptions = {}) {
-  const { argv = [], config = '', clock = new FakeClock(START_MS), sampledKeys = () => [] } = options;
+  const { argv = [], config = '', clock = new FakeClock(START_MS), sampledKeys = () => [], server } = options;
   const reading = loadConfig({
     argv: ['--store', 'orders', '--config', 'x.yml', ...argv],
     env: {},
@@ -102,6 +104,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         throw error;
       }),
     memory: options.memory ?? new MemoryLimits(),
+    ...(server && { serverOf: () => server }),
     attachInference: (state, events) =>
       new StoreInference(state, events, { connect: () => sources, onDiscoveryReport() {} }),
     connect: (_, given) => {

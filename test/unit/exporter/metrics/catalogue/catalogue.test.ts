@@ -148,7 +148,7 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.publishExpectedRefusals([['stock', true]]);
     metrics.publishVerdict([['stock', 'safe']]);
     metrics.publishPaging([['stock', 'ok']]);
-    metrics.publishReadingNotes({ own: true, others: false });
+    metrics.publishReadingNotes({ own: true, others: false, clients: undefined });
     metrics.publishSaving('ok');
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);
     metrics.publishHotKeys([{ resource: 'stock', lock: '0123456789abcdef', key: 'lock:stock:1' }]);
