@@ -48,7 +48,7 @@ const OF_EXPORTERS: readonly Answer[] = [
   {
     when: family('notes_up', 'databases="clients"'),
     text: 'Not sure: a client uses another database',
-    next: 'Give the exporters the database of the client. The log of the client’s exporter names both databases.',
+    next: 'Read the log of the client’s exporter, which names both databases and what to change.',
     meaning: 'warn',
   },
 ];
@@ -67,7 +67,7 @@ const OF_RESOURCES: readonly Omit<Answer, 'when'>[] = [
   },
   {
     text: 'Not if its pod dies: nobody reads notes',
-    next: 'Run a central exporter of this version for each Redis, with no database in its address. Under stores, list each database, such as 2 as the store db2.',
+    next: 'Run a central exporter of this version for each Redis. Name no database in its address, or list each under stores.',
     meaning: 'warn',
   },
   {

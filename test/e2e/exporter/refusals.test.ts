@@ -20,7 +20,7 @@ it.each([
   { mode: 'held', scheme: 'redis', path: '/2', error: /unknown command .select./i },
   { mode: 'watch', scheme: 'redis+cluster', path: '', error: /unknown command .cluster.$/i },
 ])(
-  'a Sentinel’s port in $scheme://…$path gets a hint in mode $mode',
+  'a Sentinel’s port gets a hint in mode $mode, with the scheme $scheme and the path $path',
   async ({ mode, scheme, path, error }) => {
     const setup = await startSentinel();
     onTestFinished(() => setup.stop());

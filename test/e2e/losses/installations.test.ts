@@ -67,7 +67,12 @@ async function install({ onTestFinished }: TestContext, row: Installation) {
   };
   const acl = [`${MANUAL_USER} ${rights}`.trim()];
   const cluster = isCluster
-    ? own(await startCluster({ masters: 1, server: { acl, args: ['--cluster-databases', '16'] } }))
+    ? own(
+        await startCluster({
+          masters: 1,
+          server: { acl, args: ['--cluster-databases', '16', '--cluster-announce-ip', '127.0.0.1'] },
+        }),
+      )
     : undefined;
   const redis = cluster?.masters[0] ?? own(await startRedis({ acl }));
   const url = cluster ? redis.url.replace('redis:', 'redis+cluster:') : redis.url;
