@@ -47,6 +47,7 @@ describe('npm test with a stage that cannot run', () => {
   });
   beforeEach(() => {
     for (const name of ['openssl', 'redis-cli']) program(name, '');
+    program('prometheus', 'echo prometheus, version 2.42.0');
   });
 
   it('fails the stage when micromamba is missing to install its server', async () => {
