@@ -215,6 +215,7 @@ const CLASS_OF = {
 acceptOtherCopies(AcquireError, Object.keys(CLASS_OF));
 for (const [id, errorClass] of Object.entries(CLASS_OF)) acceptOtherCopies(errorClass, [id]);
 acceptOtherCopies(LeaseLostError, ['lease_lost']);
+acceptOtherCopies(WorkAbortedError, ['client_closed'], 'WorkAbortedError');
 
 /** Attaches the work's result and release to a loss. */
 export function withWork(loss: LeaseLostError, work: LostWork): LeaseLostError {

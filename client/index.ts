@@ -42,6 +42,7 @@ export {
   LeaseLostError,
   LockContendedError,
   type LockLabel,
+  WorkAbortedError,
 } from './errors.js';
 export { DIAGNOSTICS_CHANNEL, type DiagnosticsMessage } from './events/event-sink.js';
 export type { Locks } from './forms/locks.js';

@@ -59,6 +59,14 @@ export class LockClient extends Locks implements AsyncDisposable {
   }
 
   /**
+   * Sends the events that wait for the exporter, and leaves the client open. Await it before a response after which
+   * the platform freezes the process. It takes half a second at most, and never rejects.
+   */
+  flush(): Promise<void> {
+    return this.#core.context.events.flushForCaller();
+  }
+
+  /**
    * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until
    * all locks are released, and flushes the events. A `withLock` that is still running then keeps its lock, may
    * re-enter a reentrant lock, and still sends events. Other leases are released with a warning, and their signals

@@ -27,7 +27,7 @@ export function adviseOnLoss(cause: LossCause, facts: LossFacts, context: Advice
         change: facts.watchdog ? REMEDIES.shortenPause : REMEDIES.shortenPauseAndRenew,
       };
     case 'renewal_failed':
-      return adviseOnRenewals(facts.renewalError, lease);
+      return adviseOnRenewals(facts, lease);
     case 'slow_work':
       if (hasReachedMaxHold(facts)) return adviseOnMaxHold(facts, context);
       return renewedAtMs(facts) > 0 ? adviseOnLateRenewal(facts, context) : adviseOnSlowWork(facts, context);
@@ -56,7 +56,12 @@ export function isUnanswered(renewalError: string): boolean {
   return renewalError === 'connection' || renewalError === 'command_timeout';
 }
 
-function adviseOnRenewals(error: string | undefined, lease: string): LossAdvice {
+function adviseOnRenewals({ renewalError: error, isConnectionClosed }: LossFacts, lease: string): LossAdvice {
+  if (isConnectionClosed)
+    return {
+      why: `The connection to Redis was closed during the work, so renewals stopped and the lease of ${lease} ended.`,
+      change: REMEDIES.closeAfterWork,
+    };
   if (error === undefined)
     return {
       why: `No renewal was confirmed within the lease of ${lease}, and the client did not say why.`,

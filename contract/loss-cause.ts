@@ -14,6 +14,7 @@ export const LOSS_FIELDS = [
   'watchdog',
   'isScoped',
   'renewalError',
+  'isConnectionClosed',
   'isServerChanged',
   'form',
 ] as const;

@@ -10,17 +10,19 @@ const isOrdinaryInstance = Function.prototype[Symbol.hasInstance];
  * and `require`, or consists of several bundles. The error's id determines its class.
  *
  * @param ids the ids of this class; undefined accepts any id
+ * @param name the errors' `name`, for a class that shares its id with other errors
  */
-export function acceptOtherCopies(errorClass: ErrorClass, ids?: readonly string[]): void {
+export function acceptOtherCopies(errorClass: ErrorClass, ids?: readonly string[], name?: string): void {
   Object.defineProperty(errorClass, Symbol.hasInstance, {
     value(this: unknown, value: unknown): boolean {
       if (isOrdinaryInstance.call(this as ErrorClass, value)) return true;
       // Users' subclasses inherit this function, and must not match the package's own errors.
-      return this === errorClass && isOwnError(value) && (ids === undefined || ids.includes(value.id));
+      if (this !== errorClass || !isOwnError(value)) return false;
+      return (ids === undefined || ids.includes(value.id)) && (name === undefined || name === value.name);
     },
   });
 }
 
-function isOwnError(value: unknown): value is { id: string } {
+function isOwnError(value: unknown): value is { id: string; name: string } {
   return typeof value === 'object' && value !== null && OWN_ERROR in value;
 }

@@ -50,6 +50,8 @@ export const REMEDIES = {
   fenceAfterServerChange: 'Let your storage check the fencing token, because no lease prevents this.',
   outlastConnection:
     'Raise `leaseMs` to twice the longest outage of the connection. If other commands, such as `BLPOP`, share it, give the locks their own.',
+  closeAfterWork:
+    'At a shutdown, follow `close()` with `process.exit()`, and call no `disconnect()` or `quit()` while work runs. If nobody closed the connection, let its `retryStrategy` keep reconnecting.',
   outlastFailover: 'Raise `leaseMs` to twice the time that a failover takes.',
   outlastRestart: 'Find out why Redis restarted, and raise `leaseMs` to twice the time that a restart takes.',
   outlastStall:

@@ -42,4 +42,4 @@ while (!stopping.signal.aborted) {
   await sleep(1000, undefined, { signal: stopping.signal }).catch(() => {});
 }
 await locks.close(); // sends the last events
-redis.disconnect();
+redis.disconnect(); // safe here, because the loop has waited for its work

@@ -65,4 +65,4 @@ for (let tickMs = 0; !stopping.signal.aborted; ) {
   await sleep(tickMs - Date.now(), tickMs, { signal: stopping.signal }).then(runOnce, () => {});
 }
 await locks.close(); // sends the last events
-redis.disconnect();
+redis.disconnect(); // safe here, because the loop has waited for its work

@@ -83,7 +83,6 @@ async function stop() {
   console.log('stopping');
   await new Promise((resolve) => server.close(resolve)); // waits for the running requests
   await locks.close({ workMs: 10_000 }); // waits for orders whose callers have hung up
-  redis.disconnect();
-  database.disconnect();
+  process.exit(); // closing the connection instead would stop the renewals of an order that is still running
 }
 process.once('SIGTERM', stop).once('SIGINT', stop);

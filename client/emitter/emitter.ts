@@ -89,8 +89,11 @@ export interface EventChannel {
    * lease than all others. Not called when a hold ends.
    */
   holdsChanged(): void;
-  /** Sends pending events, for at most `timeoutMs`, and stays open. Omit it if events are never queued. Never rejects. */
-  flush?(timeoutMs: number): Promise<void>;
+  /**
+   * Sends pending events, for at most `timeoutMs`, and stays open. Omit it if events are never queued. Never rejects.
+   * @param options with `endsAtFailure`, it does not wait for a retry
+   */
+  flush?(timeoutMs: number, options?: { readonly endsAtFailure?: boolean }): Promise<void>;
   /** Sends pending urgent events within the channel's own time limit, because the process may be about to end. Never rejects. */
   flushUrgent?(): Promise<void>;
   /**

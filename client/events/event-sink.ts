@@ -3,12 +3,15 @@ import type { Clock } from '../../contract/clock.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 import type { EventChannel } from '../emitter/emitter.js';
 import type { RedisRuns } from '../redis/redis-run.js';
+import { withinTime } from '../scheduling/within-time.js';
 import { ClientEvent, type EventFields, type EventSubject, type ServerStamp } from './client-event.js';
 
 /** Name of the `node:diagnostics_channel` on which every event is published while somebody subscribes. */
 export const DIAGNOSTICS_CHANNEL = 'redis-lock:event';
 
 const EXIT_FLUSH_MS = 500;
+/** The caller is promised half a second, and a timer can fire late. */
+const CALLER_FLUSH_MS = 450;
 
 /** Message to subscribers of the channel: the event of the contract, without the key. */
 export interface DiagnosticsMessage {
@@ -84,12 +87,17 @@ export class EventSink {
   }
 
   /** Sends pending events without closing the channel. */
-  async flush(timeoutMs: number): Promise<void> {
+  async flush(timeoutMs: number, options?: { readonly endsAtFailure: boolean }): Promise<void> {
     try {
-      await this.#channel.flush?.(timeoutMs);
+      await this.#channel.flush?.(timeoutMs, options);
     } catch {
       // A faulty channel must not keep the client from closing.
     }
+  }
+
+  /** Sends pending events while the application waits. An exporter that refuses the connection costs no waiting. */
+  flushForCaller(): Promise<void> {
+    return withinTime(this.flush(CALLER_FLUSH_MS, { endsAtFailure: true }), CALLER_FLUSH_MS, this.#clock);
   }
 
   /** Sends pending events before a process that has nothing else to do exits. */

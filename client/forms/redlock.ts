@@ -40,6 +40,11 @@ export class Redlock extends Locks implements AsyncDisposable {
     return this.#core.stats;
   }
 
+  /** As `flush` of `LockClient`. */
+  flush(): Promise<void> {
+    return this.#core.context.events.flushForCaller();
+  }
+
   /** As `close` of `LockClient`. The connections stay open. */
   close(options: CloseOptions = {}): Promise<void> {
     return this.#core.close(options);

@@ -2,6 +2,7 @@ import type { LockEvent } from '../../contract/wire/event.js';
 import type { ClientContext } from '../client-context.js';
 import type { LossFacts } from '../errors.js';
 import { duration } from '../events/client-event.js';
+import { isClosedForGood } from '../redis/lock-connection.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { FailureFacts } from '../results.js';
 import type { FoundLoss, HeldLock } from './held-lock.js';
@@ -30,6 +31,7 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
     watchdog: grant.plan.watchdog,
     isScoped: grant.plan.isScoped,
     ...(renewalFailure && { renewalError: nameOf(renewalFailure) }),
+    ...(renewalFailure && isClosedForGood(context.redis) && { isConnectionClosed: true }),
     ...(answer &&
       confirmedBy.id &&
       redisRun?.id &&

@@ -209,6 +209,10 @@ const lostEvent = z.object({
     .regex(/^\w{1,32}$/)
     .optional()
     .describe('Why renewals failed within leaseAgeMs: a reason, or else the first word of Redis’s error'),
+  isConnectionClosed: z
+    .boolean()
+    .optional()
+    .describe('Renewals failed because the connection was closed and would not reconnect'),
   isServerChanged: z
     .boolean()
     .optional()

@@ -1,7 +1,7 @@
 import { suggest } from '../config/values.js';
-import { withDamage } from '../findings/damage.js';
 import { judgeFinding } from '../findings/kinds.js';
 import { resourcesOf, type ShownFinding } from '../findings/shown-finding.js';
+import { withDamage } from '../findings/with-damage.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import { NOT_SEEN } from '../model/verdict.js';

@@ -1,8 +1,8 @@
-import { withDamage } from './damage.js';
 import type { Evidence } from './evidence.js';
 import { kindRow, SEVERITIES } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 import type { TimelineEntry } from './timeline.js';
+import { withDamage } from './with-damage.js';
 
 /**
  * A finding (a detected incident, such as a lost lock) as it is kept in memory. `shown` is replaced when more facts

@@ -8,14 +8,14 @@ import { US_PER_MS } from '../model/basics.js';
 import { measuredTime as time } from '../model/durations.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, wasSeenRemoved } from './causes.js';
-import { type Damage, type Protection, timeAt, timeWithoutLockText } from './damage.js';
+import { type Damage, type Granted, type Protection, timeAt, timeWithoutLockText } from './damage.js';
 import { FAR_BELOW_LEASE } from './lease-advice.js';
-import type { ShownFinding } from './shown-finding.js';
 
 /** The fields of a finding that the answers follow from. */
 export interface ReportedFacts {
   readonly loss?: LossFacts | null;
   readonly work?: WorkEnd;
+  readonly damage?: Damage;
   readonly cause?: string | null;
   readonly failover?: FailoverEffect | undefined;
   readonly stallMs?: number | undefined;
@@ -98,7 +98,7 @@ function adviseOnSlowWork(
 }
 
 /** Says how long the holder worked without its lock, and which writes it reported. */
-export function describeDamage(loss: LossFacts, finding: ShownFinding): string {
+export function describeDamage(loss: LossFacts, finding: Granted & ReportedFacts): string {
   const { work, damage } = finding;
   if (!damage && loss.by === 'max_hold')
     return 'None is known, because the client stopped the work before its lease ended.';
@@ -118,7 +118,7 @@ const COMMITS: Readonly<Record<Protection, string>> = {
 function describeWrites(
   { committedMs, acceptedMs, rejectedMs }: WorkEnd,
   { commit }: Damage,
-  finding: ShownFinding,
+  finding: Granted,
 ): string {
   const at = (ms: number): string => {
     const us = timeAt(finding, ms);

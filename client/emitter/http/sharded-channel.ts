@@ -41,8 +41,8 @@ export class ShardedChannel implements HttpEventChannel {
     return sumStats(this.#shards.map((shard) => shard.stats()));
   }
 
-  async flush(timeoutMs: number): Promise<void> {
-    await Promise.all(this.#shards.map((shard) => shard.flush?.(timeoutMs)));
+  async flush(timeoutMs: number, options?: { readonly endsAtFailure?: boolean }): Promise<void> {
+    await Promise.all(this.#shards.map((shard) => shard.flush?.(timeoutMs, options)));
   }
 
   async flushUrgent(): Promise<void> {

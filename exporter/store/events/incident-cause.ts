@@ -36,6 +36,7 @@ export function incidentCause({ cause, loss, work, lostMs }: DatedLoss, seen: Se
   const lease = { fromMs, untilMs: Math.min(lostMs, fromMs + loss.leaseMs) };
   const { renewalError = 'connection' } = loss;
   if (cause === 'deleted' || cause === 'server_changed') return explainRemoval(lease, seen);
+  if (loss.isConnectionClosed) return {};
   if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError)))
     return withRestart(explainRenewals(lease, seen), lease, seen);
   if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !seen.stall) return {};

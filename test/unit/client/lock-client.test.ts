@@ -1,8 +1,9 @@
 import { channel, subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { DIAGNOSTICS_CHANNEL, type DiagnosticsMessage, LockClient } from '../../../client/index.js';
 import { MAX_CLEAN_UPS } from '../../../client/redis/clean-up.js';
 import { lockId } from '../../../contract/lock-id.js';
+import { FakeClock } from '../../support/clocks.js';
 import { fakeConnection } from './fake-connection.js';
 import { makeBench } from './lock-bench.js';
 
@@ -334,4 +335,14 @@ test.each([{ workMs: -1 }, { timeoutMs: Number.NaN }, 10_000 as never])(
 test('a client can be created and closed with only the redis option', async () => {
   const client = new LockClient({ redis: fakeConnection() });
   await client.close();
+});
+
+test('flush() asks the emitter at once, and resolves although that emitter never finishes', async () => {
+  const clock = new FakeClock();
+  const flush = vi.fn(() => new Promise<void>(() => {}));
+  const open = () => ({ emit() {}, holdsChanged() {}, flush, close: () => Promise.resolve() });
+  const flushed = new LockClient({ redis: fakeConnection(), emitter: { open }, clock }).flush();
+  expect(flush).toHaveBeenCalledOnce();
+  await clock.advance(500);
+  await expect(flushed).resolves.toBeUndefined();
 });

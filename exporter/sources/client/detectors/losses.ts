@@ -11,8 +11,8 @@ import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 import type { Note } from '../../../../contract/wire/note.js';
 import { EARLY_END_US } from '../../../../contract/wire/outcomes.js';
 import type { Cause } from '../../../findings/causes.js';
-import { EARLY_REMOVAL_MS, isOneKey } from '../../../findings/damage.js';
 import type { Loss } from '../../../findings/finding.js';
+import { EARLY_REMOVAL_MS, isOneKey } from '../../../findings/with-damage.js';
 import { type Hold, partyOf } from '../hold.js';
 
 /**
