@@ -1,4 +1,5 @@
 import { suggest } from '../config/values.js';
+import { firstToRead } from '../findings/first-to-read.js';
 import { judgeFinding } from '../findings/kinds.js';
 import { resourcesOf, type ShownFinding } from '../findings/shown-finding.js';
 import { withDamage } from '../findings/with-damage.js';
@@ -126,12 +127,15 @@ function findingText(answer: FindingAnswer, nowMs: number, shown: 'bars' | 'time
   return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries, [finding])}`;
 }
 
-/** Advice for the most severe of the recent findings, or for the newest finding if none is recent. */
-function adviceLines(findings: readonly ShownFinding[], nowMs: number): string[] {
-  const [worst = findings[0]] = findings
-    .filter(({ foundAtMs }) => nowMs - foundAtMs < RECENT_MS)
-    .sort(byGravity);
-  return worst?.id ? ['', `What to do about ${worst.id}: ${judgeFinding(worst).advice}`] : [];
+/**
+ * Chooses the finding to advise on. `worst` is the latest of the most severe recent findings, or the newest if none is
+ * recent. `offered` is the same, or an earlier one like it that knows how its work ended.
+ */
+function chooseFinding(findings: readonly ShownFinding[], nowMs: number) {
+  const recent = findings.filter(({ foundAtMs }) => nowMs - foundAtMs < RECENT_MS).sort(byGravity);
+  const candidates = recent.length > 0 ? recent : findings;
+  const [worst] = candidates;
+  return { worst, offered: worst && firstToRead(worst, candidates) };
 }
 
 /**
@@ -234,11 +238,15 @@ function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }:
     findings.some(({ id }) => id) && `\`${commands.finding}\` shows all facts of one, and whether it pages.`,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);
+  const { worst, offered } = chooseFinding(findings, nowMs);
   return [
     head.filter(Boolean).join(', '),
+    ...(offered && offered !== worst
+      ? [`Start with ${offered.id}, because later losses like it do not show how their work ended.`]
+      : []),
     '',
     ...tableLines(findings, columns, width),
-    ...adviceLines(findings, nowMs),
+    ...(offered?.id ? ['', `What to do about ${offered.id}: ${judgeFinding(offered).advice}`] : []),
     ...(hints.length > 0 ? ['', ...hints] : []),
   ];
 }

@@ -1,4 +1,5 @@
-import { judgeFinding, rowOf } from '../findings/kinds.js';
+import { firstToRead, isEndKnown } from '../findings/first-to-read.js';
+import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
@@ -39,19 +40,23 @@ function kindGroup(group: Group, scene: Context, { linePer, limit, rest }: Listi
   const lineOf = ({ id, store, resource }: ShownFinding) =>
     linePer === 'finding' ? id : JSON.stringify([store, resource]);
   const rows = [...groupBy(group, lineOf).values()];
+  // Keep the line of a finding that knows its end, even if newer ones fill the list.
+  const offered = firstToRead(latest, group);
+  const shown = rows.filter(([first], at) => at < limit || first === offered);
   return html`<div class="group">
 <h3 class="${isOld(latest, scene) ? 'old' : judgeFinding(latest).answer}">${rowOf(latest).title} <small>${amount(group.length, 'finding')}</small></h3>
-<ul>${rows.slice(0, limit).map((row) => findingLine(row, scene))}</ul>
-${rows.length > limit && html`<p class="note">${rows.length - limit} more: ${rest}</p>`}
+<ul>${shown.map((row) => findingLine(row, scene))}</ul>
+${rows.length > shown.length && html`<p class="note">${rows.length - shown.length} more: ${rest}</p>`}
 </div>`;
 }
 
 function findingLine(row: Group, scene: Context): Html {
   const [finding] = row;
-  const { id, lock, holder, foundAtMs } = finding;
+  const { id, lock, holder, foundAtMs, loss } = finding;
+  const isOpen = row.length === 1 && loss !== null && !isGivenUp(finding) && !isEndKnown(finding);
   return html`<li><span>${placeLink(finding, storesOf(scene))}${row.length > 1 && html` <span class="dim">× ${row.length}</span>`}</span>
 <a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>
-<span>${shortPartyText(holder) || 'holder not known'}</span>
+<span>${shortPartyText(holder) || 'holder not known'}${isOpen && html` <span class="dim">end of work not known</span>`}</span>
 <span class="dim">${shortTime(scene.nowMs - foundAtMs)} ago</span></li>`;
 }
 

@@ -66,7 +66,7 @@ export function overviewPage(
     nowMs,
     optionsOf: answers.commandOptions,
   };
-  const worstId = verdict.answer === 'unsafe' ? verdict.reasons[0]?.finding?.id : undefined;
+  const worst = verdict.answer === 'unsafe' ? verdict.reasons[0]?.finding : undefined;
   const stores = storesOf(scene);
   const allHot = answers.hot(SEARCHED_HOT);
   const hot = { ...allHot, locks: chosen(allHot.locks) };
@@ -78,7 +78,7 @@ export function overviewPage(
 <main>
 ${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
-${worstId !== undefined && worstSection(answers.finding(worstId))}
+${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
 <div class="past">

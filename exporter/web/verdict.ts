@@ -50,7 +50,7 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
   const head = first
     ? html`<h1>${capital(first[0].statement)}.</h1>
 <p>${whereText(first, scene)}</p>
-${latestText(first[0], scene)}${lockDetails(first)}
+${findingLinks(first[0], scene)}${lockDetails(first)}
 <p><b>Next step:</b> ${withCode(first[0].advice)}</p>${releaseHint(first[0], scene)}`
     : html`<h1>${answer === 'safe' ? `No loss seen in the last ${period}` : `Every resource ${UNJUDGED}`}.</h1>`;
   const items = others
@@ -97,12 +97,15 @@ function lockDetails(group: Group): Part {
   return [...groupBy(group, idsOf).values()].slice(0, SHOWN_PLACES).map(([line]) => troubleDetails(line));
 }
 
-/** Renders the lock and the holder of the latest finding behind the headline, to which the advice refers. */
-function latestText(line: Line, { findings }: Scene): Part {
-  const finding = findings.find(({ id }) => id === line.finding?.id);
-  if (finding === undefined) return undefined;
-  const { id, lock, library, holder } = finding;
-  return html`<p><b>Latest:</b> lock <code>${revealedKeyText(finding) || lock}</code>${library && ` (${libraryText(finding)})`}, held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>. <a href="/finding/${id}">Open the finding</a></p>`;
+/** Renders the findings behind the headline: first the one to which the advice refers, and then the latest. */
+function findingLinks({ finding }: Line, { findings }: Scene): Part {
+  const link = (label: string, id: string | undefined) => {
+    const found = findings.find((one) => one.id === id);
+    if (found === undefined) return undefined;
+    const { lock, library, holder } = found;
+    return html`<p><b>${label}:</b> lock <code>${revealedKeyText(found) || lock}</code>${library && ` (${libraryText(found)})`}, held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>. <a href="/finding/${id}">Open the finding</a></p>`;
+  };
+  return [link('Latest whose end is known', finding?.endedId), link('Latest', finding?.id)];
 }
 
 function lineText(group: Group, scene: Scene): Html {

@@ -4,6 +4,7 @@
 
 import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
+import { firstToRead } from '../../findings/first-to-read.js';
 import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
@@ -54,7 +55,11 @@ export interface Reason {
   /** Set if the reason concerns another database of the same server, and so none of the store's resources. */
   readonly database?: number;
   /** The latest finding with this reason, and in `count` the number of such findings. */
-  readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & { readonly count: number };
+  readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & {
+    readonly count: number;
+    /** An earlier finding that knows how its work ended, if the latest does not. The advice is then about that one. */
+    readonly endedId?: string;
+  };
 }
 
 /** A setting of Redis that can lose locks, a reason why `--discover` may miss some, or a risk of one resource's locks. */
@@ -260,14 +265,22 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
   ].map((group) => {
     const [latest] = group;
     const { id, kind, foundAtMs, resource } = latest;
+    const offered = firstToRead(latest, group);
+    const judged = judgeFinding(offered);
     return {
-      ...judgeFinding(latest),
+      ...judged,
       code: codeOf(latest),
       ...(kind === 'expired' &&
-        kindOf(resource) === 'unknown' && { advice: `${judgeFinding(latest).advice} ${NAME_THE_KIND}` }),
+        kindOf(resource) === 'unknown' && { advice: `${judged.advice} ${NAME_THE_KIND}` }),
       store,
       resource,
-      finding: { id, kind, foundAtMs, count: group.length },
+      finding: {
+        id,
+        kind,
+        foundAtMs,
+        count: group.length,
+        ...(offered !== latest && { endedId: offered.id }),
+      },
     };
   });
 }

@@ -106,3 +106,12 @@ it('the findings command exits with 1 and "is not an exporter" when the response
   });
   expect([status, error]).toEqual([1, expect.stringContaining('is not an exporter')]);
 });
+
+it('the findings command first names a finding whose end is known, if the newest has none', async () => {
+  const loss = { by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000, loopDelayMs: 0 };
+  const open = { ...FINDING, id: 'aaaaaaaaaaaa', kind: 'lost', loss };
+  const ended = { ...open, id: 'bbbbbbbbbbbb', work: { endMs: 5000 } };
+  const outOf = async (...findings: object[]) => (await runWith(['findings'], { ...FINDINGS, findings })).out;
+  expect(await outOf(open, ended)).toMatch(/Start with b{12}.*\na{12} .*\nb{12} .*What to do about b{12}/s);
+  expect(await outOf(ended, open)).not.toContain('Start with');
+});

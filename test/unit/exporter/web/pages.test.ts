@@ -449,3 +449,27 @@ it.each([
     expect(pageOf({ stores })).not.toContain('<code>--trace auto</code>');
   },
 );
+
+describe('the overview after many losses', () => {
+  const loss = { by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000, loopDelayMs: 0 } as const;
+  const lost = (id: string, facts: Partial<ShownFinding> = {}) =>
+    found('lost', { id, loss, cause: 'slow_work', ...facts });
+  const open = Array.from({ length: 12 }, (_, at) => lost(`open${at}`));
+  const work = { endMs: 5000 };
+  const linksOf = (findings: ShownFinding[]) =>
+    [...pageOf({ findings, view: { resource: 'stock' } }).matchAll(/finding\/(\w+)/g)].map(([, id]) => id);
+
+  it('offers the latest finding whose end is known, then the latest of all, and lists both', () => {
+    const links = linksOf([...open, lost('ended', { work }), lost('older', { work })]);
+    expect(links.slice(0, 13)).toEqual(['ended', 'open0', ...open.slice(0, 10).map(({ id }) => id), 'ended']);
+  });
+
+  it('does not offer a finding with another cause, whose advice would not fit', () => {
+    expect(linksOf([...open, lost('ended', { work, cause: 'pause' })])).not.toContain('ended');
+  });
+
+  it('offers the latest finding once if its end is known', () => {
+    const findings = [lost('ended', { work }), lost('older', { work })];
+    expect(pageOf({ findings })).not.toContain('whose end is known');
+  });
+});
