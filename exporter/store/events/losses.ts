@@ -61,6 +61,8 @@ interface Proof extends LossCircumstances {
  *
  * The first source counts the loss, and the later ones add their details to its finding. The loss's time is
  * published once under each name that a source gives its resource, because the name decides which team is paged.
+ *
+ * If a person has freed the lock with `release`, its client's post or note is listed, but neither counted nor published.
  */
 export class Losses {
   readonly #state: LossState;
@@ -90,7 +92,7 @@ export class Losses {
    * @param loss the finding for the event; undefined if the table of reported holds had no room for this hold
    */
   addPost(event: LostEvent, loss: Loss | undefined): void {
-    const { findings, metrics } = this.#state;
+    const { clock, findings, metrics } = this.#state;
     // A hold that reached `maxHoldMs` was given up on purpose. Another source may still prove that its work went on.
     const isLoss = event.by !== 'max_hold';
     const span = spanOfLoss(event, loss?.holder.grantUs);
@@ -99,6 +101,10 @@ export class Losses {
     if (isLoss) this.#record(event.owner, { isConfirmed: true, ...(counts && { countedBy: 'post' }) });
     if (counts) metrics.recordEvent(event);
     if (loss && counts) this.#state.addFinding(loss);
+    else if (loss && isLoss && this.#isFreed(event.owner))
+      this.#markFreed(proven ? findings.join(loss, proven) : findings.add(loss, clock.wallMs()), {
+        isLogged: !proven,
+      });
     else if (loss) findings.join(loss, proven);
     const { resource, owner, leaseMs } = event;
     if (isLoss)
@@ -119,6 +125,10 @@ export class Losses {
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
     const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs);
     const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, incident);
+    if (this.#isFreed(event.owner)) {
+      this.#markFreed(finding, { isLogged: !proven && isRecent });
+      return;
+    }
     if (counts) this.#countFinding(finding, 'note', atMs);
     const { owner, leaseMs } = event;
     this.#publish({ resource: loss.resource, owner, leaseMs, counts, atMs, cause: loss.cause }, finding);
@@ -197,6 +207,21 @@ export class Losses {
     for (const one of publishedAs) if (this.#state.clock.wallMs() - one.atMs < RECENT_MS) this.#mark(one);
   }
 
+  #isFreed(owner: string): boolean {
+    return this.#state.reports.freed.has(owner);
+  }
+
+  /**
+   * Completes the finding of a holder whose lock a person has freed. Its client may blame its lease, because without a
+   * renewal it cannot know that the key was deleted. The empty `publishedAs` keeps a later run from paging for it.
+   */
+  #markFreed(finding: ShownFinding | undefined, { isLogged }: { readonly isLogged: boolean }): void {
+    const { clock, findings, findingLog } = this.#state;
+    const marked =
+      finding && findings.amend(finding.id, { cause: 'deleted', publishedAs: finding.publishedAs ?? [] });
+    if (marked && isLogged) findingLog.write(marked, clock.monoMs());
+  }
+
   /**
    * Publishes the time of a loss, unless it is already published under this name. A later time would page again once
    * the first alert has ended.
@@ -205,7 +230,7 @@ export class Losses {
     const { clock, findings, incidents, reports } = this.#state;
     const { resource, owner = '', counts, atMs = clock.wallMs() } = proof;
     const earlier = finding?.publishedAs ?? (counts ? [] : reports.losses.get(owner)?.publishedAs) ?? [];
-    if (!counts && (reports.freed.has(owner) || earlier.some((one) => one.resource === resource))) return;
+    if (!counts && (this.#isFreed(owner) || earlier.some((one) => one.resource === resource))) return;
     const kind = finding?.failover ? 'failover' : 'lost';
     const isInIncident = incidents.includes(proof) || incidents.includes({ ...proof, cause: finding?.cause });
     const publication: Publication = { resource, atMs, kinds: isInIncident ? [kind, INCIDENT] : [kind] };
@@ -228,14 +253,16 @@ export class Losses {
    * therefore filter its own duplicates.
    */
   #isCounted(source: LossRecord['countedBy'], owner?: string, finding?: ShownFinding): boolean {
-    const { losses, freed } = this.#state.reports;
+    const { losses } = this.#state.reports;
     // A report has no token, so it is not in `losses`, which is keyed by owner. Only the finding shows that a report
     // came.
     if (finding?.report) return true;
     // A note or report may come after the record in `losses` was evicted, or without an owner.
     if ((source === 'note' || source === 'report') && finding && showsCount(finding)) return true;
     if (owner === undefined) return false;
-    return (source !== 'redis' && freed.has(owner)) || (losses.get(owner)?.countedBy ?? source) !== source;
+    return (
+      (source !== 'redis' && this.#isFreed(owner)) || (losses.get(owner)?.countedBy ?? source) !== source
+    );
   }
 
   #record(owner: string, news: LossRecord): void {
@@ -250,8 +277,12 @@ export class Losses {
   }
 }
 
-/** Whether a finding shows that its hold was counted as lost. An overlap may be proven before the loss is. */
+/**
+ * Whether a finding shows that its hold was counted as lost. An overlap may be proven before the loss is, and the loss
+ * of a freed lock is published under no name.
+ */
 function showsCount(finding: ShownFinding): boolean {
   const { kind, loss, publishedAs } = finding;
+  if (publishedAs?.length === 0) return false;
   return isCountedAsLost(finding) && (kind !== 'overlap' || Boolean(loss ?? publishedAs));
 }

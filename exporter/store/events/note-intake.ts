@@ -162,13 +162,12 @@ export class NoteIntake {
 
   #apply({ note, writtenMs }: DatedNote): void {
     const state = this.#state;
-    const { clock, reports, losses } = state;
+    const { clock, losses } = state;
     const { lock, owner } = note.event;
     const key = note.keyBase64 ? Buffer.from(note.keyBase64, 'base64').toString('latin1') : state.keyOf(lock);
     const lostMs = writtenMs - note.delayMs;
     const age = clock.monoMs() - lostMs < RECENT_MS ? 'recent' : 'old';
-    if (losses.isConfirmed(owner) || reports.freed.has(owner) || !this.#isResponsibleFor(note, key, age))
-      return;
+    if (losses.isConfirmed(owner) || !this.#isResponsibleFor(note, key, age)) return;
 
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);

@@ -186,6 +186,8 @@ export function judgeFindingPaging(
   const alert = alertOf(finding);
   const muted = whyMuted(alert ?? 'RedisLockLost', facts);
   if (alert || muted) return muted ? { pages: false, text: muted } : { pages: true, text: alert ?? '' };
+  if (finding.publishedAs?.length === 0)
+    return { pages: false, text: 'a person freed the lock, and notified this exporter' };
   if (finding.kind !== 'expired' || finding.certain === false || finding.cause)
     return { pages: false, text: 'no loss is proven' };
   if (facts.policy.kind === 'unknown' && !facts.wasMutex) return { pages: false, text: whyUnknown(facts) };
@@ -201,6 +203,8 @@ export function alertOf(finding: ShownFinding): LossAlert | undefined {
   if (kind === 'overlap') return 'RedisLockOverlap';
   if (kind === 'fence_regression') return 'RedisLockFenceRegression';
   if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
+  // The loss of a lock that a person has freed is published under no name.
+  if (finding.publishedAs?.length === 0) return undefined;
   // A failover that became known only after the loss was published does not change its alert.
   const isFailover = finding.publishedAs?.some(({ kinds }) => kinds.includes('failover')) ?? finding.failover;
   if (kind === 'lost' && isFailover) return 'RedisLockFailover';

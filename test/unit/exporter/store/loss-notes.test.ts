@@ -122,16 +122,63 @@ it.each([
   },
 );
 
-it('ignores the loss note of a lock that an operator released manually, even after a restart', async () => {
-  const [first, next] = [await bench(), await bench()];
-  freedByPerson(first.store.state, HOLD.owner);
-  new SavedWatch(next.store.state).restore(new SavedWatch(first.store.state).save(), {
-    isStillWatched: false,
-  });
-  for (const { play, times, findings } of [first, next]) {
+describe('a live holder whose lock a person has freed', () => {
+  const FREED = { kind: 'lost', cause: 'deleted', publishedAs: [] };
+  /** The bench's client sends no heartbeats, so its hold is also listed as abandoned. */
+  const isLoss = ({ kind }: { readonly kind: string }) => kind !== 'abandoned';
+
+  it.each(['note', 'note note', 'note trace', 'grant post', 'grant post note', 'grant note post'])(
+    'is listed and logged once, without a count or a page, when its evidence arrives in the order: %s',
+    async (order) => {
+      const { store, play, counts, times, findings, answers, lines } = await bench();
+      freedByPerson(store.state, HOLD.owner);
+      await play(order);
+      expect([await counts(), await times(), lines.length]).toEqual([{}, {}, 1]);
+      expect(findings().filter(isLoss)).toMatchObject([FREED]);
+      expect(answers.finding(findings()[0]?.id ?? '')?.paging).toEqual({
+        pages: false,
+        text: expect.stringContaining('a person freed the lock'),
+      });
+    },
+  );
+
+  it('gets the end of its work from the second note', async () => {
+    const { store, play, write, wait, findings } = await bench();
+    freedByPerson(store.state, HOLD.owner);
     await play('note');
-    expect([await times(), findings()]).toEqual([{}, []]);
-  }
+    const work = { endMs: 4000, committedMs: 3900 };
+    write(noteOf({}, { delayMs: END_DELAY_MS, work }));
+    await wait();
+    expect(findings()).toMatchObject([{ ...FREED, work }]);
+  });
+
+  it('still pages for an overlap with the next holder', async () => {
+    const { store, play, findings, answers } = await bench();
+    freedByPerson(store.state, HOLD.owner);
+    await play('grant post overlap');
+    expect(
+      findings()
+        .filter(isLoss)
+        .map(({ id }) => answers.finding(id)?.paging.text),
+    ).toEqual(['RedisLockOverlap']);
+  });
+
+  it.each([
+    ['before', ''],
+    ['after', 'note'],
+  ])('causes no page if the exporter restarts %s its note', async (_, order) => {
+    const [first, next] = [await bench(), await bench({ seed: 2 })];
+    freedByPerson(first.store.state, HOLD.owner);
+    await first.play(order);
+    for (const kept of first.store.state.findings.list.all())
+      next.store.state.restoreFinding(wholeFinding(kept));
+    new SavedWatch(next.store.state).restore(new SavedWatch(first.store.state).save(), {
+      isStillWatched: false,
+    });
+    await next.play('note');
+    expect([await next.counts(), await next.times()]).toEqual([{}, {}]);
+    expect(next.findings()).toMatchObject([FREED]);
+  });
 });
 
 it.each([

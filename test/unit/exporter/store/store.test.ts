@@ -166,7 +166,7 @@ it('on shutdown, warns that some findings were omitted from the log by its rate 
   expect(warnings().slice(20)).toEqual(['further findings were not logged, and are forgotten']);
 });
 
-it('shows the loss of a manually released lock in its timeline, but does not count, list or log it', async () => {
+it('shows the loss of a manually released lock in its timeline and as a finding, but does not count it', async () => {
   const { answers, store, acquire, lose, loseMany, metrics, warnings } = makeBench();
   acquire(1);
   expect([freedByPerson(store.state, HOLD.owner), freedByPerson(store.state, 'ffffffffffffffff')]).toEqual([
@@ -176,7 +176,7 @@ it('shows the loss of a manually released lock in its timeline, but does not cou
   lose();
   const losses = async () =>
     [...(await readSeries(metrics))].filter(([name, value]) => name.includes('lost_total') && value > 0);
-  expect([await losses(), answers.findings().findings, warnings()]).toEqual([[], [], []]);
+  expect([await losses(), answers.findings().findings.length, warnings().length]).toEqual([[], 1, 1]);
   expect(answers.timeline(HOLD.lock).entries).toMatchObject([
     { kind: 'acquire' },
     { kind: 'release', app: 'a person' },
