@@ -8,6 +8,9 @@ import { nameIn } from './holder-names.js';
 const HOLDER_TEXTS = ['host', 'process', 'thread', 'job', 'name'] as const;
 export type HolderText = (typeof HOLDER_TEXTS)[number];
 
+/** Matches the value of a hash field in a reentrant lock: how many times the holder has acquired it. */
+export const COUNT = /^[1-9]\d{0,8}$/;
+
 /** One holder of a lock, as the key's content describes it. Texts have one character for each byte. */
 export interface Holder extends OwnerInfo {
   /** Identifies the holder: the whole value of a string, the field of a hash, or the member of a set. */

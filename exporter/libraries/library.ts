@@ -246,8 +246,8 @@ interface TraceHints {
   /** The library's renewal recreates the key if it is missing. Default: learnt from MONITOR's output. */
   readonly retakesOnRenewal?: boolean;
   /**
-   * A refused acquire looks like the library's other script calls, so failed calls and wait times are unknown. Default
-   * false.
+   * A refused acquire looks like the library's other script calls, or a retry like a new call. So failed calls and
+   * wait times are unknown. Default false.
    */
   readonly hidesCalls?: boolean;
 }
@@ -285,6 +285,11 @@ interface DiscoverHints {
    * Default false.
    */
   readonly isLeader?: boolean;
+  /**
+   * Data can have the same content, such as a cart with one product. So keys that are not named like a lock count as
+   * its locks only if their TTL is short. Default false.
+   */
+  readonly mayBeData?: boolean;
   /** Matches the names of its locks that are meant to expire, and are never released. */
   readonly neverReleased?: RegExp;
 }

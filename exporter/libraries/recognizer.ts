@@ -3,7 +3,7 @@ import { reportsEvents } from '../../contract/token-mark.js';
 import { type KeyContent, readContent } from '../../lua/exporter/key-content.js';
 import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import { LIBRARIES } from './all.js';
-import { type Holder, holderOf } from './holders.js';
+import { COUNT, type Holder, holderOf } from './holders.js';
 import type { Library } from './library.js';
 import { anyOf, HelperNames, LibraryNames } from './names.js';
 
@@ -30,9 +30,6 @@ const UNKNOWN_LOCK: RecognisedLock = {
 
 /** Redis types that are not locks. The exception is a set whose members are recognised. */
 const HELPER_TYPES: ReadonlySet<string | null> = new Set(['list', 'set', 'stream']);
-
-/** Matches the value of a hash field in a hand-written reentrant lock: how many times the holder has acquired it. */
-const COUNT = /^[1-9]\d{0,8}$/;
 
 const HELPERS = LIBRARIES.flatMap((library) =>
   (library.helpers ?? []).map((one) => new HelperNames(library, one)),

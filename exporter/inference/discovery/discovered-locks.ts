@@ -32,7 +32,7 @@ import {
 } from './plan.js';
 import { type Resource, resourceNameFor, ruleOf, separatingRules, stableRuleFor } from './resources.js';
 import { type DiscoveredLock, restoreLock, type SavedDiscovery, saveLock } from './saved-discovery.js';
-import { isFoundByDeletions, type KeyFamily, KeyHistory, total } from './seen-keys.js';
+import { hasDataContent, isFoundByDeletions, type KeyFamily, KeyHistory, total } from './seen-keys.js';
 import { dataShapesUnder, forAllSiblings, prefixesUnder, sharedPatterns } from './shared-patterns.js';
 import { siblingRules, variantsOf } from './siblings.js';
 
@@ -394,9 +394,9 @@ export class DiscoveredLocks {
     const byShape = groupBy(seen, ({ shape }) => shape);
     for (const [id, { family, isRestored }] of this.#locks) {
       const isByValueOnly = family.category !== 'library' && !saysLock(family.shape);
-      const isRefuted = ({ category, traced }: KeyFamily) =>
-        (isRestored && category === 'data' && family.category !== 'data' && !isFoundByDeletions(family)) ||
-        (isByValueOnly && traced === 'overwritten');
+      const isRefuted = (now: KeyFamily) =>
+        (isRestored && hasDataContent(now) && !hasDataContent(family) && !isFoundByDeletions(family)) ||
+        (isByValueOnly && now.traced === 'overwritten');
       if (byShape.get(family.shape)?.every(isRefuted)) this.#locks.delete(id);
     }
   }

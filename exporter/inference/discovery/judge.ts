@@ -1,7 +1,7 @@
 import { mayHaveSecret } from '../../../contract/key-ids.js';
 import { clearlySaysLock, dataWordOf, saysLeader, saysLock } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
-import { type KeyFamily, type KeyHistory, total } from './seen-keys.js';
+import { HASH_LEASE_MS, hasDataContent, type KeyFamily, type KeyHistory, total } from './seen-keys.js';
 import { GUESSABLE } from './token-traits.js';
 
 /**
@@ -36,7 +36,9 @@ const DATA: Judgement = { is: 'data', reason: '' };
 
 /** Decides by name, value and behaviour whether a group of similarly named keys are locks. */
 export function judge(family: KeyFamily): Judgement {
-  const { category, shape, keys, traced } = family;
+  const { category, library, shape, keys, traced } = family;
+  const mayBeData = library?.discover?.mayBeData && leaseOf(keys) > HASH_LEASE_MS && !saysLock(shape);
+  if (category === 'hash' || mayBeData) return judgeHash(family);
   if (category === 'library') return { is: 'lock', reason: behaviourOf(keys) };
   if (traced === 'lock') return { is: 'lock', reason: 'the trace saw it released by its token' };
   if (category === 'brief') return judgeBrief(family);
@@ -65,6 +67,15 @@ function isCleanlyReleased(keys: readonly KeyHistory[]): boolean {
     total(keys, 'expired') <= releases / 10 &&
     total(keys, 'replaced') <= releases
   );
+}
+
+/**
+ * Lists hashes that look like a reentrant lock and are mostly deleted in time. They are never monitored unasked, because
+ * MONITOR proves only string locks, and a counter that is reset behaves the same.
+ */
+function judgeHash({ shape, keys }: KeyFamily): Judgement {
+  if (total(keys, 'released') <= total(keys, 'expired') || dataWordOf(shape) !== undefined) return DATA;
+  return { is: 'doubtful', reason: `${behaviourOf(keys)}: a lock in a hash, or a counter that is reset` };
 }
 
 function judgeBrief({ shape, keys, release }: KeyFamily): Judgement {
@@ -197,7 +208,7 @@ export function isDataUnderLockPattern(family: KeyFamily, locks: readonly KeyFam
     locks.flatMap((one) => (one.category === category ? one.keys : [])).map(({ token }) => token?.length),
   );
   if (
-    category === 'data' ||
+    hasDataContent(family) ||
     traced === 'overwritten' ||
     !keys.some(({ token }) => lengths.has(token?.length))
   )

@@ -80,7 +80,8 @@ export function saveLock(
   const changes = Object.fromEntries(COUNTED.map((change) => [change, total(keys, change)]));
   return {
     shape,
-    look: category,
+    // Keys of the category `hash` are never selected, so the saved format has no name for it.
+    look: category === 'hash' ? 'data' : category,
     shownLibrary: family.library?.id,
     library: library?.id,
     reason,

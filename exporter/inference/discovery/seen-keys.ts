@@ -30,10 +30,11 @@ const CLOSE_POLLS_MS = { first: 10_000, last: 4000 };
  * - `library`: unique to one lock library.
  * - `token`: a small random value.
  * - `flag`: another small value that hand-written locks use.
+ * - `hash`: an expiring hash whose only field looks like a holder with its count. Never more than a guess.
  * - `brief`: the key was gone before it could be read, or its value does not matter.
  * - `data`: anything else.
  */
-type KeyCategory = 'library' | 'token' | 'flag' | 'brief' | 'data';
+type KeyCategory = 'library' | 'token' | 'flag' | 'hash' | 'brief' | 'data';
 
 /** A family: keys of one category and one shape. A shape is a key name with `*` for each id, such as `order:*`. */
 export interface KeyFamily {
@@ -57,6 +58,11 @@ export interface KeyFamily {
 /** Whether the keys count as locks only because MONITOR showed them being deleted by the clients that had set them. */
 export function isFoundByDeletions({ category, release }: KeyFamily): boolean {
   return category === 'brief' && release !== undefined;
+}
+
+/** Whether the keys count as data beside a discovered lock of the same shape, because of their content. */
+export function hasDataContent({ category }: KeyFamily): boolean {
+  return category === 'data' || category === 'hash';
 }
 
 type Traits = Pick<KeyFamily, 'category' | 'library'> & { readonly hasNoExpiry: boolean };
@@ -208,12 +214,13 @@ export class SeenKeys {
     const known = this.#followed.get(name);
     // Treat a key that cannot be a lock as absent, because the exporter would skip it even if a key pattern matched.
     if (lock === undefined) this.#sawFree(name, nowMs);
-    else if (known?.category === categoryOf(name, lock)) known.history.sawHeld(lock, live.leftMs, nowMs);
+    else if (known?.category === categoryOf(name, lock, live))
+      known.history.sawHeld(lock, live.leftMs, nowMs);
     else this.#addNew(name, lock, live, nowMs, quota);
   }
 
   #addNew(name: string, lock: RecognisedLock, live: LiveKey, nowMs: number, quota: Quota): void {
-    const category = categoryOf(name, lock);
+    const category = categoryOf(name, lock, live);
     const history = this.#keep(
       name.slice(0, MAX_NAME_BYTES),
       { category, library: lock.library, hasNoExpiry: live.leftMs === null },
@@ -292,11 +299,21 @@ const TOKEN = /^(?=.*[A-Za-z])(?=.*\d|.*[a-z][A-Z].*[a-z][A-Z])(?!\w+:\/\/|\/)[\
 /** Value of a hand-written lock: a constant, or a Unix timestamp in seconds or finer. */
 const FLAG = /^(?:[01]?|true|yes|locked|lock|1\d{9}(?:\d{3}){0,3}(?:\.\d+)?)$/i;
 
-function categoryOf(name: string, { library, content, holders }: RecognisedLock): KeyCategory {
+/** Longest TTL at which a hash may be a lock although its name does not say so. Carts and sessions live longer. */
+export const HASH_LEASE_MS = 600_000;
+
+function categoryOf(
+  name: string,
+  { library, content, holders }: RecognisedLock,
+  { leftMs }: LiveKey,
+): KeyCategory {
   if (name.length > MAX_NAME_BYTES) return 'data';
   if (library) return 'library';
-  if (content?.type !== 'string') return holders.length === 1 && saysLock(name) ? 'flag' : 'data';
-  return categoryOfString(name, unwrapped(content.value));
+  if (content?.type === 'string') return categoryOfString(name, unwrapped(content.value));
+  if (holders.length === 1 && saysLock(name)) return 'flag';
+  const isOneHolder =
+    content?.type === 'hash' && content.fields.size === 1 && TOKEN.test(holders[0]?.token ?? '');
+  return isOneHolder && leftMs !== null && leftMs <= HASH_LEASE_MS ? 'hash' : 'data';
 }
 
 function categoryOfString(name: string, value: string): KeyCategory {

@@ -4,7 +4,7 @@ import type { DeletedHold, KeyWrite, ProvenHold } from '../trace/events.js';
 import { Deletions } from './deletions.js';
 import { judge } from './judge.js';
 import type { TraceKnowledge } from './novelty.js';
-import { familyOfRelease, type KeyFamily } from './seen-keys.js';
+import { familyOfRelease, hasDataContent, type KeyFamily } from './seen-keys.js';
 
 const MAX_SHAPES = { written: 5000, proven: 500 };
 /** A lock that only MONITOR has shown is added to discovery's sample of keys for this long after its last release. */
@@ -121,7 +121,7 @@ export class TracedShapes implements TraceKnowledge {
       if (proven === undefined)
         return [this.#unconditional.has(shape) ? { ...family, traced: 'overwritten' } : family];
       if (category === 'brief') return [];
-      if (category === 'data' && proven.category !== 'data') return [family];
+      if (hasDataContent(family) && !hasDataContent(proven)) return [family];
       missing.delete(shape);
       return [{ ...family, traced: 'lock' }];
     });

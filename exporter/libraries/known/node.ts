@@ -3,6 +3,7 @@ import { either, membersLike, valueLike } from '../holders.js';
 import type { Library } from '../library.js';
 import { PLAIN, removeHolder, type Unlock, write } from '../unlock.js';
 import { isRedisPy } from './python.js';
+import { NODE_REDISSON } from './redisson.js';
 
 /** A token of redis-semaphore: a UUID, to which the application may add a suffix that names the holder. */
 const SEMAPHORE_TOKEN = new RegExp(`^${UUID}(?:-(?<name>.+))?$`, 's');
@@ -80,6 +81,7 @@ export const NODE: readonly Library[] = [
       },
     },
   },
+  NODE_REDISSON,
   {
     id: 'bullmq',
     title: 'BullMQ',

@@ -1,6 +1,6 @@
 import type { Words, Write } from '../../../lua/exporter/free-lock.js';
 import { HEX_32, UUID } from '../holder-names.js';
-import { fieldsLike, membersLike, type ReadHolders } from '../holders.js';
+import { COUNT, fieldsLike, membersLike, type ReadHolders } from '../holders.js';
 import type { Library } from '../library.js';
 import {
   type Held,
@@ -80,6 +80,61 @@ export const REDISSON_UNLOCK: Unlock = {
     return [...wake, write('DEL', key), ...leases];
   },
 };
+
+/** node-redisson, the port to Node.js, names a holder by two UUIDs: that of its client, and that of the lock object. */
+const readPortFields = fieldsLike(new RegExp(`^(?<process>${UUID}):${UUID}$`));
+/** With `eventAdapter: 'streams'`, the waiters of node-redisson read this stream instead of a channel. */
+const PORT_STREAM = 'redisson:events';
+
+export const NODE_REDISSON: Library = {
+  id: 'node-redisson',
+  title: 'node-redisson',
+  language: 'Node.js',
+  checked: { run: '1.0.4' },
+  traced: { checked: 'run', losses: 'yes', failedCalls: 'no' },
+  keys: [],
+  // Data also has fields of two UUIDs, so accept only a hash that consists of one holder and its count.
+  read: (content) =>
+    content.type === 'hash' && content.fields.size === 1 && COUNT.test([...content.fields.values()].join())
+      ? readPortFields(content)
+      : undefined,
+  isDistinct: true,
+  isTokenReused: true,
+  isExclusiveHash: () => true,
+  // Redisson's helper keys and hints for the trace apply too, because the port uses the same names.
+  channelsOf: (key) => [portChannel(key)],
+  // A waiter unsubscribes before each retry, which looks the same as giving up.
+  trace: { hidesCalls: true },
+  discover: { mayBeData: true },
+  shows: ['process'],
+  hasRunId: true,
+  expiry: '30 s, renewed every 10 s by its watchdog unless the caller gave a lease',
+  advice: {
+    logs: { goneOrTaken: ['not locked by current client'] },
+    fix: 'Raise `leaseTime` above the slowest work, or pass `true` for it so that the watchdog renews the lock; if the watchdog is on already, look for a blocked event loop, and raise `lockWatchdogTimeout`.',
+    fixIfRenewed:
+      'No renewal came in time, so look for a blocked event loop or a lost connection, and raise `lockWatchdogTimeout` above it.',
+  },
+  note: 'A lock with a `clientId` of your own is recognised only if that id is a UUID. Select others with `--key-pattern`.',
+  unlock: {
+    does: 'Deletes the lock and wakes its waiters, also through the stream `redisson:events` if that exists.',
+    writes: async ({ key, peek }) => {
+      const channel = portChannel(key);
+      const hasStream = (await peek('TYPE', PORT_STREAM))[0] === 'stream';
+      return [
+        write('PUBLISH', channel, UNLOCKED),
+        ...(hasStream ? [write('XADD', PORT_STREAM, 'MAXLEN', '~', '100', '*', channel, UNLOCKED)] : []),
+        write('DEL', key),
+      ];
+    },
+    ranWith: '1.0.4',
+  },
+};
+
+/** Unlike Redisson, node-redisson wraps a name in braces unless it begins with one. */
+function portChannel(key: string): string {
+  return `redisson_lock__channel:${key.startsWith('{') ? key : `{${key}}`}`;
+}
 
 export const REDISSON: readonly Library[] = [
   {

@@ -33,6 +33,12 @@ function plain(library: string, key: string, token: string): UnlockCase {
   return { library, key, token, before: [`SET ${key} ${token} PXAT ${LATE}`] };
 }
 
+function nodeRedisson(key: string, tagged: string): UnlockCase {
+  const token = `${UUID}:${UUID}`;
+  const messages = [`redisson_lock__channel:${tagged} 0`];
+  return { library: 'node-redisson', key, token, before: [`HSET ${key} ${token} 2`], messages };
+}
+
 function ownShared(form: string): UnlockCase {
   const [token, other] = [`${OWN}.${form}`, `${'b'.repeat(24)}.${form}`];
   return {
@@ -155,6 +161,9 @@ function inNamespace(prefix: string): UnlockCase[] {
 export const UNLOCK_CASES: readonly UnlockCase[] = [
   ...redisson('order:1', '{order:1}'),
   ...redisson('shop:{eu}:订单', 'shop:{eu}:订单'),
+  nodeRedisson('deploy:1', '{deploy:1}'),
+  nodeRedisson('shop:{eu}:1', '{shop:{eu}:1}'),
+  nodeRedisson('{eu}:1', '{eu}:1'),
   ...inNamespace(''),
   ...inNamespace('{shop2}:'),
   plain('shedlock', 'job-lock:default:report', 'ADDED:2025-01-01T00:00:00Z@web'),

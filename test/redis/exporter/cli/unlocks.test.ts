@@ -75,6 +75,14 @@ describe('the release command mirrors each library’s own unlock', () => {
 });
 
 describe('the release command without --locks-of', () => {
+  it('wakes the waiters of node-redisson that read its stream', async () => {
+    const token = `${UUID}:${UUID}`;
+    await run(`HSET deploy:1 ${token} 1`, 'XADD redisson:events 1-1 earlier 0');
+    await force('deploy:1', token);
+    const entries = await redis.xrange('redisson:events', '2', '+');
+    expect(entries.map(([, fields]) => fields)).toEqual([['redisson_lock__channel:{deploy:1}', '0']]);
+  });
+
   it('recognises a python-redis-lock lock, and wakes its waiter', async () => {
     const token = 'Zm9v'.repeat(6);
     await redis.set('lock:a', token);

@@ -69,6 +69,17 @@ export const LIBRARY_CASES: readonly LibraryCase[] = [
     ownerInfo: { process: UUID, thread: '52' },
   },
   {
+    library: 'node-redisson',
+    key: 'deploy:1',
+    keyPatterns: ['deploy:*'],
+    commands: [
+      ['HINCRBY', 'deploy:1', `${UUID}:${OTHER_UUID}`, 1],
+      ['PEXPIRE', 'deploy:1', 30_000],
+    ],
+    resource: 'deploy',
+    ownerInfo: { process: UUID },
+  },
+  {
     library: 'shedlock',
     key: 'job-lock:default:nightly',
     commands: [string('job-lock:default:nightly', `ADDED:2026-12-24T13:00:00.000Z@host-1:${UUID}`, 600_000)],

@@ -14,6 +14,7 @@ describe('library-specific advice for a lost lock', () => {
     ['redlock-net', 'expiryTime', 'Failed to extend lock'],
     ['redlock', 'duration', 'unable to achieve a quorum'],
     ['lock4j', 'expire', 'releaseLock fail'],
+    ['node-redisson', 'lockWatchdogTimeout', 'not locked by current client'],
     ['redisson-semaphore', 'leaseTime', 'has already been released'],
     ['python-redis-lock', 'expire', 'is not acquired or it already expired'],
     ['celery-redbeat', 'redbeat_lock_timeout', 'LockNotOwnedError'],

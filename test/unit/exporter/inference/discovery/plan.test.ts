@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { planSettings } from '../../../../../exporter/inference/discovery/plan.js';
 import { shapeOf } from '../../../../../exporter/libraries/key-shape.js';
 import { bytes, range, Story, settingsOf, UUID } from './story.js';
 
@@ -230,3 +231,40 @@ it.each([
     expect(story.file().keyPatterns).toEqual(patterns);
   },
 );
+
+describe('discovery of hashes', () => {
+  const [HOLDER, PORT] = [{ 'web-1:4711:3': '1' }, { [`${UUID}:${UUID}`]: '1' }];
+  const DAY_MS = 86_400_000;
+
+  it.each<[string, string, string, Record<string, string>, number | null, 'deleted' | 'expired']>([
+    ['selects', 'a lock of node-redisson', 'deploy', PORT, 30_000, 'deleted'],
+    ['selects', 'a lock of node-redisson that was never released', 'deploy', PORT, 30_000, 'expired'],
+    [
+      'selects',
+      'a long lock of node-redisson that is named like one',
+      'deploy-lock',
+      PORT,
+      DAY_MS,
+      'deleted',
+    ],
+    ['only lists', 'a long lock of node-redisson', 'deploy', PORT, DAY_MS, 'deleted'],
+    ['only lists', 'a hand-written reentrant lock', 'deploy', HOLDER, 30_000, 'deleted'],
+    ['skips', 'an abandoned cart with a field of two UUIDs', 'cart', PORT, DAY_MS, 'expired'],
+    ['skips', 'a cart with one product', 'cart', { 'SKU-123456': '1' }, DAY_MS, 'deleted'],
+    ['skips', 'a token bucket', 'api', { tokens: '9', at: '1796000000000' }, 30_000, 'deleted'],
+    ['skips', 'a counter for each client that expires', 'api', HOLDER, 30_000, 'expired'],
+    ['skips', 'a counter that is named like a rate limiter', 'ratelimit', HOLDER, 30_000, 'deleted'],
+    ['skips', 'a session', 'login', { user: '17', csrf: UUID }, 60_000, 'deleted'],
+    ['skips', 'a job', 'job', HOLDER, null, 'deleted'],
+  ])('%s %s', (expected, _, name, fields, leftMs, end) => {
+    const story = new Story();
+    for (const key of range(30).map((at) => `${name}:${at % 3}`)) {
+      story.setHash(key, fields, leftMs);
+      story.gone(key, end === 'deleted' ? 100 : (leftMs ?? 0) + 100);
+    }
+    const { locks, guesses } = planSettings(story.seen.families());
+    expect([locks.length, guesses.length]).toEqual(
+      [expected === 'selects', expected === 'only lists'].map(Number),
+    );
+  });
+});

@@ -37,6 +37,12 @@ export class Story {
     );
   }
 
+  setHash(key: string, fields: Readonly<Record<string, string>>, leftMs: number | null): void {
+    this.#nowMs += 200;
+    const reply = Object.entries(fields).flatMap((pair) => pair.map((text) => Buffer.from(text)));
+    this.seen.add(key, { state: 'there', type: 'hash', owner: null, reply, leftMs }, this.#nowMs, 'change');
+  }
+
   gone(key: string, afterMs = 100): void {
     this.#nowMs += afterMs;
     this.seen.add(bytes(key), { state: 'gone' }, this.#nowMs, 'change');
