@@ -56,7 +56,7 @@ function findingLine(row: Group, scene: Context): Html {
   const isOpen = row.length === 1 && loss !== null && !isGivenUp(finding) && !isEndKnown(finding);
   return html`<li><span>${placeLink(finding, storesOf(scene))}${row.length > 1 && html` <span class="dim">× ${row.length}</span>`}</span>
 <a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>
-<span>${shortPartyText(holder) || 'holder not known'}${isOpen && html` <span class="dim">end of work not known</span>`}</span>
+<span>${shortPartyText(holder) || 'holder not known'}${isOpen && html` <span class="dim">· end of work not known</span>`}</span>
 <span class="dim">${shortTime(scene.nowMs - foundAtMs)} ago</span></li>`;
 }
 
