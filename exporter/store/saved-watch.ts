@@ -84,7 +84,7 @@ export class SavedWatch implements SavedWatchPort {
     const { data: saved } = savedWatchSchema.safeParse(content);
     if (saved?.redis !== redisOf(state.settings)) return saved !== undefined;
     restoreResources(state, saved);
-    for (const owner of saved.freed ?? []) state.reports.freed.set(owner, true);
+    for (const owner of saved.freed ?? []) state.reports.freed.set(owner, {});
     if (state.inference?.restore(saved) === false) return false;
     this.#largeValue = saved.largeValue;
     if (!isStillWatched) restoreHolds(state, saved);

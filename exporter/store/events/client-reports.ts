@@ -46,8 +46,11 @@ export class ClientReports {
   readonly #awaited = new BoundedMap<string, ReportDelivery>(MAX_ENDS);
   /** The lost holds by owner. Only `Losses` reads and writes it. */
   readonly losses = new BoundedMap<string, LossRecord>(MAX_ENDS);
-  /** Owners whose locks a person has freed, so that their losses are expected. */
-  readonly freed = new BoundedMap<string, true>(MAX_ENDS);
+  /**
+   * Owners whose locks a person has freed, so that their losses are expected. The wall time is absent if an earlier run
+   * was notified.
+   */
+  readonly freed = new BoundedMap<string, { readonly atMs?: number }>(MAX_ENDS);
 
   of(owner: string | undefined): Reported {
     if (owner === undefined) return 'nothing';

@@ -7,7 +7,7 @@ import type { StoreState } from '../state.js';
  */
 export function freedByPerson(state: StoreState, owner: string): FreedHold | undefined {
   const { clock, coverage, ledger, inference, reports } = state;
-  reports.freed.set(owner, true);
+  reports.freed.set(owner, { atMs: clock.wallMs() });
   inference?.freedByPerson(owner);
   for (const { habits } of coverage.all.values()) for (const habit of habits.all) habit.freedByPerson(owner);
   const freed = ledger.freedByPerson(owner, clock.monoMs());

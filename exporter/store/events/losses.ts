@@ -1,5 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LostEvent } from '../../../contract/wire/event.js';
+import { timeAt } from '../../findings/damage.js';
 import type { GhostHolder, Loss } from '../../findings/finding.js';
 import type { Findings, ReportedLoss } from '../../findings/findings.js';
 import type { FindingLog } from '../../findings/log.js';
@@ -216,9 +217,14 @@ export class Losses {
    * renewal it cannot know that the key was deleted. The empty `publishedAs` keeps a later run from paging for it.
    */
   #markFreed(finding: ShownFinding | undefined, { isLogged }: { readonly isLogged: boolean }): void {
-    const { clock, findings, findingLog } = this.#state;
-    const marked =
-      finding && findings.amend(finding.id, { cause: 'deleted', publishedAs: finding.publishedAs ?? [] });
+    if (finding === undefined) return;
+    const { clock, findings, findingLog, reports } = this.#state;
+    const suspectFromUs = freedUsOf(finding, reports.freed.get(finding.holder.owner ?? '')?.atMs);
+    const marked = findings.amend(finding.id, {
+      cause: 'deleted',
+      publishedAs: finding.publishedAs ?? [],
+      ...(suspectFromUs !== undefined && { suspectFromUs }),
+    });
     if (marked && isLogged) findingLog.write(marked, clock.monoMs());
   }
 
@@ -285,4 +291,15 @@ function showsCount(finding: ShownFinding): boolean {
   const { kind, loss, publishedAs } = finding;
   if (publishedAs?.length === 0) return false;
   return isCountedAsLost(finding) && (kind !== 'overlap' || Boolean(loss ?? publishedAs));
+}
+
+/**
+ * Redis's clock when the lock was freed, for a holder that noticed nothing until its deadline. Undefined if that is not
+ * known, or if the finding's suspect time begins earlier.
+ */
+function freedUsOf(finding: ShownFinding, freedAtMs: number | undefined): number | undefined {
+  const { kind, loss, foundAtMs, suspectFromUs } = finding;
+  if (kind !== 'lost' || loss?.by !== 'deadline' || freedAtMs === undefined) return undefined;
+  const freedUs = timeAt(finding, Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)));
+  return freedUs !== undefined && freedUs < (suspectFromUs ?? Infinity) ? freedUs : undefined;
 }

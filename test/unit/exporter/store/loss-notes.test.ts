@@ -152,6 +152,15 @@ describe('a live holder whose lock a person has freed', () => {
     expect(findings()).toMatchObject([{ ...FREED, work }]);
   });
 
+  it('is without its lock from the time of the release, although it noticed only its deadline', async () => {
+    const { store, clock, write, wait, findings } = await bench();
+    freedByPerson(store.state, HOLD.owner);
+    await clock.advance(5000);
+    write(noteOf({ leaseMs: 6000, sinceGrantMs: 6000 }));
+    await wait();
+    expect(findings()[0]?.damage?.goneMs).toBe(1000);
+  });
+
   it('still pages for an overlap with the next holder', async () => {
     const { store, play, findings, answers } = await bench();
     freedByPerson(store.state, HOLD.owner);
