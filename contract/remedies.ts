@@ -26,6 +26,7 @@ export const REMEDIES = {
 
   // For what happened to Redis.
   findDeleter: 'Find out who deleted or overwrote the key, and whether Redis evicts keys.',
+  stopBeforeFreeing: 'Stop a holder before you free its lock.',
   findFlusher: 'Find out who flushed Redis, and let that program delete only its own keys.',
   persistLocks:
     'Find out why Redis restarted. To keep locks across restarts, run `CONFIG SET appendonly yes` while it has memory and disk to spare, and only then add that to its file.',

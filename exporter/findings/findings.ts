@@ -400,6 +400,7 @@ export class Findings {
       showFinding(finding, identity),
       usualHoldMs && { usualHoldMs },
       publishedAs && { publishedAs },
+      replaced?.shown.isFreed && { isFreed: true },
       facts,
     );
     if (replaced?.shown.report) {

@@ -190,6 +190,13 @@ const LOST_IN_FAILOVER: KindRow = {
   statement: 'a lock was lost in a failover',
 };
 
+const FREED: KindRow = {
+  ...FINDING_KINDS.lost,
+  title: 'Freed while its holder was alive',
+  log: { level: 'warn', msg: 'lost: a person freed a lock whose holder was alive' },
+  statement: 'a person freed a lock whose holder was alive',
+};
+
 const ONE_MASTER: KindRow = {
   title: 'One master dropped a Redlock’s key',
   severity: 'expiry',
@@ -262,6 +269,7 @@ export function kindRank(kind: string): number {
 export function rowOf(finding: JudgedFacts): KindRow {
   const { kind, holderSeenAlive, cause, certain, failover } = finding;
   if (isDropOnOneMaster(finding)) return ONE_MASTER;
+  if (kind === 'lost' && finding.isFreed) return FREED;
   if (kind === 'lost' && failover) return failover === 'granted_twice' ? GRANTED_TWICE : LOST_IN_FAILOVER;
   if (kind === 'likely_lost' && cause === 'early_release') return RELEASED_EARLY;
   if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;

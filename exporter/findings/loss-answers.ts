@@ -20,14 +20,20 @@ export interface ReportedFacts {
   readonly failover?: FailoverEffect | undefined;
   readonly stallMs?: number | undefined;
   readonly hasRestarted?: true;
+  readonly isFreed?: true;
   readonly usualHoldMs?: number;
   readonly provenBy?: string | null;
 }
 
+const FREED: LossAdvice = {
+  why: 'A person freed the lock with `release` while its holder was alive.',
+  change: REMEDIES.stopBeforeFreeing,
+};
+
 /** Undefined if no client has reported the loss, or if a newer exporter has named the cause. */
 export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undefined {
   const { loss } = finding;
-  const advice = loss && adviseByCause(loss, finding);
+  const advice = loss && (finding.isFreed ? FREED : adviseByCause(loss, finding));
   if (!advice) return undefined;
   // A key that went early does not excuse work that would have lost it anyway.
   const own = loss.by === 'deadline' && wasSeenRemoved(finding) && causeOfLoss(loss);

@@ -55,6 +55,8 @@ export interface ShownFinding extends ShownKey {
   readonly stallMs?: number | undefined;
   /** Set with the cause `stall`, if the exporter saw that Redis had restarted in that outage. */
   readonly hasRestarted?: true;
+  /** Set if a person freed the lock with `release`, and notified this exporter. */
+  readonly isFreed?: true;
   readonly hold: ExpiredHold | null;
   /**
    * Set if the holder's process was seen alive after its lock expired. Never false, because nothing in Redis proves

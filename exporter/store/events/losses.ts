@@ -221,6 +221,7 @@ export class Losses {
     const { clock, findings, findingLog, reports } = this.#state;
     const suspectFromUs = freedUsOf(finding, reports.freed.get(finding.holder.owner ?? '')?.atMs);
     const marked = findings.amend(finding.id, {
+      isFreed: true,
       cause: 'deleted',
       publishedAs: finding.publishedAs ?? [],
       ...(suspectFromUs !== undefined && { suspectFromUs }),

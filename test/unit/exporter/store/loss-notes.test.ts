@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
+import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
 import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
@@ -123,7 +124,7 @@ it.each([
 );
 
 describe('a live holder whose lock a person has freed', () => {
-  const FREED = { kind: 'lost', cause: 'deleted', publishedAs: [] };
+  const FREED = { kind: 'lost', isFreed: true, cause: 'deleted', publishedAs: [] };
   /** The bench's client sends no heartbeats, so its hold is also listed as abandoned. */
   const isLoss = ({ kind }: { readonly kind: string }) => kind !== 'abandoned';
 
@@ -135,6 +136,7 @@ describe('a live holder whose lock a person has freed', () => {
       await play(order);
       expect([await counts(), await times(), lines.length]).toEqual([{}, {}, 1]);
       expect(findings().filter(isLoss)).toMatchObject([FREED]);
+      expect(findings().filter(isLoss).map(judgeFinding)[0]?.advice).toMatch(/^A person freed the lock/);
       expect(answers.finding(findings()[0]?.id ?? '')?.paging).toEqual({
         pages: false,
         text: expect.stringContaining('a person freed the lock'),
@@ -165,6 +167,7 @@ describe('a live holder whose lock a person has freed', () => {
     const { store, play, findings, answers } = await bench();
     freedByPerson(store.state, HOLD.owner);
     await play('grant post overlap');
+    expect(findings().filter(isLoss)).toMatchObject([{ kind: 'overlap', isFreed: true }]);
     expect(
       findings()
         .filter(isLoss)
