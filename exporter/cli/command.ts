@@ -4,8 +4,8 @@ import type { ConfigSources } from '../config/load.js';
 import type { Settings } from '../config/settings.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
 import type { AskExporter, HttpAnswer } from './ask.js';
-import type { Auditor } from './audit/audit.js';
 import type { Inspection } from './locks/inspector.js';
+import type { Auditor } from './trace/audit.js';
 
 /** A subcommand, such as `locks`. */
 export interface Command {

@@ -1,4 +1,3 @@
-import { TRACE } from './audit/command.js';
 import type { Command } from './command.js';
 import { DASHBOARDS } from './dashboards.js';
 import { DISCOVER } from './discover.js';
@@ -10,6 +9,7 @@ import { WHO } from './locks/who.js';
 import { REPORT } from './report/command.js';
 import { RULES } from './rules.js';
 import { TIMELINE } from './timeline.js';
+import { TRACE } from './trace/command.js';
 
 /** All commands, in the order in which `--help` shows them. */
 export const COMMANDS: readonly Command[] = [

@@ -1,8 +1,8 @@
 import { DEFAULT_HOT_LIMIT, MAX_HOT_LIMIT } from '../http/api.js';
 import { shortTime } from '../model/durations.js';
 import { adviceOfMinute, gaveUpShare } from '../model/hot-advice.js';
-import type { HotAnswer, ShownHotLock } from '../store/answers/answers.js';
-import { mergeHot } from '../store/answers/merge-answers.js';
+import type { HotAnswer, ShownHotLock } from '../store/queries/answers.js';
+import { mergeHot } from '../store/queries/merge-answers.js';
 import { actionLines, findingOf } from '../text/hot-advice.js';
 import { PARTIAL_HINT, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText, plainText } from '../text/plain.js';

@@ -1,7 +1,7 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import { count } from '../config/values.js';
 import { revealedKey } from '../model/revealed.js';
-import { mergeTimelines } from '../store/answers/merge-answers.js';
+import { mergeTimelines } from '../store/queries/merge-answers.js';
 import { briefTimeline } from '../text/excerpt.js';
 import { keysPrintedAs } from '../text/plain.js';
 import { type HeldNow, heldText, type ShownTimeline, timelineText } from '../text/timeline.js';

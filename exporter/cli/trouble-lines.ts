@@ -1,6 +1,6 @@
 import { shortTime } from '../model/durations.js';
 import { commandKey, type ShownKey } from '../model/revealed.js';
-import type { Warning } from '../store/answers/verdict.js';
+import type { Warning } from '../store/queries/verdict.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { partyText, revealedKeyText } from '../text/names.js';
 import { capital, countText, plainText } from '../text/plain.js';

@@ -11,15 +11,15 @@ import {
   type FindingsAnswer,
   type HotAnswer,
   type StoreAnswers,
-} from '../store/answers/answers.js';
-import type { DiscoveryView } from '../store/answers/discovery-view.js';
-import { explainKey, type KeyExplanation } from '../store/answers/key-explanation.js';
-import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/answers/locks-answer.js';
-import { mergeFindings, mergeHot, mergeLocks } from '../store/answers/merge-answers.js';
-import type { Matcher } from '../store/answers/search.js';
-import type { StoreStatus } from '../store/answers/status.js';
-import { mergeVerdicts, type Verdict, withoutEmpty } from '../store/answers/verdict.js';
-import type { LeaseUse } from '../store/records/lease-use.js';
+} from '../store/queries/answers.js';
+import type { DiscoveryView } from '../store/queries/discovery-view.js';
+import { explainKey, type KeyExplanation } from '../store/queries/key-explanation.js';
+import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/queries/locks-answer.js';
+import { mergeFindings, mergeHot, mergeLocks } from '../store/queries/merge-answers.js';
+import type { Matcher } from '../store/queries/search.js';
+import type { StoreStatus } from '../store/queries/status.js';
+import { mergeVerdicts, type Verdict, withoutEmpty } from '../store/queries/verdict.js';
+import type { LeaseUse } from '../store/resources/lease-use.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
 import type { ShownTimeline } from '../text/timeline.js';

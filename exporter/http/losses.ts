@@ -4,7 +4,7 @@
 import { parseJson } from '../findings/state-format.js';
 import { matcherOf } from '../libraries/patterns.js';
 import { MAX_KEPT_KEY_BYTES } from '../model/revealed.js';
-import type { LossReport } from '../store/events/reported-losses.js';
+import type { LossReport } from '../store/losses/reported-losses.js';
 import type { Store } from '../store/store.js';
 import type { Stores } from '../store/stores.js';
 import { RequestRefused } from './refusals.js';

@@ -2,7 +2,7 @@ import { MS_PER_SECOND } from './basics.js';
 import type { CountName } from './counts.js';
 import type { PagingEvent } from './paging-events.js';
 
-// Defines the verdict: whether the locks of a resource were safe, and if not, why. `store/answers/verdict.ts` applies
+// Defines the verdict: whether the locks of a resource were safe, and if not, why. `store/queries/verdict.ts` applies
 // these tables to the last 15 minutes, and `reasons.ts` ranks the reasons. A `trouble` is a problem other than a lost
 // lock.
 

@@ -9,8 +9,8 @@ import type { ClientEvent, ExpiredEvent, ObservedEvent, Source, TimeSpan } from 
 import type { GivenUp, TraceCost, TracedParties, TraceState } from '../model/source-states.js';
 import type { OtherExporters } from '../sources/other-exporters.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
-import type { DiscoveryView, RefusingKey } from './answers/discovery-view.js';
-import type { LateHolderEvidence } from './records/paging.js';
+import type { DiscoveryView, RefusingKey } from './queries/discovery-view.js';
+import type { LateHolderEvidence } from './resources/paging.js';
 
 /** The inference of one store. */
 export interface Inference {

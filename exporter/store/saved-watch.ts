@@ -8,7 +8,7 @@ import { RECENT_MS } from '../model/figures.js';
 import { type SavedHold, savedHoldSchema } from '../sources/keys/saved-hold.js';
 import type { Inference } from './inference-port.js';
 import type { StoreState } from './state.js';
-import { savedHabitsSchema } from './uses/resource-habits.js';
+import { savedHabitsSchema } from './usage/resource-patterns.js';
 
 /** Maximum number of saved owners whose locks an operator freed with the `release` command. The latest are kept. */
 const MAX_SAVED_FREED = 100;

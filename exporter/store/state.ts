@@ -16,22 +16,22 @@ import type { NotesOnly } from '../sources/notes/notes-only.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
-import type { SeenInRedis } from './events/incident-cause.js';
-import { Incidents, type ServerIncidents } from './events/incidents.js';
-import { LossDetails } from './events/loss-details.js';
-import { Losses } from './events/losses.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
-import { ClientDatabases } from './records/client-databases.js';
-import { CountHistory } from './records/count-history.js';
-import { Coverage } from './records/coverage.js';
-import { LeaseUseLog } from './records/lease-use.js';
-import { NoteStatus } from './records/note-status.js';
-import { Policies } from './records/policies.js';
+import type { SeenInRedis } from './losses/incident-cause.js';
+import { Incidents, type ServerIncidents } from './losses/incidents.js';
+import { LossDetails } from './losses/loss-details.js';
+import { Losses } from './losses/losses.js';
+import { ClientDatabases } from './resources/client-databases.js';
+import { CountHistory } from './resources/count-history.js';
+import { Coverage } from './resources/coverage.js';
+import { LeaseUseLog } from './resources/lease-use.js';
+import { NoteStatus } from './resources/note-status.js';
+import { Policies } from './resources/policies.js';
 import { usualHoldMs } from './troubles/hold-limits.js';
-import { RefusedCallers } from './uses/refused-callers.js';
-import { ReportedNames } from './uses/reported-names.js';
-import { Uses } from './uses/uses.js';
+import { RefusedCallers } from './usage/refused-callers.js';
+import { ReportedNames } from './usage/reported-names.js';
+import { Uses } from './usage/uses.js';
 
 const MAX_CACHED_LOCKS = 2048;
 
@@ -58,7 +58,7 @@ export interface StateContext {
 
 /**
  * Everything known about the locks of one store, that is, one database of one Redis. `events/` writes it, and
- * `answers/` reads it. The ledger is the table of the holds that lock clients report. A finding is a detected incident,
+ * `queries/` reads it. The ledger is the table of the holds that lock clients report. A finding is a detected incident,
  * such as a lost lock, that the API lists.
  */
 export class StoreState {

@@ -11,11 +11,11 @@ import { connectNotes } from '../sources/notes/notes-only.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
-import { freedByPerson } from './events/freed-by-person.js';
-import { ServerIncidents } from './events/incidents.js';
 import type { RedisEvents } from './events/redis-events.js';
 import type { Inference } from './inference-port.js';
 import { MemoryLimits, Quota } from './limits.js';
+import { freedByPerson } from './losses/freed-by-person.js';
+import { ServerIncidents } from './losses/incidents.js';
 import type { Server, StoreState } from './state.js';
 import { Store } from './store.js';
 

@@ -5,7 +5,7 @@ import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy, sumBy } from '../model/basics.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
-import { BANDS, bandOf, CHART_MS, type LeaseUse } from '../store/records/lease-use.js';
+import { BANDS, bandOf, CHART_MS, type LeaseUse } from '../store/resources/lease-use.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { clockText, TimeAxis } from './axis.js';

@@ -4,7 +4,7 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS } from '../model/figures.js';
-import { byGravity } from '../store/answers/verdict.js';
+import { byGravity } from '../store/queries/verdict.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, placeLink, type Scene, storesOf } from './parts.js';

@@ -1,6 +1,6 @@
 import type { Answers } from '../http/answers.js';
 import { RequestRefused } from '../http/refusals.js';
-import type { DiscoveryView, FoundResource } from '../store/answers/discovery-view.js';
+import type { DiscoveryView, FoundResource } from '../store/queries/discovery-view.js';
 import { plainText } from '../text/plain.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { amount, header, placeLink, type View, withCode } from './parts.js';

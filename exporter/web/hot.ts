@@ -1,7 +1,7 @@
 import { measuredTime, shortTime } from '../model/durations.js';
 import { ADVICE, adviceOfMinute, gaveUpShare } from '../model/hot-advice.js';
 import { chooseHot } from '../model/hot-choice.js';
-import type { HotAnswer, ShownHotLock } from '../store/answers/answers.js';
+import type { HotAnswer, ShownHotLock } from '../store/queries/answers.js';
 import { actionLines } from '../text/hot-advice.js';
 import { PARTIAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText } from '../text/plain.js';

@@ -1,6 +1,6 @@
 import { shortTime } from '../model/durations.js';
 import { blocksWork, type LockTrouble } from '../model/verdict.js';
-import type { LocksAnswer, ShownLock } from '../store/answers/locks-answer.js';
+import type { LocksAnswer, ShownLock } from '../store/queries/locks-answer.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, NOT_KNOWN, placeLink, type Stores, withCode } from './parts.js';

@@ -4,8 +4,8 @@
 import { resourcesOf } from '../findings/shown-finding.js';
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
-import type { FindingAnswer } from '../store/answers/answers.js';
-import { byAnswer, type Verdict, worstOf } from '../store/answers/verdict.js';
+import type { FindingAnswer } from '../store/queries/answers.js';
+import { byAnswer, type Verdict, worstOf } from '../store/queries/verdict.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';

@@ -4,7 +4,7 @@ import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { Source } from '../model/events.js';
 import type { Paging, ResourceFigures, Use } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
-import { concerns } from '../store/answers/verdict.js';
+import { concerns } from '../store/queries/verdict.js';
 import { UNHEARD } from '../store/troubles/lock-warnings.js';
 import { libraryText } from '../text/names.js';
 import { namesText } from '../text/paragraphs.js';

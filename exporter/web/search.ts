@@ -1,7 +1,7 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { Answers, AnswersOf } from '../http/answers.js';
 import { groupBy } from '../model/basics.js';
-import { createMatcher } from '../store/answers/search.js';
+import { createMatcher } from '../store/queries/search.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import type { ShownTimeline } from '../text/timeline.js';
 import { findingsSection } from './findings.js';

@@ -1,6 +1,6 @@
 import { groupBy } from '../model/basics.js';
 import { MAX_CPU } from '../model/source-states.js';
-import type { StoreStatus } from '../store/answers/status.js';
+import type { StoreStatus } from '../store/queries/status.js';
 import { coreText, sizeText } from '../text/plain.js';
 import { type Html, html } from './html.js';
 

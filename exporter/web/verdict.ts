@@ -6,7 +6,7 @@ import { groupBy, sumBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS } from '../model/figures.js';
 import { blocksWork, NOT_SEEN, UNJUDGED } from '../model/verdict.js';
-import type { Reason } from '../store/answers/verdict.js';
+import type { Reason } from '../store/queries/verdict.js';
 import type { Trouble } from '../store/troubles/troubles.js';
 import { type Figure, verdictFigures } from '../text/counts.js';
 import { libraryText, revealedKeyText, shortPartyText } from '../text/names.js';

@@ -23,7 +23,10 @@ const PROMETHEUS = ['prometheus', 'promtool', 'prometheus-alertmanager', 'amtool
 
 /** These run again with other versions: whole folders, and the files whose first lines ask for it. */
 const AGAIN = {
-  redis: [...folders('redis/lua', 'redis/exporter/sources/sweep'), ...testsMarked('Redis')],
+  redis: [
+    ...folders('redis/lua', 'redis/exporter/sources/sweep', 'redis/exporter/sources/held'),
+    ...testsMarked('Redis'),
+  ],
   node: [...folders('redis/behaviour'), ...testsMarked('Node.js')],
   promtool: testsMarked('promtool'),
 };

@@ -1,7 +1,7 @@
 import { lockId } from '../../contract/lock-id.js';
 import type { Answers } from '../../exporter/http/answers.js';
 import { RECENT_MS } from '../../exporter/model/figures.js';
-import type { Verdict } from '../../exporter/store/answers/verdict.js';
+import type { Verdict } from '../../exporter/store/queries/verdict.js';
 import { makeTempDir } from '../support/temp-dir.js';
 import { metricsIn, STARTER_RULES } from './alerts.js';
 import { Application } from './apps/application.js';

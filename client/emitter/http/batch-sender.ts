@@ -1,6 +1,6 @@
 import type { Clock, Random } from '../../../contract/clock.js';
 import { fullJitterMs } from '../../acquire/retry.js';
-import type { Verdict } from './verdict.js';
+import type { Verdict } from './response.js';
 
 /** The transport to the exporter. */
 export interface PostPort {

@@ -12,7 +12,7 @@ import { BatchEncoder, type EncodedBatch, type ProducerIdentity } from './batch-
 import { BatchSender, type PostPort } from './batch-sender.js';
 import { Heartbeat } from './heartbeat.js';
 import { HoldsReport } from './holds-report.js';
-import { quote } from './verdict.js';
+import { quote } from './response.js';
 
 /** Longest time that an ordinary event waits to be batched with others. */
 const GATHER_MS = 250;

@@ -7,7 +7,7 @@ import { parseTokens } from '../../../contract/token-file.js';
 import { MAX_BODY_BYTES } from '../../../contract/wire/constants.js';
 import type { PostPort } from './batch-sender.js';
 import type { IngestAddress } from './ingest-address.js';
-import { judgeAnswer, retry, type Verdict } from './verdict.js';
+import { judgeAnswer, retry, type Verdict } from './response.js';
 
 /** Maximum size of a response. Enough even if every event of the batch was rejected. */
 const MAX_ANSWER_BYTES = MAX_BODY_BYTES;

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { lockId } from '../../../contract/lock-id.js';
-import type { LocksAnswer, ShownLock } from '../../store/answers/locks-answer.js';
-import type { Verdict } from '../../store/answers/verdict.js';
+import type { LocksAnswer, ShownLock } from '../../store/queries/locks-answer.js';
+import type { Verdict } from '../../store/queries/verdict.js';
 import type { Trouble, TroubledLock } from '../../store/troubles/troubles.js';
 import { CommandError } from '../command.js';
 import type { ExporterClient } from '../exporter-client.js';

@@ -1,6 +1,6 @@
 import { adviceOfMinute } from '../../model/hot-advice.js';
 import type { ShownKey } from '../../model/revealed.js';
-import type { HotAnswer } from '../../store/answers/answers.js';
+import type { HotAnswer } from '../../store/queries/answers.js';
 import type { ShownTimeline } from '../../text/timeline.js';
 import type { ExporterClient } from '../exporter-client.js';
 import type { ReportedHotLock } from './series.js';

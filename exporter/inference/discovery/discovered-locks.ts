@@ -17,7 +17,7 @@ import {
 import { lockMatcher, matcherOf } from '../../libraries/patterns.js';
 import { groupBy } from '../../model/basics.js';
 import { isJavaString } from '../../model/serialized.js';
-import type { UnselectedLocks } from '../../store/records/coverage.js';
+import type { UnselectedLocks } from '../../store/resources/coverage.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
 import { areNearlyAllReleased, isDeletedLikeData, isSureLock, mayBeMeantToExpire } from './confirmation.js';
 import { evictedResources, redundantLocks, resourcesOf, unusedLocks } from './eviction.js';

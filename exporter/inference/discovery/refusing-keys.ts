@@ -1,6 +1,6 @@
 import { RECENT_MS } from '../../model/figures.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
-import type { RefusingKey } from '../../store/answers/discovery-view.js';
+import type { RefusingKey } from '../../store/queries/discovery-view.js';
 import type { LockCandidate } from './candidate.js';
 import { isStuck } from './plan.js';
 import { resourceNameFor } from './resources.js';

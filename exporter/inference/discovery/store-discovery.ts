@@ -6,9 +6,9 @@ import { type FoundSelection, NOTHING_FOUND } from '../../libraries/live-selecti
 import { BoundedMap } from '../../model/bounded-map.js';
 import { type Log, MESSAGES } from '../../model/log.js';
 import { DISCOVER_RIGHTS } from '../../redis/rights.js';
-import type { DiscoveryView, RefusingKey } from '../../store/answers/discovery-view.js';
 import type { Discovery, FoundStanding } from '../../store/inference-port.js';
-import type { UnselectedLocks } from '../../store/records/coverage.js';
+import type { DiscoveryView, RefusingKey } from '../../store/queries/discovery-view.js';
+import type { UnselectedLocks } from '../../store/resources/coverage.js';
 import type { KeyUses } from '../trace/events.js';
 import { mayBeMeantToExpire } from './confirmation.js';
 import {

@@ -2,8 +2,8 @@ import type { ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
+import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
 import type { StoreState } from '../../store/state.js';
-import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js';
 import type { Tracing } from '../trace/events.js';
 
 /**

@@ -1,8 +1,14 @@
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import { shortTime } from '../../model/durations.js';
-import { type Evidence, FEW_RELEASES, type LateHolderEvidence, no, yes } from '../../store/records/paging.js';
-import type { ResourceRecord } from '../../store/records/record.js';
+import {
+  type Evidence,
+  FEW_RELEASES,
+  type LateHolderEvidence,
+  no,
+  yes,
+} from '../../store/resources/paging.js';
+import type { ResourceRecord } from '../../store/resources/record.js';
 import { CLOSING_MS, CONNECTION_HINTS, type ConnectionWatch } from '../connections/connection-watch.js';
 import type { TimingNeed } from '../connections/node-connections.js';
 import type { WindowReach } from '../trace/events.js';

@@ -1,10 +1,10 @@
 import { US_PER_MS } from '../../model/basics.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ExpiredEvent, ObservedEvent } from '../../model/events.js';
+import { isDropped } from '../../store/losses/outcome.js';
+import type { UnreleasedHold } from '../../store/losses/unreleased-hold.js';
+import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
 import type { StoreState } from '../../store/state.js';
-import type { UnreleasedHold } from '../../store/unreleased/hold.js';
-import { isDropped } from '../../store/unreleased/outcome.js';
-import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js';
 import { CLOSING_MS, type ConnectionWatch } from '../connections/connection-watch.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 

@@ -5,8 +5,8 @@ import { BoundedMap } from '../../model/bounded-map.js';
 import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { PAGE_OPEN_MS } from '../../model/paging.js';
-import type { Coverage } from '../../store/records/coverage.js';
-import type { ResourceRecord, TraceRecord } from '../../store/records/record.js';
+import type { Coverage } from '../../store/resources/coverage.js';
+import type { ResourceRecord, TraceRecord } from '../../store/resources/record.js';
 
 /**
  * If change notifications show this many acquisitions of a resource's locks in a row and MONITOR shows none, we

@@ -5,10 +5,10 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { ExpiredEvent, TimeSpan } from '../../model/events.js';
 import type { LateCommand, TracedEvent, UnreleasedEvent } from '../../model/traced-events.js';
 import { STALL_MS } from '../../sources/keys/disturbances.js';
+import { cameBack, type HoldFacts, isDropped, isProvenByCommand } from '../../store/losses/outcome.js';
+import type { UnreleasedHold } from '../../store/losses/unreleased-hold.js';
+import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
 import type { StoreState } from '../../store/state.js';
-import type { UnreleasedHold } from '../../store/unreleased/hold.js';
-import { cameBack, type HoldFacts, isDropped, isProvenByCommand } from '../../store/unreleased/outcome.js';
-import type { UnreleasedHolds } from '../../store/unreleased/unreleased-holds.js';
 import { TRACE_LAG_MS } from './unknown-ends.js';
 
 interface TracedEndsContext {

@@ -1,7 +1,7 @@
 import { discovers } from '../../config/settings.js';
 import { MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
-import { MAX_RESOURCES } from '../../store/records/coverage.js';
+import { MAX_RESOURCES } from '../../store/resources/coverage.js';
 import type { StoreState } from '../../store/state.js';
 import type { WatchShedding } from '../watch/follower.js';
 

@@ -8,8 +8,8 @@ import { ignoredPartOf } from '../../redis/login.js';
 import { SentinelMaster } from '../../redis/sentinel.js';
 import type { DrainJob } from './drain.js';
 import type { StartDrain } from './drain-worker.js';
-import type { Words } from './lease.js';
 import { MonitorSocket } from './monitor-socket.js';
+import type { Words } from './monitor-timeout.js';
 import { connectionFailed, failureOf, internalError, kindOf, type Stopped } from './stopped.js';
 
 export interface ConnectOptions {

@@ -12,8 +12,8 @@ import type { Info } from '../../redis/info.js';
 import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
 import { sizeText } from '../../text/plain.js';
 import type { LargeValues } from './large-values.js';
-import { LEASE_MS } from './lease.js';
-import { isTooLarge, judgeMemory, type Room, roomOf } from './room.js';
+import { LEASE_MS } from './monitor-timeout.js';
+import { isTooLarge, judgeMemory, type Room, roomOf } from './redis-memory.js';
 import { streamBytesOf, trafficRateOf } from './server-load.js';
 import {
   connectionFailed,

@@ -13,7 +13,7 @@ import {
   READ_COUNT,
   stepOf,
   TRACE_NAME,
-} from './lease.js';
+} from './monitor-timeout.js';
 import { LineSplitter } from './parser.js';
 import { failureOf, isRefusal, type Stopped } from './stopped.js';
 

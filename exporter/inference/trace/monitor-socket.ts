@@ -2,7 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { type Backlog, ChunkQueue, NO_BACKLOG } from './chunk-queue.js';
 import type { DrainEnd, DrainJob, FromWorker, Port, ToWorker } from './drain.js';
 import { drainInWorker, type StartDrain, workerError } from './drain-worker.js';
-import type { Words } from './lease.js';
+import type { Words } from './monitor-timeout.js';
 import { connectionFailed, internalError, MB, OVERLOADED, type Stopped, tooMuchTraffic } from './stopped.js';
 
 /** Maximum number of bytes that may wait for a busy event loop. */

@@ -6,9 +6,9 @@ import type { Backlog } from './chunk-queue.js';
 import { type ConnectOptions, connectForTrace, type TraceConnection } from './connect.js';
 import { readyWorker } from './drain-worker.js';
 import { type GuardOptions, Guards } from './guards.js';
-import { type Lease, openingOf, QUEUED_STEPS, Seams, stepOf, TRACE_NAME } from './lease.js';
 import type { LeaseProbe } from './lease-probe.js';
 import type { MonitorSocket } from './monitor-socket.js';
+import { type Lease, openingOf, QUEUED_STEPS, Seams, stepOf, TRACE_NAME } from './monitor-timeout.js';
 import { CommandReader, type CommandReaderOptions } from './parser.js';
 import { connectionFailed, failureOf, internalError, type Stopped } from './stopped.js';
 

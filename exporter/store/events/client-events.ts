@@ -5,8 +5,8 @@ import type { ClientEvent } from '../../model/events.js';
 import type { ReportPort } from '../../sources/client/ingest.js';
 import type { BatchFacts, HoldsPart } from '../../sources/client/read-batch.js';
 import { KeyRequests } from '../hot/key-requests.js';
+import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
 import type { StoreState } from '../state.js';
-import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 import { mayLeaveGrant } from './client-reports.js';
 
 /**

@@ -2,7 +2,7 @@ import type { Publication } from '../../findings/shown-finding.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ClientEvent, TimeSpan } from '../../model/events.js';
 import type { Ledger } from '../../sources/client/ledger.js';
-import type { ReportDelivery } from '../records/delivery.js';
+import type { ReportDelivery } from '../resources/delivery.js';
 
 /**
  * Size limit of each map below. Holds that ended abnormally are remembered here, because a ledger soon evicts the ended

@@ -6,7 +6,7 @@ import type { StoreMetrics } from '../../metrics/recorder.js';
 import { countingSource } from '../../model/events.js';
 import type { SweptKey } from '../../sources/client/held-keys.js';
 import type { Ledger } from '../../sources/client/ledger.js';
-import type { Coverage } from '../records/coverage.js';
+import type { Coverage } from '../resources/coverage.js';
 
 export interface KeyJoinOptions {
   readonly clock: Clock;

@@ -4,8 +4,8 @@ import { PUNCTUAL_USE } from '../../model/late-renewals.js';
 import type { RefusedAttempt } from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { HotKeys } from '../hot/hot-locks.js';
+import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
 import type { StoreState } from '../state.js';
-import type { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
 
 /**
  * Counts the holds that the exporter observes in Redis, and that no lock client reports to it. An event's `source` is

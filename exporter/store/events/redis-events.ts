@@ -6,12 +6,12 @@ import {
   type ObservedEvent,
 } from '../../model/events.js';
 import type { FollowedEvent } from '../inference-port.js';
+import type { ReportedLosses } from '../losses/reported-losses.js';
+import { UnreleasedHolds } from '../losses/unreleased-holds.js';
 import type { StoreState } from '../state.js';
-import { UnreleasedHolds } from '../unreleased/unreleased-holds.js';
-import type { ExpiryMeaning } from '../uses/expiry-meaning.js';
+import type { ExpiryMeaning } from '../usage/expiry-meaning.js';
 import { MarkedHolds } from './marked-holds.js';
 import { ObservedHolds } from './observed-holds.js';
-import type { ReportedLosses } from './reported-losses.js';
 
 type SeenEvent = Pick<Observation, 'resource' | 'key' | 'reports'> &
   Partial<Observation> & { readonly kind: string };

@@ -3,9 +3,9 @@ import { MS_PER_SECOND } from '../../model/basics.js';
 import { followsHolds } from '../../model/figures.js';
 import { stuckMsOf, TROUBLE_LIMITS } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
-import type { ResourceRecord } from '../records/record.js';
-import type { Habit } from '../uses/habit.js';
-import type { KeyUse } from '../uses/uses.js';
+import type { ResourceRecord } from '../resources/record.js';
+import type { Habit } from '../usage/pattern.js';
+import type { KeyUse } from '../usage/uses.js';
 
 /** A lock library's renewal timer does not renew more often than this within one lease. */
 const MAX_RENEWALS_PER_LEASE = 20;

@@ -4,7 +4,7 @@ import { RECENT_MS } from '../../model/figures.js';
 import { TROUBLES } from '../../model/verdict.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
 import { TWIN } from '../../sources/other-exporters.js';
-import type { Warning } from '../answers/verdict.js';
+import type { Warning } from '../queries/verdict.js';
 import { type SampledStore, showLock } from './troubles.js';
 
 const OLD_MARKER = {

@@ -3,10 +3,10 @@ import type { Settings } from '../../config/settings.js';
 import type { Ledger } from '../../sources/client/ledger.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Inference } from '../inference-port.js';
-import type { Coverage } from '../records/coverage.js';
-import type { Policies } from '../records/policies.js';
-import type { RefusedCallers } from '../uses/refused-callers.js';
-import type { Uses } from '../uses/uses.js';
+import type { Coverage } from '../resources/coverage.js';
+import type { Policies } from '../resources/policies.js';
+import type { RefusedCallers } from '../usage/refused-callers.js';
+import type { Uses } from '../usage/uses.js';
 import type { SampledStore } from './troubles.js';
 
 export interface SampledState {

@@ -12,10 +12,10 @@ import {
   type KnownKey,
 } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
-import type { ResourceRecord } from '../records/record.js';
-import { MIN_ENDS } from '../uses/habit.js';
-import type { RefusedCallers } from '../uses/refused-callers.js';
-import type { KeyUse, Uses } from '../uses/uses.js';
+import type { ResourceRecord } from '../resources/record.js';
+import { MIN_ENDS } from '../usage/pattern.js';
+import type { RefusedCallers } from '../usage/refused-callers.js';
+import type { KeyUse, Uses } from '../usage/uses.js';
 import { findDeadlocks } from './deadlocks.js';
 import { hasFallenSilent, holdLimitMs, isOneRunningHold, MUCH_LEFT_MS } from './hold-limits.js';
 import { heldMsOf, type PartySources, tracedHolderOf, waitersOf } from './lock-parties.js';

@@ -13,7 +13,7 @@ import { blocksWork, TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../mo
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Discovery, Inference } from '../inference-port.js';
-import { leaseUseOf, type RecentCounts, sumOf } from '../records/count-history.js';
+import { leaseUseOf, type RecentCounts, sumOf } from '../resources/count-history.js';
 import { usualHoldMs } from './hold-limits.js';
 import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
 import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import nodeTls from 'node:tls';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { QUEUED_STEPS } from '../../../exporter/inference/trace/lease.js';
 import { openMonitor } from '../../../exporter/inference/trace/monitor.js';
+import { QUEUED_STEPS } from '../../../exporter/inference/trace/monitor-timeout.js';
 import {
   callsOf,
   monitorOptions,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { LockEvent } from '../../../contract/wire/event.js';
 import type { Answer } from '../../../exporter/model/verdict.js';
-import { publishVerdicts } from '../../../exporter/store/answers/verdict-gauge.js';
+import { publishVerdicts } from '../../../exporter/store/queries/verdict-gauge.js';
 import { overviewPage } from '../../../exporter/web/overview.js';
 import { readSeries } from '../../unit/exporter/metrics/page-reader.js';
 import { acquired, BATCH, HOLD, lost, release } from '../../unit/exporter/sources/client/events.js';

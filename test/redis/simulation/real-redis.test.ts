@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { Redis } from 'ioredis';
 import { Mutex } from 'redis-semaphore';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { commandsAtSeam, countIn, stepOf } from '../../../exporter/inference/trace/lease.js';
+import { commandsAtSeam, countIn, stepOf } from '../../../exporter/inference/trace/monitor-timeout.js';
 import { parseClientList } from '../../../exporter/redis/client-list.js';
 import { Info } from '../../../exporter/redis/info.js';
 import { Application } from '../../simulation/apps/application.js';

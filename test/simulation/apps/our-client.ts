@@ -1,6 +1,6 @@
 import type { PostPort } from '../../../client/emitter/http/batch-sender.js';
 import { HttpChannel } from '../../../client/emitter/http/http-channel.js';
-import { judgeAnswer, retry } from '../../../client/emitter/http/verdict.js';
+import { judgeAnswer, retry } from '../../../client/emitter/http/response.js';
 import {
   AcquireTimeoutError,
   type HttpEmitter,

@@ -7,9 +7,9 @@ import type { TimelineEntry } from '../../../exporter/findings/timeline.js';
 import type { StatusAnswer } from '../../../exporter/main.js';
 import type { ResourceFigures } from '../../../exporter/model/figures.js';
 import type { LastSample, SamplerState } from '../../../exporter/sources/sweep/sampler.js';
-import type { StoreAnswers } from '../../../exporter/store/answers/answers.js';
-import type { LocksAnswer, ShownLock } from '../../../exporter/store/answers/locks-answer.js';
-import type { Reason, Verdict } from '../../../exporter/store/answers/verdict.js';
+import type { StoreAnswers } from '../../../exporter/store/queries/answers.js';
+import type { LocksAnswer, ShownLock } from '../../../exporter/store/queries/locks-answer.js';
+import type { Reason, Verdict } from '../../../exporter/store/queries/verdict.js';
 import type { Trouble } from '../../../exporter/store/troubles/troubles.js';
 
 /** The type that the table under each heading of `http-api.md` describes. */

@@ -47,7 +47,7 @@ const LAYER_RULES: readonly Rule[] = Object.entries(LAYERS).map(([name, packages
 const USES_INFERENCE = [
   'exporter/inference/',
   'exporter/main.ts',
-  'exporter/cli/audit/',
+  'exporter/cli/trace/',
   'exporter/cli/discover.ts',
 ];
 

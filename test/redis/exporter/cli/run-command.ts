@@ -1,8 +1,8 @@
 import { systemClock } from '../../../../contract/clock.js';
-import { createAuditor } from '../../../../exporter/cli/audit/auditor.js';
 import type { CommandClients } from '../../../../exporter/cli/command.js';
 import { openInspection } from '../../../../exporter/cli/locks/inspector.js';
 import type { CliTools } from '../../../../exporter/cli/run.js';
+import { createAuditor } from '../../../../exporter/cli/trace/auditor.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { seededRandom } from '../../../support/ids.js';
 import { runCli } from '../../../unit/exporter/cli/run-cli.js';

@@ -3,7 +3,7 @@ import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { LIBRARIES } from '../../../../exporter/libraries/all.js';
 import { OWN } from '../../../../exporter/libraries/known/own.js';
-import { answerLocks, type ShownLock } from '../../../../exporter/store/answers/locks-answer.js';
+import { answerLocks, type ShownLock } from '../../../../exporter/store/queries/locks-answer.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { makeSampler } from '../sources/sweep/start-sampler.js';
 import { LIBRARY_CASES, RENAMED_CASES } from './lock-commands.js';

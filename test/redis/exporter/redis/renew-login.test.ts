@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
-import { QUEUED_STEPS } from '../../../../exporter/inference/trace/lease.js';
+import { QUEUED_STEPS } from '../../../../exporter/inference/trace/monitor-timeout.js';
 import { SampleRedis } from '../../../../exporter/redis/connection.js';
 import { startExporterProcess } from '../../../support/exporter-process.js';
 import { startRedis } from '../../../support/redis-server.js';

@@ -2,8 +2,8 @@ import { describe, expect, it, vi } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { troubleLines } from '../../../../exporter/cli/trouble-lines.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
-import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
-import { Uses } from '../../../../exporter/store/uses/uses.js';
+import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
+import { Uses } from '../../../../exporter/store/usage/uses.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { simulatedStore } from '../../../unit/exporter/store/simulated-store.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { statusOfStores } from '../../../../exporter/store/answers/status.js';
+import { statusOfStores } from '../../../../exporter/store/queries/status.js';
 import { makeStore } from './make-store.js';
 
 const STATEMENT = 'a lock client uses database 2, but this store is database 0';

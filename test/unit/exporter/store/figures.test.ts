@@ -4,8 +4,8 @@ import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import { createMetrics } from '../../../../exporter/metrics/metrics.js';
 import type { Source } from '../../../../exporter/model/events.js';
 import { RECENT_MS, STEPS } from '../../../../exporter/model/figures.js';
-import { CountHistory } from '../../../../exporter/store/records/count-history.js';
-import { Coverage } from '../../../../exporter/store/records/coverage.js';
+import { CountHistory } from '../../../../exporter/store/resources/count-history.js';
+import { Coverage } from '../../../../exporter/store/resources/coverage.js';
 
 function createBench() {
   const options = {

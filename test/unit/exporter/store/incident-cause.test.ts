@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { incidentCause } from '../../../../exporter/store/events/incident-cause.js';
+import { incidentCause } from '../../../../exporter/store/losses/incident-cause.js';
 
 /** The lease runs from second 100 to second 110. */
 const LOSS = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Incidents, ServerIncidents } from '../../../../exporter/store/events/incidents.js';
+import { Incidents, ServerIncidents } from '../../../../exporter/store/losses/incidents.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { makeStore } from './make-store.js';
 

@@ -5,7 +5,7 @@ import { readFinding, writeFinding } from '../../../../exporter/findings/state-f
 import { type LiveHolderLimits, LiveHolders } from '../../../../exporter/inference/holds/live-holders.js';
 import { MEMORY_MS, RELEASE_DELAY_MS } from '../../../../exporter/inference/holds/live-runs.js';
 import type { ExpiredEvent, ObservedEvent } from '../../../../exporter/model/events.js';
-import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
+import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { makeMetrics, readSeries } from '../metrics/page-reader.js';
 import { applySeen, makeStore, redisson } from './make-store.js';

@@ -5,7 +5,7 @@ import {
   answerLocks,
   createTextDigest,
   type LocksSource,
-} from '../../../../exporter/store/answers/locks-answer.js';
+} from '../../../../exporter/store/queries/locks-answer.js';
 
 type Lock = SampledLocks['locks'][number];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { longestOf, usualMsOf, withOutlier } from '../../../../exporter/store/uses/longest.js';
+import { longestOf, usualMsOf, withOutlier } from '../../../../exporter/store/usage/longest.js';
 
 const MINUTE = 60_000;
 

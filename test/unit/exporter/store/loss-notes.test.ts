@@ -3,7 +3,7 @@ import { ownerDigest } from '../../../../contract/lock-id.js';
 import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
-import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
+import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { bench, noteOf } from './lost-hold.js';

@@ -12,8 +12,8 @@ import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js'
 import { KeyspaceView } from '../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
 import type { RedisSources, SampledRedis, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
-import { createAnswers } from '../../../../exporter/store/answers/answers.js';
 import { MemoryLimits } from '../../../../exporter/store/limits.js';
+import { createAnswers } from '../../../../exporter/store/queries/answers.js';
 import type { Server } from '../../../../exporter/store/state.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { LiveKey } from '../../../../lua/exporter/sampling-scripts.js';

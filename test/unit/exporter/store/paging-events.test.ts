@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { PAGING_EVENTS } from '../../../../exporter/model/paging-events.js';
-import { statusOfStores } from '../../../../exporter/store/answers/status.js';
-import { publishVerdicts } from '../../../../exporter/store/answers/verdict-gauge.js';
+import { statusOfStores } from '../../../../exporter/store/queries/status.js';
+import { publishVerdicts } from '../../../../exporter/store/queries/verdict-gauge.js';
 import { readPage } from '../metrics/page-reader.js';
 import { makeStore } from './make-store.js';
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import { lateHolderEvidence, type StoreFacts } from '../../../../exporter/inference/holds/evidence.js';
-import { judgeFindingPaging, judgePaging } from '../../../../exporter/store/records/paging.js';
-import { ResourceRecord } from '../../../../exporter/store/records/record.js';
+import { judgeFindingPaging, judgePaging } from '../../../../exporter/store/resources/paging.js';
+import { ResourceRecord } from '../../../../exporter/store/resources/record.js';
 
 type Facts = Omit<Parameters<typeof judgePaging>[1], 'lateHolders'> & StoreFacts;
 type Connections = NonNullable<Facts['connections']>;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Use } from '../../../../exporter/model/figures.js';
 import type { CallEvent } from '../../../../exporter/model/traced-events.js';
-import { Habit } from '../../../../exporter/store/uses/habit.js';
-import { RefusedCallers } from '../../../../exporter/store/uses/refused-callers.js';
+import { Habit } from '../../../../exporter/store/usage/pattern.js';
+import { RefusedCallers } from '../../../../exporter/store/usage/refused-callers.js';
 
 /** For five minutes, a hold ends every `everyS`, and a caller is refused every second. */
 function play({

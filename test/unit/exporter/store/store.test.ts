@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { lockId } from '../../../../contract/lock-id.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import type { BatchFacts } from '../../../../exporter/sources/client/read-batch.js';
-import { freedByPerson } from '../../../../exporter/store/events/freed-by-person.js';
+import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
 import type { FakeClock } from '../../../support/clocks.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, HOLD, lost } from '../sources/client/events.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { STEP_MS } from '../../../../exporter/model/figures.js';
-import { BANDS, CHART_MS, LeaseUseLog } from '../../../../exporter/store/records/lease-use.js';
+import { BANDS, CHART_MS, LeaseUseLog } from '../../../../exporter/store/resources/lease-use.js';
 import { leaseChart } from '../../../../exporter/web/chart.js';
 import type { Scene } from '../../../../exporter/web/parts.js';
 import { makeStore, redisson, START_MS } from '../store/make-store.js';

@@ -5,9 +5,9 @@ import { type ShownFinding, showFinding } from '../../../../exporter/findings/sh
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
 import type { ResourceFigures } from '../../../../exporter/model/figures.js';
 import { Ledger } from '../../../../exporter/sources/client/ledger.js';
-import type { ShownLock } from '../../../../exporter/store/answers/locks-answer.js';
-import type { StoreStatus } from '../../../../exporter/store/answers/status.js';
-import { judgeStore, mergeVerdicts } from '../../../../exporter/store/answers/verdict.js';
+import type { ShownLock } from '../../../../exporter/store/queries/locks-answer.js';
+import type { StoreStatus } from '../../../../exporter/store/queries/status.js';
+import { judgeStore, mergeVerdicts } from '../../../../exporter/store/queries/verdict.js';
 import type { Trouble } from '../../../../exporter/store/troubles/troubles.js';
 import { html } from '../../../../exporter/web/html.js';
 import { lockPage } from '../../../../exporter/web/lock-page.js';

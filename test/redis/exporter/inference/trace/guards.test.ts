@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it, vi } from 'vitest';
 import { checkServer, openMonitor } from '../../../../../exporter/inference/trace/monitor.js';
 import { MAX_BACKLOG_BYTES } from '../../../../../exporter/inference/trace/monitor-socket.js';
-import { judgeMemory, roomOf } from '../../../../../exporter/inference/trace/room.js';
+import { judgeMemory, roomOf } from '../../../../../exporter/inference/trace/redis-memory.js';
 import { readTotals } from '../../../../../exporter/inference/trace/server-load.js';
 import { MB } from '../../../../../exporter/inference/trace/stopped.js';
 import { Info } from '../../../../../exporter/redis/info.js';

@@ -1,7 +1,7 @@
 import type { RedisReason } from '../../../../../contract/wire/outcomes.js';
 import type { HeldKeyReading } from '../../../../../exporter/sources/client/held-keys.js';
+import type { HeldSamplePort } from '../../../../../exporter/sources/held/held-sampler.js';
 import type { SampledResource } from '../../../../../exporter/sources/keys/snapshot.js';
-import type { HeldSamplePort } from '../../../../../exporter/sources/sweep/held-sampler.js';
 import type {
   DownReason,
   SamplePort,

@@ -11,7 +11,7 @@ import { LiveSelection } from '../../../../../exporter/libraries/live-selection.
 import { prefixPattern } from '../../../../../exporter/libraries/patterns.js';
 import { createLog } from '../../../../../exporter/model/log.js';
 import { asJavaString } from '../../../../../exporter/model/serialized.js';
-import { Coverage } from '../../../../../exporter/store/records/coverage.js';
+import { Coverage } from '../../../../../exporter/store/resources/coverage.js';
 import {
   bytes,
   range,

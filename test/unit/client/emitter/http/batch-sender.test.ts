@@ -8,7 +8,7 @@ import {
   type PostPort,
   TRANSIENT_BACKOFF,
 } from '../../../../../client/emitter/http/batch-sender.js';
-import { judgeAnswer, retry, type Verdict } from '../../../../../client/emitter/http/verdict.js';
+import { judgeAnswer, retry, type Verdict } from '../../../../../client/emitter/http/response.js';
 import { FakeClock } from '../../../../support/clocks.js';
 
 const DONE: Verdict = { kind: 'done', answer: { epoch: 'e', accepted: 1, rejected: [], duplicate: false } };

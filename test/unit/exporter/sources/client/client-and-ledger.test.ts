@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HttpChannel } from '../../../../../client/emitter/http/http-channel.js';
-import { judgeAnswer, retry } from '../../../../../client/emitter/http/verdict.js';
+import { judgeAnswer, retry } from '../../../../../client/emitter/http/response.js';
 import { Warnings } from '../../../../../client/warnings.js';
 import type { Batch, Hold } from '../../../../../contract/wire/batch.js';
 import { MAX_BATCH_HOLDS } from '../../../../../contract/wire/constants.js';

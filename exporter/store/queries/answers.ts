@@ -1,0 +1,211 @@
+import type { Clock } from '../../../contract/clock.js';
+import { lockId } from '../../../contract/lock-id.js';
+import { traceUrl } from '../../config/values.js';
+import { kindRow } from '../../findings/kinds.js';
+import { type KeptFinding, wholeFinding } from '../../findings/list.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import type { Timeline } from '../../findings/timeline.js';
+import { RECENT_MS } from '../../model/figures.js';
+import { chooseHot } from '../../model/hot-choice.js';
+import { keepKey, type ShownKey, withMasks, withoutNames } from '../../model/revealed.js';
+import { judgeFindingPaging } from '../resources/paging.js';
+import type { Store } from '../store.js';
+import { lockWarnings } from '../troubles/lock-warnings.js';
+import { withRunningHolds } from '../troubles/running-holds.js';
+import { sampledStore } from '../troubles/sampled-store.js';
+import { findTroubles } from '../troubles/troubles.js';
+import { blindSpotsOf } from './blind-spots.js';
+import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
+import { withOpenPage } from './open-pages.js';
+import { describeResources } from './resource-figures.js';
+import { heldKeysMatching, keyShownAs, type Matcher } from './search.js';
+import type { StoreStatus } from './status.js';
+import { judgeStore, type Verdict } from './verdict.js';
+
+export type StoreAnswers = ReturnType<typeof createAnswers>;
+
+/** A response whose `store` is `null` when it covers several stores. */
+type AboutStores<Answer> = Omit<Answer, 'store'> & { readonly store: string | null };
+
+export type FindingsAnswer = AboutStores<ReturnType<StoreAnswers['findings']>>;
+export type FindingAnswer = NonNullable<ReturnType<StoreAnswers['finding']>>;
+export type HotAnswer = AboutStores<ReturnType<StoreAnswers['hot']>>;
+export type ShownHotLock = HotAnswer['locks'][number];
+
+/**
+ * Builds the JSON API's responses about one store (a monitored Redis database), with its current settings. A finding is
+ * a detected incident, such as a lost lock. `docs/reference/http-api.md` describes the fields.
+ */
+export function createAnswers(
+  of: Store,
+  clock: Pick<Clock, 'monoMs' | 'wallMs'>,
+  digestOf = createTextDigest(),
+) {
+  const { state } = of;
+  const { ledger, findings, sampling, sinceAtMs } = state;
+  const { store, revealKeys, showsSessionIds, traceLink } = state.settings;
+  const masked = <T>(answer: T) => (showsSessionIds ? answer : withMasks(answer));
+  const linked = <T extends ShownFinding>(finding: T): T => {
+    const { traceId } = finding.holder;
+    return traceLink && traceId ? { ...finding, traceUrl: traceUrl(traceLink, traceId) } : finding;
+  };
+  const reveal = <T extends object>(answer: T) => ({
+    ...(revealKeys ? masked(answer) : withoutNames(answer)),
+    keysRevealed: revealKeys,
+  });
+  const timeline = (lock: string, name = state.keyOf(lock)) => {
+    const kept = findings.list.ofLock(lock);
+    const { key, keyBase64 }: ShownKey = name === undefined ? (kept.at(-1)?.shown ?? {}) : keepKey(name);
+    const ids = kept.map(({ shown }) => shown.id).reverse();
+    return reveal({
+      store,
+      lock,
+      key,
+      keyBase64,
+      sinceAtMs,
+      findings: ids,
+      seenAlive: kept.flatMap(
+        ({
+          shown: {
+            holder: { owner, grantUs },
+            suspectFromUs,
+            holderAliveUs,
+          },
+        }) =>
+          holderAliveUs === undefined ? [] : [{ holder: { owner, grantUs }, suspectFromUs, holderAliveUs }],
+      ),
+      losses: kept.flatMap(({ shown: { holder, suspectFromUs, damage, loss } }) =>
+        damage
+          ? [{ holder: { owner: holder.owner, grantUs: holder.grantUs }, suspectFromUs, damage, loss }]
+          : [],
+      ),
+      ...withEvidence(state.timelines.read(lock), kept),
+    });
+  };
+  const locks = (query: LocksQuery) =>
+    masked({
+      ...(leavesHoldsUnread(state, 'keys' in query ? undefined : query.resource) && {
+        omitsShortHolds: true as const,
+      }),
+      ...answerLocks(query, store, sampling?.sampler, {
+        revealKeys,
+        digestOf,
+        sampled: sampledStore(state),
+        holderOf: (owner) => ledger.holderOf(owner),
+        clientsOf: (lock) => ledger.clientsOf(lock),
+      }),
+    });
+  return {
+    findings: () => {
+      const saving = of.stateFile?.state ?? ('off' as const);
+      return reveal({
+        store,
+        sinceAtMs,
+        total: findings.total,
+        saving,
+        findings: findings.shown().map(linked),
+      });
+    },
+    /** One finding by id; undefined if it is unknown or was evicted. */
+    finding: (id: string) => {
+      const kept = findings.list.find(id);
+      if (kept === undefined) return undefined;
+      const paging = withOpenPage(kept.shown, findings.shown(), (finding) =>
+        judgeFindingPaging(finding, state.coverage.all.get(finding.resource), {
+          ...state.policies.factsOf(finding.resource),
+          wasMutex: state.policies.wasMutex(finding.resource),
+        }),
+      );
+      return reveal({ ...linked(wholeFinding(kept)), paging });
+    },
+    timeline: (lock: string) => timeline(lock),
+    timelineOfKey: (key: Buffer) => {
+      const name = keyShownAs(state, key.toString('latin1'));
+      return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
+    },
+    resources: () => withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state)),
+    verdict: (status: StoreStatus, resource?: string): Verdict => {
+      const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
+      const recent = state.history.recent(monoMs);
+      const policyOf = (name: string) => state.policies.of(name);
+      const sampled = sampledStore(state);
+      const hot = { locks: state.hotKeys.publish().locks, keyOf: (lock: string) => state.keyOf(lock) };
+      const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
+      const shedding = state.inference?.shedding;
+      const isTraced = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
+      const judged = judgeStore({
+        status,
+        isNotesOnly: state.settings.isNotesOnly,
+        resources: state.history.followed(monoMs),
+        recent,
+        records: state.coverage.all,
+        findings: findings.shown(),
+        pagingEvents: state.metrics.lastEvents.recent(),
+        troubles,
+        warnings: [
+          ...(sampled ? lockWarnings(sampled) : []),
+          ...state.clientDatabases.warnings().map((one) => ({ store, ...one })),
+          ...state.noteStatus.warnings().map((one) => ({ store, ...one })),
+        ],
+        hasGuessedExpiries: (name) => monoMs - state.coverage.of(name).guessedExpiryMs < RECENT_MS,
+        kindOf: (name) => policyOf(name).kind,
+        discovery: state.inference?.discovery.view(),
+        hadInternalError: monoMs - state.internalErrorMs < RECENT_MS,
+        overload: shedding && monoMs - shedding.lastMs < RECENT_MS ? shedding.givenUp : undefined,
+        nowMs,
+        resource,
+      });
+      const verdict = { ...judged, blindSpots: sampled ? blindSpotsOf(judged, sampled, isTraced) : [] };
+      return revealKeys ? masked(verdict) : withoutNames(verdict);
+    },
+    hot: (limit: number) => {
+      const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();
+      const wallOf = (monoMs: number) => clock.wallMs() - clock.monoMs() + monoMs;
+      return reveal({
+        store,
+        ...report,
+        ...(state.settings.sampleMode === 'held' && { isPartial: true as const }),
+        endedAtMs: endedMonoMs === undefined ? null : wallOf(endedMonoMs),
+        windowComplete: endedMonoMs !== undefined,
+        nextAtMs: wallOf(nextMonoMs),
+        locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),
+      });
+    },
+    unpublished: () =>
+      state.metrics.unpublished
+        .samples()
+        .filter(({ labels }) => state.coverage.all.get(labels.resource ?? '')?.showsUnpublished),
+    locks,
+    heldLocksMatching: (matches: Matcher, limit: number) => {
+      const { keys, matching } = heldKeysMatching(state, matches, limit);
+      const answer = locks({ keys });
+      return answer.sample === 'ok' ? { ...answer, matching } : answer;
+    },
+    leaseUse: (resource?: string) => state.leaseUse.read(clock.wallMs(), resource),
+  };
+}
+
+/**
+ * A lock's recent events, preceded by older ones that were evicted from its timeline but are still copied in a finding.
+ * Two findings are used: the lock's latest expiry, and its latest finding of any other kind.
+ */
+function withEvidence({ entries: recent, forgotten }: Timeline, findings: readonly KeptFinding[]) {
+  const isExpiry = ({ shown }: KeptFinding) => kindRow(shown.kind).severity === 'expiry';
+  const latest = [findings.findLast(isExpiry), findings.findLast((kept) => !isExpiry(kept))];
+  const older = new Set(findings.flatMap((kept) => (latest.includes(kept) ? kept.evidence.entries : [])));
+  for (const entry of recent) older.delete(entry);
+  if (older.size === 0) return { entries: [...recent], omitted: null, forgotten };
+  const missing = forgotten - older.size;
+  return {
+    entries: [...older, ...recent],
+    omitted: missing > 0 ? { after: older.size, entries: missing } : null,
+    forgotten: 0,
+  };
+}
+
+/** Whether short holds of this resource, or of any, are left to sidecars. */
+function leavesHoldsUnread({ coverage, clock }: Store['state'], resource: string | undefined): boolean {
+  return [...coverage.all].some(
+    ([name, record]) => (resource ?? name) === name && record.hasUntimedHolds(clock.monoMs()),
+  );
+}

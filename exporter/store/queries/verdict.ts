@@ -1,0 +1,405 @@
+// The verdict answers the question "were the locks safe in the last 15 minutes?" for a store (one monitored Redis
+// database) and for each of its resources. It is built from findings (detected incidents, such as lost locks),
+// counters, current problems such as stuck locks, and gaps in the monitoring.
+
+import type { ResourcePolicy } from '../../config/policy.js';
+import { CAUSES } from '../../findings/causes.js';
+import { firstToRead } from '../../findings/first-to-read.js';
+import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
+import type { ShownFinding } from '../../findings/shown-finding.js';
+import { WHOLE_STORE } from '../../metrics/totals.js';
+import { groupBy } from '../../model/basics.js';
+import { type CountedFigures, followsHolds, RECENT_MS } from '../../model/figures.js';
+import type { PagingEvent } from '../../model/paging-events.js';
+import { REASONS, type ReasonCode } from '../../model/reasons.js';
+import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
+import { ANSWERS, type Answer, PAGING_COUNTS, VERDICT_COUNTERS } from '../../model/verdict.js';
+import { type RecentCounts, sumOf } from '../resources/count-history.js';
+import type { ResourceRecord } from '../resources/record.js';
+import { byUrgency, type Trouble } from '../troubles/troubles.js';
+import type { DiscoveryView } from './discovery-view.js';
+import type { StoreStatus } from './status.js';
+
+/** The response of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */
+export interface Verdict {
+  readonly answer: Answer;
+  /** Wall time at which the period covered by the verdict begins. */
+  readonly sinceAtMs: number;
+  /** The most severe first. */
+  readonly reasons: readonly Reason[];
+  readonly troubles: readonly Trouble[];
+  readonly warnings: readonly Warning[];
+  /**
+   * Kinds of failure that the exporter could not have detected for the `safe` resources. Absent in the response of an
+   * older exporter.
+   */
+  readonly blindSpots?: readonly Warning[];
+  readonly resources: readonly {
+    readonly store: string;
+    readonly resource: string;
+    readonly answer: Answer;
+  }[];
+}
+
+/** Why the answer for a Redis database, or for one resource in it, is not `safe`. */
+export interface Reason {
+  readonly answer: Exclude<Answer, 'safe' | 'unjudged'>;
+  /** The label `reason` of `redis_lock_verdict`. */
+  readonly code: ReasonCode;
+  /** A clause, not a full sentence. Reasons with the same statement are shown together. */
+  readonly statement: string;
+  readonly advice: string;
+  readonly store: string;
+  /** Absent if the reason concerns the whole store, or another database. */
+  readonly resource?: string;
+  /** Set if the reason concerns another database of the same server, and so none of the store's resources. */
+  readonly database?: number;
+  /** The latest finding with this reason, and in `count` the number of such findings. */
+  readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & {
+    readonly count: number;
+    /** An earlier finding that knows how its work ended, if the latest does not. The advice is then about that one. */
+    readonly endedId?: string;
+  };
+}
+
+/** A setting of Redis that can lose locks, a reason why `--discover` may miss some, or a risk of one resource's locks. */
+export type Warning = Pick<Reason, 'store' | 'resource' | 'statement' | 'advice'> &
+  Partial<Pick<Trouble, 'held'>>;
+
+export interface VerdictInput {
+  /** The store exists only for its loss notes, so it is not meant to be sampled. */
+  readonly isNotesOnly?: true | undefined;
+  readonly status: StoreStatus;
+  readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
+  readonly recent: RecentCounts;
+  readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
+  /** Sorted with the latest first. */
+  readonly findings: readonly ShownFinding[];
+  /** By resource, the events that page now. Default none. */
+  readonly pagingEvents?: ReadonlyMap<string, readonly PagingEvent[]>;
+  readonly troubles: readonly Trouble[];
+  /** Warnings about individual resources. Default none. */
+  readonly warnings?: readonly Warning[] | undefined;
+  /**
+   * Whether a resource recently had expiries that look intended, and were therefore counted in `unknownEnds`. Default:
+   * false for all.
+   */
+  readonly hasGuessedExpiries?: (resource: string) => boolean;
+  readonly kindOf: (resource: string) => ResourcePolicy['kind'];
+  /** The results of `--discover`; undefined without that flag. */
+  readonly discovery?:
+    | Pick<DiscoveryView, 'hasScanned' | 'otherDatabases' | 'problems' | 'guesses'>
+    | undefined;
+  /** An internal error has recently interrupted the monitoring. Default false. */
+  readonly hadInternalError?: boolean;
+  /**
+   * The kinds of work that the exporter skips now for lack of CPU. Empty if it skipped some recently but has recovered,
+   * and undefined if it skipped none.
+   */
+  readonly overload?: readonly GivenUp[] | undefined;
+  readonly nowMs: number;
+  /** If set, only this resource is judged. */
+  readonly resource?: string | undefined;
+}
+
+const INTERNAL_ERROR = unknown(
+  'gap',
+  'the exporter had an internal error, so it may have missed a loss',
+  'Report the error with the stack from the exporter’s log.',
+);
+const SELECT_THEM = 'Select them with --key-pattern, or leave them out with --ignore.';
+const NAME_THE_KIND =
+  'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
+
+/** Judges the last 15 minutes of one store, by the tables of `model/verdict.ts`. */
+export function judgeStore(all: VerdictInput): Verdict {
+  const input = narrowed(all);
+  const { status, resources, troubles, recent, kindOf, nowMs } = input;
+  const { store } = status;
+  const found = findingReasons(input);
+  const unread = input.isNotesOnly ? undefined : unreadReason(status);
+  const paging = [...(input.pagingEvents?.keys() ?? [])].filter((name) => (input.resource ?? name) === name);
+  const counted = [...new Set([WHOLE_STORE, ...input.records.keys(), ...paging])].flatMap((resource) =>
+    countedReasons(resource, input, found),
+  );
+  const blind: Reason[] = unread
+    ? [{ store, ...unread }]
+    : [
+        ...resources.flatMap((one) =>
+          sourceReasons(one, input).map((text) => ({ store, resource: one.resource, ...text })),
+        ),
+        ...otherDatabaseReasons(input),
+        // Do not say "no lock has been seen" if there is a loss. A resource may be known only from a loss that an
+        // application reported or recorded in Redis.
+        ...(paging.length > 0 ||
+        (found.some(({ answer }) => answer === 'unsafe') && input.resource !== undefined)
+          ? []
+          : emptyReasons(input).map((text) => ({ store, ...text }))),
+      ];
+  const troubled = troubles.map(
+    ({ kind, statement, advice, resource }): Reason => ({
+      answer: 'trouble',
+      code: kind,
+      statement,
+      advice,
+      store,
+      ...(resource !== WHOLE_STORE && { resource }),
+    }),
+  );
+  const interrupted: Reason[] = input.hadInternalError ? [{ store, ...INTERNAL_ERROR }] : [];
+  const overloaded: Reason[] = input.overload ? [{ store, ...overloadText(input.overload) }] : [];
+  const reasons = [...found, ...overloaded, ...blind, ...interrupted, ...counted, ...troubled]
+    .filter(
+      ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
+    )
+    .sort(byAnswer);
+  const answers = [...new Set([...resources.map(({ resource }) => resource), ...paging])].map((resource) => {
+    const reason = reasons.find((one) => concerns(one, store, resource));
+    return {
+      store,
+      resource,
+      answer: reason?.answer ?? (kindOf(resource) === 'cron' ? 'unjudged' : 'safe'),
+    } as const;
+  });
+  const followed = resources.filter(({ sources }) => followsHolds(sources));
+  const knownMs = Math.min(recent.periodMs, ...followed.map(({ followedMs }) => followedMs));
+  return {
+    answer: worstOf([...reasons, ...answers]),
+    sinceAtMs: nowMs - knownMs,
+    reasons,
+    troubles,
+    warnings: [
+      ...(input.warnings ?? []).filter(({ resource }) => (input.resource ?? resource) === resource),
+      ...warningsOf(status),
+      ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one })),
+    ],
+    resources: answers,
+  };
+}
+
+/**
+ * Merges the verdicts of several stores or exporters. If `resource` is given, verdicts that do not mention it are
+ * ignored, unless none does.
+ */
+export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): Verdict {
+  const knowing = verdicts.filter(
+    ({ resources, reasons }) => resources.length > 0 || reasons.some((one) => one.resource),
+  );
+  const all = resource !== undefined && knowing.length > 0 ? knowing : verdicts;
+  return {
+    answer: worstOf(all.filter(({ resources, reasons }) => resources.length + reasons.length > 0)),
+    sinceAtMs: Math.max(...all.map(({ sinceAtMs }) => sinceAtMs)),
+    reasons: all.flatMap(({ reasons }) => reasons).sort(byGravityOfReason),
+    troubles: all.flatMap(({ troubles }) => troubles).sort(byUrgency),
+    warnings: all.flatMap(({ warnings }) => warnings),
+    blindSpots: all.flatMap(({ blindSpots = [] }) => blindSpots),
+    resources: all.flatMap(({ resources }) => resources),
+  };
+}
+
+/**
+ * Drops the reason "no lock has been seen" if any database has locks, so that an empty discovered database does not
+ * make the verdict unknown.
+ */
+export function withoutEmpty(verdicts: readonly Verdict[]): readonly Verdict[] {
+  if (verdicts.every(({ resources }) => resources.length === 0)) return verdicts;
+  return verdicts.map((one) => ({
+    ...one,
+    reasons: one.reasons.filter(({ code }) => code !== 'no_lock'),
+  }));
+}
+
+/** The most severe answer; `unknown` if there are no parts. */
+export function worstOf(parts: readonly { readonly answer: Answer }[]): Answer {
+  return ANSWERS.find((answer) => parts.some((part) => part.answer === answer)) ?? 'unknown';
+}
+
+/** Whether a reason applies to a resource. A reason for the whole store applies to all of its resources. */
+export function concerns(reason: Reason, store: string, resource: string): boolean {
+  return (
+    reason.store === store && reason.database === undefined && (reason.resource ?? resource) === resource
+  );
+}
+
+export function byAnswer(a: { readonly answer: Answer }, b: { readonly answer: Answer }): number {
+  return ANSWERS.indexOf(a.answer) - ANSWERS.indexOf(b.answer);
+}
+
+export function byGravity(a: ShownFinding, b: ShownFinding): number {
+  return byAnswer(judgeFinding(a), judgeFinding(b)) || kindRank(a.kind) - kindRank(b.kind);
+}
+
+function byGravityOfReason(a: Reason, b: Reason): number {
+  if (!a.finding || !b.finding) return byAnswer(a, b) || Number(!a.finding) - Number(!b.finding);
+  return (
+    byAnswer(a, b) ||
+    kindRank(a.finding.kind) - kindRank(b.finding.kind) ||
+    b.finding.foundAtMs - a.finding.foundAtMs
+  );
+}
+
+function narrowed(input: VerdictInput): VerdictInput {
+  const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
+    items.filter(({ resource }) => (input.resource ?? resource) === resource);
+  return {
+    ...input,
+    resources: chosen(input.resources),
+    records: new Map([...input.records].filter(([name]) => (input.resource ?? name) === name)),
+    findings: chosen(input.findings),
+    troubles: input.troubles.filter(({ resource }) =>
+      [WHOLE_STORE, input.resource ?? resource].includes(resource),
+    ),
+  };
+}
+
+/**
+ * Builds the verdict's reasons from recent findings, which have more detail than counters and survive a restart. Skips
+ * holds that the lock client gave up on purpose at `maxHoldMs`, because they are not losses.
+ */
+function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictInput): Reason[] {
+  const recent = findings
+    .filter((one) => nowMs - one.foundAtMs < RECENT_MS && !isGivenUp(one))
+    .sort(byGravity);
+  return [
+    ...groupBy(recent, (one) => JSON.stringify([one.resource, judgeFinding(one).statement])).values(),
+  ].map((group) => {
+    const [latest] = group;
+    const { id, kind, foundAtMs, resource } = latest;
+    const offered = firstToRead(latest, group);
+    const judged = judgeFinding(offered);
+    return {
+      ...judged,
+      code: codeOf(latest),
+      ...(kind === 'expired' &&
+        kindOf(resource) === 'unknown' && { advice: `${judged.advice} ${NAME_THE_KIND}` }),
+      store,
+      resource,
+      finding: {
+        id,
+        kind,
+        foundAtMs,
+        count: group.length,
+        ...(offered !== latest && { endedId: offered.id }),
+      },
+    };
+  });
+}
+
+function codeOf(finding: ShownFinding): ReasonCode {
+  const { answer } = judgeFinding(finding);
+  const own = VERDICT_COUNTERS.find((one) => one.code === finding.kind && one.answer === answer);
+  if (own) return own.code;
+  if (answer === 'unsafe') return 'lost';
+  return finding.kind === 'split_brain' ? 'likely_split_brain' : 'likely_lost';
+}
+
+/**
+ * Builds a reason from the most severe of the resource's counters that rose recently, unless `found` already has one at
+ * least as severe. Counters are checked too because they also cover evicted findings, and the time before a restart.
+ * An event that pages is treated like a rise of its counter, because some are not counted.
+ */
+function countedReasons(
+  resource: string,
+  { recent, records, nowMs, kindOf, hasGuessedExpiries, pagingEvents, status: { store } }: VerdictInput,
+  found: readonly Reason[],
+): Reason[] {
+  const steps = recent.steps.get(resource) ?? [];
+  const earlier = records.get(resource)?.earlierCounts;
+  const counter = VERDICT_COUNTERS.find(
+    ({ count }) =>
+      sumOf(steps, count) > 0 ||
+      pagingEvents?.get(resource)?.some((kind) => PAGING_COUNTS[kind] === count) ||
+      nowMs - (earlier?.[count] ?? -Infinity) < RECENT_MS,
+  );
+  if (counter === undefined) return [];
+  if (counter.count === 'unknownEnds' && hasGuessedExpiries?.(resource))
+    return [
+      {
+        ...unknown('never_released', 'some keys nearly always expire, which may be meant', NAME_THE_KIND),
+        store,
+        resource,
+      },
+    ];
+  const { answer, code, statement } = counter;
+  const advice =
+    counter.count === 'expired' && kindOf(resource) === 'unknown' ? NAME_THE_KIND : counter.advice;
+  if (resource === WHOLE_STORE) return [{ answer, code, statement, advice, store }];
+  const isExplained = found.some((one) => one.resource === resource && byAnswer(one, counter) <= 0);
+  return isExplained ? [] : [{ answer, code, statement, advice, store, resource }];
+}
+
+type ReasonText = Pick<Reason, 'answer' | 'code' | 'statement' | 'advice'>;
+
+function unknown(code: ReasonCode, statement: string, advice: string = REASONS[code].advice): ReasonText {
+  return { answer: 'unknown', code, statement, advice };
+}
+
+function overloadText(givenUp: readonly GivenUp[]): ReasonText {
+  const statement =
+    givenUp.length === 0
+      ? 'the exporter was short of CPU for a while, so it may have missed a loss'
+      : `the exporter is short of CPU, and has given up ${givenUp.map((work) => GIVEN_UP[work]).join('; ')}`;
+  return unknown('overloaded', statement);
+}
+
+function unreadReason({ sampler: { mode, status, reason, last } }: StoreStatus): ReasonText | undefined {
+  if (status === 'ok' && !last?.failedNodes.length) return undefined;
+  if (status === 'ok') return unknown('not_read', 'a node of the cluster cannot be read');
+  if (mode === 'off') return unknown('sampling_off', 'Redis is not read');
+  if (status === 'starting') return unknown('starting', 'Redis has not been read yet');
+  return unknown('not_read', `Redis cannot be read (${reason ?? status})`);
+}
+
+function otherDatabaseReasons({ status: { store }, resource, discovery }: VerdictInput): Reason[] {
+  if (resource !== undefined) return [];
+  return (discovery?.otherDatabases ?? []).map(({ db }) => ({
+    store,
+    database: db,
+    ...unknown(
+      'not_selected',
+      `database ${db} has locks, which are not monitored`,
+      `Start the exporter with the settings file that the web UI offers, or with /${db} after the address. If these locks are not yours, leave them out with --ignore.`,
+    ),
+  }));
+}
+
+function emptyReasons({ resources, resource, discovery }: VerdictInput): ReasonText[] {
+  if (discovery?.hasScanned === false) return [unknown('starting', 'the search for locks has just begun')];
+  if (resources.length > 0) return [];
+  if (resource !== undefined) {
+    const advice = 'Check the name of the resource, and that this is the exporter that reads its Redis.';
+    return [unknown('no_lock', 'no lock of this resource has been seen since the exporter started', advice)];
+  }
+  if (discovery?.guesses.length)
+    return [unknown('no_lock', 'keys were found that may be locks, but none is monitored', SELECT_THEM)];
+  const advice = discovery && 'Use your application. The exporter keeps looking, and shows its locks here.';
+  return [unknown('no_lock', 'no lock has been seen', advice)];
+}
+
+/** Why the exporter cannot see now whether a resource's locks are released or expire. */
+function sourceReasons(
+  { resource, sources }: VerdictInput['resources'][number],
+  { status, records }: VerdictInput,
+): ReasonText[] {
+  const unselected = records.get(resource)?.unselected;
+  if (unselected) {
+    const advice = `The search cannot select them, because ${unselected.why}. ${SELECT_THEM}`;
+    return [unknown('not_selected', 'locks were found that are not monitored', advice)];
+  }
+  // Ignore the source `client` while no lock client is connected, because it stays in `sources` after the last one has
+  // gone.
+  if (followsHolds(sources.filter((source) => source !== 'client' || status.producers > 0))) return [];
+  return [unknown('only_scanned', 'locks are only sampled, so most expiries would be missed')];
+}
+
+function warningsOf({ store, sampler }: StoreStatus): Warning[] {
+  const policy = sampler.last?.evictionPolicy;
+  if (policy === undefined) return [];
+  return [
+    {
+      store,
+      statement: `Redis may evict held locks, because its maxmemory-policy is ${policy}`,
+      advice: CAUSES.eviction.fix,
+    },
+  ];
+}
