@@ -5,8 +5,9 @@ import { sumBy } from '../model/basics.js';
 import { type CountOwn, EXPORTER_FAMILIES, type OwnCounter } from './catalogue/exporter.js';
 import { createFamilies, type FamilySettings } from './families.js';
 import { createProcessRegistry } from './process.js';
-import { createStoreMetrics, type Policies, type StoreMetrics } from './recorder.js';
+import { createStoreMetrics, type StoreMetrics } from './recorder.js';
 import { countFamilies, type PageFamily, type PageView, renderPage } from './render.js';
+import type { Policies } from './resource-info.js';
 import type { Series } from './series.js';
 
 /** Maximum number of resources that get series of their own, over all stores (monitored Redis databases). */

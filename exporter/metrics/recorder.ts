@@ -1,19 +1,17 @@
-// The metrics of one store (a monitored Redis database), and all functions that update them.
+// The metrics of one store (a monitored Redis database), and the functions that update them. Those that only MONITOR
+// can fill are in `trace-recorder.ts`.
 //
 // Events come from four sources: reports of our lock client, MONITOR (`trace`), change notifications (`watch`) and
 // scans (`sweep`). Each source creates only the series that it can measure. A policy is the settings of one resource.
 // An event "pages" while it is recent enough to fire an alert that wakes the on-call.
 
 import type { Clock } from '../../contract/clock.js';
-import type { ResourcePolicy } from '../config/policy.js';
-import { type Teams, teamOf } from '../config/teams.js';
-import { groupBy, MS_PER_SECOND } from '../model/basics.js';
+import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
 import { type EventKind, LAST_EVENT_METRIC } from '../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../model/reasons.js';
-import type { UnmatchedCause } from '../model/traced-events.js';
-import { EVENT_FAMILIES, TRACED_MODE } from './catalogue/events.js';
+import { EVENT_FAMILIES } from './catalogue/events.js';
 import {
   type CountOwn,
   type EXPORTER_FAMILIES,
@@ -34,22 +32,11 @@ import {
 } from './families.js';
 import { LastEvents, pagingEventOf } from './last-events.js';
 import { createPublishers } from './publishers.js';
-import { ResourceMetrics, type SourceTraits } from './resource-metrics.js';
-import type { EarlyEnd } from './series.js';
+import { type Policies, ResourceInfo } from './resource-info.js';
+import { ResourceMetrics } from './resource-metrics.js';
 import { readTotals } from './totals.js';
+import { createTraceMetrics, type RecorderOf } from './trace-recorder.js';
 import { UnpublishedMetrics } from './unpublished.js';
-
-/** The policies of the configured resources, and the default policy for all others. */
-export interface Policies extends Teams {
-  readonly byResource: ReadonlyMap<string, ResourcePolicy>;
-  readonly byDefault: ResourcePolicy;
-  /**
-   * Policies of the resources that `--discover` found. They are treated as configured, and do not use up `resourceCap`.
-   */
-  readonly found?: ReadonlyMap<string, ResourcePolicy>;
-  /** Resources that get their own series even beyond `resourceCap`. */
-  readonly spelledOut?: ReadonlySet<string>;
-}
 
 export interface StoreMetricsOptions extends FamilySettings {
   readonly clock: Clock;
@@ -93,28 +80,19 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     const kind = pagingEventOf(occurrence);
     if (kind) markEvent(occurrence.resource, kind);
   };
-  const recorderOf = (
-    reactionsOf: (spec: FamilySpec) => object | undefined,
-    traits?: Partial<SourceTraits>,
-  ) => new ResourceMetrics(families, reactionsOf, names, nowS, { ...traits, onRecorded });
+  const recorderOf: RecorderOf = (reactionsOf, traits) =>
+    new ResourceMetrics(families, reactionsOf, names, nowS, { ...traits, onRecorded });
+  const { tracedHolds, ...traced } = createTraceMetrics({ trace, ledger, policy }, names, recorderOf);
   let mode: string | undefined;
   const bySource: Readonly<Record<EventSource, ResourceMetrics>> = {
     client: recorderOf(({ sources, on, onAny }) => (sources.includes('client') ? (on ?? onAny) : undefined), {
       earlyEndOf: (spec) => (mode === 'held' && isTraffic(spec) ? 'when_busy' : undefined),
     }),
-    trace: recorderOf(({ sources, onAny }) => (sources.includes('trace_always') ? onAny : undefined), {
-      earlyEndOf: earlyEndOfTraced,
-    }),
+    trace: tracedHolds,
     watch: recorderOf(({ sources, onAny }) => (sources.includes('watch') ? onAny : undefined)),
     sweep: recorderOf(({ sources, onAny }) => (sources.includes('sweep') ? onAny : undefined)),
   };
   const observed = recorderOf(({ onObserved }) => onObserved);
-  const tracedRecorderOf = (source: Source) =>
-    recorderOf(({ sources, on }) => (sources.includes(source) ? on : undefined), {
-      seedsOf: ({ seeds, tracedSeeds }) => tracedSeeds ?? seeds,
-      earlyEndOf: earlyEndOfTraced,
-    });
-  const [tracedLosses, tracedCalls] = [tracedRecorderOf('trace'), tracedRecorderOf('trace_always')];
   const unpublished = new UnpublishedMetrics(options, names);
   const gauges = families.filter((family) => family instanceof GaugeFamily);
 
@@ -125,7 +103,8 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   admitListed(policies);
 
   const remove = (resource: string) => {
-    for (const one of [...Object.values(bySource), observed, tracedLosses, tracedCalls]) one.forget(resource);
+    for (const one of [...Object.values(bySource), observed, traced.tracedLosses, traced.tracedCalls])
+      one.forget(resource);
     for (const family of families) if (family !== ledger[LAST_EVENT_METRIC]) family.removeAll(resource);
     unpublished.remove(resource);
     if (lastEvents.recentOf(resource).length > 0) {
@@ -146,6 +125,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       observed.admit(resource);
       bySource.sweep.admit(resource);
     }),
+    ...traced,
     count,
     families,
     names,
@@ -178,9 +158,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
      * incomplete when only some masters are traced.
      */
     recordAsWatched: (event: ObservedEvent) => bySource.watch.record(event),
-    /** Removes those hold metrics of a resource that can be counted only while MONITOR runs all the time. */
-    withdrawTracedHolds: (resource: string) =>
-      bySource.trace.withdraw(resource, ({ sources }) => !sources.includes('watch')),
     /**
      * Hides the call, hold and renewal metrics of these resources, and shows those of all others again. It is used
      * while their traffic is not counted, because a frozen counter would look like a rate of 0.
@@ -189,8 +166,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       const withheld = new Set(resources.map((resource) => names.shownAs(resource)));
       for (const family of Object.values(events)) if (isTraffic(family.spec)) family.withheld = withheld;
     },
-    tracedLosses,
-    tracedCalls,
     /**
      * Removes the series of a resource, and frees its slot under `resourceCap`. If one of its events still pages, the
      * event's timestamp, the policy gauges and the slot stay until `removeOutdated` removes them.
@@ -208,18 +183,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       names.successors.set(resource, successor);
       remove(resource);
     },
-    /** Publishes the state of MONITOR tracing. @param state undefined with `--trace off` */
-    publishTracing: (state: { readonly mode: string; readonly reason: string } | undefined) => {
-      if (state) for (const family of Object.values(trace)) if (family !== trace.tracing) family.seed();
-      const value = Number(state?.reason === 'ok');
-      trace.tracing.publish(state ? [{ values: [state.mode, state.reason], value }] : []);
-    },
-    countTraceStream: (openMs: number, bytes: number) => {
-      trace.trace_open_seconds_total.series().inc(openMs / MS_PER_SECOND);
-      trace.trace_bytes_total.series().inc(bytes);
-    },
-    countTraceCpu: (ms: number) => trace.trace_cpu_seconds_total.series().inc(ms / MS_PER_SECOND),
-    countUnfollowed: (reason: string) => trace.trace_unfollowed_expiries_total.series(reason).inc(),
     recordFinding: (finding: MetricFinding) => bySource.client.record(finding),
     /**
      * Counts a lost lock in `lost_total`. It is for losses that are known neither from a lock client's event nor from a
@@ -242,8 +205,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     /** Adds time in which a resource was not monitored. @param name the result of `nameOf` for the resource */
     countUnwatched: (name: string, ms: number) =>
       samples.unwatched_seconds_total.series(name).inc(ms / MS_PER_SECOND),
-    countUnmatched: (resource: string, cause: UnmatchedCause) =>
-      ledger.release_unmatched_total.series(names.shownAs(resource), cause).inc(),
     countLikelyLost: (resource: string) => ledger.likely_lost_total.series(names.shownAs(resource)).inc(),
     /**
      * Counts locks that expired while their holder was alive.
@@ -292,17 +253,6 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     /** Replaces all series of the gauge that shows whether a lost lock of a resource would page. */
     publishPaging: (all: readonly (readonly [resource: string, reason: PagingReason])[]) =>
       policy.loss_would_page.publish(all.map((values) => ({ values, value: Number(values[1] === 'ok') }))),
-    /**
-     * Replaces all series of the gauge `refusals_expected`. It is 1 if a resource's failed acquires in MONITOR are
-     * normal, such as those of processes that wait to become the leader.
-     */
-    publishExpectedRefusals: (all: readonly (readonly [resource: string, isExpected: boolean])[]) =>
-      policy.refusals_expected.publish(
-        [...groupBy(all, ([resource]) => names.shownAs(resource))].map(([name, some]) => ({
-          values: [name, TRACED_MODE],
-          value: Number(some.every(([, isExpected]) => isExpected)),
-        })),
-      ),
     /** Returns the value of the label `resource` for a resource, which is `__other__` beyond `resourceCap`. */
     nameOf: (resource: string) => names.shownAs(resource),
     /** Publishes whether the state file is being written. @param reason `ok`, or why it is not */
@@ -320,76 +270,4 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
  */
 function isTraffic({ sources }: FamilySpec): boolean {
   return sources.includes('trace_always');
-}
-
-/**
- * Lets a new series show its count after one scrape, instead of 0 for all of `--first-increment-hold`, if it needs
- * MONITOR to run all the time. Such a series may be short-lived, because it is removed while MONITOR is closed.
- */
-function earlyEndOfTraced({ sources }: FamilySpec): EarlyEnd | undefined {
-  return sources.includes('watch') || sources.includes('trace') ? undefined : 'after_first_page';
-}
-
-/** Publishes the policy gauges of every exported resource, configured or not, so that a PromQL join drops none. */
-class ResourceInfo {
-  readonly #families: FamiliesOf<typeof POLICY_FAMILIES>;
-  #policies: Policies;
-  readonly #shown = new Set<string>();
-  /** Removed resources whose events still page, each with the policy that `--discover` had given it. */
-  readonly #kept = new Map<string, ResourcePolicy | undefined>();
-
-  constructor(families: FamiliesOf<typeof POLICY_FAMILIES>, policies: Policies) {
-    this.#families = families;
-    this.#policies = policies;
-  }
-
-  /** Number of resources that `--discover` has found. */
-  get found(): number {
-    return this.#policies.found?.size ?? 0;
-  }
-
-  get storeTeam(): string | undefined {
-    return this.#policies.team;
-  }
-
-  replace(policies: Policies): void {
-    const { resource_source_info: _, loss_would_page: _paging, ...ofPolicies } = this.#families;
-    for (const family of Object.values(ofPolicies)) family.clear();
-    this.#policies = policies;
-    for (const resource of this.#shown) this.#publish(resource);
-  }
-
-  get kept(): string[] {
-    return [...this.#kept.keys()];
-  }
-
-  /** Keeps showing the policy of a resource whose other series were removed, until `forget` or its next use. */
-  keep(resource: string): void {
-    if (!this.#kept.has(resource)) this.#kept.set(resource, this.#policies.found?.get(resource));
-    this.#publish(resource);
-  }
-
-  forget(resource: string): void {
-    this.#shown.delete(resource);
-    this.#kept.delete(resource);
-  }
-
-  show(resource: string): void {
-    if (this.#kept.delete(resource)) this.replace(this.#policies);
-    if (this.#shown.has(resource)) return;
-    this.#shown.add(resource);
-    this.#publish(resource);
-  }
-
-  #publish(resource: string): void {
-    const { byResource, byDefault, found } = this.#policies;
-    const listed = byResource.get(resource) ?? found?.get(resource) ?? this.#kept.get(resource);
-    const { kind, page, expiry, events, pageOn, intervalMs } = listed ?? byDefault;
-    const team = teamOf(resource, this.#policies) ?? '';
-    this.#families.resource_info.series(resource, kind, String(page), expiry, events, team).set(1);
-    if (listed) this.#families.resource_listed.series(resource).set(1);
-    if (pageOn === 'overruns') this.#families.resource_overruns_only.series(resource).set(1);
-    if (intervalMs === undefined) return;
-    this.#families.resource_interval_seconds.series(resource).set(intervalMs / MS_PER_SECOND);
-  }
 }

@@ -1,7 +1,7 @@
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import { FINE_LEASE_RATIO } from '../../../../exporter/metrics/catalogue/spec.js';
 import { createMetrics, type MetricsOptions } from '../../../../exporter/metrics/metrics.js';
-import type { Policies } from '../../../../exporter/metrics/recorder.js';
+import type { Policies } from '../../../../exporter/metrics/resource-info.js';
 import type { SampleReport } from '../../../../exporter/sources/sweep/sample.js';
 import { FakeClock } from '../../../support/clocks.js';
 
