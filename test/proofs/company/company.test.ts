@@ -99,6 +99,11 @@ describe('notifications', () => {
     },
   );
 
+  it('name RedisLockHotLockSaturated for a full key', () => {
+    const names = notificationsOf(day.messages, 'sale').flatMap(({ alerts }) => alerts);
+    expect(names).toContainEqual(expect.stringContaining('HotLockSaturated'));
+  });
+
   it.each(casesOf(LEASE_PROBLEMS))('name only one alert for %s', (_, resource) => {
     const names = notificationsOf(day.messages, resource).flatMap(({ alerts }) => alerts);
     expect([...new Set(names)]).toEqual([expect.stringContaining('NearLease')]);
