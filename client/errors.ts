@@ -2,6 +2,7 @@ import { type ErrorId, RedisLockError } from '../contract/errors.js';
 import { adviseOnLoss } from '../contract/loss-advice.js';
 import { causeOfLoss, type LossCause, type LossFacts as Measured } from '../contract/loss-cause.js';
 import { acceptOtherCopies } from '../contract/other-copies.js';
+import { DEFAULT_RESOURCE } from '../contract/resource.js';
 import type {
   AbortReason,
   AcquireOutcome,
@@ -31,7 +32,7 @@ export class AcquireError extends RedisLockError {
 
   constructor(id: ErrorId, detail: string, label: LockLabel, failure: AcquireFailure) {
     const own = 'heldBy' in failure && failure.heldBy ? OWN_LOCK[failure.heldBy] : undefined;
-    const text = `${own?.detail ?? detail} (resource ${label.resource}, lock ${label.lock})`;
+    const text = `${own?.detail ?? detail} (${labelText(label)})`;
     const remedy = remedyOf(failure) ?? own?.remedy;
     super(id, text, { ...causeOf(failure), ...(remedy && { remedy }) });
     this.outcome = failure.outcome;
@@ -189,7 +190,7 @@ export class WorkAbortedError<Result = unknown> extends RedisLockError {
   constructor(label: LockLabel, result: Result) {
     super(
       'client_closed',
-      `The work was aborted, because the connection to Redis has ended and the process is about to exit (resource ${label.resource}, lock ${label.lock})`,
+      `The work was aborted, because the connection to Redis has ended and the process is about to exit (${labelText(label)})`,
       {
         remedy:
           'At a shutdown, end the work and call close() first. Otherwise let the connection keep reconnecting.',
@@ -296,9 +297,14 @@ const ABORT_DETAILS: Readonly<Record<AbortReason, string>> = {
   closed: 'The lock client is closed',
 };
 
-function describeLoss({ resource, lock }: LockLabel, { sinceGrantMs, measured }: LossFacts): string {
+/** Leaves out the resource `default`, which only means that the client found no name. The exporter may find one. */
+function labelText({ resource, lock }: LockLabel): string {
+  return resource === DEFAULT_RESOURCE ? `lock ${lock}` : `resource ${resource}, lock ${lock}`;
+}
+
+function describeLoss(label: LockLabel, { sinceGrantMs, measured }: LossFacts): string {
   const time = (ms: number): string => `${Math.round(ms)} ms`;
-  const what = `The lock was lost (resource ${resource}, lock ${lock}, ${time(sinceGrantMs)} after the grant)`;
+  const what = `The lock was lost (${labelText(label)}, ${time(sinceGrantMs)} after the grant)`;
   if (measured === undefined) return what;
   const { why, change } = adviseOnLoss(causeOfLoss(measured), measured, { time });
   return `${what}. ${why} ${change}`.replace(/`|\.$/g, '');

@@ -189,7 +189,7 @@ function impliedByAddress({ redisUrl, localListen, sampleMode }: Sources, stores
 }
 
 function isMasked({ revealKeys }: Given): boolean {
-  return revealKeys?.texts.at(-1)?.trim() === MASKED;
+  return revealKeys?.texts.at(-1)?.trim().toLowerCase() === MASKED;
 }
 
 function readOptions(given: Given, diagnostics: Diagnostics): Partial<Settings> {

@@ -154,7 +154,8 @@ export const MASKED = 'masked';
 
 export const SWITCH_OR_MASKED: ValueType<boolean> = {
   ...SWITCH,
-  read: (text, warn) => text === MASKED || SWITCH.read(text, warn),
+  range: `true, false or ${MASKED}`,
+  read: (text, warn) => choice('true', 'false', MASKED).read(text, warn) !== 'false',
 };
 
 /** Text with a length in bytes from 1 to `maxBytes`, without a zero byte. */

@@ -42,7 +42,7 @@ const LANDING_PAGE = `<!doctype html>
 <meta name="color-scheme" content="light dark">
 <title>redis-lock-exporter</title>
 <h1>redis-lock-exporter</h1>
-<p><a href="/metrics">/metrics</a></p>
+<p><a href="metrics">/metrics</a></p>
 <p>The web UI has a port of its own: 9723, unless --local-listen names another.</p>
 </html>
 `;

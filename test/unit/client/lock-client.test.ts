@@ -346,3 +346,12 @@ test('flush() asks the emitter at once, and resolves although that emitter never
   await clock.advance(500);
   await expect(flushed).resolves.toBeUndefined();
 });
+
+test.each([
+  ['lock:stock:1', /\(resource stock, lock \w+\)/],
+  ['checkout:acme:42', /\(lock \w+\)/],
+])('the error for the key %s names its resource only if the client found one', async (key, label) => {
+  const { client } = makeBench();
+  await client.close();
+  await expect(client.acquire(key, { leaseMs: 1000 })).rejects.toThrow(label);
+});

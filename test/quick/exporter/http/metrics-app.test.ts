@@ -238,7 +238,7 @@ describe('other routes of the metrics listener', () => {
   });
 
   it('/ links to the metrics', async () => {
-    expect((await httpGet(`${(await serveMetrics()).url}/`)).body).toContain('<a href="/metrics">');
+    expect((await httpGet(`${(await serveMetrics()).url}/`)).body).toContain('<a href="metrics">');
   });
 });
 

@@ -139,6 +139,10 @@ describe('loading settings from flags, environment and file', () => {
 
   it('a boolean flag works alone, with =false, or with true as the next argument', () => {
     expect(settings({ argv: ['--reveal-keys'] }).revealKeys).toBe(true);
+    expect(settings({ argv: ['--reveal-keys=Masked'] })).toMatchObject({
+      revealKeys: true,
+      showsSessionIds: false,
+    });
     expect(settings({ argv: ['--reveal-keys=false'] }).revealKeys).toBe(false);
     expect(settings({ argv: ['--reveal-keys', 'true', '--store', 'x'] })).toMatchObject({
       revealKeys: true,
@@ -171,7 +175,7 @@ describe('configuration errors', () => {
       'c.yaml:5 resources must be a map from resources to their policy',
       '--store "a b" must be 1 to 64 of A-Z a-z 0-9 _ . -',
       'c.yaml:1 sample-duty "300%" must be from 0.01% to 100%',
-      'c.yaml:4 reveal-keys "yes" must be true or false',
+      'c.yaml:4 reveal-keys "yes" must be true, false or masked',
       '--shutdown-grace "5" must be a number with a unit ms, s, m, h or d, such as 60s or 3m21s',
       'REDIS_LOCK_LOG_LEVEL "loud" must be debug, info, warn or error',
     ]);
