@@ -1,12 +1,12 @@
 // `npm run pack:client [-- --pack-destination FOLDER]`: packs the lock client alone, from the same build as the exporter.
 // Like `npm pack`, it prints the name of the file.
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
-import { ensureBuilt, ensureDependencies, fail, ROOT, requireNode, run } from './setup.mjs';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createPackDestination } from './pack-destination.mjs';
+import { ensureBuilt, ensureDependencies, ROOT, requireNode, run } from './setup.mjs';
 
 requireNode();
-const destination = namedDestination();
+const destination = createPackDestination('pack:client');
 await ensureDependencies();
 await ensureBuilt(['--noCheck']);
 // Imported only now, because a fresh clone lacks the packages that they use.
@@ -21,17 +21,6 @@ writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest(), null, 
 copyFileSync(join(ROOT, 'scripts', 'client-package', 'README.md'), join(folder, 'README.md'));
 copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
 await run('npm', ['pack', '--loglevel=error', '--pack-destination', destination, folder]);
-
-function namedDestination() {
-  try {
-    const { values } = parseArgs({ options: { 'pack-destination': { type: 'string', default: '.' } } });
-    const path = resolve(process.env.INIT_CWD ?? '.', values['pack-destination']);
-    mkdirSync(path, { recursive: true });
-    return path;
-  } catch (error) {
-    return fail(`${error.message}\nUsage: npm run pack:client [-- --pack-destination FOLDER]`);
-  }
-}
 
 function manifest() {
   const { name, version, license, repository, engines } = JSON.parse(
