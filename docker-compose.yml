@@ -7,6 +7,8 @@
 # so Alertmanager logs that it cannot reach them. Put your own there. The runbooks are in alerts/runbooks/.
 # On your own Redis the web UI shows hashes. With REVEAL_KEYS=true it shows keys and holders in full.
 # TRACE=auto sends all commands and values of that Redis to the exporter, so that lost locks page (docs/security.md).
+# The containers run as other users and must read the mounted files. After a clone with a umask such as 027, run:
+# chmod -R a+rX alerts dashboards deploy/compose
 #
 # The empty profile is active when no other is given. So `--profile own-redis` starts nothing of the demo.
 name: redis-lock
