@@ -32,6 +32,7 @@ const FOLDERS: Readonly<Record<string, Project>> = {
     testTimeout: 1_800_000,
   },
   package: { maxWorkers: 2 },
+  platforms: { maxWorkers: 1 },
   deployment: { maxWorkers: 2 },
 };
 

@@ -14,7 +14,7 @@ updates:
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: npm
-    directories: [/test/peers, /test/package, /dashboards/preview, /lab/sqlite]
+    directories: [/test/peers, /test/package, /test/platforms, /dashboards/preview, /lab/sqlite]
     schedule: { interval: monthly }
     groups:
       test-tools:

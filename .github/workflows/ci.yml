@@ -31,6 +31,7 @@ jobs:
           - simulation
           - proofs
           - package
+          - platforms
           - deployment
           - lab
           - node-24

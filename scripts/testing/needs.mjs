@@ -24,6 +24,7 @@ const PACKAGES_FOR = {
   'test/peers/': 'test/peers',
   'test/e2e/guides/': 'test/peers',
   'test/package/': 'test/package',
+  'test/platforms/': 'test/platforms',
   'test/support/dashboard-pictures.ts': 'dashboards/preview',
   'dashboards/preview/': 'dashboards/preview',
 };

@@ -58,6 +58,7 @@ export const ALL_STAGES = [
     ['redis-server', 'postgres', 'git', 'test/package', 'node-22', 'node-24', 'node-26'],
     folders('package'),
   ),
+  vitest('platforms', ['redis-server', 'test/platforms'], folders('platforms')),
   vitest(
     'deployment',
     ['helm', 'kube-apiserver', 'actionlint', 'docker-compose', 'redis-server', 'promtool'],
