@@ -308,7 +308,7 @@ export class Findings {
     if (earlier?.shown.kind === shown.kind) Object.assign(earlier, { shown, evidence });
     else {
       if (earlier) this.list.remove(earlier);
-      this.list.add(new KeptFinding(shown, evidence));
+      this.list.add(new KeptFinding(shown, evidence, { isRestored: true }));
     }
   }
 

@@ -14,7 +14,11 @@ export class KeptFinding {
   /** The evidence from which the damage in `#shown` was derived. Its list only grows, or is replaced. */
   #derivedFrom: { readonly entries: readonly TimelineEntry[]; readonly length: number } | undefined;
 
-  constructor(shown: ShownFinding, evidence: Evidence) {
+  readonly #isRestored: boolean;
+
+  /** @param options `isRestored`: an earlier run saved the finding, so its cause and suspect time stay as saved */
+  constructor(shown: ShownFinding, evidence: Evidence, { isRestored = false } = {}) {
+    this.#isRestored = isRestored;
     this.#shown = shown;
     this.evidence = evidence;
   }
@@ -25,7 +29,9 @@ export class KeptFinding {
     const isCurrent = this.#derivedFrom?.entries === entries && this.#derivedFrom.length === entries.length;
     if (!this.#shown.loss || isCurrent) return this.#shown;
     this.#derivedFrom = { entries, length: entries.length };
-    this.#shown = withDamage(this.#shown, entries);
+    const derived = withDamage(this.#shown, entries);
+    const { cause, suspectFromUs } = this.#isRestored ? this.#shown : derived;
+    this.#shown = { ...derived, cause, suspectFromUs };
     return this.#shown;
   }
 

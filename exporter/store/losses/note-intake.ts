@@ -168,6 +168,9 @@ export class NoteIntake {
     const lostMs = writtenMs - note.delayMs;
     const age = clock.monoMs() - lostMs < RECENT_MS ? 'recent' : 'old';
     if (losses.isConfirmed(owner) || !this.#isResponsibleFor(note, key, age)) return;
+    // The run that was notified of a freed lock has already dealt with the notes of its time.
+    const freed = state.reports.freed.get(owner);
+    if (freed && freed.atMs === undefined && writtenMs < this.#startedMs) return;
 
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);

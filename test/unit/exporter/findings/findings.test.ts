@@ -8,6 +8,7 @@ import type {
   OverlapOther,
   Party,
 } from '../../../../exporter/findings/finding.js';
+import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import { makeFindings } from './make-findings.js';
 
 const NOBODY = { fence: undefined, grantUs: undefined, serverId: undefined } as const;
@@ -182,4 +183,14 @@ it('a flood of losses evicts older losses from the findings list, but not overla
   for (let n = 1; n <= 100; n += 1) findings.add(loss(n.toString(16).padStart(16, '0')), n);
   const kinds = findings.shown().map(({ kind }) => kind);
   expect([kinds.length, kinds.at(-1), findings.shown()[0]?.foundAtMs]).toEqual([10, 'overlap', 100]);
+});
+
+it('a restored loss gets its damage, and keeps the cause and the suspect time that were saved', () => {
+  const [live, restored] = [makeFindings(), makeFindings()];
+  const late = { ...loss(), holder: { ...loss().holder, grantUs: 1_000_000 }, goneUs: 1_600_000 };
+  const { damage, ...shown } = live.add(late, 1) as ShownFinding;
+  expect(shown.suspectFromUs).toBe(1_500_000);
+  restored.restore({ ...shown, suspectFromUs: late.goneUs, entries: [] });
+  expect(restored.shown()).toEqual([{ ...shown, suspectFromUs: late.goneUs, damage }]);
+  expect(damage).toEqual({ confirmedMs: 0, goneMs: 500 });
 });
