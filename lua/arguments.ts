@@ -36,6 +36,8 @@ export interface AcquireArgs extends LockArgs {
    * Redis refuses the acquire if the outer hold has ended.
    */
   joinedToken?: string;
+  /** Whether a nested read is granted although others wait in the queue. Has no effect without `joinedToken`. */
+  passesQueue?: boolean;
   /** How long Redis is asked to keep the lock: an integer, 1 to 86,400,000 ms. */
   leaseMs: number;
   /** How long the fence key outlives the grant: an integer, 1 to 31,622,400,000 ms (366 days). Not used without a fence key. */

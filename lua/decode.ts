@@ -65,7 +65,12 @@ const FORM_ACQUIRE_DECODERS: Decoders<AcquireReply> & Record<string, (...fields:
     ...ACQUIRE_DECODERS.own(us, fence, grantUs, left),
     holders: whole(holders),
   }),
-  queued: (us, left, position) => ({ ...held(us, left), position: wholeOrNone(position) }),
+  queued: (us, left, position, ticket, firstTicket) => ({
+    ...held(us, left),
+    position: wholeOrNone(position),
+    ticket: wholeOrNone(ticket),
+    firstTicket: wholeOrNone(firstTicket),
+  }),
 };
 
 export const RENEW_DECODERS: Decoders<RenewReply> = {

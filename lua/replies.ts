@@ -53,6 +53,10 @@ export interface Held {
   leftMs: number | null;
   /** The caller's position in the lock's queue, from 1; `null`: the queue is full. */
   position?: number | null;
+  /** The caller's ticket in the queue. Readers that enter together have the same ticket. */
+  ticket?: number | null;
+  /** The ticket that gets the lock next. */
+  firstTicket?: number | null;
 }
 
 export interface Renewed {

@@ -21,10 +21,11 @@ import { offAbort, onAbort } from '../scheduling/abort-listeners.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { acquireArgs } from './acquire-args.js';
 import { acquireFields } from './acquire-event.js';
-import { callersHold } from './enclosing-holds.js';
+import { callersHold, enclosingReads } from './enclosing-holds.js';
 import { CallTimes, grantUs, REPLY_GRACE_MS } from './grant-times.js';
-import { queuedPauseCapMs } from './queue.js';
-import { firstWaiterCapMs, fullJitterMs } from './retry.js';
+import { generationWithin, recordGeneration } from './nested-reads.js';
+import { QueuePace } from './queue.js';
+import { equalJitterMs, firstWaiterCapMs, fullJitterMs } from './retry.js';
 import type { Waiter } from './waiting-lines.js';
 
 /** `new` → `asking` (an attempt is in flight) ⇄ `pausing` (backoff between attempts) → `over`. */
@@ -62,9 +63,14 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
    * while that hold lasts, because a fresh grant would come with a new fencing token.
    */
   #joined: HeldLock | undefined;
+  /** Above 0 while this call is a nested read that passes the queue. `nested-reads.ts` has the rule. */
+  #generation = 0;
   #isClosing = false;
   #args: AcquireArgs;
   #retryCapMs: number;
+  #pace: QueuePace | undefined;
+  /** A queued reader's ticket, until another reader of this client wakes it. */
+  #readTicket: number | undefined;
   #state: CallState = 'new';
   #attempts = 0;
   #wasRefused = false;
@@ -89,6 +95,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const outer = this.#callersHold?.grant.plan;
     if (outer && isShared(plan.form) && outer.form === plan.form && outer.ownerDigest === plan.ownerDigest)
       this.#joined = this.#callersHold;
+    if (this.#joined && plan.form === 'read')
+      this.#generation = generationWithin(enclosingReads(context, name));
     this.#retryCapMs = plan.retryCapMs;
     this.#traceId = context.traceId();
     this.#args = acquireArgs(context, name, plan);
@@ -150,10 +158,19 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       this.#pauseUntil(Math.min(this.dueMs, this.#nextAttemptMs(nowMs)));
   }
 
+  onTicketServed(ticket: number, nowMs: number): void {
+    if (ticket !== this.#readTicket) return;
+    // All readers with this ticket are woken now, so this one need not wake them again after its own grant.
+    this.#readTicket = undefined;
+    this.onReleased(nowMs);
+  }
+
   send(command: Command<AcquireReply>): void {
     const joinedToken = this.#joined?.grant.args.token;
     this.#context.sender.acquire(
-      joinedToken === undefined ? this.#args : { ...this.#args, joinedToken },
+      joinedToken === undefined
+        ? this.#args
+        : { ...this.#args, joinedToken, passesQueue: this.#generation > 0 },
       command,
     );
   }
@@ -215,6 +232,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       this.#failed({ cause: undefined, ...checked, notDone: true }, answer);
     else {
       this.#joined = undefined;
+      this.#generation = 0;
       if (this.#isClosing) this.close();
       else this.#ask(this.#context.clock.monoMs());
     }
@@ -262,6 +280,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (this.#plan.form === 'reentrant' && (reply.holders ?? 1) > 1) turns.reentered(this.#name.lock);
     else if (this.#takesTurns()) turns.granted(this.#name.lock, sent.sentMs, this.#plan.leaseMs);
     this.#hold(reply, sent, { serverUs: reply.serverUs, receivedMs, redisRun });
+    if (this.#readTicket !== undefined)
+      this.#context.lines.ticketServed(this.#name.lock, this.#readTicket, receivedMs);
   }
 
   #hold(reply: Granted | Own, { sentMs, offsetMs }: SendTime, time: ServerTime): void {
@@ -284,6 +304,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       holders: reply.holders ?? 1,
     };
     const hold = new Hold(this.#context, grant);
+    recordGeneration(hold, this.#generation);
     hold.start();
     this.#end();
     const stamp = serverUs === time.serverUs ? time : { serverUs, redisRun: time.redisRun };
@@ -299,8 +320,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     // A refused attempt can leave state in Redis: a position in the queue, or grants on a minority of Redlock masters.
     // A release removes both.
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
-    if (position)
-      this.#retryCapMs = Math.min(this.#plan.retryCapMs, queuedPauseCapMs(position, this.#context.queue));
+    this.#followQueue(reply, receivedMs);
     const { startMs, waitEndMs } = this.#times;
     if (this.#isCallersLock() && receivedMs >= Math.min(waitEndMs, startMs + OWN_LOCK_WAIT_MS)) {
       const end = this.#plan.waitMs === 0 ? CONTENDED : WAIT_LIMIT;
@@ -316,6 +336,15 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     else if (this.#context.holds.hasHeldSince(this.#name.lock, startMs))
       this.#finish({ ...WAIT_LIMIT, leftMs, heldBy: 'client' }, stamp);
     else this.#finish({ ...WAIT_LIMIT, leftMs }, stamp);
+  }
+
+  /** Sets the longest pause from the call's entry in the lock's queue, if it has one. */
+  #followQueue({ position, ticket, firstTicket }: Held, nowMs: number): void {
+    if (!position || !ticket || !firstTicket) return;
+    this.#pace ??= new QueuePace(this.#context.queue);
+    const capMs = this.#pace.nextCapMs({ position, ticket, firstTicket }, nowMs);
+    this.#retryCapMs = Math.min(this.#plan.retryCapMs, capMs);
+    if (this.#plan.form === 'read') this.#readTicket = ticket;
   }
 
   #isCallersLock(): boolean {
@@ -375,7 +404,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
       if (holdMs !== undefined)
         capMs = firstWaiterCapMs(holdMs, (nowMs - this.#times.startMs) / waitMs, retryBaseMs, capMs);
     }
-    return fromMs + fullJitterMs(this.#attempts, retryBaseMs, capMs, random);
+    const jitterMs = this.#pace?.isFarBack ? equalJitterMs : fullJitterMs;
+    return fromMs + jitterMs(this.#attempts, retryBaseMs, capMs, random);
   }
 
   #pauseUntil(dueMs: number): void {

@@ -63,6 +63,14 @@ export function callersHold(
   )?.hold;
 }
 
+/** Finds the holds of this read lock around the running code that are not lost. */
+export function enclosingReads(context: ClientContext, { lock }: LockName): HeldLock[] {
+  return enclosingHolds()
+    .filter(({ redis, hold }) => redis === context.redis && hold.identity.name.lock === lock)
+    .map(({ hold }) => hold)
+    .filter((hold) => hold.identity.form === 'read' && hold.loss === undefined);
+}
+
 /**
  * The holds around the running code. Finished holds are filtered out, because a timer or a promise that outlives its
  * `withLock` still has the async context.

@@ -17,7 +17,13 @@ export interface QueueOptions {
 const DEFAULT_MAX_WAITERS = 1000;
 const MAX_WAITERS_LIMIT = 10_000;
 const DEFAULT_WAITER_TIMEOUT_MS = 3000;
-const PAUSE_PER_POSITION_MS = 50;
+/** Lower limit of a pause's cap, and of the estimated time between two grants. */
+const MIN_PAUSE_MS = 5;
+const MAX_PAUSE_PER_POSITION_MS = 50;
+/** The first waiter's pause is at most the estimated hold time divided by this number. */
+const PAUSES_PER_HOLD = 4;
+/** A waiter that expects more grants than this before it has the lock is far from the front. */
+const NEAR_DISTANCE = 10;
 const ATTEMPTS_PER_TIMEOUT = 3;
 
 /** @throws RedisLockError `invalid_option` */
@@ -32,7 +38,65 @@ export function checkQueueOptions(options: QueueOptions = {}): Required<QueueOpt
   return { maxWaiters, waiterTimeoutMs: checkMs('queue.waiterTimeoutMs', waiterTimeoutMs, 100, 600_000) };
 }
 
-/** Longest pause of a waiter. Waiters in front ask more often, because a free lock stays unused until the first one asks. */
-export function queuedPauseCapMs(position: number, { waiterTimeoutMs }: Required<QueueOptions>): number {
-  return Math.min(position * PAUSE_PER_POSITION_MS, waiterTimeoutMs / ATTEMPTS_PER_TIMEOUT);
+/** A waiter's entry in the queue, as Redis reported it. */
+export interface QueueEntry {
+  /** From 1. Each reader has its own position. */
+  readonly position: number;
+  readonly ticket: number;
+  readonly firstTicket: number;
+}
+
+/**
+ * Sets how often one waiter polls. Nothing wakes a waiter in another process, so a free lock stays unused until the first
+ * waiter asks. Each waiter therefore measures how fast the queue moves, and asks again before it can reach the front.
+ */
+export class QueuePace {
+  readonly #longestMs: number;
+  #ticket: number | undefined;
+  #queuedMs = 0;
+  #startDistance = 0;
+  /** Number of grants that the waiter expects until it has the lock, its own included. */
+  #distance = 0;
+  /** When the distance last fell. */
+  #movedMs = 0;
+
+  constructor({ waiterTimeoutMs }: Required<QueueOptions>) {
+    this.#longestMs = waiterTimeoutMs / ATTEMPTS_PER_TIMEOUT;
+  }
+
+  /** Whether so many waiters are ahead that a short pause would only waste an attempt. */
+  get isFarBack(): boolean {
+    return this.#distance > NEAR_DISTANCE;
+  }
+
+  /** Records the waiter's latest entry, and returns the longest pause before its next attempt, in ms. */
+  nextCapMs(entry: QueueEntry, nowMs: number): number {
+    this.#record(entry, nowMs);
+    const steps = this.#startDistance - this.#distance + 1;
+    const stepMs = Math.max(MIN_PAUSE_MS, (nowMs - this.#queuedMs) / steps);
+    const holdMs = Math.max(stepMs, nowMs - this.#movedMs);
+    const capMs = Math.max(MIN_PAUSE_MS, holdMs / PAUSES_PER_HOLD) + (this.#distance - 1) * stepMs;
+    return Math.min(capMs, entry.position * MAX_PAUSE_PER_POSITION_MS, this.#longestMs);
+  }
+
+  #record(entry: QueueEntry, nowMs: number): void {
+    const distance = distanceOf(entry);
+    // The waiter is new, or has timed out and queued again, so the measurement starts over.
+    if (entry.ticket !== this.#ticket) {
+      this.#ticket = entry.ticket;
+      this.#queuedMs = nowMs;
+      this.#startDistance = distance;
+    } else if (distance >= this.#distance) return;
+    this.#distance = distance;
+    this.#movedMs = nowMs;
+  }
+}
+
+/**
+ * Counts the grants up to the waiter's own. Readers with one ticket enter together, so they count once. Behind such a
+ * reader, one grant is added, because otherwise all readers with the first ticket would poll at the highest rate.
+ */
+function distanceOf({ position, ticket, firstTicket }: QueueEntry): number {
+  const turn = ticket - firstTicket + 1;
+  return Math.min(position, turn + 1);
 }

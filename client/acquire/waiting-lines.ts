@@ -9,6 +9,8 @@ export interface Waiter {
   onReleased(nowMs: number): void;
   /** The waiter in front has left the line. */
   onFirst(): void;
+  /** A reader of this client that had this ticket in the lock's queue has got the lock. */
+  onTicketServed(ticket: number, nowMs: number): void;
 }
 
 interface Line {
@@ -77,5 +79,10 @@ export class WaitingLines {
   released(lock: string, nowMs: number): void {
     this.turns.released(lock, nowMs);
     this.first(lock)?.onReleased(nowMs);
+  }
+
+  /** Call when a queued reader has got the lock, so that the readers with the same ticket enter with it. */
+  ticketServed(lock: string, ticket: number, nowMs: number): void {
+    for (const waiter of this.#byLock.get(lock)?.waiters ?? []) waiter.onTicketServed(ticket, nowMs);
   }
 }

@@ -29,11 +29,11 @@ export const FORM_SCRIPTS = {
   confirm: bind<LockArgs & { fence: number }, CheckReply>('confirm', decodeCheck),
 };
 
-function bind<Args extends LockArgs & { leaseMs?: number; fence?: number; joinedToken?: string }, Reply>(
+function bind<Args extends LockArgs & Partial<AcquireArgs> & { fence?: number }, Reply>(
   operation: string,
   decode: (reply: unknown) => Reply,
 ): Operation<Args, Reply> {
-  return (connection, { key, token, leaseMs = 0, fence = 0, fenceLife, joinedToken }, form) => {
+  return (connection, { key, token, leaseMs = 0, fence = 0, fenceLife, joinedToken, passesQueue }, form) => {
     const argv = [
       operation,
       token,
@@ -44,7 +44,7 @@ function bind<Args extends LockArgs & { leaseMs?: number; fence?: number; joined
       fence,
       fenceLife ?? 'fixed',
     ];
-    if (joinedToken !== undefined) argv.push(joinedToken);
+    if (joinedToken !== undefined) argv.push(joinedToken, ...(passesQueue ? ['pass'] : []));
     return runScript(connection, SCRIPT, [key, ...form.helperKeys], argv, decode);
   };
 }

@@ -4,9 +4,11 @@
 -- ARGV[1] operation: acquire, renew, release, check, or confirm (stores the fencing token that a majority of masters agreed on)
 -- ARGV[7] fence: the fencing token that confirm stores
 -- ARGV[9] joinedToken: for a nested acquire, the token of the outer hold. The acquire is refused if that hold has ended (optional)
+-- ARGV[10] 'pass': this nested read passes the queue, because a writer in it waits for the outer read anyway (optional)
 -- The replies are those of acquire.lua, own.lua, renew.lua, release.lua and check.lua. `granted` and `own` end with the number
 -- of holders. This script can also reply:
--- REPLY queued <serverUs> <leftMs|-> <position|->: not the caller's turn; position is - when the queue is full
+-- REPLY queued <serverUs> <leftMs|-> <position|-> <ticket|-> <firstTicket|->: not the caller's turn; the last three are -
+-- when the queue is full
 
 local operation = ARGV[1]
 
@@ -32,7 +34,7 @@ local function acquire()
   if ARGV[9] and not (lock_type == 'zset' and call('ZSCORE', lock, ARGV[9])) then return reply('held', left_ms()) end
   if is_queued then remove_dead_waiters() end
   local is_open = not holder or (lock_type == 'zset' and suffix_of(holder) == suffix_of(token))
-  if not is_open or (is_queued and not is_next()) then
+  if not is_open or (is_queued and ARGV[10] ~= 'pass' and not is_next()) then
     if waiter_timeout_ms == 0 then return reply('held', left_ms()) end
     return reply('queued', left_ms(), wait_in_queue())
   end

@@ -36,13 +36,15 @@ local function is_next()
   return not first or ticket() == first_ticket
 end
 
--- Returns the caller's position, from 1; nil when the queue is full.
+-- Returns the caller's position, from 1, its ticket and the ticket that is next. All are nil when the queue is full.
 local function wait_in_queue()
-  if not call('ZSCORE', queue, token) and call('ZCARD', queue) >= max_waiters then return nil end
-  call('ZADD', queue, ticket(), token)
+  if not call('ZSCORE', queue, token) and call('ZCARD', queue) >= max_waiters then return nil, nil, nil end
+  local own_ticket = ticket()
+  call('ZADD', queue, own_ticket, token)
   call('ZADD', timeouts, digits(now_ms + waiter_timeout_ms), token)
   keep(queue, waiter_timeout_ms)
   keep(timeouts, waiter_timeout_ms)
-  return call('ZRANK', queue, token) + 1
+  local _, first_ticket = member_at(queue, 0)
+  return call('ZRANK', queue, token) + 1, own_ticket, first_ticket
 end
 

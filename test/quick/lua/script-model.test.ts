@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { isQueued } from '../../../contract/forms.js';
+import { isQueued, isShared } from '../../../contract/forms.js';
 import type { FormArgs } from '../../../lua/arguments.js';
 import { BINDINGS, keysOf } from '../../../lua/bindings.js';
 import { nameScript, runScript, type ScriptConnection } from '../../../lua/connection.js';
@@ -10,7 +10,7 @@ import { FORM_SCRIPTS } from '../../../lua/forms/form-scripts.js';
 import { helperKey, helperKeys } from '../../../lua/forms/helper-keys.js';
 import { runs } from '../../support/properties.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
-import { formOf } from '../../unit/client/model/model-queue.js';
+import { formOf, suffixOf } from '../../unit/client/model/model-queue.js';
 import { ModelRedis } from '../../unit/client/model/model-redis.js';
 import { type Request, readRequest, replyTo } from '../../unit/client/model/model-wire.js';
 
@@ -54,6 +54,8 @@ const anyStep = (suffixes: string[]) =>
       .map((parts) => parts.join('.')),
     leaseMs: fc.nat(2).map((units) => (units + 0.5) * UNIT_MS),
     waits: fc.constantFrom(true, true, false),
+    outer: fc.constantFrom(undefined, undefined, undefined, 'a', 'b'),
+    passesQueue: fc.boolean(),
   });
 
 /** The reply without the server's clock, and with its rest of a lease in half units. */
@@ -95,7 +97,7 @@ it.each([
         const firstGrant = `${FIRST_FENCE} 0000000000000001`;
         model.set(fenceKey(KEY), firstGrant);
         await redis.multi().flushall().set(fenceKey(KEY), firstGrant).exec();
-        for (const [at, { operation, token, leaseMs, waits }] of all.entries()) {
+        for (const [at, { operation, token, leaseMs, waits, outer, passesQueue }] of all.entries()) {
           if (operation === 'confirm' && formOf(token) !== 'redlock') continue;
           if (operation === 'wait') {
             nowMs += UNIT_MS;
@@ -116,6 +118,7 @@ it.each([
             token,
             leaseMs,
             fence: FIRST_FENCE + at,
+            ...(outer && isShared(formOf(token)) && { joinedToken: outer + suffixOf(token), passesQueue }),
           };
           const request = { name: operation, args };
           const expected = await send(connectTo(model), request, form);

@@ -207,6 +207,25 @@ describe('a read/write lock', () => {
     expect((await reading).map(({ holders }) => holders).sort()).toEqual([1, 2]);
   });
 
+  it('grants a nested read while a writer waits, and keeps other readers behind that writer', async () => {
+    const { read } = locks();
+    let openOuter = () => {};
+    const mayNest = new Promise<void>((resolve) => {
+      openOuter = resolve;
+    });
+    const reading = read.withLock(KEY, {}, async (outer) => {
+      await mayNest;
+      await read.withLock(KEY, {}, (inner) => expect([inner.holders, inner.fence]).toEqual([2, outer.fence]));
+    });
+    await waitFor(async () => (await redis.exists(KEY)) === 1, { what: 'the outer read' });
+    const writing = locks().write.withLock(KEY, {}, () => 'written');
+    await untilWaiting(1);
+    expect((await read.tryAcquire(KEY)).outcome).toBe('contended');
+    openOuter();
+    await reading;
+    expect(await writing).toBe('written');
+  });
+
   it('reports no overlap when a reader lost the lock and only other readers took it', async () => {
     const { read } = locks();
     const work = read.withLock(KEY, {}, () => redis.del(KEY).then(() => read.acquire(KEY)));

@@ -11,7 +11,7 @@ it.each<[FormName, string[]]>([
   ['reentrant', ['shared']],
   ['multi', []],
   ['fair', OF_QUEUES],
-  ['read/write', ['shared', ...OF_QUEUES]],
+  ['read/write', ['shared', 'nested read passed a writer', ...OF_QUEUES]],
   ['redlock', []],
 ])(
   '%s locks keep their invariants in random scenarios with crashes, pauses and lost replies',

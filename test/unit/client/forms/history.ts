@@ -148,12 +148,14 @@ export class History {
     if (client instanceof Redlock) return client.withLock(KEY, options, workAs(call));
     if (this.form === 'multi') return client.multi.withLock(keys, options, workAs(call));
     if (this.form === 'fair') return client.fair.withLock(KEY, options, workAs(call));
-    if (this.form === 'read/write')
-      return (call.isReader ? client.read : client.write).withLock(
-        KEY,
-        options,
-        workAs(call.isReader || call),
-      );
+    if (this.form === 'read/write') {
+      if (!call.isReader) return client.write.withLock(KEY, options, workAs(call));
+      return client.read.withLock(KEY, options, async (lease) => {
+        await workAs('readers')(lease);
+        if (call.depth === 2)
+          await client.read.withLock(KEY, options, (inner) => this.#referee.began(inner, 'readers'));
+      });
+    }
     const enter =
       (depth: number) =>
       async (lease: Lease): Promise<void> => {

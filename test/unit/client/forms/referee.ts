@@ -49,7 +49,7 @@ export class Referee {
   }
 
   /** Judges the order of grants by requests and replies alone. */
-  answered({ name, args: { token, form } }: Request, reply: string, nowMs: number): void {
+  answered({ name, args: { token, form, passesQueue } }: Request, reply: string, nowMs: number): void {
     const { waiterTimeoutMs = 0, maxWaiters = 0 } = form ?? {};
     for (const [waiter, untilMs] of this.#waiting) {
       if (untilMs < nowMs && this.#waiting.delete(waiter)) this.seen.add('dead waiter');
@@ -60,7 +60,9 @@ export class Referee {
     const isGrant = reply.startsWith('granted');
     for (const waiter of isGrant ? this.#waiting.keys() : []) {
       if (waiter === token) break;
-      if (!mayShare(waiter, token)) this.faults.add('a waiter was passed over');
+      if (mayShare(waiter, token)) continue;
+      if (passesQueue) this.seen.add('nested read passed a writer');
+      else this.faults.add('a waiter was passed over');
     }
     if (isGrant || name === 'release') this.#waiting.delete(token);
   }

@@ -1,4 +1,5 @@
 import { isShared } from '../../../../contract/forms.js';
+import type { Held } from '../../../../lua/replies.js';
 
 /** Returns the lock type that a token `<random>.<form>[.<owner>]` names. */
 export const formOf = (token: string) => token.split('.')[1] ?? '';
@@ -26,13 +27,14 @@ export class ModelQueue {
     return this.#waiters.every((one) => one.ticket >= ticket);
   }
 
-  /** Adds a waiter, or extends its time. Returns its position from 1, or null if the queue is full. */
-  wait(token: string, deadMs: number, maxWaiters: number): number | null {
+  /** Adds a waiter, or extends its time. Returns its entry, whose fields are null if the queue is full. */
+  wait(token: string, deadMs: number, maxWaiters: number): Pick<Held, 'position' | 'ticket' | 'firstTicket'> {
     const others = this.#waiters.filter((one) => one.token !== token);
-    if (others.length >= maxWaiters) return null;
+    if (others.length >= maxWaiters) return { position: null, ticket: null, firstTicket: null };
     const waiter = { token, ticket: this.#ticketOf(token), deadMs };
     this.#waiters = [...others, waiter].sort((a, b) => a.ticket - b.ticket || (a.token < b.token ? -1 : 1));
-    return this.#waiters.indexOf(waiter) + 1;
+    const [first = waiter] = this.#waiters;
+    return { position: this.#waiters.indexOf(waiter) + 1, ticket: waiter.ticket, firstTicket: first.ticket };
   }
 
   leave(token: string): void {

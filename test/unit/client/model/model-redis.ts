@@ -32,7 +32,7 @@ const OTHER_TYPE = '\0other type';
  * that tests are exact and fast. `model-redis.test.ts` and `test/quick/lua/script-model.test.ts` compare it with
  * the scripts on a real server.
  *
- * It leaves out `joinedToken` and the changing life of a fence key, which here always follows `fenceTtlMs`.
+ * It leaves out the changing life of a fence key, which here always follows `fenceTtlMs`.
  */
 export class ModelRedis {
   readonly runId: string;
@@ -63,10 +63,11 @@ export class ModelRedis {
   }
 
   acquire(args: AcquireArgs): AcquireReply {
-    const { key, token, fenceKey } = args;
+    const { key, token, fenceKey, joinedToken, passesQueue } = args;
     if (this.#live(key).has(OTHER_TYPE)) return { word: 'wrong_type', of: 'lock' };
     if (this.#live(key).has(token)) return this.#grantedBefore(args);
-    const isNext = !isQueued(formOf(token)) || this.queueOf(key).isNext(token);
+    if (joinedToken !== undefined && !this.#live(key).has(joinedToken)) return this.#held(args);
+    const isNext = !isQueued(formOf(token)) || passesQueue || this.queueOf(key).isNext(token);
     if (!this.#isOpenTo(args) || !isNext) return this.#refuse(args);
     if (fenceKey !== null && this.#live(fenceKey).has(OTHER_TYPE)) return { word: 'wrong_type', of: 'fence' };
     const fence = this.#grantFence(args);
@@ -158,8 +159,8 @@ export class ModelRedis {
   #refuse(args: LockArgs): Held {
     const { key, token, form } = args;
     if (!form?.waiterTimeoutMs) return this.#held(args);
-    const position = this.queueOf(key).wait(token, this.nowMs() + form.waiterTimeoutMs, form.maxWaiters);
-    return { ...this.#held(args), position };
+    const entry = this.queueOf(key).wait(token, this.nowMs() + form.waiterTimeoutMs, form.maxWaiters);
+    return { ...this.#held(args), ...entry };
   }
 
   /** Reports the rest of the caller's lease, or the rest of the lock if others hold it. */

@@ -9,6 +9,8 @@ const PLAIN_SCRIPTS = new Map(
 );
 /** The fixed life that stands in for a fence life of `auto`. */
 const AUTO_FENCE_TTL_MS = 3_600_000;
+/** Number of arguments that every call of the script in `lua/forms/` has. Those of a nested acquire follow. */
+const FORM_ARGUMENTS = 8;
 
 /** One call of a lock script, with the arguments of every operation. */
 export interface Request {
@@ -26,7 +28,9 @@ export function readRequest(sha: string, keyCount: number, rest: readonly Script
   );
   const fenceKey = plain || fenceTtlMs > 0 ? (helperKeys[0] ?? null) : null;
   const form = { helperKeys, fenceTtlMs, waiterTimeoutMs, maxWaiters };
-  const args = { key, fenceKey, token, leaseMs, fenceTtlMs, fence, ...(!plain && { form }) };
+  const [joinedToken, pass] = plain ? [] : rest.slice(keyCount + FORM_ARGUMENTS).map(String);
+  const nested = joinedToken !== undefined && { joinedToken, passesQueue: pass === 'pass' };
+  const args = { key, fenceKey, token, leaseMs, fenceTtlMs, fence, ...(!plain && { form }), ...nested };
   return { name: name as Request['name'], args };
 }
 
