@@ -9,6 +9,12 @@ import { judgeValue, tenths, type ValueResult } from './value-result.js';
 const PROCESSES = 10;
 const ROUNDS = 3;
 
+/** Limits of the queued lock types, in percent of the plain lock's figures in the same round. */
+const QUEUED_BARS = {
+  'ours, fair': { grants: 80, commands: 150 },
+  'ours, write': { grants: 80, commands: 200 },
+} as const;
+
 type Round = readonly Tally[];
 
 /** Ten processes on one key, with each library in turn. Our share of time-outs may not exceed redlock's. */
@@ -23,7 +29,10 @@ export async function runContentionBench(): Promise<ValueResult[]> {
       for (const [name, rounds] of measured)
         rounds.push(await Promise.all(children.map((child) => runRound(child, name))));
     const bar = median((measured.get('redlock') ?? []).map(timeoutPercent));
-    return [...measured].map(([name, rounds]) => resultOf(name, rounds, name === 'ours' ? bar : null));
+    const results = [...measured].map(([name, rounds]) =>
+      resultOf(name, rounds, name === 'ours' ? bar : null),
+    );
+    return [...results, ...compareWithPlain(measured)];
   } finally {
     await Promise.all(children.map((child) => child.kill()));
     await redis.stop();
@@ -53,9 +62,33 @@ function resultOf(name: string, rounds: readonly Round[], bar: number | null): V
       timeouts,
       grantsPerSecond: tenths(total(all, 'grantsPerSecond') / rounds.length),
       p99WaitMs: Math.round(quantile(waitsMs, 0.99)),
-      commandsPerGrant: tenths(total(all, 'commands') / (waitsMs.length - timeouts)),
+      commandsPerGrant: tenths(commandsPerGrant(all)),
     },
   );
+}
+
+function compareWithPlain(measured: ReadonlyMap<string, readonly Round[]>): ValueResult[] {
+  const plain = measured.get('ours') ?? [];
+  const common = { bench: 'client-contention', unit: '% of the plain lock' };
+  return Object.entries(QUEUED_BARS).flatMap(([name, bars]) => {
+    const percents = (figure: (round: Round) => number) =>
+      (measured.get(name) ?? []).map((round, at) => (100 * figure(round)) / figure(plain[at] ?? []));
+    return [
+      judgeValue(
+        { ...common, case: `grants a second, ${name}`, bar: bars.grants, direction: 'at_least' },
+        percents((round) => total(round, 'grantsPerSecond')),
+      ),
+      judgeValue(
+        { ...common, case: `commands per grant, ${name}`, bar: bars.commands, direction: 'at_most' },
+        percents(commandsPerGrant),
+      ),
+    ];
+  });
+}
+
+function commandsPerGrant(round: Round): number {
+  const calls = round.flatMap((tally) => tally.waitsMs).length;
+  return total(round, 'commands') / (calls - total(round, 'timeouts'));
 }
 
 function timeoutPercent(round: Round): number {

@@ -17,6 +17,7 @@ type Acquire = () => Promise<{ release(): Promise<unknown> } | undefined>;
 export const CONTENDERS: Readonly<Record<string, (redis: Redis) => Acquire | Promise<Acquire>>> = {
   ours: (redis) => own(new LockClient({ redis, emitter: noEmitter() })),
   'ours, fair': (redis) => own(new LockClient({ redis, emitter: noEmitter() }).fair),
+  'ours, write': (redis) => own(new LockClient({ redis, emitter: noEmitter() }).write),
   redlock: async (redis) => {
     const redlock = await makeRedlock([redis], { retryCount: WAIT_MS / RETRY_DELAY_MS.redlock });
     return () => redlock.acquire([KEY], LEASE_MS).catch(ignore('ExecutionError'));
