@@ -65,12 +65,16 @@ describe('the JSON API and its reference documentation', () => {
       connections: _,
       failover: _failover,
       isLibraryGuessed: _guess,
+      hasRestarted: _restarted,
+      isFreed: _freed,
       ...others
     } = documentedFields('A finding');
     const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
     const {
       renewalError: _error,
       isServerChanged: _changed,
+      isConnectionClosed: _closed,
+      form: _form,
       isAfterMaxHold: _afterMaxHold,
       ...lossFields
     } = documentedFields('A loss');
