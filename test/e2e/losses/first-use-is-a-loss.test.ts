@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ownerDigest } from '../../../contract/lock-id.js';
 import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-process.js';
+import { samplesOf, startHistory, writeHistory } from '../../support/history.js';
 import { seededUuid } from '../../support/ids.js';
 import { startRedis } from '../../support/redis-server.js';
 import { makeTempDir } from '../../support/temp-dir.js';
@@ -160,9 +161,30 @@ it('the search of the web UI says why a key is not watched', async () => {
   for (const [key, reason] of Object.entries(reasons)) expect(await search(key)).toContain(reason);
 });
 
+/** Starts a Prometheus that has ten minutes of calls of the resource `stock`, and returns its address. */
+async function startPrometheusOfStock(): Promise<string> {
+  const { url, stop } = await startHistory();
+  onTestFinished(stop);
+  const end = Math.floor(Date.now() / 1000);
+  const steps = { start: end - 600, end, step: 15 };
+  const stock = { job: 'locks', instance: 'a', store: 'default', resource: 'stock' };
+  await writeHistory(url, [
+    {
+      labels: { __name__: 'redis_lock_acquire_total', ...stock, mode: 'wait' },
+      samples: samplesOf(steps, (atS) => atS - steps.start),
+    },
+    {
+      labels: { __name__: 'redis_lock_resource_source_info', ...stock, source: 'client' },
+      samples: samplesOf(steps, () => 1),
+    },
+  ]);
+  return url;
+}
+
 describe('commands pasted into a shell exactly as printed', () => {
   it('each command of the runbooks works on a lock that the exporter discovered without configuration', async () => {
     const { server, dir, redis, exporter, finding } = await withLoss('stock:1');
+    const prometheusUrl = await startPrometheusOfStock();
     const token = seededUuid();
     await redis.set('stock:1', token, 'PX', LONG_MS, 'NX');
     const pages = [...readdirSync(RUNBOOKS), '../procedures.md'].map((name) =>
@@ -177,6 +199,7 @@ describe('commands pasted into a shell exactly as printed', () => {
         .replace('--owner 0123456789abcdef', `--owner ${ownerDigest(token)}`)
         .replace('0123456789abcdef', finding.lock)
         .replace('0123456789ab', finding.id)
+        .replace('http://127.0.0.1:9090', prometheusUrl)
         .replace('127.0.0.1:9723', exporter.localUrl),
     );
     const env = { REDIS_URL: server.url, REDIS_LOCK_LOCAL_LISTEN: new URL(exporter.localUrl).host };
