@@ -58,6 +58,13 @@ const PRODUCER_IDLE_MS = 3_600_000;
 /** A lost hold that is never released ends this long after its lease, because its client forgets it without an event. */
 const KEEP_LOST_MS = 3_600_000;
 const CHECK_LOST_MS = 60_000;
+const MAX_FREED_BEFORE_REPORT = 2000;
+
+/** When a key was seen gone, by the clock of its server. */
+interface SeenGone {
+  readonly serverUs: number;
+  readonly serverId?: string | undefined;
+}
 
 const NOTHING: readonly Finding[] = Object.freeze([]);
 
@@ -94,6 +101,8 @@ export class Ledger {
   readonly #reports: HoldReports;
   readonly #silence: Silence;
   readonly #leaseEnds: LeaseEnds;
+  /** Keys that went before their grant was reported, by owner. Most were released, so only a loss looks here. */
+  readonly #freedBeforeReport = new Map<string, SeenGone>();
   readonly #clocks = new ServerClocks();
   /** The current batch and its producer. */
   #batch: BatchFacts | undefined;
@@ -238,8 +247,12 @@ export class Ledger {
   }
 
   /** Records that a sample found this owner's key gone before its lease ended. */
-  freed(owner: string, seen?: { readonly serverUs: number; readonly serverId?: string | undefined }): void {
+  freed(owner: string, seen?: SeenGone): void {
     const hold = this.#table.find(owner);
+    if (hold === undefined && seen) {
+      if (this.#freedBeforeReport.size >= MAX_FREED_BEFORE_REPORT) this.#freedBeforeReport.clear();
+      this.#freedBeforeReport.set(owner, { serverUs: seen.serverUs, serverId: seen.serverId });
+    }
     if (hold === undefined) return;
     if (seen && seen.serverId === hold.serverId) hold.freedUs ??= seen.serverUs;
     hold.mark('freed');
@@ -292,6 +305,8 @@ export class Ledger {
   /** Describes the loss that an event reports. Apply the event first. */
   describeLoss(event: LostEvent, batch: BatchFacts): Loss | undefined {
     const hold = this.#table.find(event.owner);
+    const seen = this.#freedBeforeReport.get(event.owner);
+    if (hold && seen && seen.serverId === hold.serverId) hold.freedUs ??= seen.serverUs;
     return hold && describeLoss(hold, event, event.serverId ?? batch.serverId);
   }
 

@@ -44,7 +44,11 @@ export class RedisEvents {
       findings.holderSeen(seen);
     }
     if (seen.kind === 'dropped' && seen.cause === 'flush') this.#state.incidents.begin('flush');
-    if (seen.kind === 'release' && seen.owner !== undefined) ledger.freed(seen.owner, seen);
+    if (seen.kind === 'release' && seen.owner !== undefined)
+      ledger.freed(
+        seen.owner,
+        seen.reports === 'yes' && coverage.hasClient(seen.resource) ? seen : undefined,
+      );
     // To enforce a minimum hold time, the lock client reports a release and leaves the key to expire.
     const isReturned = seen.kind === 'expired' && seen.owner !== undefined && ledger.hasReturned(seen.owner);
     const event: ObservedEvent = isReturned ? { ...seen, kind: 'release', outcome: 'released' } : seen;
