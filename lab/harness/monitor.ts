@@ -49,10 +49,10 @@ export class Monitor {
     lab.observations.alerts = shown.alerts;
   }
 
-  /** Waits until Prometheus has the current gauges. Otherwise an alert on a short-lived value fires only by chance. */
-  async scraped(): Promise<void> {
+  /** Waits until the rules have seen the current values. Otherwise an alert on a short-lived value fires only by chance. */
+  async evaluated(): Promise<void> {
     await this.#parts.workers.flush();
-    await this.#parts.rules.scrapedAfter(Date.now());
+    await this.#parts.rules.evaluatedAfter(Date.now());
   }
 
   /** Current sum of a selector such as `keys{resource="stock"}`; NaN without a series. */
@@ -76,7 +76,7 @@ export class Monitor {
   /** The output of `report --prometheus`. It waits for the next half minute, because the report reads no newer hot locks. */
   async report(): Promise<string> {
     const { exporter, rules } = this.#parts;
-    await this.scraped();
+    await this.evaluated();
     await rules.scrapedAfter(30_000 * Math.ceil(Date.now() / 30_000));
     const args = [
       EXPORTER_BIN,

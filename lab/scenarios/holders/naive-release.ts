@@ -30,7 +30,7 @@ export const scenario: Scenario = {
     await monitor.reaches('acquire_total{resource="scripted"}', 2); // A still works
     lab.expect("reply to A's release by script", (await late.release()).outcome, 'stolen');
     lab.expect("B's lock after A's release by script", (await next.check()).outcome, 'held');
-    await monitor.scraped(); // while A's hold is the last one
+    await monitor.evaluated(); // while A's hold is the last one
     await next.release();
 
     await monitor.shows({

@@ -22,7 +22,7 @@ export const scenario: Scenario = {
     lab.expect("A's signal has aborted, without a command to Redis", signal.aborted, true);
     first.committed();
     lab.expect("reply to A's release", (await first.release()).outcome, 'stolen');
-    await monitor.scraped(); // while A's hold is the last one
+    await monitor.evaluated(); // while A's hold is the last one
     second.committed();
     lab.expect("reply to B's release", (await second.release()).outcome, 'released');
 

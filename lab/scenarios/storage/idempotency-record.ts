@@ -52,7 +52,7 @@ export const scenario: Scenario = {
       return 'approved';
     });
     await first.release();
-    await monitor.scraped(); // while A's hold is the last one
+    await monitor.evaluated(); // while A's hold is the last one
     lab.expect('order 1 again, afterwards', await repeatOrder(), 'done');
     lab.expect('charges for order 1', charges(1), 1);
 
@@ -72,7 +72,12 @@ export const scenario: Scenario = {
         'duplicate_executions_total{absorbed="false"}': 0,
       },
       findings: { 'overlap order slow_work': 1 },
-      firing: ['RedisLockOverlap order', 'RedisLockLost order', 'RedisLockReleaseNotOwned order'],
+      firing: [
+        'RedisLockOverlap order',
+        'RedisLockLost order',
+        'RedisLockReleaseNotOwned order',
+        'RedisLockLastHoldNearLease order',
+      ],
     });
     await monitor.recordTimeline('lock:order:1');
   },

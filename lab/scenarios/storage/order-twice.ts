@@ -30,7 +30,7 @@ export const scenario: Scenario = {
     await monitor.reaches('acquire_total', 2); // A still works
     if (wasUnpaid) charge(first);
     await first.release();
-    await monitor.scraped(); // while A's hold is the last one
+    await monitor.evaluated(); // while A's hold is the last one
     await second.release();
     lab.expect('charges', charges(), 2);
 
