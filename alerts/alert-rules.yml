@@ -974,14 +974,14 @@ groups:
         delta(redis_lock_lease_peak_use_ratio_bucket{le="1.001"}[15m])
         - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
       ) > 0
-  # Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than 15m. A batch of a few minutes is one run instead.
+  # Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than 14m. A batch of a few minutes is one run instead.
   - record: resource:redis_lock_holds_near_lease:stream
     expr: |-
       max_over_time(resource:redis_lock_holds_near_lease:increase15m[20m]) >= 5
       and max_over_time(resource:redis_lock_lease_peak_use_ratio:p99_15m[20m]) > 0.8
       and (
         resource:redis_lock_holds_near_lease:increase15m > 1.2 * resource:redis_lock_holds_near_lease:increase15m offset 5m
-        or resource:redis_lock_holds_near_lease:increase15m offset 15m
+        or resource:redis_lock_holds_near_lease:increase15m offset 14m
       )
   # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. From 3 releases on, they wait 10m, in case a stream has just begun.
   - record: resource:redis_lock_holds_near_lease:of_job

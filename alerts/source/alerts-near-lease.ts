@@ -158,13 +158,15 @@ function runRules(
   const { nearest, count } = nearHolds(thresholds);
   const ago = (seconds: number) => `${count.record} offset ${duration(seconds)}`;
   const recently = ({ record }: RecordingRule) => `max_over_time(${record}[${duration(runsApart)}])`;
+  // The count stops growing one sample before a full window, because a range in Prometheus 3 leaves out its start.
+  const settled = eventWindow - runDelay / 10;
   const stream = {
-    comment: `Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than ${duration(eventWindow)}. A batch of a few minutes is one run instead.`,
+    comment: `Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than ${duration(settled)}. A batch of a few minutes is one run instead.`,
     record: 'resource:redis_lock_holds_near_lease:stream',
     expr: [
       `${recently(count)} >= ${floors.nearHolds}`,
       `and ${recently(p99)} > ${limits.holdNearLease}`,
-      `and (\n  ${count.record} > ${limits.nearHoldsGrowth} * ${ago(runDelay / 2)}\n  or ${ago(eventWindow)}\n)`,
+      `and (\n  ${count.record} > ${limits.nearHoldsGrowth} * ${ago(runDelay / 2)}\n  or ${ago(settled)}\n)`,
     ].join('\n'),
   };
   const releases = increases('release_total', ticketWindow);
