@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { createHttpEmitter, createLockConnection, LockClient, Redlock } from '../../../client/index.js';
+import { FakeClock } from '../../support/clocks.js';
 import { type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { freePort } from '../../support/free-port.js';
 import { httpGet } from '../../support/http.js';
@@ -20,13 +21,13 @@ afterAll(async () => {
   for (const server of servers) await server.stop();
 });
 
-function open(url = sidecar.localUrl) {
+function open(url = sidecar.localUrl, timing = {}) {
   const masters = servers.map((server) => createLockConnection(server.url));
   const [redis = createLockConnection('')] = masters;
-  const emitter = createHttpEmitter({ app: 'shop', url, onWarning() {} });
+  const emitter = createHttpEmitter({ app: 'shop', url, onWarning() {}, ...timing });
   const opened = vi.spyOn(emitter, 'open');
   const stats = () => opened.mock.results[0]?.value.stats();
-  const options = { emitter, onWarning() {} };
+  const options = { emitter, onWarning() {}, ...timing };
   const clients = {
     LockClient: () => new LockClient({ redis, ...options }),
     Redlock: () => new Redlock({ masters, ...options }),
@@ -40,12 +41,13 @@ function open(url = sidecar.localUrl) {
 it.each(['LockClient', 'Redlock'] as const)(
   'after flush() of a %s, the exporter has every event',
   async (name) => {
-    const { stats, clients } = open();
+    // This clock stands still, so no timer sends the events, and flush() cannot run out of time.
+    const { stats, clients } = open(sidecar.localUrl, { clock: new FakeClock() });
     const locks = clients[name]();
     await locks.withLock('lock:order:1', { leaseMs: 60_000, waitMs: 10_000 }, () => {});
     expect(stats()).toMatchObject({ emitted: 2, accepted: 0 });
-    // On a busy machine, one flush may run out of time.
-    await vi.waitFor(() => locks.flush().then(() => expect(stats().accepted).toBe(2)), 10_000);
+    await locks.flush();
+    expect(stats().accepted).toBe(2);
     await locks.close();
   },
 );
