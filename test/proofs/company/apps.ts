@@ -39,7 +39,7 @@ export const APPS = {
   legacy: { replicas: 1, ...hours(25.8, Infinity), deployMs: Infinity, library: 'redis-semaphore' },
 } as const satisfies Record<string, App>;
 
-/** What a use can do in its application. Nothing is started outside the application's hours. */
+/** Schedules calls in the pods of one application. No call starts outside the application's hours. */
 export interface Traffic {
   readonly chance: Chance;
   /** The pods that take work now. */

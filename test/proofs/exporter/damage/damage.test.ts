@@ -16,7 +16,7 @@ const COMMITS = {
   'after its lock had ended': 'commit without-lock',
 };
 
-/** What a reader sees on the page of a finding. */
+/** Extracts the sentences about the damage, and the lost hold's bar, from the page of a finding. */
 function read(finding: Finding, nowMs: number) {
   const page = findingPage(finding, nowMs);
   const damage = /<b>Damage:<\/b>(.*)<\/p>/.exec(page)?.[1]?.split('</p>')[0] ?? '';
