@@ -23,6 +23,7 @@ export function pagingOf(state: StoreState, resource: string): Evidence {
     isNormallyReleased: record.habits.isAnyReleased(clock.wallMs()),
     notes: sampling?.notes?.state,
     mayHaveSidecars: record.reportsElsewhere && mayHaveSidecars(state),
+    hasClientElsewhere: state.clientDatabases.others.length > 0,
     lateHolders: inference?.reach.lateHolders(resource),
   });
 }

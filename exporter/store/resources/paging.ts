@@ -61,6 +61,8 @@ interface PagingFacts extends PolicyFacts {
   readonly notes?: NoteStream['state'] | undefined;
   /** Other exporters use this Redis. */
   readonly mayHaveSidecars?: boolean;
+  /** Some lock client of this store locks in another database, where the store does not read its notes. */
+  readonly hasClientElsewhere?: boolean;
   /** Whether the inference would notice a holder that outlives its lock. Undefined if the inference is off. */
   readonly lateHolders: LateHolderEvidence | undefined;
 }
@@ -69,6 +71,13 @@ export const FEW_RELEASES = no(
   'few_releases',
   'it needs three releases first, and more releases than expiries',
 );
+/** The reason stays `ok`, because `redis_lock_notes_up` already publishes this problem for the whole store. */
+const ONLY_BY_REPORT: Evidence = {
+  ...yes(
+    'if its lock client’s report arrives; a client of this store uses another database, whose loss notes may not be read',
+  ),
+  pages: 'at_times',
+};
 const NEVER_RELEASED =
   'it has not been seen released, or often expires, which may be meant; if not, give it kind: mutex';
 const NO_HOLDER =
@@ -101,7 +110,8 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   const muted = whyMuted('RedisLockLost', facts);
   if (muted) return no('settings', muted);
   if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
-  if (sources.includes('client')) return yes('its lock client reports losses');
+  if (sources.includes('client'))
+    return facts.hasClientElsewhere ? ONLY_BY_REPORT : yes('its lock client reports losses');
   const inferred = judgeInference(record, facts);
   return record.isMarked && facts.notes ? judgeNotes(record, facts, inferred) : inferred;
 }

@@ -39,6 +39,8 @@ interface Installation {
   readonly sidecarPath?: string;
   /** The central exporter's `stores`. */
   readonly stores?: readonly { readonly store: string; readonly database?: number }[];
+  /** The service's `store`. The sidecar then has the same `stores`. */
+  readonly store?: string;
   readonly hasCentral?: boolean;
   readonly isCluster?: boolean;
   readonly stops?: boolean;
@@ -54,7 +56,7 @@ const SERVICE = `
   const redis = process.argv[3] === 'cluster'
     ? new Cluster([{ host, port: Number(port) }], { redisOptions: { db: Number(pathname.slice(1)) } })
     : createLockConnection({ url: process.argv[1] });
-  const locks = new LockClient({ redis, emitter: createHttpEmitter({ app: 'shop', url: process.argv[2] }) });
+  const locks = new LockClient({ redis, store: process.argv[4], emitter: createHttpEmitter({ app: 'shop', url: process.argv[2] }) });
   const lease = { leaseMs: 60_000, waitMs: 60_000 };
   process.on('SIGUSR2', () => locks.withLock('lock:pay:2', lease, () => redis.del('lock:pay:2')).catch(() => {}));
   await locks.withLock('lock:pay:1', lease, () => {});`;
@@ -84,7 +86,11 @@ async function install({ onTestFinished }: TestContext, row: Installation) {
     const exporter = await startExporterProcess(['--first-increment-hold=0s', '--redis-url', ...flags]);
     return { ...exporter, process: own(exporter.process) };
   };
-  const sidecar = await start(url + sidecarPath, '--sample-mode=held');
+  const sidecar = await start(
+    url + sidecarPath,
+    '--sample-mode=held',
+    ...(row.store ? ['--config', settings] : []),
+  );
   const central = hasCentral
     ? await start(url.replace('//', '//exporter:PASSWORD@') + path, '--config', settings)
     : undefined;
@@ -106,6 +112,7 @@ async function install({ onTestFinished }: TestContext, row: Installation) {
     `${redis.url}/${db}`,
     sidecar.localUrl,
     cluster ? 'cluster' : 'server',
+    ...(row.store ? [row.store] : []),
   ];
   const service = own(await spawnChild(process.execPath, { args }));
   return { admin: redis.client({ db }), sidecar, central, prometheus, service };
@@ -147,6 +154,21 @@ const ON_REDIS: readonly Installation[] = [
     name: 'a database that stores lists',
     db: 2,
     stores: [{ store: 'default' }, { store: 'db2', database: 2 }],
+    answer: 'Yes',
+  },
+  {
+    name: 'a named store of another database',
+    db: 2,
+    stores: [{ store: 'shop' }],
+    store: 'shop',
+    answer: ELSEWHERE,
+    logs: 'uses database 2, but this store is database 0',
+  },
+  {
+    name: 'the named store of its database',
+    db: 2,
+    stores: [{ store: 'shop' }, { store: 'billing', database: 2 }],
+    store: 'billing',
     answer: 'Yes',
   },
 ];
@@ -199,6 +221,9 @@ it.concurrent.for(IS_VALKEY ? ON_VALKEY : ON_REDIS)(
     if (row.answer !== 'Yes') await settle();
     await expect.poll(answer).toBe(row.answer);
     expect(await firing('severity!="none"')).toEqual([]);
+    expect(await (await fetch(`${sidecar.localUrl}/api/v1/resources`)).json(), 'the web UI').toMatchObject({
+      resources: [{ paging: { pages: row.answer === ELSEWHERE ? 'at_times' : 'yes' } }],
+    });
 
     await sidecar.process.kill('SIGKILL');
     signalProcess(service.pid, 'SIGUSR2');
