@@ -9,6 +9,8 @@ type Finding = Played['found']['central'][number];
 
 /** A round trip in the model, and the time until the exporter has read a changed key. */
 const DELAY_MS = 150;
+/** The longest time in the model from the end of the work to the reply to its release. */
+const RELEASE_MS = 3;
 const EXTENT = /(?:at least |up to |about )?[\d.]+m?s without the lock(?:, and up to [\d.]+m?s)?/;
 const COMMITS = {
   'while it had the lock': 'commit',
@@ -59,16 +61,30 @@ function checkFinding(finding: Finding, { truth, nowMs }: Played): string | unde
   return commit;
 }
 
-/** With notifications, the central exporter sees every removal. One in the last half second may be a release. */
+/**
+ * With notifications, the central exporter sees every removal. One in the last half second may be a release. One at the
+ * end of an earlier lease looks like an expiry if a pause keeps the holder from reporting its renewal.
+ */
 function checkRemoval(story: Story, { truth, found }: Played): boolean {
   const [finding] = found.central;
   if (!story.hasNotifications || !truth.isRemoved || !finding?.loss) return false;
   const { leaseMs, leaseAgeMs = 0, sinceGrantMs } = finding.loss;
   const leaseEndMs = (finding.holder.grantUs ?? 0) / 1000 + sinceGrantMs - leaseAgeMs + leaseMs;
   if (truth.goneMs > leaseEndMs - 500 - DELAY_MS) return false;
+  if (finding.cause === 'pause' && truth.leaseEndsMs.some((ms) => Math.abs(ms - truth.goneMs) < DELAY_MS))
+    return false;
   expect(['deleted', 'eviction']).toContain(finding.cause);
   if (finding.kind === 'lost') expect(finding.suspectFromUs).toBeLessThan((truth.goneMs + DELAY_MS) * 1000);
   return true;
+}
+
+/**
+ * Whether the work went on after its key had gone. A release that is still on its way at the end of the lease proves
+ * nothing, because the key may have expired after the work.
+ */
+function mustBeFound({ truth: { goneMs, endMs, leaseEndsMs }, isLost }: Played): boolean {
+  const isReleasedAtLeaseEnd = Math.abs(endMs - Math.max(...leaseEndsMs)) <= RELEASE_MS;
+  return isLost || (goneMs < endMs && !isReleasedAtLeaseEnd);
 }
 
 test('no view calls a write protected after its key had gone, and text and picture agree', async () => {
@@ -77,7 +93,7 @@ test('no view calls a write protected after its key had gone, and text and pictu
     fc.asyncProperty(stories, async (story) => {
       const played = await play(story);
       for (const [exporter, findings] of Object.entries(played.found)) {
-        if (played.isLost) expect(findings, `findings of the ${exporter}`).not.toEqual([]);
+        if (mustBeFound(played)) expect(findings, `findings of the ${exporter}`).not.toEqual([]);
         for (const finding of findings) met.add(`${exporter}: ${checkFinding(finding, played)}`);
         if (!played.truth.isRemoved) expect(findings.map(({ cause }) => cause)).not.toContain('deleted');
       }

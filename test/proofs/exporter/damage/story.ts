@@ -60,12 +60,20 @@ export async function play(story: Story) {
   const sidecar = await sidecarOf('sidecar a');
   const first = podOf(server, 'a', sidecar);
   const second = podOf(server, 'b', await sidecarOf('sidecar b'));
-  const truth = { goneMs: Infinity, isRemoved: false, commitsMs: [] as number[], endMs: Infinity };
+  const truth = {
+    goneMs: Infinity,
+    leaseEndsMs: [] as number[],
+    isRemoved: false,
+    commitsMs: [] as number[],
+    endMs: Infinity,
+  };
 
   const work = async (lease: Lease) => {
-    const token = server.keys.peek(KEY)?.value;
+    const { value: token, expiresMs: firstEndMs = Infinity } = server.keys.peek(KEY) ?? {};
+    truth.leaseEndsMs.push(firstEndMs);
     server.keys.observe((name, change, { value, expiresMs }) => {
       if (name !== KEY || value !== token || truth.endMs <= clock.wallMs()) return;
+      truth.leaseEndsMs.push(expiresMs);
       if (change === 'expired') truth.goneMs = expiresMs;
       if (change === 'deleted' || change === 'evicted')
         Object.assign(truth, { goneMs: clock.wallMs(), isRemoved: true });
@@ -96,7 +104,9 @@ export async function play(story: Story) {
   );
   for (const { does, atMs } of story.others)
     at(START_MS + atMs, () =>
-      does === 'second holder' ? holdBriefly(second, KEY) : server.keys.remove(KEY, does),
+      does === 'second holder'
+        ? holdBriefly(second, KEY)
+        : server.keys.peek(KEY) && server.keys.remove(KEY, does),
     );
   await clock.runUntil(story.steps.reduce((sum, { ms }) => sum + ms, START_MS + AFTER_MS));
 
