@@ -69,7 +69,7 @@ function adviseByCause(loss: LossFacts, finding: ReportedFacts): LossAdvice | un
           };
     case 'stall':
       return {
-        why: `Redis ${hasRestarted ? 'restarted and ' : ''}did not answer${stallMs ? ` for about ${time(stallMs)}` : ''}, and ${lease} ended.`,
+        why: `Redis ${hasRestarted ? 'restarted and ' : ''}did not answer${stallMs ? ` for up to ${time(stallMs)}` : ''}, and ${lease} ended.`,
         change: hasRestarted ? REMEDIES.outlastRestart : REMEDIES.outlastStall,
       };
     case 'slow_work':
@@ -98,7 +98,7 @@ function adviseOnSlowWork(
     { time, workMs: work?.endMs, shortHoldMs },
   );
   const stall = stallMs
-    ? ` It is not known whether the work waited for Redis, which was silent for about ${time(stallMs)}.`
+    ? ` It is not known whether the work waited for Redis, which was silent for up to ${time(stallMs)}.`
     : '';
   return { why: why + stall, change };
 }
