@@ -66,7 +66,7 @@ function facts(): PanelSource[] {
       title: 'Would a loss page?',
       noData: 'Not known: needs the rules',
       description:
-        'Good: yes, or usually. Without the lock client, a loss is inferred from Redis, and some are missed. Grey: the policy of the resource asks for no page. The web UI says what to change.',
+        'Good: yes, or usually. Without the lock client, a loss is inferred from Redis, and some are missed. Grey: the policy of the resource asks for no page. The web UI says what to change. For a pod that dies, see Exporter health.',
       words,
       queries: [{ expr: `min(${expr})` }],
     }),
