@@ -81,7 +81,7 @@ const REFUSALS: Readonly<Record<string, Refusal>> = {
     'MOVED, ASK or TRYAGAIN',
     'Use a Cluster client, and raise `leaseMs` to twice the time in which a slot moves to another node.',
   ],
-  cross_slot: ['CROSSSLOT', 'Look for a proxy that does not route keys by their `{hash tag}`.'],
+  cross_slot: ['CROSSSLOT', REMEDIES.findRefusal],
   wrong_type: ['WRONGTYPE', 'Find the program that wrote a value of another type to the lock’s key.'],
   max_clients: [
     '“max number of clients reached”',
@@ -92,7 +92,7 @@ const REFUSALS: Readonly<Record<string, Refusal>> = {
   other: ['ERR', REMEDIES.findRefusal],
   MISCONF: [
     'MISCONF',
-    'Remove what keeps Redis from saving, such as a full disk, and run `BGSAVE`. `INFO persistence` shows which write failed.',
+    'Remove what keeps Redis from saving, such as a full disk. If `INFO persistence` then still shows `rdb_last_bgsave_status:err`, run `BGSAVE`.',
   ],
 } satisfies Record<Exclude<RedisReason, 'connection' | 'command_timeout'> | 'MISCONF', Refusal>;
 
