@@ -11,6 +11,8 @@ type Finding = Played['found']['central'][number];
 const DELAY_MS = 150;
 /** The longest time in the model from the end of the work to the reply to its release. */
 const RELEASE_MS = 3;
+/** An eviction this shortly before the end of a lease can be taken for its expiry. */
+const EXPIRY_ERROR_MS = 20;
 const EXTENT = /(?:at least |up to |about )?[\d.]+m?s without the lock(?:, and up to [\d.]+m?s)?/;
 const COMMITS = {
   'while it had the lock': 'commit',
@@ -62,8 +64,8 @@ function checkFinding(finding: Finding, { truth, nowMs }: Played): string | unde
 }
 
 /**
- * With notifications, the central exporter sees every removal. One in the last half second may be a release. One at the
- * end of an earlier lease looks like an expiry if a pause keeps the holder from reporting its renewal.
+ * With notifications, the central exporter sees every removal. One in the last half second may be a release. An
+ * eviction just before the end of an earlier lease can look like an expiry, and a paused holder cannot correct that.
  */
 function checkRemoval(story: Story, { truth, found }: Played): boolean {
   const [finding] = found.central;
@@ -71,8 +73,10 @@ function checkRemoval(story: Story, { truth, found }: Played): boolean {
   const { leaseMs, leaseAgeMs = 0, sinceGrantMs } = finding.loss;
   const leaseEndMs = (finding.holder.grantUs ?? 0) / 1000 + sinceGrantMs - leaseAgeMs + leaseMs;
   if (truth.goneMs > leaseEndMs - 500 - DELAY_MS) return false;
-  if (finding.cause === 'pause' && truth.leaseEndsMs.some((ms) => Math.abs(ms - truth.goneMs) < DELAY_MS))
-    return false;
+  const isLikeExpiry =
+    story.others.some(({ does }) => does === 'evicted') &&
+    truth.leaseEndsMs.some((ms) => ms >= truth.goneMs && ms - truth.goneMs < EXPIRY_ERROR_MS);
+  if (isLikeExpiry && finding.cause === 'pause') return false;
   expect(['deleted', 'eviction']).toContain(finding.cause);
   if (finding.kind === 'lost') expect(finding.suspectFromUs).toBeLessThan((truth.goneMs + DELAY_MS) * 1000);
   return true;
