@@ -81,7 +81,8 @@ const DEAD_MS = 5000;
  * Follows the locks of one store on one server. Redis reports each changed key on a second connection. While there is
  * no stream, the state is one of:
  *
- * - `starting`: connects and subscribes. A failure is retried after a few seconds, and a lost stream at once.
+ * - `starting`: connects and subscribes. A failure is retried after a few seconds. After a lost stream, and while Redis
+ *   is silent, the next attempt follows at once.
  * - `refused`: the user lacks permission, or the server lacks support. Retried after a reconnect.
  * - `too_many_changes`: the rate limit or the budget for Redis's time was exceeded. Retried after a pause.
  */
@@ -219,10 +220,13 @@ export class NodeWatch {
     if (this.#connection === 0) return;
     this.#retryMs = clock.monoMs() + RETRY_MS;
     const { id } = await node.readServerInfo();
-    const isCompared = view.hasInterrupted || formerMasters?.hasAny === true;
-    const server = isCompared ? await this.#readServer() : undefined;
+    const isResuming = this.#lost !== undefined || view.hasInterrupted || formerMasters?.hasAny === true;
+    const askedMs = clock.monoMs();
+    const server = isResuming ? await this.#readServer() : undefined;
+    // Ask a silent Redis again without a pause, because its first reply dates the end of the stall.
+    if (!server && clock.monoMs() - askedMs >= STALL_MS) this.#retryMs = 0;
     // After a failed SELECT the connection would read the wrong database.
-    if (this.#isClosed || node.redis.errorReason() !== undefined || (isCompared && !server)) {
+    if (this.#isClosed || node.redis.errorReason() !== undefined || (isResuming && !server)) {
       this.#whyNot = 'starting';
       return;
     }
@@ -274,7 +278,7 @@ export class NodeWatch {
     };
     const follower = new Follower(link, { ...this.#options, prefixes });
     this.#following = { stream, follower, serverId, address: stream.masterAddress, data: server?.data };
-    this.#explainGap(serverId, server?.data);
+    this.#explainGap(serverId, server);
     if (server) follower.reader.reread(view.resume(server, (name) => follower.owns(name)));
     return follower;
   }
@@ -283,11 +287,11 @@ export class NodeWatch {
    * Records in `#disturbances` whether the interruption before this new stream was a failover, or a stall (a time in
    * which Redis did not reply).
    */
-  #explainGap(serverId: string | null, data: DataSet | undefined): void {
+  #explainGap(serverId: string | null, server: ServerNow | undefined): void {
     const { clock, formerMasters, onDeposed } = this.#options;
     const [lost, nowMs] = [this.#lost, clock.monoMs()];
     this.#lost = undefined;
-    if (data && formerMasters?.wereSucceededBy(data)) {
+    if (server && formerMasters?.wereSucceededBy(server.data)) {
       // In a Cluster, the watch of a new master does not know when the old one fell silent.
       const failoverFromMs = lost?.follower.reader.heardMs ?? nowMs - INTERRUPTED_MS;
       Object.assign(this.#disturbances, { failoverFromMs, failover: nowMs, unsyncedMs: nowMs + REJOIN_MS });
@@ -296,8 +300,13 @@ export class NodeWatch {
       };
       if (lost?.address && lost.data && nowMs - lost.follower.reader.heardMs < DEAD_MS)
         onDeposed?.({ address: lost.address, data: lost.data, onAlive }, this.#options);
-    } else if (lost && (nowMs - lost.atMs >= STALL_MS || lost.serverId !== serverId))
-      Object.assign(this.#disturbances, { stall: nowMs, stallMs: nowMs - lost.follower.reader.heardMs });
+    } else if (lost) {
+      const [{ heardMs }, repliedMs] = [lost.follower.reader, server?.monoMs ?? nowMs];
+      // A stall that ended the stream lasted until this reply, however short the gap was.
+      const wasStalled = (this.#disturbances.stall ?? -Infinity) > heardMs;
+      if (wasStalled || nowMs - lost.atMs >= STALL_MS || lost.serverId !== serverId)
+        Object.assign(this.#disturbances, { stall: repliedMs, stallMs: repliedMs - heardMs });
+    }
   }
 
   /** Leaves the stream. Changes are missed from now on, so the start times of the followed holds are discarded. */
