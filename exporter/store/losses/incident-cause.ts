@@ -74,7 +74,9 @@ function explainRenewals(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
 /** Work is taken to have waited for Redis if its lease ended in a stall, and the work ended right after that stall. */
 function explainSlowWork(lease: TimeSpan, stall: TimeSpan, endMs: number | undefined): IncidentCause {
   if (stall.fromMs > lease.untilMs || stall.untilMs < lease.untilMs) return {};
-  if (endMs === undefined || endMs < stall.untilMs - NOTICE_MS) return { stallMs: lengthOf(stall) };
+  if (endMs === undefined) return { stallMs: lengthOf(stall) };
+  // Restore the cause, because the stall may have seemed to end with the work while it was still going on.
+  if (endMs < stall.untilMs - NOTICE_MS) return { cause: 'slow_work', stallMs: lengthOf(stall) };
   const lateMs = endMs - stall.untilMs;
   // This work would have outlasted its lease without the stall too.
   if (lateMs > lease.untilMs - stall.fromMs) return { stallMs: undefined };

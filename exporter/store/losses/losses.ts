@@ -33,8 +33,13 @@ interface LossState {
 
 interface NoteFacts {
   readonly key: string | undefined;
-  /** Wall time of the loss. */
+  /** Wall time of the loss, which is late by `transitMs`. */
   readonly atMs: number;
+  /**
+   * Time that the note spent on its way. It serves only to match the loss with incidents of Redis, because a jump of
+   * Redis's clock looks the same, and must not make a loss too old to page.
+   */
+  readonly transitMs: number;
   /** The loss is recent enough to page. */
   readonly isRecent: boolean;
   /** No earlier run of the exporter can have counted this note. */
@@ -116,7 +121,7 @@ export class Losses {
   }
 
   /** Adds the note that a lock client has left in Redis. */
-  addNote(event: LostEvent, loss: Loss, { key, atMs, isRecent, isNew }: NoteFacts): void {
+  addNote(event: LostEvent, loss: Loss, { key, atMs, transitMs, isRecent, isNew }: NoteFacts): void {
     const { clock, findings, findingLog } = this.#state;
     const proven = findings.provenLoss({ ...event, lock: loss.lock }, spanOfLoss(event, loss.holder.grantUs));
     const counts = isNew && !event.isAfterMaxHold && !this.#isCounted('note', event.owner, proven);
@@ -124,7 +129,7 @@ export class Losses {
     // Add the event to the lock's timeline, unless the finding already has it, as one restored from the state file
     // does.
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
-    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs);
+    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs + transitMs);
     const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, incident);
     if (this.#isFreed(event.owner)) {
       this.#markFreed(finding, { isLogged: !proven && isRecent });

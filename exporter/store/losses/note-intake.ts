@@ -8,6 +8,7 @@ import type { Note } from '../../../contract/wire/note.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
 import type { Loss } from '../../findings/finding.js';
 import { matcherOf } from '../../libraries/patterns.js';
+import { US_PER_MS } from '../../model/basics.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { describeNote } from '../../sources/client/detectors/losses.js';
@@ -34,6 +35,8 @@ interface DatedNote {
   readonly note: Note;
   /** Monotonic time at which the note was written to Redis. */
   readonly writtenMs: number;
+  /** Time from sending the note until Redis wrote it. */
+  readonly transitMs: number;
 }
 
 /** Reads the notes of one Redis database, validates them, and passes each to `Losses` after its wait. */
@@ -130,6 +133,7 @@ export class NoteIntake {
     this.#pending.add({
       note,
       writtenMs,
+      transitMs: ageMs < -MAX_AHEAD_MS ? 0 : transitMsOf(note, id),
       dueMs: own?.dueMs ?? Math.max(earliestMs, writtenMs + this.#waitMs(note)),
     });
   }
@@ -160,7 +164,7 @@ export class NoteIntake {
     lossDetails.addNotedEnd(lock, owner, note.work, note.grantUs);
   }
 
-  #apply({ note, writtenMs }: DatedNote): void {
+  #apply({ note, writtenMs, transitMs }: DatedNote): void {
     const state = this.#state;
     const { clock, losses } = state;
     const { lock, owner } = note.event;
@@ -175,7 +179,7 @@ export class NoteIntake {
     const loss = this.#lossOf(note, age);
     const atMs = Math.round(clock.wallMs() - clock.monoMs() + lostMs);
     const isNew = writtenMs >= this.#startedMs && clock.monoMs() - writtenMs < RECENT_MS;
-    losses.addNote(note.event, loss, { key, atMs, isNew, isRecent: age === 'recent' });
+    losses.addNote(note.event, loss, { key, atMs, transitMs, isNew, isRecent: age === 'recent' });
     const record = key && state.coverage.all.get(state.sampling?.resourceOf(key) ?? '');
     if (record) record.hasNote = true;
   }
@@ -214,6 +218,15 @@ export class NoteIntake {
     metrics.count('exporter_events_received_total', 1);
     metrics.count('exporter_events_rejected_total', 1, reason);
   }
+}
+
+/**
+ * How long a note was on its way, as in the input buffer of a blocked Redis. The entry's id is compared with two clocks,
+ * the client's and that of the server that granted the lock. Either may be behind, so the shorter time is used.
+ */
+function transitMsOf({ grantUs, event, delayMs }: Note, id: string): number {
+  const lostAtMs = Math.max(event.atMs, grantUs / US_PER_MS + event.sinceGrantMs);
+  return Math.max(0, Number.parseInt(id, 10) - lostAtMs - delayMs);
 }
 
 /** Whether the entry only says how the work of an earlier note ended. */

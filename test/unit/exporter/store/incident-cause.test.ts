@@ -36,7 +36,7 @@ it.each([
 });
 
 it.each([
-  [-2000, undefined],
+  [-2000, 'slow_work'],
   [-200, 'stall'],
   [200, 'stall'],
 ])('work that ends %i ms after the exporter has seen a stall end gets the cause %s', (afterMs, cause) => {

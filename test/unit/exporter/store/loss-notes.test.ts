@@ -123,6 +123,53 @@ it.each([
   },
 );
 
+describe('a loss note that waited 4 s in a blocked Redis', () => {
+  /** The lease of 1 s has just ended, half a second into the stall. Redis writes the note when the stall ends. */
+  async function afterStall({ endMs = 5000, clientAheadMs = 0, grantAheadMs = 0, idAheadMs = 0 }) {
+    const site = await bench();
+    const { redis, clock, write, wait } = site;
+    const [lostAtMs, fromMs] = [clock.wallMs(), clock.monoMs() - 500];
+    await clock.advance(4000);
+    redis.stall = { fromMs, untilMs: clock.monoMs() };
+    const hold = { grantUs: (lostAtMs - 1000 + grantAheadMs) * 1000, work: { endMs } };
+    write(noteOf({ atMs: lostAtMs + clientAheadMs }, hold), 0, clock.wallMs() + idAheadMs);
+    await wait();
+    return site;
+  }
+
+  it.each([
+    { work: 'ended with the stall', cause: 'stall' },
+    { work: 'ended 4 s before the stall did', endMs: 1100, cause: 'slow_work' },
+    {
+      work: 'ended with the stall, on a machine whose clock is behind',
+      clientAheadMs: -60_000,
+      cause: 'stall',
+    },
+    { work: 'ended with the stall, on a node whose clock is behind', grantAheadMs: -60_000, cause: 'stall' },
+  ])('gets the cause $cause if the work $work', async ({ cause, ...staged }) => {
+    const { findings } = await afterStall(staged);
+    expect(findings()).toMatchObject([{ cause, stallMs: 4500 }]);
+  });
+
+  it('still counts and pages if the clock of Redis has jumped an hour ahead', async () => {
+    const { counts, times } = await afterStall({ idAheadMs: 3_600_000 });
+    expect(await counts()).toEqual({ note: 1 });
+    expect((await times()).lost).toBeGreaterThan(START_MS / 1000);
+  });
+});
+
+it('no longer blames a stall for slow work once the stall has gone on long after that work', async () => {
+  const { redis, clock, write, wait, findings } = await bench();
+  const lostMs = clock.monoMs();
+  redis.stall = { fromMs: lostMs - 500, untilMs: lostMs + 1500 };
+  write(noteOf({}, { work: { endMs: 2500 } }));
+  await wait();
+  expect(findings()).toMatchObject([{ cause: 'stall' }]);
+  redis.stall = { ...redis.stall, untilMs: lostMs + 6000 };
+  await wait();
+  expect(findings()).toMatchObject([{ cause: 'slow_work', stallMs: 6500 }]);
+});
+
 describe('a live holder whose lock a person has freed', () => {
   const FREED = { kind: 'lost', isFreed: true, cause: 'deleted', publishedAs: [] };
   /** The bench's client sends no heartbeats, so its hold is also listed as abandoned. */

@@ -26,8 +26,13 @@ export async function bench(options: TestStoreOptions = {}) {
   watch(KEY, { state: 'there', type: 'string', leftMs: 1000, owner: HOLD.owner, reply: Buffer.from(TOKEN) });
   await clock.advance(1050);
   const post = (event: ClientEvent) => store.clientEvents.applyEvents([event], BATCH);
-  const write = (json: string, ageMs = 0) =>
-    entries.push({ id: `1-${entries.length}`, json: Buffer.from(json), ageMs, isAfterReconnect: false });
+  const write = (json: string, ageMs = 0, idMs = 1) =>
+    entries.push({
+      id: `${idMs}-${entries.length}`,
+      json: Buffer.from(json),
+      ageMs,
+      isAfterReconnect: false,
+    });
   const wait = async (seconds = 6) => {
     for (let second = 0; second < seconds; second += 1) {
       store.tick();

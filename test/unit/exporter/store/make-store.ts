@@ -5,7 +5,7 @@ import type { Conclusion } from '../../../../exporter/inference/trace/events.js'
 import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
-import type { ObservedEvent } from '../../../../exporter/model/events.js';
+import type { ObservedEvent, TimeSpan } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import type { StreamMode, TracedEvent } from '../../../../exporter/model/traced-events.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
@@ -66,7 +66,12 @@ export function makeStore(options: TestStoreOptions = {}) {
     ...(options.resourceCap !== undefined && { resourceCap: options.resourceCap }),
   });
   const lines: Record<string, unknown>[] = [];
-  const redis = { isWatched: true, status: 'ok', failoverMs: undefined as number | undefined };
+  const redis = {
+    isWatched: true,
+    status: 'ok',
+    failoverMs: undefined as number | undefined,
+    stall: undefined as TimeSpan | undefined,
+  };
   const trace = { mode: 'off', sinceUs: undefined as number | undefined, follows: false, reach: 'whole' };
   const tracing = {
     state: () => ({ mode: trace.mode, reason: 'ok' }),
@@ -82,7 +87,7 @@ export function makeStore(options: TestStoreOptions = {}) {
       isComplete: true,
       watches: () => redis.isWatched,
       openHolds: () => [],
-      lastStallOf: () => undefined,
+      lastStallOf: () => redis.stall,
       lastFailoverOf: () =>
         redis.failoverMs === undefined
           ? undefined
