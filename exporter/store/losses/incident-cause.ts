@@ -25,12 +25,18 @@ export interface SeenInRedis {
 interface DatedLoss extends Pick<ShownFinding, 'cause' | 'work'> {
   readonly loss: LossFacts;
   readonly lostMs: number;
+  /** Time by which `lostMs` seems late, because the loss's note was on its way. Default 0. */
+  readonly transitMs?: number;
 }
 
 export type IncidentCause = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'hasRestarted'>>;
 
 /** Returns the fields to change in the loss's finding. */
-export function incidentCause({ cause, loss, work, lostMs }: DatedLoss, seen: SeenInRedis): IncidentCause {
+export function incidentCause(dated: DatedLoss, seen: SeenInRedis): IncidentCause {
+  const { cause, loss, work, transitMs = 0 } = dated;
+  // Only slow work needs so exact a time. A new master whose clock is ahead also looks like a long transit, and must
+  // not move a loss out of its failover.
+  const lostMs = dated.lostMs - (cause === 'slow_work' ? transitMs : 0);
   const grantMs = lostMs - loss.sinceGrantMs;
   const fromMs = grantMs + lastLeaseFromMs(loss);
   const lease = { fromMs, untilMs: Math.min(lostMs, fromMs + loss.leaseMs) };

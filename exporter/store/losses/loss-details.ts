@@ -22,6 +22,7 @@ interface DetailsState {
 
 interface FollowedLoss extends Pick<Loss, 'lock' | 'cause' | 'loss'> {
   readonly lostMs: number;
+  readonly transitMs: number;
   readonly untilMs: number;
 }
 
@@ -39,11 +40,12 @@ export class LossDetails {
 
   /**
    * Returns what is known of an incident now, and keeps checking, because a report can arrive during the incident.
-   * @param agoMs time since the client detected the loss
+   * @param agoMs time since the client detected the loss, without `transitMs`
+   * @param transitMs time that the loss's note spent on its way
    */
-  follow({ lock, cause, loss, holder }: Loss, agoMs: number): IncidentCause {
+  follow({ lock, cause, loss, holder }: Loss, agoMs: number, transitMs = 0): IncidentCause {
     const nowMs = this.#state.clock.monoMs();
-    const followed = { lock, cause, loss, lostMs: nowMs - agoMs, untilMs: nowMs + INTERRUPTED_MS };
+    const followed = { lock, cause, loss, lostMs: nowMs - agoMs, transitMs, untilMs: nowMs + INTERRUPTED_MS };
     this.#byOwner.set(holder.owner ?? '', followed);
     return incidentCause(followed, this.#state.seenInRedis(lock));
   }

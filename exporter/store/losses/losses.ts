@@ -36,7 +36,7 @@ interface NoteFacts {
   /** Wall time of the loss, which is late by `transitMs`. */
   readonly atMs: number;
   /**
-   * Time that the note spent on its way. It serves only to match the loss with incidents of Redis, because a jump of
+   * Time that the note spent on its way. It serves only to match slow work with a stall, because a jump of
    * Redis's clock looks the same, and must not make a loss too old to page.
    */
   readonly transitMs: number;
@@ -129,7 +129,7 @@ export class Losses {
     // Add the event to the lock's timeline, unless the finding already has it, as one restored from the state file
     // does.
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
-    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs + transitMs);
+    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs, transitMs);
     const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, incident);
     if (this.#isFreed(event.owner)) {
       this.#markFreed(finding, { isLogged: !proven && isRecent });

@@ -123,16 +123,25 @@ it.each([
   },
 );
 
+it('counts a loss under its failover if the clock of the new master is a minute ahead', async () => {
+  const { redis, clock, write, wait, counts } = await bench();
+  redis.failoverMs = clock.monoMs() - 500;
+  const atMs = clock.wallMs();
+  write(noteOf({ atMs }, { watchdog: true, grantUs: (atMs - 1000) * 1000 }), 0, atMs + 60_000);
+  await wait();
+  expect(await counts()).toEqual({ failover: 1 });
+});
+
 describe('a loss note that waited 4 s in a blocked Redis', () => {
   /** The lease of 1 s has just ended, half a second into the stall. Redis writes the note when the stall ends. */
-  async function afterStall({ endMs = 5000, clientAheadMs = 0, grantAheadMs = 0, idAheadMs = 0 }) {
+  async function afterStall({ endMs = 5000, clientAheadMs = 0, grantAheadMs = 0, idAheadMs = 0, ageMs = 0 }) {
     const site = await bench();
     const { redis, clock, write, wait } = site;
     const [lostAtMs, fromMs] = [clock.wallMs(), clock.monoMs() - 500];
     await clock.advance(4000);
     redis.stall = { fromMs, untilMs: clock.monoMs() };
     const hold = { grantUs: (lostAtMs - 1000 + grantAheadMs) * 1000, work: { endMs } };
-    write(noteOf({ atMs: lostAtMs + clientAheadMs }, hold), 0, clock.wallMs() + idAheadMs);
+    write(noteOf({ atMs: lostAtMs + clientAheadMs }, hold), ageMs, clock.wallMs() + idAheadMs);
     await wait();
     return site;
   }
@@ -146,6 +155,12 @@ describe('a loss note that waited 4 s in a blocked Redis', () => {
       cause: 'stall',
     },
     { work: 'ended with the stall, on a node whose clock is behind', grantAheadMs: -60_000, cause: 'stall' },
+    {
+      work: 'ended with the stall, and the ids of the stream are ahead',
+      idAheadMs: 60_000,
+      ageMs: -60_000,
+      cause: 'stall',
+    },
   ])('gets the cause $cause if the work $work', async ({ cause, ...staged }) => {
     const { findings } = await afterStall(staged);
     expect(findings()).toMatchObject([{ cause, stallMs: 4500 }]);
