@@ -199,6 +199,7 @@ export class StoreState {
     const reaches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.inference?.reach ?? []);
     return {
       incidents: this.incidents,
+      isSidecar: this.settings.sampleMode === 'held',
       stall: reaches.map((reach) => reach.lastStallOf(key)).find(Boolean),
       failover: reaches.map((reach) => reach.lastFailoverOf(key)).find(Boolean),
     };

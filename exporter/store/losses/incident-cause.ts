@@ -20,6 +20,7 @@ export interface SeenInRedis {
   readonly incidents: Pick<Incidents, 'has'>;
   readonly stall: TimeSpan | undefined;
   readonly failover: TimeSpan | undefined;
+  readonly isSidecar?: boolean;
 }
 
 interface DatedLoss extends Pick<ShownFinding, 'cause' | 'work'> {
@@ -69,9 +70,11 @@ function explainRemoval(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
 }
 
 function explainRenewals(lease: TimeSpan, seen: SeenInRedis): IncidentCause {
-  const { stall, incidents } = seen;
+  const { stall, incidents, isSidecar } = seen;
   if (hasFailover(lease, seen)) return { cause: 'failover', failover: 'expired' };
-  if (!stall || stall.untilMs < lease.fromMs) return incidents.has('outage', lease) ? { cause: 'stall' } : {};
+  // A sidecar that cannot reach Redis may be cut off with its pod, so only a restart shows it that Redis was down.
+  if (!stall || stall.untilMs < lease.fromMs)
+    return incidents.has(isSidecar ? 'restart' : 'outage', lease) ? { cause: 'stall' } : {};
   // A watchdog outlasts a shorter stall.
   const silentMs = Math.min(stall.untilMs, lease.untilMs) - Math.max(stall.fromMs, lease.fromMs);
   return silentMs >= lengthOf(lease) / 2 ? { cause: 'stall', stallMs: lengthOf(stall) } : {};

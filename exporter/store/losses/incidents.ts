@@ -1,4 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
+import { causeOfLoss, isFoundByTimer, type LossFacts } from '../../../contract/loss-cause.js';
+import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { Cause } from '../../findings/causes.js';
 import type { IncidentKind, TimeSpan } from '../../model/events.js';
 
@@ -8,7 +10,17 @@ const INCIDENT_CAUSES: readonly string[] = [
   'restart',
   'failover',
   'server_changed',
+  'stall',
 ] satisfies Cause[];
+/** Errors of a renewal that may concern only its own key. Any other error hits every lock of the connection. */
+const ERRORS_OF_A_KEY: readonly string[] = [
+  'wrong_type',
+  'cross_slot',
+  'no_permission',
+  'script',
+  'bad_reply',
+  'other',
+] satisfies RedisReason[];
 /** The exporter and a holder may notice the same incident this far apart, because each reconnects at its own pace. */
 const TOLERANCE_MS = 5000;
 const MAX_REMEMBERED = 32;
@@ -37,18 +49,23 @@ export class ServerIncidents {
 
 export interface LossCircumstances {
   readonly cause: string | null | undefined;
+  /** What our lock client measured, if it has reported the loss. */
+  readonly loss?: LossFacts | undefined;
   /** The lease of the lost hold, if it is known. */
   readonly leaseMs?: number | undefined;
   /** Wall time at which the loss was found. Default: now. */
   readonly atMs?: number;
+  /** Time by which `atMs` may be late, because the loss's note waited in a blocked Redis. Default 0. */
+  readonly transitMs?: number;
 }
 
 /**
- * Decides which losses belong to an incident of Redis: a restart, a failover, a flush or an outage. Alertmanager sends
- * those losses as one page. A wrong decision changes only the grouping, and never hides a loss.
+ * Decides which losses belong to an incident: a restart, a failover, a flush, or an outage of Redis or of a holder's
+ * connection. Alertmanager sends those losses as one page. A wrong decision changes only the grouping, and never hides a
+ * loss. But a loss pages twice if two exporters disagree, so the client's measurements, which they share, come first.
  *
- * A store knows what it noticed itself, and what the other stores of its server noticed. Otherwise a store that opened
- * later, or that only reads loss notes, would judge a loss differently than the holder's sidecar, and both would page.
+ * A holder that renews nothing measures no outage. For its loss, a store goes by what it noticed itself, and by what the
+ * other stores of its server noticed, because a store that only reads loss notes notices nothing.
  */
 export class Incidents {
   readonly #clock: Pick<Clock, 'monoMs' | 'wallMs'>;
@@ -87,12 +104,23 @@ export class Incidents {
     return this.#all.some((one) => one.kind === kind && one.atMs >= fromMs && one.atMs <= untilMs);
   }
 
-  /** Whether a loss's cause is in `INCIDENT_CAUSES`, or an incident began during the hold's last lease. */
-  includes({ cause, leaseMs = 0, atMs }: LossCircumstances): boolean {
+  /** Whether the loss's client or its cause shows an incident, or the exporter noticed one during the hold's last lease. */
+  includes({ cause, loss, leaseMs = 0, atMs, transitMs = 0 }: LossCircumstances): boolean {
+    if (INCIDENT_CAUSES.includes(cause ?? '') || (loss && showsIncident(loss))) return true;
     const lostMs = this.#clock.monoMs() - (atMs === undefined ? 0 : this.#clock.wallMs() - atMs);
-    const isInLease = (ms: number) => ms >= lostMs - leaseMs - TOLERANCE_MS && ms <= lostMs + TOLERANCE_MS;
-    return INCIDENT_CAUSES.includes(cause ?? '') || this.#all.some(({ seenMs }) => isInLease(seenMs));
+    // A lease that ran out began with a reply of Redis, so an incident just before or after it explains nothing.
+    const toleranceMs = loss && isFoundByTimer(loss) ? 0 : TOLERANCE_MS;
+    const fromMs = lostMs - transitMs - leaseMs - toleranceMs;
+    return this.#all.some(({ seenMs }) => seenMs >= fromMs && seenMs <= lostMs + toleranceMs);
   }
+}
+
+/** Whether the client met another server, or lost its lock while every renewal on its open connection was bound to fail. */
+function showsIncident(loss: LossFacts): boolean {
+  const { renewalError, isConnectionClosed } = loss;
+  const cause = causeOfLoss(loss);
+  if (cause !== 'renewal_failed' && cause !== 'deleted') return cause === 'server_changed';
+  return renewalError !== undefined && !ERRORS_OF_A_KEY.includes(renewalError) && !isConnectionClosed;
 }
 
 function withIncident(all: readonly Incident[], incident: Incident): Incident[] {

@@ -36,7 +36,7 @@ interface NoteFacts {
   /** Wall time of the loss, which is late by `transitMs`. */
   readonly atMs: number;
   /**
-   * Time that the note spent on its way. It serves only to match slow work with a stall, because a jump of
+   * Time that the note spent on its way. It serves only to match a loss with an incident, because a jump of
    * Redis's clock looks the same, and must not make a loss too old to page.
    */
   readonly transitMs: number;
@@ -115,7 +115,7 @@ export class Losses {
     const { resource, owner, leaseMs } = event;
     if (isLoss)
       this.#publish(
-        { resource, owner, leaseMs, counts, cause: loss?.cause },
+        { resource, owner, leaseMs, counts, cause: loss?.cause, loss: event },
         findings.provenLoss(event, span),
       );
   }
@@ -137,7 +137,8 @@ export class Losses {
     }
     if (counts) this.#countFinding(finding, 'note', atMs);
     const { owner, leaseMs } = event;
-    this.#publish({ resource: loss.resource, owner, leaseMs, counts, atMs, cause: loss.cause }, finding);
+    const { resource, cause } = loss;
+    this.#publish({ resource, owner, leaseMs, counts, atMs, transitMs, cause, loss: event }, finding);
     if (!proven && isRecent) findingLog.write(finding, clock.monoMs());
   }
 

@@ -56,3 +56,24 @@ it.each([
   const seen = { stall: span(102, 114), failover: undefined, incidents: { has } };
   expect(incidentCause(lost, seen)).toEqual({ cause: 'stall', stallMs: 12_000, ...marked });
 });
+
+it.each([
+  ['the central exporter', 'outage', { cause: 'stall' }],
+  ['a sidecar, which may be cut off with its pod,', 'outage', {}],
+  ['a sidecar', 'restart', { cause: 'stall', hasRestarted: true }],
+])('whether %s blames Redis for unanswered renewals after it noticed an %s', (exporter, noticed, found) => {
+  const loss = {
+    by: 'deadline',
+    sinceGrantMs: 3000,
+    leaseMs: 3000,
+    loopDelayMs: 0,
+    renewalError: 'connection',
+  } as const;
+  const seen = {
+    incidents: { has: (kind: string) => kind === noticed },
+    stall: undefined,
+    failover: undefined,
+    isSidecar: exporter.includes('sidecar'),
+  };
+  expect(incidentCause({ cause: 'renewal_failed', loss, lostMs: 10_000 }, seen)).toEqual(found);
+});

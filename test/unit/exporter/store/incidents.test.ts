@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { LossFacts } from '../../../../contract/loss-cause.js';
 import { Incidents, ServerIncidents } from '../../../../exporter/store/losses/incidents.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { makeStore } from './make-store.js';
@@ -33,6 +34,57 @@ it.each([
   incidents.begin('outage');
   clock.stall(600_000);
   expect(incidents.includes({ cause, leaseMs: 30_000, atMs })).toBe(isPart);
+});
+
+const RAN_OUT: LossFacts = {
+  by: 'deadline',
+  sinceGrantMs: 3000,
+  leaseMs: 3000,
+  leaseAgeMs: 3000,
+  loopDelayMs: 0,
+  pauseMs: 0,
+};
+const renewing = (renewalError?: string, more: Partial<LossFacts> = {}) => ({
+  ...RAN_OUT,
+  watchdog: true,
+  renewalError,
+  ...more,
+});
+const VANISHED = { by: 'renew', leaseAgeMs: 1000 } as const;
+
+it.each<[string, boolean, LossFacts]>([
+  ...['connection', 'command_timeout', 'busy', 'loading', 'readonly', 'cluster_down', 'MISCONF'].map(
+    (error): [string, boolean, LossFacts] => [`its renewals failed with ${error}`, true, renewing(error)],
+  ),
+  ['its key was gone when the connection came back', true, renewing('connection', VANISHED)],
+  ['another server replied', true, renewing(undefined, { ...VANISHED, isServerChanged: true })],
+  ['its key was deleted', false, renewing(undefined, VANISHED)],
+  ['its key had another type', false, renewing('wrong_type')],
+  ['the application closed the connection', false, renewing('connection', { isConnectionClosed: true })],
+  ['a pause kept it from reading the reply', false, renewing('command_timeout', { pauseMs: 2900 })],
+  ['its work was slow', false, RAN_OUT],
+])(
+  'an exporter that noticed nothing decides whether a loss is in an incident if %s: %s',
+  (_, isPart, loss) => {
+    const incidents = new Incidents(new FakeClock(1_700_000_000_000));
+    expect(incidents.includes({ cause: undefined, loss, leaseMs: loss.leaseMs })).toBe(isPart);
+  },
+);
+
+it.each([
+  { outage: 'during its lease', lostAfterMs: 1000, isPart: true },
+  { outage: 'just before its grant', lostAfterMs: 4000, isPart: false },
+  { outage: 'just after its loss', lostAfterMs: -1000, isPart: false },
+  { outage: 'that then held up its note', lostAfterMs: 300_000, transitMs: 299_000, isPart: true },
+])('slow work shares the page of an outage $outage: $isPart', ({ lostAfterMs, transitMs, isPart }) => {
+  const clock = new FakeClock(1_700_000_000_000);
+  const incidents = new Incidents(clock);
+  const atMs = clock.wallMs() + lostAfterMs;
+  incidents.begin('outage');
+  clock.stall(600_000);
+  expect(incidents.includes({ cause: 'slow_work', loss: RAN_OUT, leaseMs: 3000, atMs, transitMs })).toBe(
+    isPart,
+  );
 });
 
 it.each([
