@@ -2,7 +2,7 @@ import { senderOf } from '../../contract/connection-name.js';
 import type { LossFacts } from '../../contract/loss-cause.js';
 import type { WorkEnd } from '../../contract/wire/event.js';
 import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
-import type { EventKind } from '../model/paging-events.js';
+import { type EventKind, INCIDENT } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
 import type { Damage } from './damage.js';
 import {
@@ -106,6 +106,11 @@ export interface Publication {
 /** The finding's own resource, and then any other under which an alert may name it. */
 export function resourcesOf({ resource, publishedAs = [] }: ShownFinding): string[] {
   return [...new Set([resource, ...publishedAs.map((one) => one.resource)])];
+}
+
+/** Whether the loss shares the page of an incident, such as a stall or a failover. */
+export function isInIncident({ publishedAs = [] }: ShownFinding): boolean {
+  return publishedAs.some(({ kinds }) => kinds.includes(INCIDENT) || kinds.includes('failover'));
 }
 
 /** An application's report of a lost lock. */

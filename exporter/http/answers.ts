@@ -2,6 +2,7 @@ import type { Clock } from '../../contract/clock.js';
 import { writeRedisTarget } from '../config/redis-url.js';
 import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
 import type { UnpublishedSample } from '../metrics/unpublished.js';
 import type { ResourceFigures } from '../model/figures.js';
@@ -40,8 +41,8 @@ export interface Answers {
   /** The finding with this id; undefined if `findings` does not list it. */
   finding(id: string): FindingAnswer | undefined;
   resources(): { readonly resources: readonly ResourceFigures[] };
-  /** The health summary of all locks, or of one resource. */
-  verdict(resource?: string): Verdict;
+  /** The health summary of all locks, or of one resource. @param only selects the findings that it may name */
+  verdict(resource?: string, only?: (finding: ShownFinding) => boolean): Verdict;
   hot(limit: number): HotAnswer;
   unpublished(): { readonly samples: readonly UnpublishedSample[] };
   timeline(lock: string): ShownTimeline;
@@ -131,9 +132,9 @@ export function answersFrom(
       findings: () => ask((one) => one.findings(), mergeFindings),
       finding: (id) => each.map((one) => one.finding(id)).find(Boolean),
       resources: () => ({ resources: each.flatMap((one) => one.resources()) }),
-      verdict: (resource) => {
+      verdict: (resource, only) => {
         const all = statusOf(chosen).stores.flatMap(
-          (status, at) => each[at]?.verdict(status, resource) ?? [],
+          (status, at) => each[at]?.verdict(status, resource, only) ?? [],
         );
         return mergeVerdicts(
           chosen.some((store) => stores.isAdded(store)) ? withoutEmpty(all) : all,

@@ -1,7 +1,7 @@
 // The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
 // record of one lock that expired, was lost or had two holders.
 
-import { resourcesOf } from '../findings/shown-finding.js';
+import { isInIncident, resourcesOf } from '../findings/shown-finding.js';
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
@@ -55,9 +55,11 @@ export function overviewPage(
     items.filter((one) => resource === undefined || one.resource === resource);
   const { findings: allFindings, keysRevealed, saving } = answers.findings();
   const { resources: allResources } = answers.resources();
-  const findings = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
+  const own = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
+  const only = view.incident && own.some(isInIncident) ? isInIncident : undefined;
+  const findings = only ? own.filter(only) : own;
   const resources = chosen(allResources);
-  const verdict = answers.verdict(resource);
+  const verdict = answers.verdict(resource, only);
   const scene: Scene = {
     stores: status.stores,
     verdict,
@@ -76,6 +78,7 @@ export function overviewPage(
   const moreLocks = html`${locks.matching > locks.locks.length && `This list has only the ${locks.locks.length} that are held longest. `}Locks in trouble or with waiters come first. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true })}">Show more</a>`}`;
   const body = html`${header([foundLink(answers, view), headerLinks(status, view)])}
 <main>
+${findings.length < own.length && html`<p class="note">This page leaves out the findings that belong to no incident. <a href="${overviewUrl({ ...view, incident: false })}">Show all ${own.length}</a></p>`}
 ${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}

@@ -28,10 +28,11 @@ const NO_FINDING = frame({
  */
 export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 'wallMs'>): void {
   app.get('/', (request, response) => {
-    const { resource, all, still, sort } = request.query;
+    const { resource, incident, all, still, sort } = request.query;
     const view = {
       store: readStore(request.query.store),
       resource: typeof resource === 'string' && resource !== '' ? resource : undefined,
+      incident: incident !== undefined,
       all: all !== undefined,
       still: still !== undefined,
       sort: typeof sort === 'string' && SORT.test(sort) ? sort : undefined,

@@ -36,6 +36,8 @@ export interface Scene {
 export interface View {
   readonly store?: string | undefined;
   readonly resource?: string | undefined;
+  /** Only the losses of incidents are shown, if there are any. */
+  readonly incident?: boolean;
   /** Lists are shown at full length. */
   readonly all?: boolean;
   /** Automatic refresh is off. */
@@ -44,13 +46,13 @@ export interface View {
   readonly sort?: string | undefined;
 }
 
-export function overviewUrl({ store, resource, all, still, sort }: View): string {
+export function overviewUrl({ store, resource, incident, all, still, sort }: View): string {
   const query = new URLSearchParams({
     ...(store && { store }),
     ...(resource && { resource }),
     ...(sort && { sort }),
   });
-  const parts = [query.toString(), all && 'all', still && 'still'].filter(Boolean);
+  const parts = [query.toString(), incident && 'incident', all && 'all', still && 'still'].filter(Boolean);
   return parts.length > 0 ? `/?${parts.join('&')}` : '/';
 }
 

@@ -124,7 +124,7 @@ export function createAnswers(
       return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
     },
     resources: () => withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state)),
-    verdict: (status: StoreStatus, resource?: string): Verdict => {
+    verdict: (status: StoreStatus, resource?: string, only = (_: ShownFinding) => true): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = state.history.recent(monoMs);
       const policyOf = (name: string) => state.policies.of(name);
@@ -139,7 +139,7 @@ export function createAnswers(
         resources: state.history.followed(monoMs),
         recent,
         records: state.coverage.all,
-        findings: findings.shown(),
+        findings: findings.shown().filter(only),
         pagingEvents: state.metrics.lastEvents.recent(),
         troubles,
         warnings: [

@@ -81,7 +81,7 @@ function pageOf(scene: Scene) {
   const common = { store: status.store, keysRevealed: false };
   const window = { windowMs: 60_000, windowComplete: true, endedAtMs: NOW_MS, nextAtMs: NOW_MS };
   const sample = { sample: 'ok', reason: null, takenAtMs: NOW_MS, truncated: false } as const;
-  const verdictOf = (status: StoreStatus, resource?: string) => {
+  const verdictOf = (status: StoreStatus, resource?: string, only = (_: ShownFinding) => true) => {
     const own = resources.filter(({ store }) => store === status.store);
     const counts = own.map(
       ({ resource, overruns, unknownEnds }) =>
@@ -97,7 +97,7 @@ function pageOf(scene: Scene) {
       recent: { periodMs: 600_000, steps: new Map(counts) },
       records: new Map(own.map(({ resource }) => [resource, { earlierCounts: {}, unselected: undefined }])),
       discovery: otherDatabases && { hasScanned: true, otherDatabases, problems: [], guesses: [] },
-      findings: findings.filter(({ store }) => store === status.store),
+      findings: findings.filter(({ store }) => store === status.store).filter(only),
     });
   };
   return overviewPage(
@@ -109,9 +109,9 @@ function pageOf(scene: Scene) {
       discoveries: () => new Map(),
       leaseUse: () => [],
       resources: () => ({ resources }),
-      verdict: (resource) =>
+      verdict: (resource, only) =>
         mergeVerdicts(
-          stores.map((one) => verdictOf(one, resource)),
+          stores.map((one) => verdictOf(one, resource, only)),
           resource,
         ),
       hot: () => ({ ...common, ...window, attempts: 0, errorBound: 0, locks: [] }),
@@ -132,6 +132,34 @@ it('the web UI suggests --sample-mode for the "Expired" column only if no resour
   const swept: ResourceFigures = { ...WATCHED, resource: 'job', sources: ['sweep'], expired: null };
   expect(pageOf({ resources: [swept] })).toMatch(/“Expired” needs .{0,10}--sample-mode/);
   expect(pageOf({ resources: [swept, WATCHED] })).toContain('“Expired” needs change notifications');
+});
+
+describe('the link of an incident’s page', () => {
+  const published = (id: string, ...kinds: ('lost' | 'failover' | 'incident')[]) =>
+    found('lost', { id, publishedAs: [{ resource: 'stock', kinds, atMs: NOW_MS }] });
+  const offered = (findings: ShownFinding[], view: View) =>
+    /href="\/finding\/(\w+)/.exec(pageOf({ findings, view }))?.[1];
+  const later = published('later', 'lost');
+
+  it.each([
+    ['stall', published('stall', 'lost', 'incident')],
+    ['failover', published('failover', 'failover')],
+  ])('offers the loss of the %s, although its resource has lost another lock since', (id, loss) => {
+    expect(offered([later, loss], { resource: 'stock', incident: true })).toBe(id);
+    expect(offered([later, loss], { resource: 'stock' })).toBe('later');
+  });
+
+  it('says that it leaves findings out, and links to all of them', () => {
+    const page = pageOf({
+      findings: [later, published('stall', 'lost', 'incident')],
+      view: { incident: true },
+    });
+    expect(page).toContain('belong to no incident. <a href="/">Show all 2</a>');
+  });
+
+  it('offers the newest loss if only another exporter has noticed the incident', () => {
+    expect(offered([later], { incident: true })).toBe('later');
+  });
 });
 
 describe('the verdict on the web UI’s overview', () => {
