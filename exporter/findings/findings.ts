@@ -358,13 +358,14 @@ export class Findings {
       this.#unmatchedReport(lock, { sinceUs: holder.grantUs ?? endUs, endUs });
     const known = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown;
     if (!known?.loss) return this.#push(finding, wallMs, lost).shown;
-    const { loss, work, stallMs, hasRestarted } = known;
+    const { loss, work, stallMs, stalledNode, hasRestarted } = known;
     // A grant within the lease shows that the key was removed, which a holder that met its deadline cannot know.
     const cause = finding.cause === 'deleted' && !wasSeenRemoved(known) ? finding.cause : known.cause;
     return this.#push(finding, wallMs, lost, {
       loss,
       cause,
       stallMs,
+      ...(stalledNode && { stalledNode }),
       ...(hasRestarted && { hasRestarted }),
       ...(work && { work }),
     }).shown;

@@ -19,6 +19,7 @@ export interface ReportedFacts {
   readonly cause?: string | null;
   readonly failover?: FailoverEffect | undefined;
   readonly stallMs?: number | undefined;
+  readonly stalledNode?: string;
   readonly hasRestarted?: true;
   readonly isFreed?: true;
   readonly usualHoldMs?: number;
@@ -48,7 +49,7 @@ export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undef
 }
 
 function adviseByCause(loss: LossFacts, finding: ReportedFacts): LossAdvice | undefined {
-  const { cause, stallMs, hasRestarted } = finding;
+  const { cause, stallMs, stalledNode, hasRestarted } = finding;
   const lease = `the lease of ${time(loss.leaseMs)}`;
   switch (cause) {
     case 'flush':
@@ -70,7 +71,7 @@ function adviseByCause(loss: LossFacts, finding: ReportedFacts): LossAdvice | un
     case 'stall':
       return {
         why: `Redis ${hasRestarted ? 'restarted and ' : ''}did not answer${stallMs ? ` for up to ${time(stallMs)}` : ''}, and ${lease} ended.`,
-        change: hasRestarted ? REMEDIES.outlastRestart : REMEDIES.outlastStall,
+        change: `${hasRestarted ? REMEDIES.outlastRestart : REMEDIES.outlastStall}${stalledNode ? ` Ask the Cluster’s node \`${stalledNode}\`.` : ''}`,
       };
     case 'slow_work':
       return adviseOnSlowWork(loss, finding);

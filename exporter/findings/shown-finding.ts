@@ -53,6 +53,8 @@ export interface ShownFinding extends ShownKey {
   readonly damage?: Damage;
   /** For how long Redis did not answer the exporter around the end of the lease, if that may explain the loss. */
   readonly stallMs?: number | undefined;
+  /** Set with the cause `stall` in a Cluster: the address of the master that did not answer. */
+  readonly stalledNode?: string;
   /** Set with the cause `stall`, if the exporter saw that Redis had restarted in that outage. */
   readonly hasRestarted?: true;
   /** Set if a person freed the lock with `release`, and notified this exporter. */

@@ -137,6 +137,12 @@ export interface TimeSpan {
   readonly untilMs: number;
 }
 
+/** A time in which a server did not reply. */
+export interface Stall extends TimeSpan {
+  /** The server's name within its Redis. In a Cluster, that is its address. */
+  readonly node?: string;
+}
+
 /**
  * What Redis's list of connections shows about the holder of an expired lock:
  * - `open`: the connections stayed open. Only this is evidence that the holder was alive.

@@ -5,7 +5,7 @@
 
 import type { ResourcePolicy } from '../config/policy.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
-import type { ClientEvent, ExpiredEvent, ObservedEvent, Source, TimeSpan } from '../model/events.js';
+import type { ClientEvent, ExpiredEvent, ObservedEvent, Source, Stall, TimeSpan } from '../model/events.js';
 import type { GivenUp, TraceCost, TracedParties, TraceState } from '../model/source-states.js';
 import type { OtherExporters } from '../sources/other-exporters.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
@@ -85,7 +85,7 @@ export interface InferenceReach {
   /** The last failover of this key's master, in monotonic time. Its end may lie ahead. */
   lastFailoverOf(key: string): TimeSpan | undefined;
   /** The last period, in monotonic time, in which this key's master did not answer. */
-  lastStallOf(key: string): TimeSpan | undefined;
+  lastStallOf(key: string): Stall | undefined;
   partiesOf(key: string): TracedParties | undefined;
   /** Whether MONITOR shows the acquire calls of this resource that failed because the lock was held. */
   knowsCalls(resource: string): boolean;

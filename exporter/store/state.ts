@@ -199,6 +199,7 @@ export class StoreState {
     const reaches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.inference?.reach ?? []);
     return {
       incidents: this.incidents,
+      isCluster: this.settings.redisUrl.address.kind === 'cluster',
       isSidecar: this.settings.sampleMode === 'held',
       stall: reaches.map((reach) => reach.lastStallOf(key)).find(Boolean),
       failover: reaches.map((reach) => reach.lastFailoverOf(key)).find(Boolean),

@@ -2,7 +2,7 @@
 // uninterrupted subscription. A lock is "followed" while its key is read after each notification.
 
 import type { Timer } from '../../../contract/clock.js';
-import type { TimeSpan } from '../../model/events.js';
+import type { Stall, TimeSpan } from '../../model/events.js';
 import type { WatchReason } from '../../model/source-states.js';
 import type { HostPort } from '../../redis/connection-options.js';
 import { type DataSet, readOrigin } from '../../redis/data-set.js';
@@ -126,9 +126,11 @@ export class NodeWatch {
     return this.#following?.follower.follows(resource) ?? false;
   }
 
-  get lastStall(): TimeSpan | undefined {
+  get lastStall(): Stall | undefined {
     const { stall, stallMs = 0 } = this.#disturbances;
-    return stall === undefined ? undefined : { fromMs: stall - stallMs, untilMs: stall };
+    return stall === undefined
+      ? undefined
+      : { fromMs: stall - stallMs, untilMs: stall, node: this.#node.name };
   }
 
   get lastFailover(): TimeSpan | undefined {

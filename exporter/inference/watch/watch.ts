@@ -3,7 +3,7 @@
 
 import type { Timer } from '../../../contract/clock.js';
 import type { KeyPattern } from '../../libraries/patterns.js';
-import type { TimeSpan } from '../../model/events.js';
+import type { Stall, TimeSpan } from '../../model/events.js';
 import type { WatchPort, WatchReason } from '../../model/source-states.js';
 import type { Deployment } from '../../redis/deployment.js';
 import { readFailure } from '../../redis/errors.js';
@@ -89,7 +89,7 @@ export class LiveWatch {
   }
 
   /** The most recent period in which the master of this key did not reply. */
-  lastStallOf(name: string): TimeSpan | undefined {
+  lastStallOf(name: string): Stall | undefined {
     return this.#nodes.of(name)?.lastStall;
   }
 

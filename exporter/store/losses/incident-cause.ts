@@ -4,7 +4,7 @@
 import { isUnanswered } from '../../../contract/loss-advice.js';
 import { hasReachedMaxHold, type LossFacts, lastLeaseFromMs } from '../../../contract/loss-cause.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
-import type { TimeSpan } from '../../model/events.js';
+import type { Stall, TimeSpan } from '../../model/events.js';
 import type { Incidents } from './incidents.js';
 
 /** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
@@ -18,8 +18,9 @@ const INCIDENT_ERRORS = ['readonly', 'loading', 'cluster_down', 'master_down', '
 
 export interface SeenInRedis {
   readonly incidents: Pick<Incidents, 'has'>;
-  readonly stall: TimeSpan | undefined;
+  readonly stall: Stall | undefined;
   readonly failover: TimeSpan | undefined;
+  readonly isCluster?: boolean;
   readonly isSidecar?: boolean;
 }
 
@@ -30,7 +31,9 @@ interface DatedLoss extends Pick<ShownFinding, 'cause' | 'work'> {
   readonly transitMs?: number;
 }
 
-export type IncidentCause = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'hasRestarted'>>;
+export type IncidentCause = Partial<
+  Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
+>;
 
 /** Returns the fields to change in the loss's finding. */
 export function incidentCause(dated: DatedLoss, seen: SeenInRedis): IncidentCause {
@@ -45,20 +48,21 @@ export function incidentCause(dated: DatedLoss, seen: SeenInRedis): IncidentCaus
   if (cause === 'deleted' || cause === 'server_changed') return explainRemoval(lease, seen);
   if (loss.isConnectionClosed) return {};
   if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError)))
-    return withRestart(explainRenewals(lease, seen), lease, seen);
+    return withDetails(explainRenewals(lease, seen), lease, seen);
   if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !seen.stall) return {};
-  return withRestart(explainSlowWork(lease, seen.stall, work && grantMs + work.endMs), lease, seen);
+  return withDetails(explainSlowWork(lease, seen.stall, work && grantMs + work.endMs), lease, seen);
 }
 
-/** Marks a stall in which Redis restarted. The new process may have started only after the lease. */
-function withRestart(
-  found: IncidentCause,
-  lease: TimeSpan,
-  { incidents, stall }: SeenInRedis,
-): IncidentCause {
-  const untilMs = Math.max(lease.untilMs, (found.stallMs && stall?.untilMs) || 0) + ERROR_MS;
-  const hasRestarted = found.cause === 'stall' && incidents.has('restart', { fromMs: lease.fromMs, untilMs });
-  return hasRestarted ? { ...found, hasRestarted } : found;
+/** Adds a stall's node, and whether Redis restarted in it. The new process may have started only after the lease. */
+function withDetails(found: IncidentCause, lease: TimeSpan, seen: SeenInRedis): IncidentCause {
+  if (found.cause !== 'stall') return found;
+  const stall = found.stallMs ? seen.stall : undefined;
+  const untilMs = Math.max(lease.untilMs, stall?.untilMs ?? 0) + ERROR_MS;
+  return {
+    ...found,
+    ...(seen.isCluster && stall?.node && { stalledNode: stall.node }),
+    ...(seen.incidents.has('restart', { fromMs: lease.fromMs, untilMs }) && { hasRestarted: true }),
+  };
 }
 
 function explainRemoval(lease: TimeSpan, seen: SeenInRedis): IncidentCause {

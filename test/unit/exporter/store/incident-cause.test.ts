@@ -77,3 +77,14 @@ it.each([
   };
   expect(incidentCause({ cause: 'renewal_failed', loss, lostMs: 10_000 }, seen)).toEqual(found);
 });
+
+it.each([
+  [true, { stalledNode: '10.0.0.7:6379' }],
+  [false, {}],
+])('a stall names its node only in a Cluster: %s', (isCluster, named) => {
+  const loss = { by: 'deadline', sinceGrantMs: 3000, leaseMs: 3000, loopDelayMs: 0 } as const;
+  const stall = { fromMs: 7500, untilMs: 12_000, node: '10.0.0.7:6379' };
+  const seen = { incidents: { has: () => false }, stall, failover: undefined, isCluster };
+  const found = incidentCause({ cause: 'renewal_failed', loss, lostMs: 10_000 }, seen);
+  expect(found).toEqual({ cause: 'stall', stallMs: 4500, ...named });
+});

@@ -76,7 +76,7 @@ it.each([
   { outage: 'just before its grant', lostAfterMs: 4000, isPart: false },
   { outage: 'just after its loss', lostAfterMs: -1000, isPart: false },
   { outage: 'that then held up its note', lostAfterMs: 300_000, transitMs: 299_000, isPart: true },
-])('slow work shares the page of an outage $outage: $isPart', ({ lostAfterMs, transitMs, isPart }) => {
+])('slow work shares the page of an outage $outage: $isPart', ({ lostAfterMs, transitMs = 0, isPart }) => {
   const clock = new FakeClock(1_700_000_000_000);
   const incidents = new Incidents(clock);
   const atMs = clock.wallMs() + lostAfterMs;
