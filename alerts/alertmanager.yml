@@ -40,7 +40,7 @@ route:
           # short as it can be: the alert for a single loss fires for almost an hour.
           repeat_interval: 1h
           routes:
-            # The losses of a restart, failover, flush or outage of Redis are one page for each team.
+            # The losses of a restart, failover, flush, stall or broken connection are one page for each team.
             - matchers: ['after_incident="true"']
               group_by: [cluster, namespace, store, after_incident, team]
               # One route for each team that has its own pager, here and below. It inherits the grouping and the times.
@@ -126,8 +126,8 @@ inhibit_rules:
   - source_matchers: ['alertname="RedisLockRedisRefusing"', 'severity="critical"']
     target_matchers: ['alertname=~"RedisLock(Acquire(Failing|FailureRateHigh)|NotAcquired)"']
     equal: [cluster, namespace, store]
-  # Without Redis nobody gets or keeps a lock, and nothing can be sampled. RedisWasDown fires with RedisDown and some
-  # time longer, while the failed calls are still in the windows of these alerts.
+  # Without Redis nobody gets or keeps a lock, and nothing can be sampled. RedisWasDown fires with RedisDown or
+  # RedisRefusing and some time longer, while the failed calls are still in the windows of these alerts.
   - source_matchers: ['alertname=~"RedisLockRedis(Was)?Down"']
     target_matchers:
       - 'alertname=~"RedisLock(Acquire(Failing|FailureRateHigh|WaitHigh)|ContentionHigh|NotAcquired|RenewalFailures|HoldNearLease|LeaseNearlyUsedUp|Sample(Stale|Truncated)|Not(Watched|Traced)|EventsMissing)"'

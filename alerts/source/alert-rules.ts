@@ -23,7 +23,8 @@ export function alertRules(thresholds: Thresholds, options: RuleOptions): AlertR
 
 /**
  * The alerts of the smaller starter set. They cover lost locks, damage that our lock client proves, leases that are too
- * short or missing, full keys, work that hangs or fails, and an exporter that cannot see the locks.
+ * short or missing, full keys, work that hangs or fails, and an exporter that cannot see the locks. The set also has
+ * the alert that only mutes, because the shipped inhibition rules rely on it.
  */
 const STARTERS = [
   ...['Lost', 'Failover', 'MassLost', 'LikelyLost', 'Overrun', 'LocksExpired'],
@@ -31,7 +32,8 @@ const STARTERS = [
   ...['WithoutExpiry', 'HoldNearLease', 'AcquireFailing'],
   ...['HotLockSaturated', 'AcquireFailureRateHigh', 'LastHoldNearLease'],
   ...['Deadlock', 'WatchdogRunaway', 'RedisRefusing'],
-  ...['RedisDown', 'ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
+  ...['RedisDown', 'RedisWasDown'],
+  ...['ExporterRefused', 'NotWatched', 'NotTraced', 'ExporterDown', 'ExporterAbsent'],
   ...['CannotPage', 'FindingsNotSaved'],
 ];
 

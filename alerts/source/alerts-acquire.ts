@@ -6,13 +6,20 @@ import { percent, type Thresholds } from './thresholds.js';
 export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
   const { durations, limits, floors } = thresholds;
   const state = { subject: 'acquire', signal: 'state', scope: 'resource' } as const;
+  const lastMinute = {
+    comment: `Calls that timed out or had an error in the last ${duration(durations.recoveryWindow)}.`,
+    record: 'resource:redis_lock_failed_calls:increase75s',
+    expr: increases(counted('failedCalls'), durations.recoveryWindow),
+  };
+  const pageRatio = failureRatio('5m', durations.pageWindow, floors.acquires);
+  const ticketRatio = failureRatio('15m', durations.ticketWindow, floors.acquires);
   return [
     {
       ...state,
       name: 'AcquireFailing',
       needs: 'trace_always',
       severity: 'critical',
-      ...when(failureRatio('5m', durations.pageWindow, floors.acquires), `> ${limits.acquireFailing}`),
+      ...whileFailing(pageRatio, limits.acquireFailing, lastMinute, durations.acquireFailingFor),
       threshold: `over ${percent(limits.acquireFailing)} of calls in ${duration(durations.pageWindow)}`,
       pending: durations.acquireFailingFor,
       keep: durations.acquireFailingKeep,
@@ -25,9 +32,11 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'AcquireFailureRateHigh',
       needs: 'trace_always',
       severity: 'warning',
-      ...when(
-        failureRatio('15m', durations.ticketWindow, floors.acquires),
-        `> ${limits.acquireFailureRateHigh}`,
+      ...whileFailing(
+        ticketRatio,
+        limits.acquireFailureRateHigh,
+        pageRatio,
+        durations.acquireFailureRateHighFor,
       ),
       threshold: `over ${percent(limits.acquireFailureRateHigh)} of calls in ${duration(durations.ticketWindow)}`,
       pending: durations.acquireFailureRateHighFor,
@@ -62,6 +71,17 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
     },
     contentionHigh(thresholds, state),
   ];
+}
+
+/**
+ * The condition that `ratio` exceeds its limit, unless the failures have stopped. Otherwise the calls of a short outage
+ * would stay in the window until `for` has passed, and notify when all is well again. Failures that come and go for
+ * longer than `pending` still alert, at most that much later.
+ * @param lately the failures in a shorter window
+ */
+function whileFailing(ratio: RecordingRule, limit: number, lately: RecordingRule, pending: number) {
+  const hasStopped = `${lately.record} == 0 unless ${ratio.record} offset ${duration(pending)} > ${limit}`;
+  return when(ratio, `> ${limit}\nunless (${hasStopped})`, lately);
 }
 
 /**

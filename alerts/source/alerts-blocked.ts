@@ -57,10 +57,14 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
   ];
 }
 
-function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
+/** The condition on which a Redis that refuses every lock pages. */
+export function refusesEveryLock({
+  durations,
+  limits,
+}: Thresholds): Required<Pick<AlertSpec, 'expr' | 'reads'>> {
   const seconds = `max by (${STORE}, reason) (${bridged('refusing_seconds', durations.bridge)})`;
   const mayPage = policyInfo('page="true"', durations.policyWindow);
-  const pages = when(
+  return when(
     {
       comment:
         'Seconds for which Redis has refused writes and granted no lock, in stores with a resource that may page.',
@@ -69,6 +73,11 @@ function refusing({ durations, limits }: Thresholds, job: string): AlertSpec[] {
     },
     `>= ${limits.refusingSeconds}`,
   );
+}
+
+function refusing(thresholds: Thresholds, job: string): AlertSpec[] {
+  const { durations, limits } = thresholds;
+  const pages = refusesEveryLock(thresholds);
   const refuses = {
     comment: 'Exists while Redis refuses writes, also if it still grants some locks.',
     record: 'store_reason:redis_lock_refusing_seconds:max',

@@ -4,6 +4,7 @@
 import { hotTotal, RECORDED, unfiltered } from '../../exporter/model/across-exporters.js';
 import { ADVICE } from '../../exporter/model/hot-advice.js';
 import { INTENDED } from '../../exporter/model/paging.js';
+import { refusesEveryLock } from './alerts-blocked.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
   bridged,
@@ -52,7 +53,7 @@ function refused(bridge: number): RecordingRule {
   };
 }
 
-function redisDown(bridge: number): Pick<AlertSpec, 'expr' | 'reads'> {
+function redisDown(bridge: number): Required<Pick<AlertSpec, 'expr' | 'reads'>> {
   const up = {
     comment: `0 if no exporter could read Redis for ${duration(bridge)}. A Redis that refuses an exporter is running, and is left out.`,
     record: 'store:redis_lock_up:max2m',
@@ -78,7 +79,8 @@ function exporterRefused({ durations }: Thresholds): AlertSpec {
   };
 }
 
-function storeAlerts({ durations }: Thresholds): AlertSpec[] {
+function storeAlerts(thresholds: Thresholds): AlertSpec[] {
+  const { durations } = thresholds;
   const { bridge, sampleAge } = durations;
   const state = { subject: 'redis', signal: 'state', scope: 'store' } as const;
   const latest = bridged('sample_timestamp_seconds', durations.pageWindow);
@@ -87,6 +89,7 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
   const sweeps = `on (${STORE}, instance) ${bridged('store_info{mode="sweep"}', durations.pageWindow)}`;
   const sampled = `max by (${STORE}) (${latest} and ${sweeps})\nor\nmax by (${STORE}) (${latest})`;
   const down = redisDown(bridge);
+  const refusing = refusesEveryLock(thresholds);
   return [
     {
       ...state,
@@ -103,16 +106,18 @@ function storeAlerts({ durations }: Thresholds): AlertSpec[] {
     {
       ...state,
       // This alert notifies nobody. It keeps firing after an outage, to inhibit the alerts that the outage caused.
-      // RedisDown cannot do that, because it must resolve at once so that the next outage pages again.
+      // RedisDown and RedisRefusing cannot do that, because they must resolve so that the next outage pages again.
       name: 'RedisWasDown',
       needs: 'exporter',
       severity: 'info',
-      ...down,
+      expr: `${down.expr}\nor max without (reason) (${refusing.expr})`,
+      reads: [...down.reads, ...refusing.reads],
       pending: durations.redisDownFor,
+      threshold: 'as RedisDown or RedisRefusing',
       keep: durations.redisWasDownKeep,
       onlyMutes: true,
       summary: 'Redis was down a moment ago: alerts on what that left behind are muted',
-      says: `no sample succeeded for ${duration(bridge + durations.redisDownFor)} or longer, now or within the last ${duration(durations.redisWasDownKeep)}. Calls that failed meanwhile are still in the windows of other alerts.`,
+      says: `Redis could not be read, or refused every lock, for minutes, now or within the last ${duration(durations.redisWasDownKeep)}. Calls that failed meanwhile are still in the windows of other alerts.`,
       next: 'There is nothing to do.',
     },
     {

@@ -19,7 +19,7 @@ export function annotationsOf(
 ): Record<string, string> {
   const { name, signal, lists, events, runbook = name } = spec;
   const scope = spec.coversStore ? 'store' : spec.scope;
-  const found = findings(scope, links.exporter);
+  const found = findings(spec, scope, links.exporter);
   // Repeat the command in the description, because a pager may show only the summary and the description.
   const run =
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
@@ -124,20 +124,25 @@ const DASHBOARDS: Readonly<Record<Scope, string>> = {
   instance: `redis-lock-exporter?${VARIABLES}&var-instance={{ $labels.instance | urlquery }}`,
 };
 
-/** Builds the CLI command and the web UI link that list the lost and expired locks of the alert's resource or store. */
-function findings(scope: Scope, exporter: string | undefined): Record<string, string> {
+/**
+ * Builds the CLI command and the web UI link that list the lost and expired locks of the alert's resource or store.
+ * The link of an incident's alert leaves out other losses, because the web UI offers the newest one first.
+ * @param scope that of the command
+ */
+function findings(spec: AlertSpec, scope: Scope, exporter: string | undefined): Record<string, string> {
   if (scope !== 'resource' && scope !== 'store') return {};
   // Do not filter by the resource `__other__`. It exists only in metrics, and the exporter's records keep the real
   // names.
-  const ofResource = (text: string) =>
-    scope === 'resource' ? `{{ if ne $labels.resource "__other__" }}${text}{{ end }}` : '';
+  const ofResource = (text: string, of: Scope) =>
+    of === 'resource' ? `{{ if ne $labels.resource "__other__" }}${text}{{ end }}` : '';
   // With `=`, a name that begins with a dash is not read as a flag.
   const flag = (label: string) => ` --${label}=${shellWord(`$labels.${label}`)}`;
   const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
+  const incident = spec.labels?.after_incident === 'true' ? '&incident' : '';
   return {
-    command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'))}`,
+    command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'), scope)}`,
     ...(exporter && {
-      findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`)}`,
+      findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`, spec.scope)}${incident}`,
     }),
   };
 }

@@ -44,7 +44,7 @@ export function when(
   figure: RecordingRule,
   comparison: string,
   ...parts: RecordingRule[]
-): Pick<AlertSpec, 'expr' | 'reads'> {
+): Required<Pick<AlertSpec, 'expr' | 'reads'>> {
   return { expr: `${figure.record} ${comparison}`, reads: [...parts, figure] };
 }
 
@@ -140,8 +140,8 @@ export interface AlertSpec {
   /** The events that it pages for. Such an alert reads the rules of `recent-events.ts`. */
   readonly events?: readonly PagingEvent[];
   /**
-   * The alert is grouped with those of other resources in one notification, so its command and links cover the whole
-   * store.
+   * The alert is grouped with those of other resources in one notification, so its command and dashboard cover the
+   * whole store.
    */
   readonly coversStore?: true;
 }

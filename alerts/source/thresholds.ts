@@ -90,6 +90,8 @@ export const THRESHOLDS = {
      * fault.
      */
     pageWindow: 5 * MINUTE,
+    /** Calls count as no longer failing after this range without a failure. Its scrapes cover a minute. */
+    recoveryWindow: 75,
     /**
      * Range of the rates that open tickets. It is longer, to cover rarely used locks, and because tickets are not
      * urgent.

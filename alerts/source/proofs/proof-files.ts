@@ -171,6 +171,7 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
     ...(namesLibrary(spec) && { library: '' }),
     ...proof.lookedUp,
     ...FINDINGS[scope],
+    ...(after_incident === 'true' && { findings_url: `${FINDINGS[proof.scope]?.findings_url}&incident` }),
     runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,
   };

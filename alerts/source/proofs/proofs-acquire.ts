@@ -18,6 +18,14 @@ function calls(
   ];
 }
 
+/** Ten calls a minute, and in the minutes of an outage a hundred, because callers retry. All of those fail. */
+function retried(isDown: (minute: number) => boolean): Line[] {
+  return [
+    counter('redis_lock_acquire_total', WAITS, (now) => (isDown(now) ? 100 : 10)),
+    counter(FAILURES, { ...WAITS, reason: 'connection' }, (now) => (isDown(now) ? 100 : 0)),
+  ];
+}
+
 /**
  * Calls that end without a lock for reasons that do not count as failures. Together they would page if they counted.
  */
@@ -65,6 +73,11 @@ function failing(page: 'true' | 'false'): Proof {
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1), ...noPage],
       ...declaredTimeouts(page),
+      'calls failed for five minutes, and succeed again': [
+        ...retried((now) => now > 82 && now <= 87),
+        ...calls(100, 50, undefined, 'try', 'contended'),
+        ...noPage,
+      ],
       'exactly half fail': [...calls(400, 200), ...noPage],
       'all of 19 calls in the window fail': [...calls(3.8, 3.8), ...noPage],
       'the failures are refusals or the own will of callers': [...noFailures(), ...noPage],
@@ -74,6 +87,10 @@ function failing(page: 'true' | 'false'): Proof {
       'errors of Redis at a leader': [
         ...calls(4.01, 2.0451, 90, 'wait', 'connection'),
         policyLine({ kind: 'leader', page }),
+      ],
+      'Redis is down in two of every four minutes': [
+        ...retried((now) => now >= ONSET - 4 && now < 90 && now % 4 < 2),
+        ...noPage,
       ],
       'time-outs at a mutex': [...calls(4.01, 2.0451, 90), policyLine({ kind: 'mutex', page })],
       'calls that a client reports, beside standbys': [...calls(4.01, 2.0451, 90), expected(1), ...noPage],
@@ -108,6 +125,9 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
         counter('redis_lock_acquire_total', WAITS, fault(10, 1000, ONSET + 1)),
         counter(FAILURES, { ...WAITS, reason: 'wait_limit' }, fault(0, 900, ONSET + 1)),
       ],
+      'calls failed for twelve minutes, and succeed again': retried(
+        (now) => now > ONSET && now <= ONSET + 12,
+      ),
       'exactly one in five fails': calls(100, 20),
       'the failures are refusals or the own will of callers': noFailures(),
       'all of 19 calls in the window fail': calls(1.266, 1.266),
@@ -117,6 +137,9 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
         ...calls(1.334, 0.28014, 110, 'wait', 'connection'),
         policyLine({ kind: 'leader' }),
       ],
+      'Redis is down in one of every ten minutes': retried(
+        (now) => now >= ONSET - 10 && now < 110 && now % 10 === 0,
+      ),
       'time-outs at a mutex': [...calls(1.334, 0.28014, 110), policyLine({ kind: 'mutex' })],
       'traced calls that make work suffer': [...calls(1.334, 0.28014, 110, 'unknown'), expected(0)],
       'thousands of contended tries beside the failing waits': [

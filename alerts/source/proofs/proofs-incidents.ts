@@ -56,7 +56,7 @@ export function incidentProofs(lost: Proof): Proof[] {
       why: 'The exporter has published the loss as part of an incident, in the third half hour.',
       lines: [...inIncident(), policy],
       labels: { ...lost.labels, after_incident: 'true', time_slot: '2' },
-      says: 'a lock was lost around the time of a restart, failover, flush or outage of Redis.',
+      says: 'a lock was lost while its holder could not use Redis, or around a restart, failover or flush.',
       only: 'after_incident="true"',
       alsoFires: withPolicy(IN_INCIDENT),
       silent: withPolicy(ON_ITS_OWN),

@@ -49,7 +49,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     stillAt: 108,
     goneAt: 111,
     labels: { severity: 'info', page: 'false', signal: 'state', subject: 'redis' },
-    says: 'no sample succeeded for 4m or longer, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts.',
+    says: 'Redis could not be read, or refused every lock, for minutes, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts.',
   },
   {
     alert: 'SampleStale',

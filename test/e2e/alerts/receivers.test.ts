@@ -318,7 +318,7 @@ it.each(['slack', 'pagerduty'] as const)(
       ...['<!here>', ...'gabcdef'].map((resource) => lost(resource)),
     ]);
     const sent = JSON.stringify(message);
-    expect(sent).toContain('"Locks were lost around a disruption of Redis (store main)"');
+    expect(sent).toContain('"Several Redis locks were lost in one incident (store main)"');
     expect(sent.match(/Run: .*?\\n/g)).toEqual([
       'Run: kubectl exec a -- findings; kubectl exec b -- findings\\n',
     ]);

@@ -203,12 +203,12 @@ groups:
     annotations: &RedisLockLost1
       summary: A Redis lock was lost while its work went on
       description: |-
-        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost around the time of a restart, failover, flush or outage of Redis. Check what its holder wrote afterwards. Run:
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost while its holder could not use Redis, or around a restart, failover or flush. Check what its holder wrote afterwards. If only one pod is affected, check its network. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}&incident
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
       dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
   - alert: RedisLockFailover
@@ -235,7 +235,7 @@ groups:
       subject: ownership
       signal: event
       after_incident: "true"
-    annotations: &RedisLockFailover
+    annotations:
       summary: A Redis failover lost locks that were held
       description: |-
         Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
@@ -243,7 +243,7 @@ groups:
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}&incident
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
       dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
   - alert: RedisLockMassLost
@@ -536,10 +536,16 @@ groups:
       dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
   - alert: RedisLockRedisWasDown
     expr: |-
-      (store:redis_lock_up:max2m == 0)
+      (
+        store:redis_lock_up:max2m == 0
+        or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m >= 120)
+      )
       * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
       or last_over_time((
-        (store:redis_lock_up:max2m == 0)
+        (
+          store:redis_lock_up:max2m == 0
+          or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m >= 120)
+        )
         * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
       )[25m:30s])
     for: 2m
@@ -550,7 +556,7 @@ groups:
       signal: state
     annotations:
       summary: "Redis was down a moment ago: alerts on what that left behind are muted"
-      description: "Store {{ $labels.store }}: no sample succeeded for 4m or longer, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts. There is nothing to do."
+      description: "Store {{ $labels.store }}: Redis could not be read, or refused every lock, for minutes, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts. There is nothing to do."
       command: *ofStore
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisWasDown.md
@@ -577,6 +583,9 @@ groups:
 - name: redis-lock-alerts-states
   interval: 30s
   rules:
+  # Calls that timed out or had an error in the last 75s.
+  - record: resource:redis_lock_failed_calls:increase75s
+    expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[75s]))
   # Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
@@ -628,6 +637,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
+        unless (resource:redis_lock_failed_calls:increase75s == 0 unless resource:redis_lock_acquire_failures:max_ratio5m offset 5m > 0.5)
         unless resource:redis_lock_no_page:for_states
       )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
@@ -648,6 +658,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
+        unless (resource:redis_lock_failed_calls:increase75s == 0 unless resource:redis_lock_acquire_failures:max_ratio5m offset 5m > 0.5)
         and resource:redis_lock_no_page:for_states
       )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
@@ -1549,7 +1560,10 @@ groups:
       )
   - alert: RedisLockAcquireFailureRateHigh
     expr: |-
-      (resource:redis_lock_acquire_failures:max_ratio15m > 0.2)
+      (
+        resource:redis_lock_acquire_failures:max_ratio15m > 0.2
+        unless (resource:redis_lock_acquire_failures:max_ratio5m == 0 unless resource:redis_lock_acquire_failures:max_ratio15m offset 20m > 0.2)
+      )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
     for: 20m
     labels:
@@ -2106,7 +2120,17 @@ groups:
       page: "false"
       subject: ownership
       signal: event
-    annotations: *RedisLockFailover
+    annotations:
+      summary: A Redis failover lost locks that were held
+      description: |-
+        Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
+        {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
+        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
   - alert: RedisLockFenceRegression
     expr: |-
       (
