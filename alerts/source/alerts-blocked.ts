@@ -1,5 +1,5 @@
 import { bridged, indent, lasting, policyInfo, RESOURCE, STORE } from './promql.js';
-import { type AlertSpec, when } from './rule.js';
+import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
 /** Alerts on work that cannot get its lock, whoever holds it. A single hold that is too long is `WatchdogRunaway`. */
@@ -57,27 +57,20 @@ export function blockedAlerts(thresholds: Thresholds, job: string): AlertSpec[] 
   ];
 }
 
-/** The condition on which a Redis that refuses every lock pages. */
-export function refusesEveryLock({
-  durations,
-  limits,
-}: Thresholds): Required<Pick<AlertSpec, 'expr' | 'reads'>> {
+/** The figure on which a Redis that refuses every lock pages. */
+export function refusingSeconds({ durations }: Thresholds): RecordingRule {
   const seconds = `max by (${STORE}, reason) (${bridged('refusing_seconds', durations.bridge)})`;
-  const mayPage = policyInfo('page="true"', durations.policyWindow);
-  return when(
-    {
-      comment:
-        'Seconds for which Redis has refused writes and granted no lock, in stores with a resource that may page.',
-      record: 'store_reason:redis_lock_refusing_seconds:max2m',
-      expr: `${seconds}\nand on (${STORE}) ${mayPage}`,
-    },
-    `>= ${limits.refusingSeconds}`,
-  );
+  return {
+    comment:
+      'Seconds for which Redis has refused writes and granted no lock, in stores with a resource that may page.',
+    record: 'store_reason:redis_lock_refusing_seconds:max2m',
+    expr: `${seconds}\nand on (${STORE}) ${policyInfo('page="true"', durations.policyWindow)}`,
+  };
 }
 
 function refusing(thresholds: Thresholds, job: string): AlertSpec[] {
   const { durations, limits } = thresholds;
-  const pages = refusesEveryLock(thresholds);
+  const pages = when(refusingSeconds(thresholds), `>= ${limits.refusingSeconds}`);
   const refuses = {
     comment: 'Exists while Redis refuses writes, also if it still grants some locks.',
     record: 'store_reason:redis_lock_refusing_seconds:max',

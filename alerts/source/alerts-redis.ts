@@ -4,7 +4,7 @@
 import { hotTotal, RECORDED, unfiltered } from '../../exporter/model/across-exporters.js';
 import { ADVICE } from '../../exporter/model/hot-advice.js';
 import { INTENDED } from '../../exporter/model/paging.js';
-import { refusesEveryLock } from './alerts-blocked.js';
+import { refusingSeconds } from './alerts-blocked.js';
 import { LOSS_TEXTS } from './alerts-ownership.js';
 import {
   bridged,
@@ -80,7 +80,7 @@ function exporterRefused({ durations }: Thresholds): AlertSpec {
 }
 
 function storeAlerts(thresholds: Thresholds): AlertSpec[] {
-  const { durations } = thresholds;
+  const { durations, limits } = thresholds;
   const { bridge, sampleAge } = durations;
   const state = { subject: 'redis', signal: 'state', scope: 'store' } as const;
   const latest = bridged('sample_timestamp_seconds', durations.pageWindow);
@@ -89,7 +89,7 @@ function storeAlerts(thresholds: Thresholds): AlertSpec[] {
   const sweeps = `on (${STORE}, instance) ${bridged('store_info{mode="sweep"}', durations.pageWindow)}`;
   const sampled = `max by (${STORE}) (${latest} and ${sweeps})\nor\nmax by (${STORE}) (${latest})`;
   const down = redisDown(bridge);
-  const refusing = refusesEveryLock(thresholds);
+  const refusing = refusingSeconds(thresholds);
   return [
     {
       ...state,
@@ -110,8 +110,8 @@ function storeAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'RedisWasDown',
       needs: 'exporter',
       severity: 'info',
-      expr: `${down.expr}\nor max without (reason) (${refusing.expr})`,
-      reads: [...down.reads, ...refusing.reads],
+      expr: `${down.expr}\nor max without (reason) (${refusing.record}) >= ${limits.refusingSeconds}`,
+      reads: [...down.reads, refusing],
       pending: durations.redisDownFor,
       threshold: 'as RedisDown or RedisRefusing',
       keep: durations.redisWasDownKeep,

@@ -538,13 +538,13 @@ groups:
     expr: |-
       (
         store:redis_lock_up:max2m == 0
-        or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m >= 120)
+        or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m) >= 120
       )
       * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
       or last_over_time((
         (
           store:redis_lock_up:max2m == 0
-          or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m >= 120)
+          or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m) >= 120
         )
         * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
       )[25m:30s])
