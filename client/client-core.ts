@@ -21,7 +21,7 @@ import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
 import { holdingClients } from './hold/overdue-holds.js';
 import { SleepWatch } from './hold/sleep-watch.js';
 import { LossNotes } from './notes/loss-notes.js';
-import { adviseOnConnection } from './options/connection-advice.js';
+import { adviseOnConnection, warnOfRefusedSelect } from './options/connection-advice.js';
 import {
   ACQUIRE_OPTIONS,
   CLIENT_OPTIONS,
@@ -46,6 +46,7 @@ import {
 import { warnOfUnknownOptions } from './options/unknown-options.js';
 import { CleanUp } from './redis/clean-up.js';
 import { nameAfter } from './redis/connection-naming.js';
+import { DatabaseCheck } from './redis/database-check.js';
 import { checkConnection, databaseOf, keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
 import { ReconnectPace } from './redis/reconnect-pace.js';
 import { ScriptSender } from './redis/script-sender.js';
@@ -183,7 +184,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const sender = checkFlag('lossNotes', options.lossNotes ?? true) ? emitter.sender : undefined;
   const warnings = new Warnings(options.onWarning ?? warnThroughNode, clock);
   const origin = { store, isStoreSet: options.store !== undefined || undefined, db: databaseOf(redis) };
-  const { redisRuns, gate } = shareConnection(redis);
+  const { redisRuns, gate } = shareConnection(redis, servers.connections);
   const holds: HoldRegistry = new HoldRegistry(holdingClients(clock), (leaseMs) => {
     events.holdsChanged();
     loopDelay.start(clock.monoMs(), leaseMs);
@@ -213,9 +214,10 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     shortestLeaseMs: () => holds.findShortestLeaseMs(),
   });
   const events = new EventSink(store, clock, redisRuns, channel);
-  const pacing = servers.connections.map((one) =>
+  const stops = servers.connections.flatMap((one) => [
     ReconnectPace.follow(one, () => holds.findShortestValidMs()),
-  );
+    DatabaseCheck.watch(one, (refusal, db) => warnOfRefusedSelect(refusal, db, warnings)),
+  ]);
   const stopListening = abortIdleWorkAtExit();
   return {
     ...commands,
@@ -233,7 +235,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     shedding,
     traceId: traceIdHook(options.traceId),
     detach: () => {
-      for (const stop of pacing) stop();
+      for (const stop of stops) stop();
       stopListening();
       servers.onEnd?.();
     },

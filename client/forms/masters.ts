@@ -1,10 +1,10 @@
 import { EventEmitter } from 'node:events';
 import { invalidOption } from '../options/option-checks.js';
+import { DATABASE_CHECKED, isReady } from '../redis/database-check.js';
 import {
   checkConnection,
   databaseOf,
   isClosedForGood,
-  isReady,
   keyPrefixOf,
   type LockConnection,
 } from '../redis/lock-connection.js';
@@ -80,7 +80,13 @@ export class Masters extends EventEmitter implements LockConnection {
       // word.
       this.emit('error', error.name === 'ReplyError' ? error : new Error(`Only ${ready}: ${error.message}`));
     };
-    const listeners = { ready: onChange, close: onChange, end: onChange, error: onError };
+    const listeners = {
+      ready: onChange,
+      [DATABASE_CHECKED]: onChange,
+      close: onChange,
+      end: onChange,
+      error: onError,
+    };
     for (const [event, listener] of Object.entries(listeners)) {
       master.on(event, listener);
       this.#stops.push(() => master.off(event, listener));

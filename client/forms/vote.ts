@@ -1,5 +1,7 @@
 import type { Clock, Timer } from '../../contract/clock.js';
-import { isReady, type LockConnection } from '../redis/lock-connection.js';
+import type { ScriptConnection } from '../../lua/connection.js';
+import { guarded, isReady } from '../redis/database-check.js';
+import type { LockConnection } from '../redis/lock-connection.js';
 import { setImmediate } from '../scheduling/real-time.js';
 
 /** One command that is sent to all masters of a Redlock. Each reply counts as a yes or a no. */
@@ -7,7 +9,7 @@ export interface Question<Reply, Yes extends Reply> {
   readonly masters: readonly LockConnection[];
   /** Number of masters that must say yes. */
   readonly needed: number;
-  readonly ask: (master: LockConnection) => Promise<Reply>;
+  readonly ask: (master: ScriptConnection) => Promise<Reply>;
   readonly isYes: (reply: Reply) => reply is Yes;
   /**
    * How long to wait for the other masters once `needed` have replied but disagree. Then the verdict is no. Default: no
@@ -49,7 +51,7 @@ export function vote<Reply, Yes extends Reply>(
       // Do not send to a disconnected master, because ioredis might queue the command and send it long after the call
       // has ended.
       if (!isReady(master)) throw new Error('The connection to a master is not ready');
-      const reply = await ask(master);
+      const reply = await ask(guarded(master));
       if (isYes(reply)) yes.set(master, reply);
       else no.push(reply);
     };

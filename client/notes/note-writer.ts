@@ -7,7 +7,8 @@ import { END_DELAY_MS, MAX_NOTE_BYTES, NOTES_KEY } from '../../contract/loss-not
 import type { Note } from '../../contract/wire/note.js';
 import { END_PREFIX, NOTE_SCRIPT } from '../../lua/note-script.js';
 import { duration } from '../events/client-event.js';
-import { isEnded, isReady, type LockConnection } from '../redis/lock-connection.js';
+import { guarded, isReady } from '../redis/database-check.js';
+import { isEnded, type LockConnection } from '../redis/lock-connection.js';
 import { explainFailure, isTransient, type RedisFailure } from '../redis/redis-errors.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { Warnings } from '../warnings.js';
@@ -244,5 +245,5 @@ function evalAtOnce(connection: LockConnection, args: readonly string[]): Promis
         sendCommand: { value: sendCommand.bind(connection) },
       })
     : connection;
-  return view.eval(NOTE_SCRIPT, 1, NOTES_KEY, ...args);
+  return guarded(connection, view).eval(NOTE_SCRIPT, 1, NOTES_KEY, ...args);
 }

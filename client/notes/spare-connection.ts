@@ -1,7 +1,8 @@
 import type { Cluster, Redis } from 'ioredis';
 import { NOTES_KEY } from '../../contract/loss-notes.js';
 import { keySlot } from '../../lua/key-slot.js';
-import { isReady, type LockConnection } from '../redis/lock-connection.js';
+import { DatabaseCheck, isReady, selectedDatabaseOf } from '../redis/database-check.js';
+import type { LockConnection } from '../redis/lock-connection.js';
 import { clearTimeout, REAL_CLOCK, setTimeout } from '../scheduling/real-time.js';
 
 const NOTES_SLOT = keySlot(Buffer.from(NOTES_KEY));
@@ -101,7 +102,9 @@ export class SpareConnection {
 
   #open(original: Redis): void {
     const openedMs = REAL_CLOCK.monoMs();
-    const redis = original.duplicate(OWN_OPTIONS);
+    const redis = original.duplicate({ ...OWN_OPTIONS, db: selectedDatabaseOf(original) });
+    // The check needs no stop, because its timer ends with the socket.
+    DatabaseCheck.watch(redis);
     this.#spare = { original, redis };
     redis.on('error', () => {}).on('connect', () => redis.stream.unref());
     redis.on('end', () => {

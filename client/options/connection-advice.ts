@@ -1,4 +1,5 @@
 import { databaseOf, type LockConnection } from '../redis/lock-connection.js';
+import { explainFailure } from '../redis/redis-errors.js';
 import type { LockWarning, Warnings } from '../warnings.js';
 
 /** The settings that decide whether a connection is safe for locks, of `Redis` and `Cluster` alike. */
@@ -101,4 +102,11 @@ function reconnectsOnReadonly(reconnectOnError: unknown): boolean {
   } catch {
     return false;
   }
+}
+
+/** Warns once for each reason why Redis refuses SELECT. */
+export function warnOfRefusedSelect(refusal: Error, db: number, warnings: Warnings): void {
+  const { reason, cause } = explainFailure(refusal);
+  const message = `Redis refused SELECT ${db}, so no lock is taken, renewed or released on this connection. The client repeats the SELECT until Redis accepts it. If the refusal lasts, check the database number and the ACL permission +select. Redis replied: ${(cause as Error).message}`;
+  warnings.give(`select_refused ${reason}`, { code: 'select_refused', message });
 }

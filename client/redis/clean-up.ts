@@ -3,7 +3,8 @@ import type { ReleaseReply } from '../../lua/replies.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import { type Answer, Command, type CommandContext, type CommandHandler } from './command.js';
-import { isEnded, isReady } from './lock-connection.js';
+import { isReady } from './database-check.js';
+import { isEnded } from './lock-connection.js';
 import { isTransient } from './redis-errors.js';
 import type { RedisRun } from './redis-run.js';
 

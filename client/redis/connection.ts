@@ -11,8 +11,9 @@ import { warnThroughNode } from '../warnings.js';
 import { checkHost, readUrl } from './address.js';
 import { DEAD_SOCKET_TIMEOUTS, readBeforeTimeouts } from './connection-limits.js';
 import { allowNaming } from './connection-naming.js';
-import { isEnded, isReady } from './lock-connection.js';
+import { isConnected, isEnded } from './lock-connection.js';
 import { ReconnectPace } from './reconnect-pace.js';
+import { isRefusedSelect } from './redis-errors.js';
 
 /** A host and a port. */
 export interface Address {
@@ -167,7 +168,7 @@ function quitAtAnyTime(connection: Redis | Cluster): void {
     if (isEnded(connection)) return quit(...args);
     // A waiting acquire may write after QUIT, which breaks the socket before the reply to QUIT is read. The connection
     // has still ended, so that counts as success.
-    if (isReady(connection))
+    if (isConnected(connection))
       return quit(...args).catch((error) => (isEnded(connection) ? 'OK' : Promise.reject(error)));
     connection.disconnect();
     args[0]?.(null, 'OK');
@@ -181,10 +182,11 @@ function warnOncePerOutage(connection: Redis | Cluster): (error: Error) => void 
   connection.on('ready', () => {
     hasWarned = false;
   });
-  return ({ message }) => {
-    if (hasWarned) return;
+  return (error) => {
+    // A refused SELECT leaves the connection open, and the lock client has its own warning for it.
+    if (hasWarned || isRefusedSelect(error)) return;
     hasWarned = true;
-    process.emitWarning(`The connection to Redis failed and is being retried: ${message}`, {
+    process.emitWarning(`The connection to Redis failed and is being retried: ${error.message}`, {
       code: 'REDIS_LOCK_CONNECTION',
     });
   };

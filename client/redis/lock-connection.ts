@@ -66,7 +66,7 @@ export function isClosedForGood(connection: LockConnection): boolean {
 }
 
 /** True when a command would be written at once. False for a socket that has ended, even before ioredis notices. */
-export function isReady(connection: LockConnection): boolean {
+export function isConnected(connection: LockConnection): boolean {
   if (!isMock(connection) && connection.status !== 'ready') return false;
   // A Cluster has a socket for each node, and none of its own.
   const { stream } = connection as { stream?: { writable?: boolean } };

@@ -1,5 +1,6 @@
 import { withRealTicks } from '../scheduling/real-time.js';
-import { isEnded, isReady, type LockConnection } from './lock-connection.js';
+import { DATABASE_CHECKED, DatabaseCheck, isInDatabase, isReady } from './database-check.js';
+import { isEnded, type LockConnection } from './lock-connection.js';
 
 export interface GateWaiter {
   /** The connection is ready: send now. */
@@ -19,12 +20,15 @@ interface EndWatcher {
  */
 export class ReadyGate {
   readonly #connection: LockConnection;
+  readonly #servers: readonly LockConnection[];
   readonly #waiters = new Set<GateWaiter>();
   readonly #endWatchers = new Set<EndWatcher>();
   #lastError: Error | undefined;
 
-  constructor(connection: LockConnection) {
+  /** @param servers the real connections: `connection` itself, or the masters of a Redlock */
+  constructor(connection: LockConnection, servers: readonly LockConnection[]) {
     this.#connection = connection;
+    this.#servers = servers;
   }
 
   /** True when a command may be sent at once. Includes an ended connection, which rejects the command itself. */
@@ -32,9 +36,9 @@ export class ReadyGate {
     return isReady(this.#connection) || isEnded(this.#connection);
   }
 
-  /** The latest connection error seen while a command was waiting. */
+  /** Why SELECT fails, or else the latest connection error seen while a command was waiting. */
   get lastError(): Error | undefined {
-    return this.#lastError;
+    return this.#servers.map((server) => DatabaseCheck.of(server)?.failure).find(Boolean) ?? this.#lastError;
   }
 
   /** Waiters are called once each, in order. Connects a lazy connection. */
@@ -47,7 +51,8 @@ export class ReadyGate {
 
   /** Lets the waiters send if the connection has become ready without an event. */
   recheck(): void {
-    if (isReady(this.#connection)) this.#onReady();
+    for (const server of this.#servers) DatabaseCheck.of(server)?.catchUp();
+    this.#onChecked();
   }
 
   leave(waiter: GateWaiter): void {
@@ -71,12 +76,14 @@ export class ReadyGate {
 
   #listen(): void {
     this.#connection.on('ready', this.#onReady);
+    this.#connection.on(DATABASE_CHECKED, this.#onChecked);
     this.#connection.on('end', this.#onEnd);
     this.#connection.on('error', this.#onError);
   }
 
   #unlisten(): void {
     this.#connection.off('ready', this.#onReady);
+    this.#connection.off(DATABASE_CHECKED, this.#onChecked);
     this.#connection.off('end', this.#onEnd);
     this.#connection.off('error', this.#onError);
   }
@@ -85,7 +92,12 @@ export class ReadyGate {
     this.#lastError = error;
   };
 
+  readonly #onChecked = (): void => {
+    if (isReady(this.#connection)) this.#onReady();
+  };
+
   readonly #onReady = (): void => {
+    if (!isInDatabase(this.#connection)) return;
     this.#lastError = undefined;
     for (const waiter of this.#takeAll()) waiter.onReady();
   };

@@ -7,7 +7,7 @@ const LONGEST_MS = 1000;
 /** Approximate reconnect attempts per shortest lease, so that most of the lease is left for a renewal. */
 const TRIES_PER_LEASE = 10;
 
-/** The reconnect backoff of each connection that `createLockConnection` made. */
+/** The backoff of each connection. On an application's own connection, it paces only the retries of SELECT. */
 const PACES = new WeakMap<object, ReconnectPace>();
 
 /**
@@ -21,10 +21,15 @@ export class ReconnectPace {
     PACES.set(connection, pace);
   }
 
-  /** Lets a client's leases limit the delay until the returned function is called. Ignores an application's own connection. */
+  static of(connection: object): ReconnectPace {
+    const pace = PACES.get(connection) ?? new ReconnectPace();
+    PACES.set(connection, pace);
+    return pace;
+  }
+
+  /** Lets a client's leases limit the delay until the returned function is called. */
   static follow(connection: object, findShortestMs: FindShortestLease): () => void {
-    const pace = PACES.get(connection);
-    if (pace === undefined) return () => {};
+    const pace = ReconnectPace.of(connection);
     pace.#leases.add(findShortestMs);
     return () => void pace.#leases.delete(findShortestMs);
   }

@@ -33,8 +33,12 @@ const CONNECTION_TEXT =
  */
 const TIME_REFUSED = /\(TIME in a script\)/;
 
-/** Causes of a script's error, in the order in which they are tried. */
+/** Matches the suffix that {@link selectFailed} adds. */
+const SELECT_FAILED = /\(SELECT of the connection's database\)/;
+
+/** Reasons why a script failed or was not sent, in the order in which they are tried. */
 const SCRIPT_CAUSES: readonly (readonly [RegExp, string])[] = [
+  [SELECT_FAILED, "Redis did not accept the SELECT of the connection's database"],
   [TIME_REFUSED, 'the server refuses TIME inside a script, which every lock needs'],
   [/not allowed from script/i, 'the server refuses one of the commands inside the script'],
   [/unknown .*command called from/i, 'the server does not know one of the commands inside the script'],
@@ -72,6 +76,26 @@ export function connectionNotReady(limitMs: number, error?: Error): RedisFailure
     `The connection to Redis was not ready within ${Math.round(limitMs)} ms; nothing was sent`,
   );
   return { reason: 'connection', notDone: true, cause };
+}
+
+/** Whether an error that a connection emitted is Redis's reply to SELECT. */
+export function isRefusedSelect(error: Error): boolean {
+  return (error as { command?: { name?: unknown } }).command?.name === 'select';
+}
+
+/** Whether an error during a handshake leaves the database unknown. A timeout does not name its command. */
+export function isFailedSelect(error: Error): boolean {
+  return isRefusedSelect(error) || /timed out/i.test(error.message);
+}
+
+/** Marks an error as that of a SELECT. It is still classified by its name and text. */
+export function selectFailed({ name, message }: Error): Error {
+  return Object.assign(new Error(`${message} (SELECT of the connection's database)`), { name });
+}
+
+/** A SELECT failed while a command was pending. The command may have run before, on an earlier socket. */
+export function replyDiscarded(selectFailure: Error): Error {
+  return new Error(`The reply may be from another database: ${selectFailure.message}`);
 }
 
 /** The connection was closed permanently, so nothing was sent. */

@@ -3,6 +3,7 @@ import type { JointCall, JointReply } from '../../lua/joint-script.js';
 import type { AcquireReply, CheckReply, ReleaseReply, RenewReply } from '../../lua/replies.js';
 import type { LockScripts } from '../../lua/scripts.js';
 import { nextTick } from '../scheduling/real-time.js';
+import { guarded } from './database-check.js';
 import type { LockConnection } from './lock-connection.js';
 import type { RedisRun, RedisRuns } from './redis-run.js';
 
@@ -73,15 +74,15 @@ export class ScriptSender {
       return;
     }
     const rest: RenewArgs = { ...args, leaseMs: Math.ceil(restMs), fenceLife: args.fenceLife && 'last' };
-    this.#sendNow(caller, () => this.#scripts.renew(this.#redis, rest).then(asRelease));
+    this.#sendNow(caller, () => this.#scripts.renew(guarded(this.#redis), rest).then(asRelease));
   }
 
   renew(args: RenewArgs, caller: Caller<RenewReply>): void {
-    this.#sendNow(caller, () => this.#scripts.renew(this.#redis, args));
+    this.#sendNow(caller, () => this.#scripts.renew(guarded(this.#redis), args));
   }
 
   check(args: LockArgs, caller: Caller<CheckReply>): void {
-    this.#sendNow(caller, () => this.#scripts.check(this.#redis, args));
+    this.#sendNow(caller, () => this.#scripts.check(guarded(this.#redis), args));
   }
 
   get #mayBatch(): boolean {
@@ -101,8 +102,8 @@ export class ScriptSender {
 
   #run(call: JointCall): Promise<AcquireReply | ReleaseReply> {
     return call.script === 'acquire'
-      ? this.#scripts.acquire(this.#redis, call.args)
-      : this.#scripts.release(this.#redis, call.args);
+      ? this.#scripts.acquire(guarded(this.#redis), call.args)
+      : this.#scripts.release(guarded(this.#redis), call.args);
   }
 
   /** Sends one call without batching. Calls that wait for a batch are sent first, to keep the order. */
@@ -135,7 +136,7 @@ export class ScriptSender {
 
   #sendJoint(gathered: readonly Gathered[], together: NonNullable<LockScripts['together']>): void {
     const calls = gathered.map(({ call }) => call);
-    attempt(() => together(this.#redis, calls)).then(
+    attempt(() => together(guarded(this.#redis), calls)).then(
       (replies) => this.#answer(gathered, (at) => replies[at] ?? new Error('no reply')),
       (error: unknown) => {
         if (isAboutOneKey(error)) this.#refused(gathered, error);

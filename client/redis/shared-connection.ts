@@ -12,10 +12,13 @@ interface Shared {
 const SHARED = new WeakMap<LockConnection, Shared>();
 
 /** State shared by all lock clients of one connection. Each of them calls {@link leaveConnection} once. */
-export function shareConnection(redis: LockConnection): Omit<Shared, 'clients'> {
+export function shareConnection(
+  redis: LockConnection,
+  servers: readonly LockConnection[],
+): Omit<Shared, 'clients'> {
   const shared = SHARED.get(redis) ?? {
     redisRuns: new RedisRuns(redis),
-    gate: new ReadyGate(redis),
+    gate: new ReadyGate(redis, servers),
     clients: 0,
   };
   SHARED.set(redis, shared);
