@@ -1,4 +1,5 @@
 import type { Clock, Random } from '../../contract/clock.js';
+import type { RedisReason } from '../../contract/wire/outcomes.js';
 import { type CommandGroup, loadSamplingScripts } from '../../lua/exporter/sampling-scripts.js';
 import { OPTIONS } from '../config/options.js';
 import { serverKey, writeRedisAddress } from '../config/redis-url.js';
@@ -11,7 +12,7 @@ import { allKeysCheck, ClusterDeployment } from './cluster.js';
 import { type CommandConnection, SampleRedis } from './connection.js';
 import type { ConnectionSettings, IgnoredLogin, ServerAddress } from './connection-options.js';
 import { type ConnectedNode, createNode, type Deployment, type Listen, singleServer } from './deployment.js';
-import { readFailure, redisReasonOf } from './errors.js';
+import { isReply, readFailure, redisReasonOf } from './errors.js';
 import { failureHint } from './failure-hint.js';
 import type { LatestInfos } from './info-reader.js';
 import { redisLogin } from './login.js';
@@ -56,16 +57,17 @@ interface ConnectedRedis {
 /** Starts connecting to the configured Redis: a standalone server, a Sentinel setup, or a cluster. */
 export function connectRedis(settings: Settings, context: ConnectionContext): ConnectedRedis {
   let lastError: string | undefined;
-  let isLoginRefused = false;
+  let refusedFor: RedisReason | undefined;
   const deployment = connectDeployment(settings, context, (error) => {
     lastError = describeRedisError(error);
-    isLoginRefused = redisReasonOf(error) === 'no_auth';
+    const reason = redisReasonOf(error);
+    refusedFor = reason === 'no_auth' || isReply(error) ? reason : undefined;
   });
   const address = writeRedisAddress(settings.redisUrl);
   const explain = (error: unknown) => {
     const { reason: failure, refusal } = readFailure(error);
-    // A refused login closes the connection, so commands fail with a connection error. Report the real cause.
-    const reason = failure === 'connection' && isLoginRefused ? 'no_auth' : failure;
+    // A refused login or SELECT closes the connection, so commands fail with a connection error. Report the real cause.
+    const reason = failure === 'connection' ? (refusedFor ?? failure) : failure;
     const text = lastError ?? refusal;
     const hint = failureHint(reason, settings, { error: text });
     return [`${address} cannot be read: ${reason}`, text, hint].filter(Boolean).join('; ');

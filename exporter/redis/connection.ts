@@ -8,7 +8,7 @@ import {
   type ConnectionSettings,
   connectionOptions,
 } from './connection-options.js';
-import { commandOf, isReply, redisReasonOf } from './errors.js';
+import { isReply, redisReasonOf } from './errors.js';
 import { renewLogin, reportIgnoredLogin } from './login.js';
 import { onSentinelError } from './sentinel.js';
 import { survivingTlsErrors } from './socket-errors.js';
@@ -63,8 +63,6 @@ export class SampleRedis {
   #lastError: RedisReason | undefined;
   /** The connection is being dropped. ioredis reports it as ready until it is closed. */
   #isDisconnecting = false;
-  /** Why SELECT failed. In that case ioredis continues on database 0. */
-  #selectError: RedisReason | undefined;
   /**
    * The error reply to AUTH if Redis ignored the password because its default user needs none. Cleared once a command
    * succeeds on this connection.
@@ -81,6 +79,8 @@ export class SampleRedis {
     );
     const retryStrategy = () => {
       Object.assign(redis.options, accessOptions(settings));
+      // ioredis would select the database of the latest SELECT, even if Redis refused it.
+      if (redis.condition) redis.condition.select = settings.db;
       return pauses.nextMs();
     };
     const redis: Redis = survivingTlsErrors(new Redis(connectionOptions(settings, retryStrategy)));
@@ -104,8 +104,9 @@ export class SampleRedis {
       sentinelError = undefined;
       hideSecrets(error);
       settings.onError?.(error);
-      if (commandOf(error) === 'select') this.#selectError = redisReasonOf(this.#preferAuthError(error));
-      else this.#recordError(error);
+      this.#recordError(this.#preferAuthError(error));
+      // Drop a connection whose handshake failed, because after a failed SELECT ioredis goes on in database 0.
+      if (redis.status === 'connect') this.reconnect();
     });
     redis.on('close', () => {
       this.#isDisconnecting = false;
@@ -114,10 +115,10 @@ export class SampleRedis {
     redis.on('end', () => this.#releaseWaiters());
     redis.on('connect', () => {
       this.#isDisconnecting = false;
-      this.#selectError = undefined;
       this.#ignoredPassword = undefined;
     });
     redis.on('ready', () => {
+      if (this.#isDisconnecting) return this.#releaseWaiters();
       this.#connectError = undefined;
       this.#wasReachable = true;
       this.#connections += 1;
@@ -144,7 +145,7 @@ export class SampleRedis {
 
   /** Why the connection is unusable, if known. More specific than the error of a failed command. */
   errorReason(): RedisReason | undefined {
-    return this.#selectError ?? this.#connectError;
+    return this.#connectError;
   }
 
   /** Replaces the general reason `connection` with the cause of the last connection error, if known. */
@@ -239,6 +240,8 @@ export class SampleRedis {
    */
   #recordError(error: unknown): void {
     const reason = redisReasonOf(error);
+    // A timeout has already spaced the attempts, and the first reply after a stall dates its end.
+    if (reason === 'command_timeout') this.#pauses.reset();
     const isHangUp = error instanceof Error && 'code' in error && HANG_UPS.has(error.code);
     // A hang-up shows no outage, because servers and proxies also close healthy connections.
     if (this.#wasReachable && reason === 'connection' && !isHangUp) {

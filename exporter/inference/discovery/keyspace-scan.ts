@@ -217,7 +217,7 @@ class OtherDatabases {
     this.#opened.push(deployment);
     const [node] = (await deployment.nodes()).sweep;
     await node?.redis.untilReady(READY_MS);
-    // Check SELECT explicitly, because a connection whose SELECT was refused silently stays on database 0.
+    // Skip a database that Redis refuses, because its connection would keep reconnecting.
     const answer = await node?.ask([['SELECT', db]]).catch(ignoreFailure);
     const isSelected = node !== undefined && answer !== undefined && !(answer.replies[0] instanceof Error);
     if (isSelected) this.#readers.push(this.#readerOf(node));

@@ -227,7 +227,6 @@ export class NodeWatch {
     const server = isResuming ? await this.#readServer() : undefined;
     // Ask a silent Redis again without a pause, because its first reply dates the end of the stall.
     if (!server && clock.monoMs() - askedMs >= STALL_MS) this.#retryMs = 0;
-    // After a failed SELECT the connection would read the wrong database.
     if (this.#isClosed || node.redis.errorReason() !== undefined || (isResuming && !server)) {
       this.#whyNot = 'starting';
       return;

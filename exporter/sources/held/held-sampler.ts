@@ -192,7 +192,7 @@ async function readNode(
     return undefined;
   } catch (error) {
     const { reason, refusal } = readFailure(error);
-    if (reason === 'command_timeout' || known !== undefined) node.redis.reconnect();
+    if (reason === 'command_timeout') node.redis.reconnect();
     return { name: node.name, reason: node.redis.explain(reason), refusal };
   }
 }

@@ -96,7 +96,6 @@ export class NoteStream {
 
   async #locate(): Promise<Position | undefined> {
     const node = (await this.#deployment.knownNodes().catch(ignoreFailure))?.masterOf(NOTES_KEY);
-    // Do not use a connection with a known error, because after a refused SELECT it would read the wrong database.
     if (node === undefined || node.redis.errorReason() !== undefined) return undefined;
     const [before, connection] = [this.#position, node.redis.connections()];
     if (before?.node !== node || before.connection !== connection)

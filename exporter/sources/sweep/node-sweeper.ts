@@ -84,10 +84,7 @@ export class NodeSweeper {
     this.part.end = { kind: 'left' };
   }
 
-  /**
-   * Scans the node, then reads related keys of its locks, such as queues of waiters. Fails at once if the connection
-   * has a known error, because after a failed SELECT it would read the wrong database.
-   */
+  /** Scans the node, then reads related keys of its locks, such as queues of waiters. */
   async #sweep(node: SampledNode, limits: SweepLimits, signal: AbortSignal): Promise<SweepOutcome> {
     const known = node.redis.errorReason();
     const reason = known ?? (await this.#compareData(node).catch(readFailure))?.reason;
@@ -143,8 +140,8 @@ export class NodeSweeper {
         return outcome;
       case 'failed': {
         const { redis } = node;
-        // Waiting does not fix a connection that timed out or has a known error.
-        if (outcome.reason === 'command_timeout' || redis.errorReason() !== undefined) redis.reconnect();
+        // Waiting does not fix a connection that timed out.
+        if (outcome.reason === 'command_timeout') redis.reconnect();
         this.part.end = { kind: 'failed' };
         this.#cursor = '0';
         this.#isSteady = false;
