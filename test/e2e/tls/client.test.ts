@@ -150,3 +150,35 @@ test.each(['TCP', 'TLS', 'Sentinel', 'Cluster'])(
     expect(entries.map(([, [, text]]) => 'work' in JSON.parse(String(text)))).toEqual([false, true]);
   },
 );
+
+test.each([
+  { rule: '+select', notes: 1 },
+  { rule: '-select', notes: 0 },
+])(
+  'at exit, the spare connection writes a note only in the database of the locks ($rule)',
+  async ({ rule, notes }) => {
+    const { options, admin, connections } = await setUp();
+    const script = `const redis = createLockConnection(${JSON.stringify({ ...options, db: 2 })});
+    await new Promise((done) => redis.once('ready', done));
+    const emitter = { ...noEmitter(), sender: { app: 'shop', instance: 'pod-1' } };
+    // This client has no spare connection, and confirms the database of the main one.
+    const first = new LockClient({ redis, onWarning() {} });
+    await first.withLock('lock:first', { leaseMs: 60000, waitMs: 60000 }, () => {});
+    await redis.acl('SETUSER', 'default', '${rule}');
+    const locks = new LockClient({ redis, emitter, onWarning() {} });
+    const lease = await locks.acquire('lock:job', { leaseMs: 60000, waitMs: 60000 });
+    // The spare's second SELECT is the client's own, which follows the handshake.
+    const selects = async () => /select:calls=(\\d+).*rejected_calls=(\\d+)/.exec(await redis.info('commandstats'));
+    while ((await selects()).slice(1).reduce((sum, count) => sum + Number(count), 0) < 4);
+    await redis.del('lock:job');
+    // The note on the main connection stays in its buffer.
+    lease.signal.addEventListener('abort', () => { redis.stream.cork(); process.exit(0); });
+    await lease.check();`;
+    runNodeScript(script, IMPORTS);
+    await expect.poll(connections).toEqual([]);
+    await admin.acl('SETUSER', 'default', '+select');
+    expect(await admin.dbsize()).toBe(0);
+    await admin.select(2);
+    expect(await admin.xlen(NOTES_KEY)).toBeGreaterThanOrEqual(notes);
+  },
+);
