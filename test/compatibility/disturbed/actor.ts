@@ -22,9 +22,10 @@ export class Actor {
     readonly proxies: readonly TcpProxy[],
     { createLockConnection, LockClient }: typeof today,
     commandTimeoutMs: number,
+    db: number,
   ) {
     const masters = proxies.map(({ host, port }) =>
-      createLockConnection({ host, port, commandTimeoutMs, onError() {} }),
+      createLockConnection({ host, port, db, commandTimeoutMs, onError() {} }),
     );
     for (const redis of masters) redis.on('close', () => this.#closedConnections++);
     const options = { clock: this.#pausableClock(), commandTimeoutMs, onWarning() {} };
@@ -38,7 +39,13 @@ export class Actor {
   static async start(site: Site, type: LockType, commandTimeoutMs: number): Promise<Actor> {
     const servers = type === 'redlock' ? site.servers : site.servers.slice(0, 1);
     const proxies = await Promise.all(servers.map(({ port }) => startTcpProxy({ target: { port } })));
-    const actor = new Actor(type, proxies, type === 'oldest' ? site.oldest : today, commandTimeoutMs);
+    const actor = new Actor(
+      type,
+      proxies,
+      type === 'oldest' ? site.oldest : today,
+      commandTimeoutMs,
+      site.db,
+    );
     await actor.recover();
     return actor;
   }

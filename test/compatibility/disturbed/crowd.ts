@@ -5,10 +5,12 @@ import { seededRandom } from '../../support/clocks.js';
 import { PATIENCE_MS } from '../../support/wait-for.js';
 import type { Actor } from './actor.js';
 import { type Call, Referee } from './referee.js';
-import { canHoldAtLeast, type LockType, pick } from './site.js';
+import { canHoldAtLeast, type LockType, pick, type Site } from './site.js';
 
 const LEAST_GRANTS = 400;
 const DISTURBANCES = ['pause', 'cut', 'lost answer', 'late request'] as const;
+/** The actor connects anew while Redis replies BUSY, also to its SELECT. */
+const SLOW_SCRIPT = 'slow script';
 
 /** Actors who compete for a few keys, and are disturbed at random moments of their calls. */
 export class Crowd {
@@ -17,11 +19,18 @@ export class Crowd {
   readonly missing = new Set<string>();
   readonly #keys = new Map<Actor, string>();
   readonly #startMs = performance.now();
+  readonly #site: Site;
+  readonly #disturbances: readonly ((typeof DISTURBANCES)[number] | typeof SLOW_SCRIPT)[];
   #grants = 0;
+
+  constructor(site: Site) {
+    this.#site = site;
+    this.#disturbances = site.db === 0 ? DISTURBANCES : [...DISTURBANCES, SLOW_SCRIPT];
+  }
 
   add(actor: Actor, key: string): void {
     this.#keys.set(actor, key);
-    for (const event of [...eventsOf(actor.type), `grant of ${key}`])
+    for (const event of [...this.#disturbances, ...eventsOf(actor.type), `grant of ${key}`])
       this.missing.add(`${actor.type}: ${event}`);
   }
 
@@ -88,7 +97,11 @@ export class Crowd {
 
   async #disturb(actor: Actor, random: Random): Promise<void> {
     await sleep(random() * 6 * this.#leaseMs);
-    const disturbance = pick(random, DISTURBANCES);
+    const disturbance = pick(random, this.#disturbances);
+    if (disturbance === SLOW_SCRIPT) {
+      await this.#site.duringSlowScript(() => actor.cut().then(() => actor.recover()), 4 * this.#leaseMs);
+      return this.#saw(actor, disturbance);
+    }
     const proxy = pick(random, actor.proxies);
     const proxies = pick(random, [[proxy], actor.proxies]);
     const { received } = proxy;
@@ -106,7 +119,6 @@ export class Crowd {
 
 function eventsOf(type: LockType): string[] {
   return [
-    ...DISTURBANCES,
     'release',
     'expiry',
     'kept by the watchdog',

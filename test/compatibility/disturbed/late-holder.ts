@@ -19,7 +19,14 @@ export const LOSSES = [
   ),
 ];
 
-export type Story = (typeof LOSSES)[number] & {
+/** The holder is cut off, and connects anew while Redis replies BUSY, also to its SELECT. */
+export const SLOW_SCRIPT_LOSSES = MOMENTS.map((moment) => ({
+  cause: 'slow script' as const,
+  moment,
+  call: 'release' as const,
+}));
+
+export type Story = (typeof LOSSES | typeof SLOW_SCRIPT_LOSSES)[number] & {
   readonly key: string;
   readonly late: Actor;
   readonly watchdog: boolean;
@@ -60,13 +67,13 @@ export async function playLateHolder(site: Site, story: Story, random: Random): 
     await site.onAll((redis) => redis.del(leasesOf(lost.held).map((lease) => lease.key)));
   else referee.granted({ type: late.type }, lost.held);
   if (cause === 'pause') late.pause();
-  if (cause === 'cut') await late.cut();
+  if (cause === 'cut' || cause === 'slow script') await late.cut();
 
   const last = (await takeTurns(story.after)) as OpenHold;
   expect(referee.faults).toEqual([]);
   if (moment !== 'while another holds') await last.end();
   if (moment === 'after the short life') await site.skipShortLife(key);
-  await late.recover();
+  await (cause === 'slow script' ? site.duringSlowScript(() => late.recover()) : late.recover());
 
   const proof = (await lost.lease[call]()) as NotOwnedResult;
   expect(proof).toMatchObject({

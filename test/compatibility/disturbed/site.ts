@@ -1,9 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type * as today from '../../../client/index.js';
 import type { Random } from '../../../contract/clock.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
+import { BUSY_AT_ONCE, duringSlowScript } from '../../support/slow-script.js';
 import { waitFor } from '../../support/wait-for.js';
-import { loadOldestClient } from '../oldest-client.js';
 
 /** Each lock type, and the types that exclude it on the same key. `oldest` is the plain lock of the oldest client. */
 export const RIVALS = {
@@ -40,21 +41,46 @@ export function pick<Item>(random: Random, items: readonly Item[]): Item {
   return items[Math.floor(random() * items.length)] as Item;
 }
 
-/** Three Redis servers and the oldest client. All lock types but Redlock use only the first server. */
+/** One database on three Redis servers, and the oldest client. All lock types but Redlock use only the first server. */
 export class Site {
   /** Undisturbed connections, one to each server. */
   readonly admins: readonly Redis[];
+  readonly #waitingWorks: (() => Promise<void>)[] = [];
+  #lastScript: Promise<unknown> = Promise.resolve();
 
   private constructor(
     readonly servers: readonly RedisServer[],
     readonly oldest: typeof today,
+    readonly db: number,
   ) {
-    this.admins = servers.map((server) => server.client());
+    this.admins = servers.map((server) => server.client({ db }));
   }
 
-  static async start(folder: string): Promise<Site> {
-    const oldest = await loadOldestClient(folder);
-    return new Site([await startRedis(), await startRedis(), await startRedis()], oldest);
+  static async start(oldest: typeof today, db: number): Promise<Site> {
+    const start = () => startRedis({ args: BUSY_AT_ONCE });
+    return new Site([await start(), await start(), await start()], oldest, db);
+  }
+
+  /**
+   * Runs `work` while a slow script makes the first server reply BUSY. Callers share a script.
+   * @param calmMs time without a script before this one
+   */
+  duringSlowScript(work: () => Promise<void>, calmMs = 0): Promise<unknown> {
+    const run = async () => {
+      await sleep(calmMs);
+      const works = this.#waitingWorks.splice(0);
+      await duringSlowScript(this.servers[0] as RedisServer, () => Promise.all(works.map((one) => one())));
+    };
+    if (this.#waitingWorks.push(work) === 1) this.#lastScript = this.#lastScript.then(run);
+    return this.#lastScript;
+  }
+
+  /** The keys that are in another database than the site's, as lines of INFO. */
+  async strayKeys(): Promise<string[]> {
+    const infos = await this.onAll((redis) => redis.info('keyspace'));
+    return infos
+      .flatMap((info) => info.match(/^db\d+:.*/gm) ?? [])
+      .filter((line) => !line.startsWith(`db${this.db}:`));
   }
 
   onAll<Result>(command: (redis: Redis) => Promise<Result>): Promise<Result[]> {
