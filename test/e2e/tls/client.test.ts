@@ -179,6 +179,6 @@ test.each([
     await admin.acl('SETUSER', 'default', '+select');
     expect(await admin.dbsize()).toBe(0);
     await admin.select(2);
-    expect(await admin.xlen(NOTES_KEY)).toBeGreaterThanOrEqual(notes);
+    expect(await admin.xlen(NOTES_KEY)).toBe(notes);
   },
 );

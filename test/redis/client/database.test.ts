@@ -108,9 +108,15 @@ describe.each(CONNECTIONS)('a lock client of database 2 on %s', (_, connect) => 
     const { server, zero, two, redis, proxy } = await setUp(connect);
     const { client, warnings } = clientOn({ redis });
     const lease = await client.acquire('lock:a', LONG);
+    // Valkey 9.1 accepts SELECT during a slow script.
+    const isRefused = !String(await zero.call('COMMAND', 'INFO', 'SELECT')).includes('allow_busy');
     await duringSlowScript(server, async () => {
       proxy.cutAll();
-      await waitFor(() => warnings.some(({ message }) => message.includes('BUSY')), { what: 'the warning' });
+      await proxy.request({ matches: isCommand('select') });
+      if (isRefused)
+        await waitFor(() => warnings.some(({ message }) => message.includes('BUSY')), {
+          what: 'the warning',
+        });
     });
     await waitFor(async () => (await lease.renew()).outcome === 'renewed', { what: 'a renewal' });
     await client.acquire('lock:b', LONG);
