@@ -170,10 +170,13 @@ test.each([
     // The spare's second SELECT is the client's own, which follows the handshake.
     const selects = async () => /select:calls=(\\d+).*rejected_calls=(\\d+)/.exec(await redis.info('commandstats'));
     while ((await selects()).slice(1).reduce((sum, count) => sum + Number(count), 0) < 4);
+    // The first check loads its script.
+    await lease.check();
     await redis.del('lock:job');
+    lease.signal.addEventListener('abort', () => process.exit(0));
+    lease.check();
     // The note on the main connection stays in its buffer.
-    lease.signal.addEventListener('abort', () => { redis.stream.cork(); process.exit(0); });
-    await lease.check();`;
+    redis.stream.cork();`;
     runNodeScript(script, IMPORTS);
     await expect.poll(connections).toEqual([]);
     await admin.acl('SETUSER', 'default', '+select');
