@@ -5,6 +5,7 @@ import { type Answers, answersFrom } from '../../exporter/http/answers.js';
 import { createParts } from '../../exporter/main.js';
 import { createLog } from '../../exporter/model/log.js';
 import { sleep } from '../../exporter/model/sleep.js';
+import type { Connector } from '../../exporter/redis/connect.js';
 import { intervalSchedule } from '../../exporter/sources/schedule.js';
 import { statusOfStores } from '../../exporter/store/queries/status.js';
 import { publishVerdicts } from '../../exporter/store/queries/verdict-gauge.js';
@@ -27,6 +28,8 @@ interface ExporterOptions {
   readonly network: Network;
   /** Models that stand in for other databases than 0, by their number. */
   readonly databases?: ReadonlyMap<number, Network>;
+  /** Replaces the address of Redis, and the connections through `network`. */
+  readonly redis?: { readonly address: string; readonly connector: Connector };
   readonly chance: Chance;
   /** The command line after the address of Redis. */
   readonly flags: readonly string[];
@@ -50,8 +53,12 @@ export class SimulatedExporter {
   constructor(options: ExporterOptions) {
     const { clock, network, flags, onLog, onInternalError, busyMs = () => 0 } = options;
     const { random } = options.chance;
+    const { address, connector } = options.redis ?? {
+      address: ADDRESS,
+      connector: connectorOf(network, options.databases),
+    };
     const readFile = () => options.settingsFile ?? '';
-    const reading = loadConfig({ argv: [ADDRESS, ...flags], env: {}, readFile });
+    const reading = loadConfig({ argv: [address, ...flags], env: {}, readFile });
     if (!reading.ok) throw new Error(reading.problems.join('; '));
     const context = {
       clock,
@@ -61,7 +68,7 @@ export class SimulatedExporter {
       version: '0',
       processMetrics: false,
       busyMs,
-      connector: connectorOf(network, options.databases),
+      connector,
       startDrain: drainOf(network),
       scheduleSweeps: (expression: string) => {
         if (expression !== SWEEP.expression)

@@ -37,6 +37,8 @@ export interface Message extends Page {
   readonly reason: 'new' | 'resolved' | 'repeat';
   /** The firing alerts that the last notification of the group did not list. */
   readonly added: readonly Labels[];
+  /** Its group had nothing open, so a pager opens an incident. Any other message updates the group's incident. */
+  readonly opens: boolean;
 }
 
 interface Group {
@@ -123,7 +125,8 @@ export class AlertmanagerModel {
     const wantResolved = hooks.filter(({ send_resolved = true }) => send_resolved);
     const send = (reason: Message['reason'], to: typeof hooks) => {
       this.#log.set(name, { minute, alerts });
-      return to.map(({ url }) => ({ minute, path: new URL(url).pathname, alerts, added, reason }));
+      const opens = last.alerts.length === 0;
+      return to.map(({ url }) => ({ minute, path: new URL(url).pathname, alerts, added, reason, opens }));
     };
     if (added.length > 0) return send('new', hooks);
     if (alerts.length === 0) return send('resolved', last.alerts.length > 0 ? wantResolved : []);

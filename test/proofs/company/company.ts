@@ -9,7 +9,7 @@ import { SCRIPTS } from '../layouts/calls.js';
 import { APPS, type App, LENGTH_MS, type Use } from './apps.js';
 import { Deployment, type StartedPod } from './deployment.js';
 import { type Outcome, Pod } from './pod.js';
-import { Target, TICK_MS } from './target.js';
+import { Target } from './target.js';
 
 export type Layout = 'sidecars' | 'one exporter';
 
@@ -22,7 +22,10 @@ export interface CompanyOptions {
   readonly metrics: readonly string[];
 }
 
-const SIDECAR = ['--sample-mode', 'held'];
+export const SIDECAR = ['--sample-mode', 'held'];
+const TICK_MS = 5 * SECOND;
+/** The interval is the longest that the manual allows. */
+const SCRAPES = { namespace: 'shop', intervalMs: 30 * SECOND, tickMs: TICK_MS, hasVerdict: true };
 
 /** The company's pods and exporters on the simulation's Redis. */
 export class Company {
@@ -98,7 +101,13 @@ export class Company {
       onInternalError: (error) => this.#errors.push(error),
     });
     const chance = this.#chance.of(`target ${name}`);
-    const target = new Target({ name, exporter, startMs: this.#clock.wallMs(), chance, metrics });
+    const target = new Target({
+      name,
+      exporter,
+      startMs: this.#clock.wallMs(),
+      chance,
+      config: { ...SCRAPES, metrics },
+    });
     await exporter.start();
     this.targets.push(target);
     return target;

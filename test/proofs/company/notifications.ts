@@ -11,10 +11,16 @@ export interface Notification {
   readonly alerts: readonly string[];
 }
 
-export function messagesOf(alerts: readonly Alert[]): Message[] {
-  const states = timesOf(STEPS).map((atS) => ({
+/** An alert keeps its state until the next evaluation of its rule. */
+function isFiring({ firing, steps }: Alert, atS: number): boolean {
+  return firing.has(atS - ((atS - steps.start) % steps.step));
+}
+
+/** @param steps must include the evaluations of all these alerts */
+export function messagesOf(alerts: readonly Alert[], steps = STEPS): Message[] {
+  const states = timesOf(steps).map((atS) => ({
     minute: (atS * SECOND - START_MS) / MINUTE,
-    firing: alerts.filter(({ firing }) => firing.has(atS)).map(({ labels }) => labels),
+    firing: alerts.filter((alert) => isFiring(alert, atS)).map(({ labels }) => labels),
     silences: [],
   }));
   return new AlertmanagerModel(readAlertsFile('alertmanager.yml')).play(states);

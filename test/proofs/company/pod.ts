@@ -1,4 +1,10 @@
-import { AcquireError, type Lease, LeaseLostError, LockClient } from '../../../client/index.js';
+import {
+  AcquireError,
+  type Lease,
+  LeaseLostError,
+  LockClient,
+  type LockConnection,
+} from '../../../client/index.js';
 import { connectionOf, emitterOf } from '../../simulation/apps/our-client.js';
 import { AppProcess } from '../../simulation/apps/process.js';
 import type { Caller } from '../../simulation/apps/recipe.js';
@@ -14,6 +20,8 @@ interface PodOptions {
   readonly name: string;
   readonly server: ModelRedis;
   readonly db: number;
+  /** Default: a connection to `server` that never fails. */
+  readonly redis?: LockConnection;
   readonly chance: Chance;
   readonly report: Caller['report'];
   /** Gets the key of each call, without `lock:`. */
@@ -30,13 +38,11 @@ export class Pod {
   constructor(options: PodOptions) {
     const { name, server, db, chance, report } = options;
     const process = new AppProcess(server, name, chance.uuid());
-    const connection = process.connect();
-    const send = (...words: string[]) => process.sleep(1).then(() => server.execute(connection, words));
     const tokens = chance.of('tokens');
     this.process = process;
     this.#options = options;
     this.#client = new LockClient({
-      redis: { ...connectionOf({ send }), options: { db } as object },
+      redis: options.redis ?? steadyConnection(process, server, db),
       emitter: emitterOf({ process, chance, report }, 'heard'),
       clock: process,
       random: chance.of('client').random,
@@ -73,6 +79,12 @@ export class Pod {
     await this.#client.close({ workMs: 10_000 });
     this.process.end();
   }
+}
+
+function steadyConnection(process: AppProcess, server: ModelRedis, db: number): LockConnection {
+  const connection = process.connect();
+  const send = (...words: string[]) => process.sleep(1).then(() => server.execute(connection, words));
+  return { ...connectionOf({ send }), options: { db } as object };
 }
 
 function outcomeOf(error: unknown): Outcome {

@@ -18,9 +18,18 @@ export interface Alert {
   readonly labels: Labels;
   /** The Unix seconds of the evaluations at which it fired. */
   readonly firing: ReadonlySet<number>;
+  /** The evaluations of its rule. */
+  readonly steps: Steps;
 }
 
-const SHIPPED = groupsOf('starter-rules.yml').flatMap(({ rules }) => rules);
+const GROUPS = groupsOf('starter-rules.yml');
+const SHIPPED = GROUPS.flatMap(({ rules }) => rules);
+
+/** The seconds between two evaluations of a shipped rule. Undefined if its group leaves that to Prometheus. */
+export function intervalOf(rule: Rule): number | undefined {
+  const interval = GROUPS.find(({ rules }) => rules.includes(rule))?.interval;
+  return interval === undefined ? undefined : toSeconds(interval);
+}
 
 const outputOf = (rule: Rule) => ('record' in rule ? rule.record : 'ALERTS');
 
@@ -54,17 +63,22 @@ export function rulesFor(queries: readonly string[]): Rule[] {
 }
 
 /** Writes what the rules would have recorded, with the firing alerts as `ALERTS`, and returns those alerts. */
-export async function replayRules(url: string, rules: readonly Rule[]): Promise<Alert[]> {
+export async function replayRules(
+  url: string,
+  rules: readonly Rule[],
+  stepsOf = (_rule: Rule) => STEPS,
+): Promise<Alert[]> {
   const all: Alert[] = [];
   for (const rule of rules) {
+    const steps = stepsOf(rule);
     if ('record' in rule) {
-      await writeHistory(url, await replayRule(url, rule, STEPS));
+      await writeHistory(url, await replayRule(url, rule, steps));
       continue;
     }
-    const alerts = await replayAlert(url, rule);
+    const alerts = await replayAlert(url, rule, steps);
     const series = alerts.map(({ labels, firing }) => ({
       labels: { ...labels, __name__: 'ALERTS', alertstate: 'firing' },
-      samples: samplesOf(STEPS, (atS) => (firing.has(atS) ? 1 : undefined)),
+      samples: samplesOf(steps, (atS) => (firing.has(atS) ? 1 : undefined)),
     }));
     await writeHistory(url, series);
     all.push(...alerts);
@@ -72,20 +86,20 @@ export async function replayRules(url: string, rules: readonly Rule[]): Promise<
   return all;
 }
 
-async function replayAlert(url: string, rule: AlertRule): Promise<Alert[]> {
-  const lines = await askLines(url, rule.expr, STEPS, { ...rule.labels, alertname: rule.alert });
+async function replayAlert(url: string, rule: AlertRule, steps: Steps): Promise<Alert[]> {
+  const lines = await askLines(url, rule.expr, steps, { ...rule.labels, alertname: rule.alert });
   return lines
-    .map(({ labels, byTime }) => ({ labels, firing: firingTimes(rule, byTime) }))
+    .map(({ labels, byTime }) => ({ labels, steps, firing: firingTimes(rule, byTime, steps) }))
     .filter(({ firing }) => firing.size > 0);
 }
 
 /** Applies `for` and `keep_firing_for` to the times at which the expression had a result, as Prometheus does. */
-function firingTimes(rule: AlertRule, results: ReadonlyMap<number, number>): Set<number> {
+function firingTimes(rule: AlertRule, results: ReadonlyMap<number, number>, steps: Steps): Set<number> {
   const [forS, keepS] = [toSeconds(rule.for ?? '0s'), toSeconds(rule.keep_firing_for ?? '0s')];
   const firing = new Set<number>();
-  let changedS = STEPS.start;
-  for (const atS of timesOf(STEPS)) {
-    const [hasResult, beforeS] = [results.has(atS), atS - STEPS.step];
+  let changedS = steps.start;
+  for (const atS of timesOf(steps)) {
+    const [hasResult, beforeS] = [results.has(atS), atS - steps.step];
     if (hasResult !== results.has(beforeS)) changedS = atS;
     const goesOn = firing.has(beforeS) && (hasResult || atS - changedS < keepS);
     if (goesOn || (hasResult && atS - changedS >= forS)) firing.add(atS);

@@ -5,10 +5,17 @@ import { Scrapes } from '../../simulation/scrapes.js';
 import { samplesOf } from '../../support/history.js';
 import type { WrittenSeries } from '../../support/remote-write.js';
 
-/** The longest interval that the manual allows. */
-const SCRAPE_MS = 30 * SECOND;
-/** Scrapes fall on multiples of this time. */
-export const TICK_MS = 5 * SECOND;
+/** How Prometheus scrapes its targets. */
+export interface ScrapeConfig {
+  readonly namespace: string;
+  readonly intervalMs: number;
+  /** Scrapes fall on multiples of this time, which is in whole seconds. */
+  readonly tickMs: number;
+  /** The metrics to keep. */
+  readonly metrics: readonly string[];
+  /** Whether the scrapes need the verdict, which only dashboards read. */
+  readonly hasVerdict: boolean;
+}
 
 interface TargetOptions {
   readonly name: string;
@@ -16,25 +23,31 @@ interface TargetOptions {
   /** Wall time. */
   readonly startMs: number;
   readonly chance: Chance;
-  /** The metrics to keep. */
-  readonly metrics: readonly string[];
+  readonly config: ScrapeConfig;
+  /** Whether Prometheus can reach it now. Default: always. */
+  readonly isReachable?: () => boolean;
 }
 
 /** An exporter as Prometheus sees it: discovered after a few seconds, and scraped at a phase of its own. */
 export class Target {
   readonly exporter: SimulatedExporter;
   readonly #name: string;
+  readonly #config: ScrapeConfig;
+  readonly #isReachable: () => boolean;
   readonly #startS: number;
   readonly #firstScrapeMs: number;
   readonly #scrapes: Scrapes;
   /** After the exporter has ended, one scrape fails before the target is removed. */
   #state: 'up' | 'down' | 'removed' = 'up';
 
-  constructor({ name, exporter, startMs, chance, metrics }: TargetOptions) {
+  constructor({ name, exporter, startMs, chance, config, isReachable = () => true }: TargetOptions) {
+    const { intervalMs, tickMs, metrics } = config;
     this.exporter = exporter;
     this.#name = name;
+    this.#config = config;
+    this.#isReachable = isReachable;
     this.#startS = startMs / SECOND;
-    this.#firstScrapeMs = (Math.ceil(startMs / TICK_MS) + chance.between(1, SCRAPE_MS / TICK_MS)) * TICK_MS;
+    this.#firstScrapeMs = (Math.ceil(startMs / tickMs) + chance.between(1, intervalMs / tickMs)) * tickMs;
     this.#scrapes = new Scrapes(['up', ...metrics]);
   }
 
@@ -49,13 +62,15 @@ export class Target {
       this.#state = 'removed';
       return this.#scrapes.add('up 0');
     }
-    this.exporter.publishVerdict();
+    if (!this.#isReachable()) return this.#scrapes.add('up 0');
+    if (this.#config.hasVerdict) this.exporter.publishVerdict();
     this.#scrapes.add(`up 1\nprocess_start_time_seconds ${this.#startS}\n${await this.exporter.scrape()}`);
   }
 
   series(): WrittenSeries[] {
-    const target = { job: 'redis-lock', namespace: 'shop', instance: `${this.#name}:9722`, pod: this.#name };
-    const [start, step] = [this.#firstScrapeMs / SECOND, SCRAPE_MS / SECOND];
+    const { namespace } = this.#config;
+    const target = { job: 'redis-lock', namespace, instance: `${this.#name}:9722`, pod: this.#name };
+    const [start, step] = [this.#firstScrapeMs / SECOND, this.#config.intervalMs / SECOND];
     return this.#scrapes.all().map(({ metric, labels, values }) => ({
       labels: { __name__: metric, ...labels, ...target },
       samples: samplesOf({ start, step, end: this.#timeOf(values.length) / SECOND }, (atS) => {
@@ -66,6 +81,6 @@ export class Target {
   }
 
   #timeOf(scrape: number): number {
-    return this.#firstScrapeMs + scrape * SCRAPE_MS;
+    return this.#firstScrapeMs + scrape * this.#config.intervalMs;
   }
 }

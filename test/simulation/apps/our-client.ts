@@ -26,7 +26,9 @@ const [LONG_MS, SHORT_MS] = [3_600_000, 20_000];
 const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
   const [token = '', leaseMs = ''] = args;
   const nowUs = callTime(call);
-  if (call('GET', key) !== null) return `held ${nowUs} ${call('PTTL', key)}`;
+  const holder = call('GET', key);
+  if (holder === token) return `own ${nowUs} ${call('GET', fence)} ${call('PTTL', key)}`;
+  if (holder !== null) return `held ${nowUs} ${call('PTTL', key)}`;
   const leftMs = call('GET', fence) === null ? 0 : Number(call('PTTL', fence));
   const inheritedMs = leftMs > SHORT_MS ? Math.min(leftMs, LONG_MS) : 0;
   call('SET', fence, `${nowUs} ${nowUs}`, 'PX', String(Number(leaseMs) + LONG_MS + inheritedMs));

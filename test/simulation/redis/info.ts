@@ -1,6 +1,6 @@
 import type { ModelRedis } from './server.js';
 
-type Fields = Readonly<Record<string, string | number>>;
+export type Fields = Readonly<Record<string, string | number>>;
 
 const HOST_MEMORY_BYTES = 8 * 2 ** 30;
 
@@ -59,7 +59,7 @@ export function infoOf(server: ModelRedis, section: string): string {
       .filter((name) => name !== 'commandstats')
       .map((name) => infoOf(server, name))
       .join('\r\n');
-  const fields = INFO_SECTIONS[section]?.(server);
+  const fields = server.infoFields(section);
   if (fields === undefined) throw new Error(`The model of Redis lacks INFO ${section}`);
   let text = `# ${section}\r\n`;
   for (const name in fields) text += `${name}:${fields[name]}\r\n`;

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { Client, type Pushes } from './client.js';
 import { DATA_COMMANDS } from './data-commands.js';
+import { type Fields, INFO_SECTIONS } from './info.js';
 import { type Change, Keyspace } from './keyspace.js';
 import { Meter, type Work } from './meter.js';
 import { monitorLine, type Reply, replyError, requestBytes, type Words } from './protocol.js';
@@ -69,6 +70,11 @@ export class ModelRedis {
 
   nowMs(): number {
     return Math.floor(this.meter.nowUs() / 1000);
+  }
+
+  /** The fields of one section of INFO. */
+  infoFields(section: string): Fields | undefined {
+    return INFO_SECTIONS[section]?.(this);
   }
 
   connect(host: string, pushes: Pushes = {}): Client {
@@ -193,7 +199,7 @@ function newRun(id: number, startMs: number, origin: Run['origin']): Run {
   return { id, startMs, origin, calls: new Map(), loadedScripts: new Set(), evictedKeys: 0, connections: 0 };
 }
 
-function nameOf([first = '', second = '']: Words): string {
+export function nameOf([first = '', second = '']: Words): string {
   const name = first.toLowerCase();
   return WITH_SUBCOMMANDS.has(name) ? `${name}|${second.toLowerCase()}` : name;
 }
