@@ -1,0 +1,50 @@
+import type { Rule } from '../../../alerts/source/rule.js';
+import { SECOND, START_MS } from '../../simulation/clock.js';
+import type { Message } from '../../support/alertmanager-model.js';
+import { type Steps, startHistory, writeHistory } from '../../support/history.js';
+import { messagesOf } from '../company/notifications.js';
+import { intervalOf, namesIn, replayRules, rulesFor } from '../company/rules.js';
+import { Night, type Plan } from './night.js';
+import type { Truth } from './traffic.js';
+
+/** Seconds between two evaluations: of the fastest group, and of a group that does not set its own. */
+const INTERVAL_S = { shortest: 5, default: 30 };
+
+export interface PlayedNight {
+  readonly truth: Truth;
+  /** Everything that people receive. */
+  readonly messages: readonly Message[];
+}
+
+/** Plays the nights, evaluates the default rules at their shipped intervals, and applies the shipped routes. */
+export async function playNights(plans: readonly Plan[]): Promise<Map<Plan, PlayedNight>> {
+  const rules = rulesFor([]);
+  const metrics = rules.flatMap(({ expr }) => namesIn(expr));
+  const { url, stop } = await startHistory();
+  try {
+    const truths = new Map<Plan, Truth>();
+    for (const plan of plans) {
+      const night = new Night(plan, metrics);
+      truths.set(plan, await night.play());
+      for (const target of night.targets) await writeHistory(url, target.series());
+    }
+    const lastMs = Math.max(...plans.map(({ endMs }) => endMs));
+    const stepsOf = (rule: Rule) => stepsUntil(lastMs, intervalOf(rule) ?? INTERVAL_S.default);
+    const alerts = await replayRules(url, rules, stepsOf);
+    return new Map(
+      [...truths].map(([plan, truth]) => {
+        // An alert without a namespace counts for every night.
+        const own = alerts.filter(
+          ({ labels: { namespace = plan.namespace } }) => namespace === plan.namespace,
+        );
+        return [plan, { truth, messages: messagesOf(own, stepsUntil(plan.endMs, INTERVAL_S.shortest)) }];
+      }),
+    );
+  } finally {
+    await stop();
+  }
+}
+
+function stepsUntil(endMs: number, step: number): Steps {
+  return { start: START_MS / SECOND, end: Math.floor((START_MS + endMs) / SECOND), step };
+}
