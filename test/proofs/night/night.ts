@@ -97,8 +97,12 @@ export class Night {
   async #disturb(traffic: Traffic): Promise<void> {
     const { outage, fromMs, untilMs, chance } = this.#plan;
     const clock = this.#clock;
-    await sleep(clock, fromMs - clock.monoMs());
+    const leadMs = chance.between(10, 500);
+    await sleep(clock, fromMs - leadMs - clock.monoMs());
+    traffic.callAll();
+    await sleep(clock, leadMs);
     await outage.play(this.#site, untilMs - fromMs, chance.of('outage'));
+    if (chance.between(1, 3) === 1) traffic.callAgain();
     traffic.block();
     clock.setTimer(() => traffic.shortenWork(), MINUTE);
     await sleep(clock, chance.of('slow work').spread(MINUTE, 20 * MINUTE));

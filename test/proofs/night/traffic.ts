@@ -125,6 +125,17 @@ export class Traffic {
     this.#isQuick = true;
   }
 
+  /** Starts one more call of each use. An outage just afterwards meets even the short holds, as in busier services. */
+  callAll(): void {
+    for (const [resource, use] of Object.entries(USES))
+      void this.#call(resource, use, this.#chance.of(`extra ${resource}`));
+  }
+
+  /** Asks again for a key of {@link callAll}, whose first holder may still be working without its lock. */
+  callAgain(): void {
+    void this.#call('invoice', USES.invoice as Use, this.#chance.of('again'));
+  }
+
   runSlowWork(): Promise<void> {
     return this.#call(SLOW, SLOW_USE, this.#chance.of(SLOW));
   }
@@ -139,13 +150,18 @@ export class Traffic {
     const chance = this.#chance.of(resource);
     for (let call = 0; ; call += 1) {
       await sleep(this.#site.clock, chance.gap(use.gapMs));
-      void this.#call(resource, this.#isQuick ? { ...use, workMs: QUICK_MS } : use, chance, call);
+      void this.#call(
+        resource,
+        this.#isQuick ? { ...use, workMs: QUICK_MS } : use,
+        chance,
+        (call % ROTATING_KEYS) + 1,
+      );
     }
   }
 
-  async #call(resource: string, use: Use, chance: Chance, call = 0): Promise<void> {
+  async #call(resource: string, use: Use, chance: Chance, keyId = 0): Promise<void> {
     const { leaseMs, watchdog = false, keys } = use;
-    const key = `${resource}:${keys ? chance.between(1, keys) : (call % ROTATING_KEYS) + 1}`;
+    const key = `${resource}:${keys ? chance.between(1, keys) : keyId}`;
     const [pod, workMs] = [chance.pick(this.#pods), chance.spread(...use.workMs)];
     const job = {
       key,
