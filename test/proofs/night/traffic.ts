@@ -95,13 +95,20 @@ export interface Truth {
   readonly lost: Set<string>;
   /** Resources in which two holders worked under one key at the same time. */
   readonly overlapped: Set<string>;
+  /** Resources in which a fixed lease ran out while its work waited for Redis. */
+  readonly waitedForRedis: Set<string>;
   /** By resource, the last time at which a call got no lock. */
   readonly lastFailureMs: Map<string, number>;
 }
 
 /** Sends calls to the pods at random times, and records the truth. */
 export class Traffic {
-  readonly truth: Truth = { lost: new Set(), overlapped: new Set(), lastFailureMs: new Map() };
+  readonly truth: Truth = {
+    lost: new Set(),
+    overlapped: new Set(),
+    waitedForRedis: new Set(),
+    lastFailureMs: new Map(),
+  };
   readonly #site: Site;
   readonly #pods: readonly Pod[];
   readonly #chance: Chance;
@@ -172,7 +179,7 @@ export class Traffic {
       ...(watchdog && { maxHoldMs: 5 * MINUTE }),
     };
     const outcome = await pod.run(job, (lease) =>
-      this.#observe(resource, key, () => this.#work(pod, use, workMs, lease)),
+      this.#observe(resource, key, () => this.#work(pod, resource, use, workMs, lease)),
     );
     if (outcome === 'lost') this.truth.lost.add(resource);
     else if (outcome !== 'done') this.truth.lastFailureMs.set(resource, this.#site.clock.monoMs());
@@ -180,6 +187,7 @@ export class Traffic {
 
   async #work(
     { process }: Pod,
+    resource: string,
     { stops, readsRedis }: Use,
     workMs: number,
     { signal }: Lease,
@@ -189,8 +197,10 @@ export class Traffic {
       process.setTimer(resolve, workMs);
       if (stops) signal.addEventListener('abort', () => resolve());
     });
-    while (readsRedis && !(site.master.state === 'up' && site.reachesRedis(process.host)))
+    while (readsRedis && !(site.master.state === 'up' && site.reachesRedis(process.host))) {
       await process.sleep(200);
+      if (signal.aborted) this.truth.waitedForRedis.add(resource);
+    }
   }
 
   async #observe(resource: string, key: string, work: () => Promise<void>): Promise<void> {
