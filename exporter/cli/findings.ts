@@ -1,8 +1,8 @@
 import { suggest } from '../config/values.js';
+import { explainLoss } from '../findings/explain-loss.js';
 import { firstToRead } from '../findings/first-to-read.js';
 import { judgeFinding } from '../findings/kinds.js';
 import { resourcesOf, type ShownFinding } from '../findings/shown-finding.js';
-import { withDamage } from '../findings/with-damage.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS, type ResourceFigures } from '../model/figures.js';
 import { NOT_SEEN } from '../model/verdict.js';
@@ -108,7 +108,7 @@ ${GROUP_HELP}`,
  */
 function findingText(answer: FindingAnswer, nowMs: number, shown: 'bars' | 'timeline'): string {
   // An older exporter sends no `damage`.
-  const finding = withDamage(answer, answer.entries);
+  const finding = { ...answer, ...explainLoss(answer, answer.entries) };
   const { id, store, keysRevealed, entries } = finding;
   const facts = findingFacts(finding, nowMs);
   const width = Math.max(...facts.map(([label]) => label.length));

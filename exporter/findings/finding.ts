@@ -5,7 +5,6 @@
 import type { LossFacts } from '../../contract/loss-cause.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 import type { ExpiredEvent, OwnerInfo } from '../model/events.js';
-import type { Cause } from './causes.js';
 import type { FindingKind } from './kinds.js';
 
 /** The kinds of client event in which Redis's reply can show that the client no longer owns the lock. */
@@ -48,6 +47,14 @@ interface Common {
   readonly resource: string;
   /** Lock id. */
   readonly lock: string;
+}
+
+/** What the reports of lock clients and the samples of their keys show about the cause of a loss. */
+export interface CauseFacts {
+  /** Set if the key was seen gone before its lease had ended, or missing on another server. */
+  readonly removal?: 'deleted' | 'server_changed' | undefined;
+  /** The client's measurements, with those that an older client leaves out. */
+  readonly measured?: LossFacts | undefined;
 }
 
 /**
@@ -94,23 +101,21 @@ export interface SuspectWindow extends Others {
  * latest grant. While an old master keeps granting after a failover, a higher fencing token from the new master may
  * suggest an overlap, although that token was granted before this hold.
  */
-export interface Overlap extends Common, SuspectWindow {
+export interface Overlap extends Common, SuspectWindow, CauseFacts {
   readonly kind: 'overlap';
   /** The holder whose work was still running. */
   readonly holder: Party;
   /** The first known holder that was granted the lock meanwhile. */
   readonly other: Party;
   readonly provenBy: OverlapProof;
-  readonly cause: Cause;
 }
 
 /** Update of a reported overlap: one more holder is known, or the end of the window. Once per change. */
-export interface OverlapOther extends Common, SuspectWindow {
+export interface OverlapOther extends Common, SuspectWindow, CauseFacts {
   readonly kind: 'overlap_other';
   readonly owner: string;
   /** The earliest other holder that is known so far. */
   readonly other: Party | undefined;
-  readonly cause: Cause;
 }
 
 /**
@@ -122,14 +127,13 @@ export interface OverlapOther extends Common, SuspectWindow {
  *
  * Too short, and not marked approximate, when a later holder reports here but an earlier one does not.
  */
-export interface OverlapEnd extends Common, SuspectWindow {
+export interface OverlapEnd extends Common, SuspectWindow, CauseFacts {
   readonly kind: 'overlap_end';
   readonly owner: string;
   /** The earliest other holder. */
   readonly other: Party | undefined;
   readonly lengthMs: number;
   readonly approximate: boolean;
-  readonly cause: Cause;
 }
 
 /** How long two masters let two holders have one lock, and how sure that is. */
@@ -184,7 +188,7 @@ export interface SplitBrainEnd extends Omit<SplitBrain, 'kind'> {
  * Redis's run id is unknown. Detection is delayed by the client's `commandTimeoutMs`, because until then the key may be
  * gone due to a release whose reply is still pending.
  */
-export interface GhostHolder extends Common {
+export interface GhostHolder extends Common, CauseFacts {
   readonly kind: 'ghost_holder';
   readonly holder: Party;
   /** Digest of the token that the sample found in the key. Undefined if the key was gone. */
@@ -192,7 +196,6 @@ export interface GhostHolder extends Common {
   /** Time of the sample, by the clock of the Redis server `serverId`. */
   readonly seenUs: number;
   readonly serverId: string;
-  readonly cause: Cause;
 }
 
 /**
@@ -242,7 +245,7 @@ export interface PlainFinding extends Common {
  * A client reported that it lost a lock while its work went on. A grant to another holder meanwhile is a separate
  * overlap. Left out when the loss was already reported as a ghost holder.
  */
-export interface Loss extends Common {
+export interface Loss extends Common, CauseFacts {
   readonly kind: 'lost';
   readonly holder: Party;
   readonly loss: LossFacts;
@@ -251,7 +254,6 @@ export interface Loss extends Common {
    * still has the key.
    */
   readonly goneUs: number | undefined;
-  readonly cause: Cause;
 }
 
 /**

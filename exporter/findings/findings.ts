@@ -7,8 +7,8 @@ import type { Random } from '../../contract/clock.js';
 import type { LostEvent } from '../../contract/wire/event.js';
 import { isSameExpiry, type ObservedEvent } from '../model/events.js';
 import { keepKey } from '../model/revealed.js';
-import { wasSeenRemoved } from './causes.js';
 import { Evidence, type LeaseOf } from './evidence.js';
+import { explainLoss } from './explain-loss.js';
 import type { Expiry, Finding, GhostHolder, Loss, SplitBrain, SplitBrainEnd } from './finding.js';
 import { type FindingKind, isGivenUp } from './kinds.js';
 import {
@@ -22,8 +22,12 @@ import { fitsHold, type HoldSpan, isCountedAsLost, unseenLoss, withReport } from
 import {
   type NewFinding,
   observedParty,
+  type RecordedFinding,
   type ReportFacts,
+  type SeenAround,
+  type SeenOfLoss,
   type ShownFinding,
+  seenIn,
   showFinding,
   withUpdate,
 } from './shown-finding.js';
@@ -110,14 +114,14 @@ export class Findings {
         if (givenUp) return this.#push(finding, wallMs, givenUp).shown;
         const listed = this.#complete(finding);
         return listed
-          ? showFinding(finding, listed)
+          ? explainLoss(showFinding(finding, listed), [])
           : this.#push(finding, wallMs, this.#suspected(finding)).shown;
       }
       case 'ghost_holder':
         return this.#push(finding, wallMs, this.#suspected(finding)).shown;
       case 'abandoned': {
         if (this.#find('lost', finding.lock, finding.holder.owner)?.shown.provenBy) return undefined;
-        const takeOver = (shown: ShownFinding) => ({ ...shown, takenOver: true, certain: true });
+        const takeOver = (shown: RecordedFinding) => ({ ...shown, takenOver: true, certain: true });
         const listed =
           finding.takenOver && this.#change(finding.kind, finding.lock, finding.holder.owner, takeOver);
         return listed || this.#push(finding, wallMs).shown;
@@ -134,19 +138,20 @@ export class Findings {
   }
 
   /** Adds the client's measurements to a loss that is listed already, under whatever kind. Returns that finding. */
-  #complete({ lock, holder, loss, cause }: Loss): ShownFinding | undefined {
+  #complete(finding: Loss): ShownFinding | undefined {
+    const { lock, holder, loss } = finding;
     const { owner, traceId, app, instance } = holder;
-    const withLoss = (shown: ShownFinding) => ({
+    const withLoss = (shown: RecordedFinding) => ({
       ...shown,
       loss,
-      ...(!shown.loss && !wasSeenRemoved(shown) && { cause }),
+      ...(!shown.loss && { seen: joinSeen(shown, seenIn(finding)) }),
       holder: { ...shown.holder, ...(traceId && { traceId }) },
     });
     const overlap = this.#change('overlap', lock, owner, withLoss);
     const ghost = this.#change('ghost_holder', lock, owner, withLoss);
     // If the loss was first observed in Redis, add the client's details. Leave out those of a `max_hold` event, which
     // would make the proven loss look like a hold that was given up on purpose.
-    const withClient = (shown: ShownFinding) =>
+    const withClient = (shown: RecordedFinding) =>
       shown.loss
         ? shown
         : {
@@ -176,29 +181,28 @@ export class Findings {
   }
 
   /** Lists a loss that only its note proves. Add its entry to the timeline first. */
-  addNote(loss: Loss, atMs: number, facts?: Partial<ShownFinding>): ShownFinding {
+  addNote(loss: Loss, atMs: number, around?: SeenAround): ShownFinding {
     const { lock, holder } = loss;
     const earlier =
       this.#suspected(loss) ??
       this.#givenUp(lock, holder.owner) ??
       this.#find('abandoned', lock, holder.owner);
-    const { failover, cause = null, hold, suspectFromUs = null } = earlier?.shown ?? {};
+    const { hold, suspectFromUs = null } = earlier?.shown ?? {};
     return this.#push(loss, atMs, earlier, {
       provenBy: 'note',
       certain: true,
       // `hasEmitter` means that the client is set up to send events. Only such clients write notes.
       hasEmitter: true,
-      ...facts,
+      seen: { ...seenIn(loss), ...(around && { around }) },
       ...(hold && { suspectFromUs }),
-      ...(wasSeenRemoved({ cause, failover }) && { cause, ...(failover && { failover }) }),
     }).shown;
   }
 
   /** Adds facts that were observed in Redis to the `lost` finding that a lock client's note or event created. */
-  amendNote(lock: string, owner: string | undefined, facts: Partial<ShownFinding>): void {
+  amendNote(lock: string, owner: string | undefined, facts: Partial<RecordedFinding>): void {
     const kept = this.#find('lost', lock, owner);
     if (kept === undefined) return;
-    kept.shown = { ...kept.shown, ...facts };
+    this.amend(kept.recorded.id, facts);
     if (!facts.other) return;
     // MONITOR has shown another holder, so collect the evidence again to include that holder's acquisition.
     const { timelineOf, leaseOf } = this.#options;
@@ -228,7 +232,7 @@ export class Findings {
     const expiredUs = kept.shown.serverId === grant.serverId ? (kept.shown.suspectFromUs ?? 0) : 0;
     if (grant.serverUs < expiredUs && !isSameExpiry(grant.serverUs, expiredUs)) return;
     this.#awaitingNext.delete(grant.key);
-    kept.shown = { ...kept.shown, other: observedParty(grant) };
+    kept.recorded = { ...kept.recorded, other: observedParty(grant) };
   }
 
   /**
@@ -260,7 +264,7 @@ export class Findings {
     // kind.
     this.list.remove(kept);
     const foundAtMs = Math.max(kept.shown.foundAtMs, facts.atMs);
-    kept.shown = { ...withReport(kept.shown, facts, holder), foundAtMs };
+    kept.recorded = { ...withReport(kept.recorded, facts, holder), foundAtMs };
     kept.evidence.collect(kept.shown, timelineOf(lock), leaseOf);
     this.list.add(kept);
     return kept.shown;
@@ -276,10 +280,10 @@ export class Findings {
   }
 
   /** The findings of a hold whose client has reported its loss. */
-  ofLoss(lock: string, owner: string): ShownFinding[] {
+  ofLoss(lock: string, owner: string): RecordedFinding[] {
     return this.list
       .ofLock(lock)
-      .flatMap(({ shown }) => (shown.loss && shown.holder.owner === owner ? shown : []));
+      .flatMap(({ recorded }) => (recorded.loss && recorded.holder.owner === owner ? recorded : []));
   }
 
   /** Adds the lock's latest timeline entries to a finding, even to one that an earlier run has saved. */
@@ -288,10 +292,11 @@ export class Findings {
     kept?.evidence.collect(kept.shown, this.#options.timelineOf(lock), this.#options.leaseOf);
   }
 
-  /** Adds facts to a finding and returns it, if it is still listed. */
-  amend(id: string, facts: Partial<ShownFinding>): ShownFinding | undefined {
+  /** Adds facts to a finding and returns it, if it is still listed. A finding without `seen` gets none. */
+  amend(id: string, { seen, ...facts }: Partial<RecordedFinding>): ShownFinding | undefined {
     const kept = this.list.find(id);
-    if (kept) kept.shown = { ...kept.shown, ...facts };
+    const known = kept?.recorded.seen;
+    if (kept) kept.recorded = { ...kept.recorded, ...facts, ...(known && { seen: { ...known, ...seen } }) };
     return kept?.shown;
   }
 
@@ -305,10 +310,10 @@ export class Findings {
   restore({ entries, ...shown }: WholeFinding): void {
     const earlier = this.list.find(shown.id);
     const evidence = new Evidence(entries);
-    if (earlier?.shown.kind === shown.kind) Object.assign(earlier, { shown, evidence });
+    if (earlier?.shown.kind === shown.kind) Object.assign(earlier, { recorded: shown, evidence });
     else {
       if (earlier) this.list.remove(earlier);
-      this.list.add(new KeptFinding(shown, evidence, { isRestored: true }));
+      this.list.add(new KeptFinding(shown, evidence));
     }
   }
 
@@ -356,19 +361,12 @@ export class Findings {
     const lost =
       this.#find('lost', lock, holder.owner) ??
       this.#unmatchedReport(lock, { sinceUs: holder.grantUs ?? endUs, endUs });
-    const known = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.shown;
-    if (!known?.loss) return this.#push(finding, wallMs, lost).shown;
-    const { loss, work, stallMs, stalledNode, hasRestarted } = known;
-    // A grant within the lease shows that the key was removed, which a holder that met its deadline cannot know.
-    const cause = finding.cause === 'deleted' && !wasSeenRemoved(known) ? finding.cause : known.cause;
-    return this.#push(finding, wallMs, lost, {
-      loss,
-      cause,
-      stallMs,
-      ...(stalledNode && { stalledNode }),
-      ...(hasRestarted && { hasRestarted }),
-      ...(work && { work }),
-    }).shown;
+    const { loss, work, seen } = (lost ?? this.#find('ghost_holder', lock, holder.owner))?.recorded ?? {};
+    if (!loss) return this.#push(finding, wallMs, lost).shown;
+    // A grant within the lease shows a removal. One by another server does not, because the lease may have ended first.
+    const early = finding.removal === 'deleted' && { removal: finding.removal };
+    const facts = { loss, seen: { measured: loss, ...early, ...seen }, ...(work && { work }) };
+    return this.#push(finding, wallMs, lost, facts).shown;
   }
 
   /** Updates the listed split brain when its proof or its length arrives later. */
@@ -380,7 +378,7 @@ export class Findings {
         ({ shown }) =>
           shown.kind === 'split_brain' && pair.has(shown.holder.owner) && pair.has(shown.other?.owner),
       );
-    if (known) known.shown = showFinding({ ...finding, kind: 'split_brain' }, known.shown);
+    if (known) known.recorded = showFinding({ ...finding, kind: 'split_brain' }, known.shown);
     return finding.kind === 'split_brain' ? (known ?? this.#push(finding, wallMs)).shown : undefined;
   }
 
@@ -388,7 +386,7 @@ export class Findings {
     finding: NewFinding,
     foundAtMs: number,
     replaced?: KeptFinding,
-    facts?: Partial<ShownFinding>,
+    facts?: Partial<RecordedFinding>,
   ): KeptFinding {
     const { store, timelineOf, keyOf, leaseOf } = this.#options;
     if (replaced) this.list.remove(replaced);
@@ -396,7 +394,7 @@ export class Findings {
     const id = replaced?.shown.id ?? this.#newId();
     const identity = { id, foundAtMs, store, ...keepKey(keyOf(finding.lock)) };
     const usualHoldMs = this.#options.usualHoldMs?.(finding.resource);
-    const publishedAs = replaced?.shown.publishedAs;
+    const publishedAs = replaced?.recorded.publishedAs;
     const shown = Object.assign(
       showFinding(finding, identity),
       usualHoldMs && { usualHoldMs },
@@ -404,6 +402,7 @@ export class Findings {
       replaced?.shown.isFreed && { isFreed: true },
       facts,
     );
+    if (replaced && shown.seen) Object.assign(shown, { seen: joinSeen(replaced.recorded, shown.seen) });
     if (replaced?.shown.report) {
       // Keep the resource under which the report was counted, because the alert names that resource.
       const { report, holder, resource } = replaced.shown;
@@ -426,17 +425,22 @@ export class Findings {
   #find(kind: FindingKind, lock: string, owner: string | undefined): KeptFinding | undefined {
     return this.list
       .ofLock(lock)
-      .findLast(({ shown }) => shown.kind === kind && shown.holder.owner === owner);
+      .findLast(({ recorded }) => recorded.kind === kind && recorded.holder.owner === owner);
   }
 
   #change(
     kind: FindingKind,
     lock: string,
     owner: string | undefined,
-    change: (shown: ShownFinding) => ShownFinding,
+    change: (recorded: RecordedFinding) => RecordedFinding,
   ): ShownFinding | undefined {
     const kept = this.#find(kind, lock, owner);
-    if (kept) kept.shown = change(kept.shown);
+    if (kept) kept.recorded = change(kept.recorded);
     return kept?.shown;
   }
+}
+
+/** Adds facts to those of an earlier finding of the same hold. */
+function joinSeen({ seen, cause, failover }: RecordedFinding, news: SeenOfLoss): SeenOfLoss {
+  return { ...(seen ?? { observed: { cause, failover } }), ...news };
 }

@@ -1,43 +1,30 @@
 import type { Evidence } from './evidence.js';
+import { explainLoss } from './explain-loss.js';
 import { kindRow, SEVERITIES } from './kinds.js';
-import type { ShownFinding } from './shown-finding.js';
+import type { RecordedFinding, ShownFinding } from './shown-finding.js';
 import type { TimelineEntry } from './timeline.js';
-import { withDamage } from './with-damage.js';
 
-/**
- * A finding (a detected incident, such as a lost lock) as it is kept in memory. `shown` is replaced when more facts
- * arrive.
- */
+/** A finding (a detected incident, such as a lost lock) as it is kept in memory. */
 export class KeptFinding {
-  #shown: ShownFinding;
+  /** Replaced when more facts arrive. */
+  recorded: RecordedFinding;
+  /** Its list of entries only grows, or is replaced. */
   evidence: Evidence;
-  /** The evidence from which the damage in `#shown` was derived. Its list only grows, or is replaced. */
-  #derivedFrom: { readonly entries: readonly TimelineEntry[]; readonly length: number } | undefined;
+  #last: { shown: ShownFinding; from: readonly unknown[] } | undefined;
 
-  readonly #isRestored: boolean;
-
-  /** @param options `isRestored`: an earlier run saved the finding, so its cause and suspect time stay as saved */
-  constructor(shown: ShownFinding, evidence: Evidence, { isRestored = false } = {}) {
-    this.#isRestored = isRestored;
-    this.#shown = shown;
+  constructor(recorded: RecordedFinding, evidence: Evidence) {
+    this.recorded = recorded;
     this.evidence = evidence;
   }
 
-  /** The same object until a fact or an entry arrives. The damage is derived here, so that no update can skip it. */
+  /** The same object until a fact or an entry arrives. */
   get shown(): ShownFinding {
-    const { entries } = this.evidence;
-    const isCurrent = this.#derivedFrom?.entries === entries && this.#derivedFrom.length === entries.length;
-    if (!this.#shown.loss || isCurrent) return this.#shown;
-    this.#derivedFrom = { entries, length: entries.length };
-    const derived = withDamage(this.#shown, entries);
-    const { cause, suspectFromUs } = this.#isRestored ? this.#shown : derived;
-    this.#shown = { ...derived, cause, suspectFromUs };
-    return this.#shown;
-  }
-
-  set shown(shown: ShownFinding) {
-    this.#shown = shown;
-    this.#derivedFrom = undefined;
+    const { recorded, evidence } = this;
+    if (!recorded.loss && !recorded.seen) return recorded;
+    const from = [recorded, evidence.entries, evidence.entries.length];
+    if (!this.#last?.from.every((one, at) => one === from[at]))
+      this.#last = { shown: explainLoss(recorded, evidence.entries), from };
+    return this.#last.shown;
   }
 }
 

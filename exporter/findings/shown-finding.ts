@@ -1,11 +1,20 @@
 import { senderOf } from '../../contract/connection-name.js';
 import type { LossFacts } from '../../contract/loss-cause.js';
 import type { WorkEnd } from '../../contract/wire/event.js';
-import type { ConnectionEvidence, EventSource, FailoverEffect, ObservedEvent } from '../model/events.js';
+import type {
+  ConnectionEvidence,
+  EventSource,
+  FailoverEffect,
+  Incident,
+  ObservedEvent,
+  Stall,
+  TimeSpan,
+} from '../model/events.js';
 import { type EventKind, INCIDENT } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
 import type { Damage } from './damage.js';
 import {
+  type CauseFacts,
   type Expiry,
   type Finding,
   type Loss,
@@ -97,6 +106,30 @@ export interface ShownFinding extends ShownKey {
   readonly timeline: string;
 }
 
+/** A finding as its sources have recorded it. `explainLoss` derives the rest. */
+export interface RecordedFinding extends ShownFinding {
+  /** Set for a hold of our lock client, unless an earlier run has saved the finding. */
+  readonly seen?: SeenOfLoss;
+}
+
+export interface SeenOfLoss extends CauseFacts {
+  /** How change notifications or MONITOR showed the hold to end. */
+  readonly observed?: { readonly cause: string | null; readonly failover?: FailoverEffect | undefined };
+  readonly around?: SeenAround;
+  /** Wall time at which a person freed the lock. */
+  readonly freedAtMs?: number | undefined;
+}
+
+/** What happened to Redis around a loss. Times are monotonic. */
+export interface SeenAround {
+  readonly lostMs: number;
+  /** Time by which `lostMs` seems late, because the loss's note was on its way. */
+  readonly transitMs: number;
+  readonly stall?: Stall | undefined;
+  readonly failover?: TimeSpan | undefined;
+  readonly incidents: readonly Incident[];
+}
+
 /** One name under which a loss is published in the timestamp gauge, on which the alerts fire. */
 export interface Publication {
   readonly resource: string;
@@ -108,6 +141,11 @@ export interface Publication {
 /** The finding's own resource, and then any other under which an alert may name it. */
 export function resourcesOf({ resource, publishedAs = [] }: ShownFinding): string[] {
   return [...new Set([resource, ...publishedAs.map((one) => one.resource)])];
+}
+
+/** Whether a person freed the lock before its loss could page. */
+export function isExcused({ isFreed, publishedAs }: ShownFinding): boolean {
+  return isFreed === true && !publishedAs?.length;
 }
 
 /** Whether the loss shares the page of an incident, such as a stall or a failover. */
@@ -153,7 +191,7 @@ export interface ExpiredHold {
 type Identity = Pick<ShownFinding, 'id' | 'store' | 'foundAtMs'> & ShownKey;
 
 /** A reported loss of a hold whose end the exporter has not seen. */
-type UnseenLoss = Omit<Loss, 'loss'> & { readonly loss: null };
+type UnseenLoss = Omit<Loss, 'loss'> & { readonly loss: null; readonly cause: string };
 
 export type NewFinding = Exclude<Finding, OverlapUpdate | SplitBrainEnd> | Loss | Expiry | UnseenLoss;
 
@@ -180,7 +218,7 @@ const UNKNOWN = {
 export function showFinding(
   finding: NewFinding,
   { id, foundAtMs, store, key, keyBase64 }: Identity,
-): ShownFinding {
+): RecordedFinding {
   const { kind, resource, lock } = finding;
   const holder = finding.kind === 'expired' ? observedParty(finding) : finding.holder;
   const timeline = `/api/v1/timeline?lock=${lock}`;
@@ -200,9 +238,9 @@ export function showFinding(
   };
   switch (finding.kind) {
     case 'overlap': {
-      const { other, others, moreOthers, fromUs, untilUs, serverId, cause, provenBy } = finding;
+      const { other, others, moreOthers, fromUs, untilUs, serverId, provenBy } = finding;
       const window = { suspectFromUs: fromUs ?? null, suspectUntilUs: untilUs ?? null, others, moreOthers };
-      return { ...common, ...window, other, serverId: serverId ?? null, cause, provenBy };
+      return { ...common, ...window, other, serverId: serverId ?? null, provenBy, seen: seenIn(finding) };
     }
     case 'split_brain': {
       const { other, fromUs, untilUs, serverId, lengthMs, uncertaintyMs, certain } = finding;
@@ -210,17 +248,17 @@ export function showFinding(
       return { ...common, ...span, other, others: [other], uncertaintyMs, certain };
     }
     case 'ghost_holder': {
-      const { found, seenUs, serverId, cause } = finding;
+      const { found, seenUs, serverId } = finding;
       const other = found === undefined ? null : { ...NOBODY, owner: found };
-      return { ...common, other, suspectFromUs: seenUs, serverId, cause };
+      return { ...common, other, suspectFromUs: seenUs, serverId, seen: seenIn(finding) };
     }
     case 'lost':
       return {
         ...common,
         suspectFromUs: finding.goneUs ?? null,
         serverId: holder.serverId ?? null,
-        cause: finding.cause,
         loss: finding.loss,
+        ...(finding.loss === null ? { cause: finding.cause } : { seen: seenIn(finding) }),
       };
     case 'abandoned': {
       const { takenOver, certain } = finding;
@@ -256,6 +294,10 @@ export function showFinding(
   }
 }
 
+export function seenIn({ removal, measured }: CauseFacts): SeenOfLoss {
+  return { ...(removal && { removal }), ...(measured && { measured }) };
+}
+
 /** Adds facts to an overlap that was found before. */
 type OverlapUpdate = OverlapOther | OverlapEnd;
 
@@ -263,7 +305,7 @@ type OverlapUpdate = OverlapOther | OverlapEnd;
  * Merges an update into a listed overlap. Values that the update lacks are kept, because the detector may have evicted
  * the holds from which they came.
  */
-export function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFinding {
+export function withUpdate(shown: RecordedFinding, update: OverlapUpdate): RecordedFinding {
   const { others, moreOthers } = listOthers([...shown.others, ...update.others]);
   const sameClock = shown.serverId === (update.serverId ?? null);
   const fromUs = sameClock ? startOf(shown, update) : shown.suspectFromUs;
@@ -279,7 +321,7 @@ export function withUpdate(shown: ShownFinding, update: OverlapUpdate): ShownFin
     suspectUntilUs: untilUs,
     lengthMs: lengthMs ?? (update.kind === 'overlap_end' ? update.lengthMs : shown.lengthMs),
     approximate: update.kind === 'overlap_end' ? update.approximate : shown.approximate,
-    cause: shown.loss ? shown.cause : update.cause,
+    ...(!shown.loss && { seen: seenIn(update) }),
   };
 }
 

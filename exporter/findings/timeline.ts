@@ -252,12 +252,12 @@ export function entryOfGrant(
 }
 
 /** The entry of a finding, at this exporter's wall time. */
-export function entryOfFinding(finding: NotedFinding, wallMs: number): TimelineEntry {
+export function entryOfFinding(finding: NotedFinding, wallMs: number, cause?: string): TimelineEntry {
   const holder = 'holder' in finding ? finding.holder : undefined;
   const other = 'other' in finding ? finding.other : undefined;
   return {
     kind: finding.kind,
-    cause: 'cause' in finding ? finding.cause : undefined,
+    cause,
     reason: reasonOf(finding),
     serverUs: startOf(finding),
     serverId: 'serverId' in finding ? finding.serverId : holder?.serverId,

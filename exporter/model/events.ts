@@ -140,7 +140,7 @@ export interface TimeSpan {
 /** A time in which a server did not reply. */
 export interface Stall extends TimeSpan {
   /** The server's name within its Redis. In a Cluster, that is its address. */
-  readonly node?: string;
+  readonly node?: string | undefined;
 }
 
 /**
@@ -294,3 +294,12 @@ export function mayHaveHadNoHolder(event: ObservedEvent): boolean {
 
 /** An event that affects all locks of a Redis server. */
 export type IncidentKind = 'flush' | 'restart' | 'outage';
+
+/** Times are monotonic. */
+export interface Incident {
+  readonly kind: IncidentKind;
+  /** When the exporter noticed it. */
+  readonly seenMs: number;
+  /** When it began. For a restart, that is the start of the new process. */
+  readonly atMs: number;
+}

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import { lockId } from '../../contract/lock-id.js';
 import type { Settings } from '../config/settings.js';
+import { reportedCause } from '../findings/explain-loss.js';
 import type { Finding, Loss } from '../findings/finding.js';
 import { Findings } from '../findings/findings.js';
 import type { KeptFinding, WholeFinding } from '../findings/list.js';
@@ -18,9 +19,8 @@ import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
-import type { SeenInRedis } from './losses/incident-cause.js';
 import { Incidents, type ServerIncidents } from './losses/incidents.js';
-import { LossDetails } from './losses/loss-details.js';
+import { LossDetails, type SeenInRedis } from './losses/loss-details.js';
 import { Losses } from './losses/losses.js';
 import { ClientDatabases } from './resources/client-databases.js';
 import { CountHistory } from './resources/count-history.js';
@@ -174,7 +174,10 @@ export class StoreState {
       ];
       const isAmended = copies.some(({ entries }) => amendEntries(entries, finding, wallMs));
       if (kind !== 'overlap_other' && !(isAmended && kind === 'split_brain'))
-        this.note(lock, entryOfFinding(finding, wallMs));
+        this.note(
+          lock,
+          entryOfFinding(finding, wallMs, 'removal' in finding ? reportedCause(finding) : undefined),
+        );
     }
     const news = this.findings.add(finding, wallMs);
     if (news) this.findingLog.write(news, this.clock.monoMs());
@@ -197,11 +200,12 @@ export class StoreState {
   seenInRedis(lock: string): SeenInRedis {
     const key = this.keyOf(lock) ?? '';
     const reaches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.inference?.reach ?? []);
+    const { sampleMode, redisUrl } = this.settings;
+    const stall = reaches.map((reach) => reach.lastStallOf(key)).find(Boolean);
     return {
-      incidents: this.incidents,
-      isCluster: this.settings.redisUrl.address.kind === 'cluster',
-      isSidecar: this.settings.sampleMode === 'held',
-      stall: reaches.map((reach) => reach.lastStallOf(key)).find(Boolean),
+      // A sidecar that cannot reach Redis may be cut off with its pod, so its outages are no facts about Redis.
+      incidents: this.incidents.all.filter(({ kind }) => kind !== 'outage' || sampleMode !== 'held'),
+      stall: stall && redisUrl.address.kind !== 'cluster' ? { ...stall, node: undefined } : stall,
       failover: reaches.map((reach) => reach.lastFailoverOf(key)).find(Boolean),
     };
   }

@@ -9,7 +9,7 @@ import type {
 import type { Finding } from '../../findings/finding.js';
 import { findRegressions } from './detectors/fence-regressions.js';
 import type { Ghosts } from './detectors/ghosts.js';
-import { type NotOwnedEvent, readNotOwned, reportedCause } from './detectors/losses.js';
+import { measuredBy, type NotOwnedEvent, readNotOwned } from './detectors/losses.js';
 import type { Overlaps } from './detectors/overlaps.js';
 import type { SplitBrains } from './detectors/split-brains.js';
 import type { Hold, HoldFacts } from './hold.js';
@@ -196,7 +196,7 @@ export class HoldReports {
   }
 
   #reportedLost(hold: Hold, event: LostEvent): void {
-    hold.cause = reportedCause(hold, event);
+    hold.measured = measuredBy(hold, event);
     hold.learnFence(event.fence);
     this.#lost(hold);
   }
@@ -231,7 +231,7 @@ export class HoldReports {
     const hold = this.#holdOf(event, producer);
     // The `lost` event may have been dropped on its way.
     if (event.outcome !== 'released')
-      hold.cause ??= reportedCause(hold, { ...event, by: 'deadline', sinceGrantMs: event.holdMs });
+      hold.measured ??= measuredBy(hold, { ...event, by: 'deadline', sinceGrantMs: event.holdMs });
     hold.leaseMs = event.leaseMs;
     hold.learnFence(event.fence);
     hold.mark('givenUp');

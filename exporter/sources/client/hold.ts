@@ -1,4 +1,4 @@
-import type { LossCause } from '../../../contract/loss-cause.js';
+import type { LossFacts } from '../../../contract/loss-cause.js';
 import type { Party, SuspectWindow } from '../../findings/finding.js';
 import type { Linked, LinkedList } from '../../model/linked-list.js';
 import type { Producer } from './producers.js';
@@ -122,8 +122,8 @@ export class Hold implements Linked<Hold> {
   releasedUs: number | undefined = undefined;
   /** When change notifications showed the key gone within its lease. It may have been released. */
   freedUs: number | undefined = undefined;
-  /** Why the lock was lost, by its client's measurements. */
-  cause: LossCause | undefined = undefined;
+  /** What its client measured of its loss. */
+  measured: LossFacts | undefined = undefined;
 
   /** Summary of all remembered holds of the same lock. Undefined if this is the lock's only hold. */
   history: LockHistory | undefined = undefined;

@@ -2,7 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { causeOfLoss, isFoundByTimer, type LossFacts } from '../../../contract/loss-cause.js';
 import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { Cause } from '../../findings/causes.js';
-import type { IncidentKind, TimeSpan } from '../../model/events.js';
+import type { Incident, IncidentKind } from '../../model/events.js';
 
 /** Causes of a loss that hit all locks of a server at once. */
 const INCIDENT_CAUSES: readonly string[] = [
@@ -26,13 +26,6 @@ const TOLERANCE_MS = 5000;
 const MAX_REMEMBERED = 32;
 /** Reports of one kind within this time are one incident of a server, which several of its stores have noticed. */
 const SAME_INCIDENT_MS = 2000;
-
-/** Times are monotonic. */
-interface Incident {
-  readonly kind: IncidentKind;
-  readonly seenMs: number;
-  readonly atMs: number;
-}
 
 /** The restarts and outages of one Redis server, which hit all of its databases. */
 export class ServerIncidents {
@@ -82,7 +75,7 @@ export class Incidents {
     this.#server = server;
   }
 
-  get #all(): Incident[] {
+  get all(): Incident[] {
     return [...this.#own, ...(this.#server()?.all ?? [])];
   }
 
@@ -99,11 +92,6 @@ export class Incidents {
     if (kind !== 'flush') this.#server()?.add(incident);
   }
 
-  /** Whether an incident of this kind began within this span of monotonic time. */
-  has(kind: IncidentKind, { fromMs, untilMs }: TimeSpan): boolean {
-    return this.#all.some((one) => one.kind === kind && one.atMs >= fromMs && one.atMs <= untilMs);
-  }
-
   /** Whether the loss's client or its cause shows an incident, or the exporter noticed one during the hold's last lease. */
   includes({ cause, loss, leaseMs = 0, atMs, transitMs = 0 }: LossCircumstances): boolean {
     if (INCIDENT_CAUSES.includes(cause ?? '') || (loss && showsIncident(loss))) return true;
@@ -111,7 +99,7 @@ export class Incidents {
     // A lease that ran out began with a reply of Redis, so an incident just before or after it explains nothing.
     const toleranceMs = loss && isFoundByTimer(loss) ? 0 : TOLERANCE_MS;
     const fromMs = lostMs - transitMs - leaseMs - toleranceMs;
-    return this.#all.some(({ seenMs }) => seenMs >= fromMs && seenMs <= lostMs + toleranceMs);
+    return this.all.some(({ seenMs }) => seenMs >= fromMs && seenMs <= lostMs + toleranceMs);
   }
 }
 

@@ -1,17 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../contract/clock.js';
 import type { WorkEnd } from '../../../contract/wire/event.js';
-import { wasSeenRemoved } from '../../findings/causes.js';
 import type { Loss } from '../../findings/finding.js';
 import type { Findings } from '../../findings/findings.js';
-import type { ShownFinding } from '../../findings/shown-finding.js';
+import type { SeenAround, ShownFinding } from '../../findings/shown-finding.js';
 import type { TimelineEntry } from '../../findings/timeline.js';
 import { US_PER_MS } from '../../model/basics.js';
 import { BoundedMap } from '../../model/bounded-map.js';
+import type { TimeSpan } from '../../model/events.js';
 import { INTERRUPTED_MS } from '../../sources/keys/interruption.js';
-import { type IncidentCause, incidentCause, type SeenInRedis } from './incident-cause.js';
 
-/** Beyond this many recent losses, the oldest keeps the cause that it has. */
+/** Beyond this many recent losses, the oldest gets no more facts. */
 const MAX_FOLLOWED = 1000;
+
+export type SeenInRedis = Omit<SeenAround, 'lostMs' | 'transitMs'>;
 
 interface DetailsState {
   readonly clock: Clock;
@@ -20,14 +22,14 @@ interface DetailsState {
   note(lock: string, entry: TimelineEntry): void;
 }
 
-interface FollowedLoss extends Pick<Loss, 'lock' | 'cause' | 'loss'> {
-  readonly lostMs: number;
-  readonly transitMs: number;
+interface FollowedLoss {
+  readonly lock: string;
+  around: SeenAround;
   readonly untilMs: number;
 }
 
 /**
- * Adds to the finding of a client's loss what becomes known later: the incident of Redis behind it, and the end of the
+ * Adds to the finding of a client's loss what becomes known later: what happened to Redis around it, and the end of the
  * work. Nothing here counts a loss or pages.
  */
 export class LossDetails {
@@ -39,15 +41,15 @@ export class LossDetails {
   }
 
   /**
-   * Returns what is known of an incident now, and keeps checking, because a report can arrive during the incident.
+   * Returns what has happened to Redis so far, and keeps recording it, because a report can arrive during an incident.
    * @param agoMs time since the client detected the loss, without `transitMs`
    * @param transitMs time that the loss's note spent on its way
    */
-  follow({ lock, cause, loss, holder }: Loss, agoMs: number, transitMs = 0): IncidentCause {
+  follow({ lock, holder }: Loss, agoMs: number, transitMs = 0): SeenAround {
     const nowMs = this.#state.clock.monoMs();
-    const followed = { lock, cause, loss, lostMs: nowMs - agoMs, transitMs, untilMs: nowMs + INTERRUPTED_MS };
-    this.#byOwner.set(holder.owner ?? '', followed);
-    return incidentCause(followed, this.#state.seenInRedis(lock));
+    const around = { lostMs: nowMs - agoMs, transitMs, ...this.#state.seenInRedis(lock) };
+    this.#byOwner.set(holder.owner ?? '', { lock, around, untilMs: nowMs + INTERRUPTED_MS });
+    return around;
   }
 
   /** Call it every second. */
@@ -55,16 +57,21 @@ export class LossDetails {
     const { findings } = this.#state;
     for (const [owner, followed] of this.#byOwner) {
       if (nowMs > followed.untilMs) this.#byOwner.delete(owner);
-      for (const finding of findings.ofLoss(followed.lock, owner)) {
-        // What was seen of the key itself outranks the timing of an incident.
-        const cause = wasSeenRemoved(finding) ? finding.cause : followed.cause;
-        const news = incidentCause(
-          { ...finding, ...followed, cause },
-          this.#state.seenInRedis(followed.lock),
-        );
-        if (Object.entries(news).some(([name, value]) => finding[name as keyof IncidentCause] !== value))
-          findings.amend(finding.id, news);
-      }
+      const { lock, around } = followed;
+      const { incidents, stall, failover } = this.#state.seenInRedis(lock);
+      // One that began after the loss must not replace the one that explains it.
+      const last = <Span extends TimeSpan>(known?: Span, next?: Span) =>
+        next && (!known || next.fromMs <= around.lostMs) ? next : known;
+      const now = {
+        ...around,
+        incidents,
+        stall: last(around.stall, stall),
+        failover: last(around.failover, failover),
+      };
+      if (!isDeepStrictEqual(now, around)) followed.around = now;
+      for (const { id, seen } of findings.ofLoss(lock, owner))
+        if (seen && seen.around !== followed.around)
+          findings.amend(id, { seen: { around: followed.around } });
     }
   }
 

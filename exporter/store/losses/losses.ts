@@ -1,11 +1,10 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { LostEvent } from '../../../contract/wire/event.js';
-import { timeAt } from '../../findings/damage.js';
 import type { GhostHolder, Loss } from '../../findings/finding.js';
 import type { Findings, ReportedLoss } from '../../findings/findings.js';
 import type { FindingLog } from '../../findings/log.js';
 import { isCountedAsLost, spanOfLoss } from '../../findings/loss-report.js';
-import type { Publication, ShownFinding } from '../../findings/shown-finding.js';
+import { isExcused, type Publication, type ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfEvent, type TimelineEntry } from '../../findings/timeline.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { RECENT_MS } from '../../model/figures.js';
@@ -13,7 +12,7 @@ import { INCIDENT } from '../../model/paging-events.js';
 import type { ClientReports, LossRecord } from '../events/client-reports.js';
 import type { Incidents, LossCircumstances } from './incidents.js';
 import type { LossDetails } from './loss-details.js';
-import { causeOf, failoverOf } from './outcome.js';
+import { failoverOf } from './outcome.js';
 import type { HoldEvidence, UnreleasedHold } from './unreleased-hold.js';
 
 /** Maximum number of names that are remembered for one loss: one for each source. */
@@ -47,7 +46,7 @@ interface NoteFacts {
 }
 
 /** One source's account of a loss. */
-interface Proof extends LossCircumstances {
+interface Proof extends Omit<LossCircumstances, 'cause'> {
   /** The name that this source gives the resource. */
   readonly resource: string;
   /** Undefined if the source does not know the hold's token. */
@@ -114,10 +113,7 @@ export class Losses {
     else if (loss) findings.join(loss, proven);
     const { resource, owner, leaseMs } = event;
     if (isLoss)
-      this.#publish(
-        { resource, owner, leaseMs, counts, cause: loss?.cause, loss: event },
-        findings.provenLoss(event, span),
-      );
+      this.#publish({ resource, owner, leaseMs, counts, loss: event }, findings.provenLoss(event, span));
   }
 
   /** Adds the note that a lock client has left in Redis. */
@@ -129,16 +125,15 @@ export class Losses {
     // Add the event to the lock's timeline, unless the finding already has it, as one restored from the state file
     // does.
     if (!proven?.loss) this.#state.note(loss.lock, entryOfEvent(event, loss.holder), key);
-    const incident = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs, transitMs);
-    const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, incident);
+    const around = this.#state.lossDetails.follow(loss, clock.wallMs() - atMs, transitMs);
+    const finding = proven ? (findings.join(loss, proven) ?? proven) : findings.addNote(loss, atMs, around);
     if (this.#isFreed(event.owner)) {
       this.#markFreed(finding, { isLogged: !proven && isRecent });
       return;
     }
     if (counts) this.#countFinding(finding, 'note', atMs);
     const { owner, leaseMs } = event;
-    const { resource, cause } = loss;
-    this.#publish({ resource, owner, leaseMs, counts, atMs, transitMs, cause, loss: event }, finding);
+    this.#publish({ resource: loss.resource, owner, leaseMs, counts, atMs, transitMs, loss: event }, finding);
     if (!proven && isRecent) findingLog.write(finding, clock.monoMs());
   }
 
@@ -152,7 +147,7 @@ export class Losses {
     this.#record(owner, { isSampled: true, ...(counts && { countedBy: 'sample' }) });
     if (counts) this.#state.addFinding(ghost);
     else findings.join(ghost, proven);
-    this.#publish({ resource: ghost.resource, cause: ghost.cause, owner, leaseMs, counts }, find());
+    this.#publish({ resource: ghost.resource, owner, leaseMs, counts }, find());
   }
 
   /**
@@ -166,11 +161,8 @@ export class Losses {
     if (this.#isCounted('report', known?.kind === 'overlap' ? known.holder.owner : undefined, known))
       return finding;
     this.#countFinding(finding, 'report');
-    const { resource, cause } = finding;
-    this.#publish(
-      { resource, cause, owner: undefined, leaseMs: report.facts.leaseMs, counts: true },
-      finding,
-    );
+    const { resource } = finding;
+    this.#publish({ resource, owner: undefined, leaseMs: report.facts.leaseMs, counts: true }, finding);
     findingLog.write(finding, clock.monoMs());
     return finding;
   }
@@ -187,10 +179,7 @@ export class Losses {
       if (late && !failoverOf(facts)) metrics.tracedLosses.record({ ...late, resource });
       else metrics.countLost(resource, failoverOf(facts) ? 'failover' : 'watch');
     }
-    this.#publish(
-      { resource, owner, counts, cause: causeOf(facts) },
-      findings.list.find(finding?.id ?? '')?.shown ?? finding,
-    );
+    this.#publish({ resource, owner, counts }, findings.list.find(finding?.id ?? '')?.shown ?? finding);
   }
 
   /**
@@ -218,20 +207,12 @@ export class Losses {
     return this.#state.reports.freed.has(owner);
   }
 
-  /**
-   * Completes the finding of a holder whose lock a person has freed. Its client may blame its lease, because without a
-   * renewal it cannot know that the key was deleted. The empty `publishedAs` keeps a later run from paging for it.
-   */
+  /** Records in the finding that a person has freed the lock. That also keeps a later run from paging for it. */
   #markFreed(finding: ShownFinding | undefined, { isLogged }: { readonly isLogged: boolean }): void {
     if (finding === undefined) return;
     const { clock, findings, findingLog, reports } = this.#state;
-    const suspectFromUs = freedUsOf(finding, reports.freed.get(finding.holder.owner ?? '')?.atMs);
-    const marked = findings.amend(finding.id, {
-      isFreed: true,
-      cause: 'deleted',
-      publishedAs: finding.publishedAs ?? [],
-      ...(suspectFromUs !== undefined && { suspectFromUs }),
-    });
+    const freedAtMs = reports.freed.get(finding.holder.owner ?? '')?.atMs;
+    const marked = findings.amend(finding.id, { isFreed: true, seen: { freedAtMs } });
     if (marked && isLogged) findingLog.write(marked, clock.monoMs());
   }
 
@@ -245,7 +226,7 @@ export class Losses {
     const earlier = finding?.publishedAs ?? (counts ? [] : reports.losses.get(owner)?.publishedAs) ?? [];
     if (!counts && (this.#isFreed(owner) || earlier.some((one) => one.resource === resource))) return;
     const kind = finding?.failover ? 'failover' : 'lost';
-    const isInIncident = incidents.includes(proof) || incidents.includes({ ...proof, cause: finding?.cause });
+    const isInIncident = incidents.includes({ ...proof, cause: finding?.cause });
     const publication: Publication = { resource, atMs, kinds: isInIncident ? [kind, INCIDENT] : [kind] };
     this.#mark(publication);
     const publishedAs = [...earlier.filter((one) => one.resource !== resource), publication].slice(
@@ -290,23 +271,9 @@ export class Losses {
   }
 }
 
-/**
- * Whether a finding shows that its hold was counted as lost. An overlap may be proven before the loss is, and the loss
- * of a freed lock is published under no name.
- */
+/** Whether a finding shows that its hold was counted as lost. An overlap may be proven before the loss is. */
 function showsCount(finding: ShownFinding): boolean {
   const { kind, loss, publishedAs } = finding;
-  if (publishedAs?.length === 0) return false;
+  if (isExcused(finding)) return false;
   return isCountedAsLost(finding) && (kind !== 'overlap' || Boolean(loss ?? publishedAs));
-}
-
-/**
- * Redis's clock when the lock was freed, for a holder that noticed nothing until its deadline. Undefined if that is not
- * known, or if the finding's suspect time begins earlier.
- */
-function freedUsOf(finding: ShownFinding, freedAtMs: number | undefined): number | undefined {
-  const { kind, loss, foundAtMs, suspectFromUs } = finding;
-  if (kind !== 'lost' || loss?.by !== 'deadline' || freedAtMs === undefined) return undefined;
-  const freedUs = timeAt(finding, Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)));
-  return freedUs !== undefined && freedUs < (suspectFromUs ?? Infinity) ? freedUs : undefined;
 }

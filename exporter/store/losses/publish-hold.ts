@@ -2,8 +2,7 @@
 // API's list of incidents). This runs again after each new piece of evidence, but each metric counts a hold only once.
 // A "late" command is one that the holder sends after its lock is gone.
 
-import { wasSeenRemoved } from '../../findings/causes.js';
-import type { ShownFinding } from '../../findings/shown-finding.js';
+import type { RecordedFinding, ShownFinding } from '../../findings/shown-finding.js';
 import { entryOfObserved } from '../../findings/timeline.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { withoutNames } from '../../model/revealed.js';
@@ -53,14 +52,14 @@ export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: H
 function observedFields(
   { facts, details, endUs }: UnreleasedHold,
   { parties }: HoldEvidence,
-): Partial<ShownFinding> {
+): Partial<RecordedFinding> {
   const { trace, suspectUntilUs } = details;
   const cause = causeOf(facts);
   return {
     ...(facts.hasExpired && { suspectFromUs: endUs }),
     ...(suspectUntilUs && { suspectUntilUs }),
     ...(trace?.holder === 'came_back' && { trace }),
-    ...(cause && wasSeenRemoved({ cause, failover: failoverOf(facts) }) && { cause }),
+    ...(cause && { seen: { observed: { cause, failover: failoverOf(facts) } } }),
     ...(parties?.other && parties),
   };
 }

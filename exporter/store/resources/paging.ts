@@ -4,7 +4,7 @@
 
 import type { ResourcePolicy } from '../../config/policy.js';
 import { isGivenUp } from '../../findings/kinds.js';
-import type { FindingPaging, ShownFinding } from '../../findings/shown-finding.js';
+import { type FindingPaging, isExcused, type ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
 import type { Paging } from '../../model/figures.js';
@@ -196,7 +196,7 @@ export function judgeFindingPaging(
   const alert = alertOf(finding);
   const muted = whyMuted(alert ?? 'RedisLockLost', facts);
   if (alert || muted) return muted ? { pages: false, text: muted } : { pages: true, text: alert ?? '' };
-  if (finding.publishedAs?.length === 0)
+  if (isExcused(finding))
     return { pages: false, text: 'a person freed the lock, and notified this exporter' };
   if (finding.kind !== 'expired' || finding.certain === false || finding.cause)
     return { pages: false, text: 'no loss is proven' };
@@ -213,8 +213,7 @@ export function alertOf(finding: ShownFinding): LossAlert | undefined {
   if (kind === 'overlap') return 'RedisLockOverlap';
   if (kind === 'fence_regression') return 'RedisLockFenceRegression';
   if (kind === 'split_brain') return certain ? 'RedisLockSplitBrain' : undefined;
-  // The loss of a lock that a person has freed is published under no name.
-  if (finding.publishedAs?.length === 0) return undefined;
+  if (isExcused(finding)) return undefined;
   // A failover that became known only after the loss was published does not change its alert.
   const isFailover = finding.publishedAs?.some(({ kinds }) => kinds.includes('failover')) ?? finding.failover;
   if (kind === 'lost' && isFailover) return 'RedisLockFailover';

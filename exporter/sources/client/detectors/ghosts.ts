@@ -4,7 +4,7 @@ import type { HeldKeyReading } from '../held-keys.js';
 import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
 import type { Producer } from '../producers.js';
-import { causeOf } from './losses.js';
+import { causeFactsOf } from './losses.js';
 
 /**
  * Allowance for a client's timeout timer firing late. A client reports a hold until it gets the reply to its release,
@@ -148,7 +148,7 @@ export class Ghosts {
       found,
       seenUs,
       serverId: suspicion.serverId,
-      cause: causeOf(hold, seenUs, suspicion.serverId),
+      ...causeFactsOf(hold, seenUs, suspicion.serverId),
     });
   }
 }

@@ -1,30 +1,33 @@
 import { wasGrantedBeforeEnd } from '../../../../contract/later-grant.js';
 import {
-  causeOfLoss,
   isFoundByTimer,
   LOSS_FIELDS,
-  type LossCause,
   type LossFacts,
   lastLeaseFromMs,
 } from '../../../../contract/loss-cause.js';
 import type { LockEvent, LostEvent } from '../../../../contract/wire/event.js';
 import type { Note } from '../../../../contract/wire/note.js';
 import { EARLY_END_US } from '../../../../contract/wire/outcomes.js';
-import type { Cause } from '../../../findings/causes.js';
-import type { Loss } from '../../../findings/finding.js';
-import { EARLY_REMOVAL_MS, isOneKey } from '../../../findings/with-damage.js';
+import { EARLY_REMOVAL_MS, isOneKey } from '../../../findings/explain-loss.js';
+import type { CauseFacts, Loss } from '../../../findings/finding.js';
 import { type Hold, partyOf } from '../hold.js';
 
+type Removal = CauseFacts['removal'];
+
 /**
- * The cause of a loss that a sample or another holder's grant has shown.
+ * The facts of a loss that a sample or another holder's grant has shown.
  * @param goneUs when the key was certainly lost, by the clock of `serverId`
  */
-export function causeOf(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause {
-  return seenCause(hold, goneUs, serverId) ?? hold.cause ?? 'unknown';
+export function causeFactsOf(
+  hold: Hold,
+  goneUs: number | undefined,
+  serverId: string | undefined,
+): CauseFacts {
+  return { removal: seenRemoval(hold, goneUs, serverId), measured: hold.measured };
 }
 
-/** The cause, if Redis itself showed that the key went before its lease ended. */
-function seenCause(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Cause | undefined {
+/** Whether Redis itself showed that the key went before its lease ended. */
+function seenRemoval(hold: Hold, goneUs: number | undefined, serverId: string | undefined): Removal {
   if (isOfAnotherServer(hold, serverId)) return 'server_changed';
   const { leaseEndUs = Number.NEGATIVE_INFINITY } = hold;
   return goneUs !== undefined && goneUs < leaseEndUs - EARLY_END_US ? 'deleted' : undefined;
@@ -34,16 +37,12 @@ function isOfAnotherServer({ serverId: grantedBy }: Hold, serverId: string | und
   return grantedBy !== undefined && serverId !== undefined && grantedBy !== serverId;
 }
 
-/** The cause by a client's measurements. The hold's earlier events supply those that an older client leaves out. */
-export function reportedCause(hold: Hold, facts: LossFacts): LossCause {
-  if (facts.leaseAgeMs !== undefined) return causeOfLoss(facts);
+/** A client's measurements. The hold's earlier events supply those that an older client leaves out. */
+export function measuredBy(hold: Hold, facts: LossFacts): LossFacts {
+  if (facts.leaseAgeMs !== undefined) return facts;
   const { grantUs = Number.NaN, leaseEndUs = Number.NaN } = hold;
   const renewedAtMs = (leaseEndUs - grantUs) / 1000 - facts.leaseMs || 0;
-  return causeOfLoss({
-    ...facts,
-    leaseAgeMs: facts.sinceGrantMs - renewedAtMs,
-    watchdog: hold.is('watchdog'),
-  });
+  return { ...facts, leaseAgeMs: facts.sinceGrantMs - renewedAtMs, watchdog: hold.is('watchdog') };
 }
 
 /**
@@ -61,7 +60,8 @@ export function describeLoss(hold: Hold, event: LostEvent, serverId: string | un
     holder: partyOf(hold),
     loss: factsOf(event),
     goneUs: goneUs ?? (event.by === 'deadline' ? goneBefore(hold) : undefined),
-    cause: causeUnknownToClient(hold, event, serverId) ?? reportedCause(hold, event),
+    removal: removalUnknownToClient(hold, event, serverId),
+    measured: measuredBy(hold, factsOf(event)),
   };
 }
 
@@ -79,7 +79,7 @@ export function describeNote(note: Note): Loss {
     holder: { owner, fence, grantUs, serverId, producer: undefined, app, instance, traceId },
     loss: factsOf(event),
     goneUs: vanishedAfterUs(event, grantUs) ?? event.serverUs ?? Math.round(grantUs + leaseEndMs * 1000),
-    cause: causeOfLoss({ ...event, watchdog }),
+    measured: { ...factsOf(event), watchdog },
   };
 }
 
@@ -87,10 +87,10 @@ export function describeNote(note: Note): Loss {
  * A client that met its deadline does not know whether the key went earlier, but a sample may have shown that. An older
  * client does not say how old its lease was, but the time of Redis's reply does.
  */
-function causeUnknownToClient(hold: Hold, event: LostEvent, serverId: string | undefined): Cause | undefined {
+function removalUnknownToClient(hold: Hold, event: LostEvent, serverId: string | undefined): Removal {
   if (event.by === 'deadline' && removedUs(hold) !== undefined) return 'deleted';
-  if (isFoundByTimer(event)) return seenCause(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
-  return event.leaseAgeMs === undefined ? seenCause(hold, event.serverUs, serverId) : undefined;
+  if (isFoundByTimer(event)) return seenRemoval(hold, hold.suspicion?.seenUs, hold.suspicion?.serverId);
+  return event.leaseAgeMs === undefined ? seenRemoval(hold, event.serverUs, serverId) : undefined;
 }
 
 /** A key that a reply showed missing may have vanished at any time after its last grant or renewal. */

@@ -10,7 +10,7 @@ import {
 import type { ServerHistory } from '../clocks.js';
 import { type Hold, partyOf } from '../hold.js';
 import type { HoldTable } from '../hold-table.js';
-import { causeOf, type NotOwnedEvent, provesOverlap } from './losses.js';
+import { causeFactsOf, type NotOwnedEvent, provesOverlap } from './losses.js';
 import { grantOn, SuspectWindows } from './suspect-windows.js';
 
 /**
@@ -149,8 +149,8 @@ export class Overlaps {
     this.#open.add(hold);
     const [other = proven.other] = window.others;
     const { lock, resource } = hold;
-    const cause = causeOf(hold, window.fromUs, serverId);
-    return { kind: 'overlap', resource, lock, holder: partyOf(hold), other, ...window, provenBy, cause };
+    const facts = causeFactsOf(hold, window.fromUs, serverId);
+    return { kind: 'overlap', resource, lock, holder: partyOf(hold), other, ...window, provenBy, ...facts };
   }
 
   /** Reports new holders and a changed window of a known overlap. */
@@ -225,8 +225,8 @@ function endByReply(hold: Hold, window: SuspectWindow): OverlapEnd | undefined {
 /** The fields that `overlap_other` and `overlap_end` share. Both update an overlap that was reported before. */
 function updateOf(hold: Hold, window: SuspectWindow): Omit<OverlapOther, 'kind'> {
   const { lock, resource, owner } = hold;
-  const cause = causeOf(hold, window.fromUs, window.serverId);
-  return { resource, lock, cause, owner, other: window.others[0], ...window };
+  const facts = causeFactsOf(hold, window.fromUs, window.serverId);
+  return { resource, lock, ...facts, owner, other: window.others[0], ...window };
 }
 
 /**

@@ -35,12 +35,13 @@ it('lists an abandoned hold once, as taken over, when the takeover is reported l
 });
 
 const LOCK = { resource: 'stock', lock: '0123456789abcdef' } as const;
+const MEASURED = { by: 'deadline', sinceGrantMs: 510, leaseMs: 500, loopDelayMs: 12 } as const;
 const A = 'aaaaaaaaaaaaaaaa';
 const other = (fence: number, grantUs: number, owner?: string): Party => {
   return { owner, fence, grantUs, serverId: 's1', producer: undefined, app: undefined, instance: undefined };
 };
 const window = (fromUs: number, others: readonly Party[], moreOthers = 0) => {
-  return { ...LOCK, serverId: 's1', fromUs, untilUs: 9_000, others, moreOthers, cause: 'slow_work' } as const;
+  return { ...LOCK, serverId: 's1', fromUs, untilUs: 9_000, others, moreOthers, measured: MEASURED } as const;
 };
 const D = other(103, 8_000);
 const B = other(101, 5_000, 'bbbbbbbbbbbbbbbb');
@@ -93,9 +94,9 @@ const loss = (owner = A, lock: string = LOCK.lock): Loss => ({
   ...LOCK,
   lock,
   holder: { owner, ...NOBODY, ...CLIENT, serverId: 's1' },
-  loss: { by: 'deadline', sinceGrantMs: 510, leaseMs: 500, loopDelayMs: 12 },
+  loss: MEASURED,
   goneUs: 7_000,
-  cause: 'slow_work',
+  measured: MEASURED,
 });
 
 it('an overlap on an unidentified Redis server takes its start and end time from the same update', () => {
@@ -133,7 +134,7 @@ const ghost: GhostHolder = {
   found: undefined,
   seenUs: 6_000,
   serverId: 's1',
-  cause: 'deleted',
+  removal: 'deleted',
 };
 
 it('a finding of a lost lock, noticed by its holder or not, ends when the work ends, and an unnoticed one gains the details of a later loss report', () => {

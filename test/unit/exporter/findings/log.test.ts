@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { explainLoss } from '../../../../exporter/findings/explain-loss.js';
 import type {
   Abandoned,
   GhostHolder,
@@ -27,7 +28,7 @@ function logged() {
   const lines: string[] = [];
   const log = new FindingLog(createLog('debug', (line) => lines.push(line), new FakeClock()));
   const write = (finding: NewFinding, nowMs: number) =>
-    log.write(showFinding(finding, { id: 'a', store: 's', foundAtMs: 0 }), nowMs);
+    log.write(explainLoss(showFinding(finding, { id: 'a', store: 's', foundAtMs: 0 }), []), nowMs);
   return { log, write, told: () => lines.map((line) => JSON.parse(line) as Record<string, unknown>) };
 }
 
@@ -54,14 +55,15 @@ it('logs at most twenty findings a minute in a flood, plus one line with the num
   expect(told().at(-2)).toMatchObject({ left: 80 });
 });
 
+const MEASURED = { by: 'deadline', sinceGrantMs: 510, leaseMs: 500, loopDelayMs: 12 } as const;
 const loss: Loss = {
   kind: 'lost',
   resource: 'stock',
   lock: '0123456789abcdef',
   holder: abandoned(false).holder,
-  loss: { by: 'deadline', sinceGrantMs: 510, leaseMs: 500, loopDelayMs: 12 },
+  loss: MEASURED,
   goneUs: undefined,
-  cause: 'slow_work',
+  measured: MEASURED,
 };
 
 it('logs a loss as one warning with its lock, its holder and the client’s measurements', () => {
@@ -101,7 +103,7 @@ const ghost: GhostHolder = {
   found: undefined,
   seenUs: 2,
   serverId: 's',
-  cause: 'deleted',
+  removal: 'deleted',
 };
 const window = { serverId: 's', fromUs: 3, untilUs: undefined, others: [holder], moreOthers: 0 };
 const overlap: Overlap = {
@@ -110,7 +112,7 @@ const overlap: Overlap = {
   kind: 'overlap',
   other: holder,
   provenBy: 'release',
-  cause: 'deleted',
+  removal: 'deleted',
 };
 const regression: PlainFinding = { ...about, kind: 'fence_regression', other: holder };
 

@@ -99,7 +99,7 @@ it.each([
     noticing.begin(kind);
     expect(noticing.includes({ cause: 'deleted' })).toBe(true);
     expect(other.includes({ cause: 'deleted' })).toBe(isShared);
-    expect(other.has(kind, { fromMs: -Infinity, untilMs: Infinity })).toBe(isShared);
+    expect(other.all.some((one) => one.kind === kind)).toBe(isShared);
   },
 );
 
@@ -117,4 +117,23 @@ it('a store without a watch knows the failover that another store of its server 
   const argv = ['--sample-mode', 'off'];
   expect(makeStore({ argv, server }).store.state.seenInRedis('lock').failover?.untilMs).toBe(50_000);
   expect(makeStore({ argv }).store.state.seenInRedis('lock').failover).toBeUndefined();
+});
+
+it.each([
+  ['the central exporter', [], ['outage', 'restart']],
+  ['a sidecar, which may be cut off with its pod,', ['--sample-mode', 'held'], ['restart']],
+])('%s takes these of its incidents for facts about Redis', (_, argv, kinds) => {
+  const { state } = makeStore({ argv }).store;
+  state.incidents.begin('outage');
+  state.incidents.begin('restart');
+  expect(state.seenInRedis('lock').incidents.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+it.each([
+  ['redis+cluster://127.0.0.1:6379', '10.0.0.7:6379'],
+  ['redis://127.0.0.1:6379', undefined],
+])('a stall of %s has the node %s', (url, node) => {
+  const { store, redis } = makeStore({ argv: ['--redis-url', url] });
+  redis.stall = { fromMs: 0, untilMs: 4500, node: '10.0.0.7:6379' };
+  expect(store.state.seenInRedis('lock').stall?.node).toBe(node);
 });

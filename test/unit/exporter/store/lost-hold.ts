@@ -55,7 +55,6 @@ export async function bench(options: TestStoreOptions = {}) {
           found: undefined,
           seenUs: at(1050),
           serverId: 's1',
-          cause: 'unknown',
         },
       ]),
     overlap: () =>
@@ -68,7 +67,6 @@ export async function bench(options: TestStoreOptions = {}) {
           others: [],
           moreOthers: 0,
           provenBy: 'release',
-          cause: 'unknown',
           serverId: 's1',
           fromUs: at(1020),
           untilUs: undefined,

@@ -5,7 +5,7 @@ import type { Conclusion } from '../../../../exporter/inference/trace/events.js'
 import { emitTraced } from '../../../../exporter/inference/trace/observations.js';
 import { LockReader } from '../../../../exporter/libraries/lock-reader.js';
 import { LockRecognizer } from '../../../../exporter/libraries/recognizer.js';
-import type { ObservedEvent, TimeSpan } from '../../../../exporter/model/events.js';
+import type { ObservedEvent, Stall } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import type { StreamMode, TracedEvent } from '../../../../exporter/model/traced-events.js';
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
@@ -70,7 +70,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     isWatched: true,
     status: 'ok',
     failoverMs: undefined as number | undefined,
-    stall: undefined as TimeSpan | undefined,
+    stall: undefined as Stall | undefined,
   };
   const trace = { mode: 'off', sinceUs: undefined as number | undefined, follows: false, reach: 'whole' };
   const tracing = {

@@ -1,10 +1,20 @@
 import type { Hold, Wishes } from '../../../../../contract/wire/batch.js';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
-import type { Finding } from '../../../../../exporter/findings/finding.js';
+import { reportedCause } from '../../../../../exporter/findings/explain-loss.js';
+import type { Finding, Loss } from '../../../../../exporter/findings/finding.js';
 import type { HeldKeyReading } from '../../../../../exporter/sources/client/held-keys.js';
 import type { LedgerLimits } from '../../../../../exporter/sources/client/hold-table.js';
 import { Ledger } from '../../../../../exporter/sources/client/ledger.js';
 import type { BatchFacts } from '../../../../../exporter/sources/client/read-batch.js';
+
+/** Replaces the facts that a detector has recorded by the cause that follows from them. */
+export function withCause<Found extends Finding | Loss | undefined>(
+  found: Found,
+): Found & { cause?: string } {
+  if (!found || !('removal' in found)) return found as Found & { cause?: string };
+  const { removal, measured, ...rest } = found;
+  return { ...rest, cause: reportedCause({ removal, measured }) } as unknown as Found & { cause?: string };
+}
 
 /** What one batch carries. */
 export interface Sent {
@@ -51,7 +61,7 @@ export class LedgerBench {
     if (holds) found.push(...this.ledger.applyHolds({ holds, isContinued: continued, isLast: !more }, batch));
     found.push(...this.ledger.heartbeat(batch));
     this.wishes = this.ledger.wishes(batch);
-    return found;
+    return found.map(withCause);
   }
 
   /** The facts of a producer's last batch. */

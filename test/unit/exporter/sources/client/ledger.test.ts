@@ -4,7 +4,7 @@ import type { LockEvent, LostEvent } from '../../../../../contract/wire/event.js
 import { EmittedUntil } from '../../../../../exporter/sources/client/clocks.js';
 import type { HeldKeyReading } from '../../../../../exporter/sources/client/held-keys.js';
 import { HOLDS_PER_LOCK } from '../../../../../exporter/sources/client/hold-table.js';
-import { kindsOf, LedgerBench } from './batches.js';
+import { kindsOf, LedgerBench, withCause } from './batches.js';
 import { acquired, check, HOLD, lost, release, renewal } from './events.js';
 
 const B = { owner: 'bbbbbbbbbbbbbbbb', fence: 101 } as const;
@@ -282,7 +282,7 @@ describe('the length of an overlap', () => {
 describe('a loss that a lock client reports', () => {
   const lossOf = (event: LostEvent, bench = new LedgerBench()) => {
     bench.send('producer-a', { events: [event] });
-    return bench.ledger.describeLoss(event, bench.batch('producer-a'));
+    return withCause(bench.ledger.describeLoss(event, bench.batch('producer-a')));
   };
 
   it('is described with its holder, even if its grant was never reported', () => {
@@ -321,7 +321,10 @@ describe('a loss that a lock client reports', () => {
     const event = lost({ by: 'deadline' });
     const batch = { ...bench.batch('producer-a'), seq: 2 };
     bench.ledger.applyEvent(event, batch);
-    expect(bench.ledger.describeLoss(event, batch)).toMatchObject({ cause: 'deleted', goneUs: 2_000_000 });
+    expect(withCause(bench.ledger.describeLoss(event, batch))).toMatchObject({
+      cause: 'deleted',
+      goneUs: 2_000_000,
+    });
   });
 
   it.each([
@@ -353,7 +356,7 @@ describe('a loss that a lock client reports', () => {
     bench.send('producer-a', { events: [grant()] });
     bench.send('producer-a', { events: [loss], serverId: 's2' });
     const batch = { ...bench.batch('producer-a'), serverId: 's2' };
-    expect(bench.ledger.describeLoss(loss, batch)).toMatchObject({ cause: 'server_changed' });
+    expect(withCause(bench.ledger.describeLoss(loss, batch))).toMatchObject({ cause: 'server_changed' });
   });
 });
 
@@ -565,7 +568,7 @@ describe('the cause of an overlap or loss', () => {
       const bench = new LedgerBench();
       const loss = lost({ by: 'deadline' });
       bench.send('producer-a', { events: [renewal({ outcome: 'renewed', ...change }), loss] });
-      return bench.ledger.describeLoss(loss, bench.batch('producer-a'))?.cause;
+      return withCause(bench.ledger.describeLoss(loss, bench.batch('producer-a')))?.cause;
     };
     expect(lossOf({ lateMs: 0 })).toBe('renewal_failed');
     expect(lossOf({ lateMs: undefined })).toBe('slow_work');
@@ -575,7 +578,9 @@ describe('the cause of an overlap or loss', () => {
     const loss = lost({ by: 'max_hold', sinceGrantMs: 30_000 });
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant(1_000, { watchdog: true }), loss] });
-    expect(bench.ledger.describeLoss(loss, bench.batch('producer-a'))).toMatchObject({ cause: 'slow_work' });
+    expect(withCause(bench.ledger.describeLoss(loss, bench.batch('producer-a')))).toMatchObject({
+      cause: 'slow_work',
+    });
   });
 
   it('is not affected by the watchdog flag of an evicted hold whose slot was reused', () => {
@@ -586,7 +591,9 @@ describe('the cause of an overlap or loss', () => {
     });
     const loss = lost({ by: 'deadline' });
     bench.send('producer-a', { events: [grant(), loss] });
-    expect(bench.ledger.describeLoss(loss, bench.batch('producer-a'))).toMatchObject({ cause: 'slow_work' });
+    expect(withCause(bench.ledger.describeLoss(loss, bench.batch('producer-a')))).toMatchObject({
+      cause: 'slow_work',
+    });
   });
 });
 

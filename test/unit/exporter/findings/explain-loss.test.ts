@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { LossFacts } from '../../../../contract/loss-cause.js';
+import { explainLoss } from '../../../../exporter/findings/explain-loss.js';
 import { NOBODY } from '../../../../exporter/findings/finding.js';
 import { showFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
-import { withDamage } from '../../../../exporter/findings/with-damage.js';
 
 const GRANT_MS = 1_000_000;
 
@@ -19,7 +19,7 @@ function judge(seenMs: number, change: Partial<TimelineEntry>, facts: Partial<Lo
   } as const;
   const holder = { ...NOBODY, owner: 'a', grantUs: GRANT_MS * 1000, serverId: 's1' };
   const finding = showFinding(
-    { kind: 'lost', resource: 'stock', lock: '', holder, loss, goneUs: undefined, cause: 'slow_work' },
+    { kind: 'lost', resource: 'stock', lock: '', holder, loss, goneUs: undefined, measured: loss },
     { id: '1', store: 'default', foundAtMs: GRANT_MS + 8000 },
   );
   const atMs = GRANT_MS + seenMs;
@@ -34,8 +34,8 @@ function judge(seenMs: number, change: Partial<TimelineEntry>, facts: Partial<Lo
       ...change,
     } as const,
   ];
-  const judged = withDamage(finding, entries);
-  expect(withDamage(judged, entries)).toEqual(judged);
+  const judged = explainLoss(finding, entries);
+  expect(explainLoss(judged, entries)).toEqual(judged);
   return [judged.cause, judged.damage?.goneMs];
 }
 

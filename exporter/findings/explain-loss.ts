@@ -1,0 +1,206 @@
+// Derives the cause and the damage of a loss of our lock client, for every view. The sources only record facts. The
+// client knows what happened to itself, and the exporter what happened to the key and to Redis.
+
+import { isUnanswered } from '../../contract/loss-advice.js';
+import {
+  causeOfLoss,
+  hasReachedMaxHold,
+  isFoundByTimer,
+  type LossFacts,
+  lastLeaseFromMs,
+  renewedAtMs,
+} from '../../contract/loss-cause.js';
+import { EARLY_END_US } from '../../contract/wire/outcomes.js';
+import { US_PER_MS } from '../model/basics.js';
+import type { IncidentKind, Stall, TimeSpan } from '../model/events.js';
+import { type Cause, wasSeenRemoved } from './causes.js';
+import { protectionAt, timeAt } from './damage.js';
+import type { CauseFacts } from './finding.js';
+import type { RecordedFinding, SeenAround, SeenOfLoss, ShownFinding } from './shown-finding.js';
+import type { TimelineEntry } from './timeline.js';
+
+/**
+ * A key counts as removed early only if it went this long before its holder's deadline. The client counts from its
+ * request, so by Redis's clock even the release that follows a deadline can come before the end of the lease.
+ */
+export const EARLY_REMOVAL_MS = 500;
+/** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
+const ERROR_MS = 1500;
+/** After a stall, Redis may answer the work this long before the exporter notices its own reply. */
+const NOTICE_MS = 500;
+/** A client may move to the new master this long before the exporter leaves the old one. */
+const SWITCH_MS = 5000;
+/** Errors with which Redis refuses renewals during a failover or while it starts. */
+const INCIDENT_ERRORS = ['readonly', 'loading', 'cluster_down', 'master_down', 'moved'];
+
+type Explanation = Partial<
+  Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
+>;
+
+/**
+ * Returns the finding as it is shown. One without `seen` keeps its cause and its suspect time, because an earlier run has
+ * saved it, or `store/losses/outcome.ts` has judged it.
+ */
+export function explainLoss(recorded: RecordedFinding, entries: readonly TimelineEntry[]): ShownFinding {
+  const { seen, ...finding } = recorded;
+  const { loss } = finding;
+  if (!seen) return loss ? { ...finding, ...damageOf(finding, loss, entries).shown } : finding;
+  const known = { ...finding, ...ofKey(finding, seen) };
+  if (!loss) return known;
+  const { shown, isEarly } = damageOf(known, loss, entries);
+  // A client that has met its deadline cannot know that its key went earlier.
+  const cause = isEarly && !wasSeenRemoved(known) ? 'deleted' : known.cause;
+  const incident = seen.around && !known.isFreed && ofIncident({ ...known, cause }, loss, seen.around);
+  const goneUs = (shown && timeAt(known, shown.damage.goneMs)) ?? Infinity;
+  // The suspect time of an overlap is defined as the other holder's grant.
+  const isSooner = known.kind === 'lost' && goneUs < (known.suspectFromUs ?? Infinity) - EARLY_END_US;
+  return { ...known, cause, ...incident, ...(isSooner && { suspectFromUs: goneUs }), ...shown };
+}
+
+/** The cause by the reports of lock clients and the samples of their keys alone. */
+export function reportedCause({ removal, measured }: CauseFacts): Cause {
+  return removal ?? (measured ? causeOfLoss(measured) : 'unknown');
+}
+
+/** What was seen of the key outranks what its client measured. */
+function ofKey(finding: ShownFinding, seen: SeenOfLoss): Partial<ShownFinding> {
+  const { isFreed, loss, kind, foundAtMs, suspectFromUs, publishedAs = [] } = finding;
+  const { observed, freedAtMs } = seen;
+  if (!isFreed) {
+    if (!observed || !wasSeenRemoved(observed)) return { cause: reportedCause(seen) };
+    return { cause: observed.cause, ...(observed.failover && { failover: observed.failover }) };
+  }
+  const isUnnoticed = kind === 'lost' && loss?.by === 'deadline' && freedAtMs !== undefined;
+  const freedUs = isUnnoticed
+    ? timeAt(finding, Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)))
+    : undefined;
+  const isSooner = freedUs !== undefined && freedUs < (suspectFromUs ?? Infinity);
+  // Release 0.4 would page for a saved finding without `publishedAs`.
+  return { cause: 'deleted', publishedAs, ...(isSooner && { suspectFromUs: freedUs }) };
+}
+
+/** An incident of Redis replaces the cause only if it explains what the client measured. Times are monotonic. */
+function ofIncident({ cause, work }: ShownFinding, loss: LossFacts, around: SeenAround): Explanation {
+  const { stall, failover, incidents } = around;
+  // Only slow work needs so exact a time. A new master whose clock is ahead also looks like a long transit, and must
+  // not move a loss out of its failover.
+  const lostMs = around.lostMs - (cause === 'slow_work' ? around.transitMs : 0);
+  const grantMs = lostMs - loss.sinceGrantMs;
+  const fromMs = grantMs + lastLeaseFromMs(loss);
+  const untilMs = Math.min(lostMs, fromMs + loss.leaseMs);
+  const began = (kind: IncidentKind, afterMs: number, beforeMs: number) =>
+    incidents.some((one) => one.kind === kind && one.atMs >= afterMs && one.atMs <= beforeMs);
+  const hasFailover = failover && fromMs <= failover.untilMs && untilMs >= failover.fromMs - SWITCH_MS;
+  // The new process of a restart may have started only after the lease.
+  const stalled = (by?: Stall): Explanation => ({
+    cause: 'stall',
+    ...(by && { stallMs: lengthOf(by), ...(by.node && { stalledNode: by.node }) }),
+    ...(began('restart', fromMs, Math.max(untilMs, by?.untilMs ?? 0) + ERROR_MS) && { hasRestarted: true }),
+  });
+  if (cause === 'deleted' || cause === 'server_changed') {
+    if (hasFailover) return { cause: 'failover', failover: 'missing' };
+    if (began('restart', fromMs - ERROR_MS, untilMs + ERROR_MS)) return { cause: 'restart' };
+    return began('flush', fromMs, untilMs + ERROR_MS) ? { cause: 'flush' } : {};
+  }
+  const { renewalError = 'connection', isConnectionClosed } = loss;
+  if (isConnectionClosed) return {};
+  if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError))) {
+    if (hasFailover) return { cause: 'failover', failover: 'expired' };
+    if (!stall || stall.untilMs < fromMs)
+      return began('outage', fromMs, untilMs) || began('restart', fromMs, untilMs) ? stalled() : {};
+    // A watchdog outlasts a shorter stall.
+    const silentMs = Math.min(stall.untilMs, untilMs) - Math.max(stall.fromMs, fromMs);
+    return silentMs >= (untilMs - fromMs) / 2 ? stalled(stall) : {};
+  }
+  if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !stall) return {};
+  if (stall.fromMs > untilMs || stall.untilMs < untilMs) return {};
+  // The work is taken to have waited for Redis if its lease ended in the stall, and it ended right after that stall.
+  const lateMs = work ? grantMs + work.endMs - stall.untilMs : -Infinity;
+  // This work would have outlasted its lease without the stall too.
+  if (lateMs > untilMs - stall.fromMs) return {};
+  return lateMs >= -NOTICE_MS && lateMs <= ERROR_MS ? stalled(stall) : { stallMs: lengthOf(stall) };
+}
+
+function lengthOf({ fromMs, untilMs }: TimeSpan): number {
+  return Math.round(untilMs - fromMs);
+}
+
+/** The damage, unless the hold was only given up, and whether the key was seen to go well before the lease's end. */
+function damageOf(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]) {
+  const { work, kind } = finding;
+  const seenMs = seenGoneMs(finding, loss, entries);
+  const expiry = entries.find((entry) => entry.kind === 'expired' && entry.owner === finding.holder.owner);
+  const confirmedMs = renewedAtMs(loss);
+  // A renewal whose reply was lost may have kept the key for longer than the client knew.
+  const leaseEndMs = Math.max(lastLeaseFromMs(loss) + loss.leaseMs, (expiry && ageOf(expiry, finding)) ?? 0);
+  const isEarly = !expiry && seenMs < leaseEndMs - EARLY_REMOVAL_MS;
+  if (loss.by === 'max_hold' && kind === 'lost' && !isEarly && !wasSeenRemoved(finding)) return { isEarly };
+
+  const noticedMs =
+    loss.by === 'max_hold' || (loss.by === 'deadline' && expiry) ? Infinity : loss.sinceGrantMs;
+  const goneMs = Math.max(confirmedMs, Math.min(leaseEndMs, noticedMs, seenMs));
+  const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
+  const damage = {
+    ...phases,
+    ...(work && { endMs: rounded(endOfWorkMs(finding, loss, work.endMs)) }),
+    ...(work?.committedMs !== undefined && { commit: protectionAt(phases, work.committedMs) }),
+  };
+  return { isEarly, shown: { damage } };
+}
+
+/** The hold's age when its key was first seen gone or with another holder. Infinite if that was not seen. */
+function seenGoneMs(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]): number {
+  const { kind, holder, serverId, suspectFromUs } = finding;
+  const isProof = (entry: TimelineEntry) =>
+    (entry.kind === 'overlap' || entry.kind === 'ghost_holder') && entry.owner === holder.owner;
+  const ages = entries
+    .filter((entry) => isProof(entry) || showsRemoval(entry, finding, loss))
+    .map((entry) => ageOf(entry, finding));
+  // After a reply that found the key missing, `suspectFromUs` is the last renewal, at which the key was still there.
+  if (kind !== 'lost' || (loss.by === 'deadline' && wasSeenRemoved(finding)))
+    ages.push(ageOf({ serverUs: suspectFromUs ?? undefined, serverId: serverId ?? undefined }, finding));
+  return Math.min(...ages.map((ageMs) => (ageMs !== undefined && ageMs > 0 ? ageMs : Infinity)));
+}
+
+/** Whether a change that was seen in Redis shows the key gone, and its holder's own release cannot have caused it. */
+function showsRemoval(entry: TimelineEntry, finding: ShownFinding, loss: LossFacts): boolean {
+  const { kind, outcome, owner, source, atMs } = entry;
+  if (source === undefined || source === 'client' || source === 'report' || owner === undefined) return false;
+  const lateMs = Math.max((ageOf(entry, finding) ?? Infinity) - loss.sinceGrantMs, atMs - finding.foundAtMs);
+  if (isFoundByTimer(loss) && lateMs > -EARLY_REMOVAL_MS) return false;
+  // Redis shows a deletion as a release.
+  if (owner === finding.holder.owner) return kind === 'release' && isOneKey(loss.form);
+  return outcome === 'acquired' && loss.form === undefined;
+}
+
+/** Whether a hold of this lock type ends with the key that the exporter watches. */
+export function isOneKey(form: string | undefined): boolean {
+  return form !== 'read' && form !== 'redlock';
+}
+
+/** The hold's age at a time of Redis. Undefined if that time is by another server's clock than the grant. */
+function ageOf(
+  { serverUs, serverId }: Pick<TimelineEntry, 'serverUs' | 'serverId'>,
+  { holder }: ShownFinding,
+): number | undefined {
+  if (serverUs === undefined || holder.grantUs === undefined) return undefined;
+  const isOtherClock =
+    serverId !== undefined && holder.serverId !== undefined && serverId !== holder.serverId;
+  return isOtherClock ? undefined : (serverUs - holder.grantUs) / US_PER_MS;
+}
+
+function endOfWorkMs(finding: ShownFinding, loss: LossFacts, reportedMs: number): number {
+  // A client's clock stops while its machine sleeps, and only `sinceGrantMs` includes that time.
+  if (loss.by === 'deadline' && loss.sinceGrantMs > reportedMs) return loss.sinceGrantMs;
+  // The client counts from its request, which may have waited for Redis.
+  const { suspectUntilUs, serverId } = finding;
+  const settledMs = ageOf(
+    { serverUs: suspectUntilUs ?? undefined, serverId: serverId ?? undefined },
+    finding,
+  );
+  return Math.min(reportedMs, settledMs ?? Infinity);
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * US_PER_MS) / US_PER_MS;
+}
