@@ -8,11 +8,8 @@ interface CauseRow {
   readonly summary?: string;
   /** Phrase for the loss's line in the timeline of its lock. */
   readonly explanation: string;
-  /**
-   * How to prevent such a loss. If it is `REMEDIES.longerLease`, users get advice specific to the hold and its lock
-   * library instead.
-   */
-  readonly fix: string;
+  /** How to prevent such a loss. Left out if that depends on the hold's lease and its lock library. */
+  readonly fix?: string;
 }
 
 /** Every probable cause of a loss. */
@@ -28,7 +25,6 @@ export const CAUSES = {
       'The work, or a step between two calls of `renew()`, took longer than the lease. With a watchdog, it took longer than `maxHoldMs`. In a finding from the trace, a pause of the process can look the same.',
     summary: 'the work took longer than the lease',
     explanation: 'probably slow work: the process ran, and neither renewed nor released in time',
-    fix: REMEDIES.longerLease,
   },
   renewal_failed: {
     meaning:
@@ -98,7 +94,6 @@ export const CAUSES = {
   unknown: {
     meaning: 'The reports do not show the cause.',
     explanation: 'cause not known',
-    fix: REMEDIES.longerLease,
   },
 } as const satisfies Readonly<Record<string, CauseRow>>;
 

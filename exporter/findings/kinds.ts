@@ -1,12 +1,10 @@
 // The texts, log lines and severities of each kind of finding. A finding is an incident that the exporter has detected,
 // such as a lost lock. Some kinds have variants with texts of their own, which `rowOf` selects.
 
-import { REMEDIES } from '../../contract/remedies.js';
 import { libraryById } from '../libraries/all.js';
 import type { FailoverEffect } from '../model/events.js';
-import { CAUSES, causeRow, isDropCause } from './causes.js';
+import { causeRow, isDropCause } from './causes.js';
 import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
-
 import { adviseOnReportedLoss, type ReportedFacts } from './loss-answers.js';
 
 /** The meaning of a finding for the safety of its resource. */
@@ -307,12 +305,11 @@ function adviceOf(row: KindRow, finding: JudgedFacts): string {
   const measured = adviseOnReportedLoss(finding);
   if (measured) return `${measured.why} ${measured.change} ${row.advice}`;
   const { cause, trace, library, isLibraryGuessed } = finding;
-  const { fix } = causeRow(cause) ?? CAUSES.unknown;
+  const fix = causeRow(cause)?.fix;
   const noUnlock = missingUnlockAdvice(finding);
-  const steps =
-    fix === REMEDIES.longerLease ? [noUnlock ?? leaseAdvice(finding), row.advice] : [row.advice, fix];
+  const steps = fix ? [row.advice, fix] : [noUnlock ?? leaseAdvice(finding), row.advice];
   const isExpiry = row === FINDING_KINDS.expired || row === UNSEEN_EXPIRY;
-  const isSilent = fix === REMEDIES.longerLease && !noUnlock && mayHaveSkippedUnlock(finding);
+  const isSilent = !fix && !noUnlock && mayHaveSkippedUnlock(finding);
   return [
     isExpiry && isSilent && WAS_KILLED,
     ...(row.advisesByCause ? steps : [row.advice]),

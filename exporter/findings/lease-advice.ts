@@ -67,17 +67,16 @@ export function mayHaveSkippedUnlock({ source, trace, report }: LeaseFacts): boo
 function fixOf(finding: LeaseFacts, renewals: number): string {
   const { source, resource, library, isLibraryGuessed } = finding;
   const own = libraryAdvice(library ?? (source === 'client' ? 'redis-lock-exporter' : null), { renewals });
-  const general = generalFix(finding);
   if (own === undefined)
     return (
       sessionAdvice(resource) ??
-      `${general} To lengthen the lease, raise the expiry that your code gives the key, such as \`PX\` of \`SET\`.`
+      `${generalFix(finding, REMEDIES.lateRenewals)} To lengthen the lease, raise the expiry that your code gives the key, such as \`PX\` of \`SET\`.`
     );
   if (!isLibraryGuessed) return own;
   // The library is only guessed from the token's format, so give general advice first. The application may use another
   // library with similar tokens, or a wrapper with other settings.
   const title = libraryById(library ?? undefined)?.title;
-  const first = general === REMEDIES.lateRenewals ? REMEDIES.longerLeaseThanGap : general;
+  const first = generalFix(finding, REMEDIES.longerLeaseThanGap);
   return [measured(finding), first, `If this is ${title}, used directly: ${own}`].filter(Boolean).join(' ');
 }
 
@@ -85,8 +84,8 @@ function fixOf(finding: LeaseFacts, renewals: number): string {
  * Advice that fits any library. It blames late renewals only if the hold was renewed before it expired. A command after
  * the expiry that looks like a first renewal could be any script that compares the token.
  */
-function generalFix({ hold, trace, shortenedToMs }: LeaseFacts): string {
-  if (hold?.renewals || shortenedToMs !== undefined) return REMEDIES.lateRenewals;
+function generalFix({ hold, trace, shortenedToMs }: LeaseFacts, ifRenewed: string): string {
+  if (hold?.renewals || shortenedToMs !== undefined) return ifRenewed;
   return trace?.by === 'renew' ? REMEDIES.longerLeaseThanPause : REMEDIES.longerLease;
 }
 
