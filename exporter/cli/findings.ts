@@ -12,6 +12,7 @@ import { byGravity, mergeVerdicts, type Verdict } from '../store/queries/verdict
 import { countsText } from '../text/counts.js';
 import { holdsAround } from '../text/excerpt.js';
 import { ASK_SIDECAR, findingFacts, SUMMARY_LABELS, sidecarMayKnow } from '../text/finding.js';
+import { evidenceOf } from '../text/hold-bars.js';
 import { partyText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { countText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
@@ -123,8 +124,8 @@ function findingText(answer: FindingAnswer, nowMs: number, shown: 'bars' | 'time
   ].join('\n');
   if (entries.length === 0) return `${head}\nIts timeline was not saved.\n`;
   if (shown === 'bars')
-    return `${head}${barsText(holdsAround(entries, finding), finding)}\n--timeline shows each grant, renewal and release around it.\n`;
-  return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries, [finding])}`;
+    return `${head}${barsText(holdsAround(entries, finding), evidenceOf(finding))}\n--timeline shows each grant, renewal and release around it.\n`;
+  return `${head}\nThe timeline around it; of other holds only the nearest entries are kept.\n${entriesText(entries, evidenceOf(finding))}`;
 }
 
 /**

@@ -34,10 +34,9 @@ const COUNTS: readonly Count[] = [
   { label: 'aborted', read: (row) => row.outcomes?.aborted, isRare: true },
   { label: 'on standby', read: (row) => row.outcomes?.standby, isRare: true },
 ];
-const NAMED = 3;
 
 /** Computes the totals shown with the overall status. They are plain counts, so that no heuristic can hide one. */
-export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]> {
+export function verdictFigures(rows: Rows): { counts: Figure[]; oldestHold: Figure } {
   const figure = (label: string, value: string, { length }: readonly unknown[], where: string[]): Figure => {
     const gaps =
       length < rows.length ? [`not measured in ${rows.length - length} of ${rows.length} resources`] : [];
@@ -54,31 +53,19 @@ export function verdictFigures(rows: Rows): Record<'counts' | 'times', Figure[]>
     const where = !isGood && most?.value ? [`${most.value.toLocaleString('en')} ${most.where}`] : [];
     return figure(label, sumBy(known, ({ value }) => value).toLocaleString('en'), known, where);
   });
-  const [holds, grants] = [ranked(rows, (row) => row.oldestHoldMs), ranked(rows, (row) => row.sinceGrantMs)];
+  const holds = ranked(rows, (row) => row.oldestHoldMs);
   const oldest = holds.find(({ value }) => value > 0);
-  const last = grants
-    .slice(0, NAMED)
-    .map(({ value, where }, at) => (at === 0 ? where : `${shortTime(value)} ago ${where}`));
-  if (grants.length > NAMED) last.push('more recently in the other resources');
-  const times = [
-    figure(
-      'Oldest hold now',
-      oldest ? shortTime(oldest.value) : 'none seen',
-      holds,
-      oldest ? [oldest.where] : [],
-    ),
-    figure('Last grant', `${shortTime(grants[0]?.value ?? 0)} ago`, grants, last),
-  ];
-  return { counts, times };
+  const age = oldest ? shortTime(oldest.value) : 'none seen';
+  return { counts, oldestHold: figure('Oldest hold now', age, holds, oldest ? [oldest.where] : []) };
 }
 
 /** The same figures as sentences, for the terminal. */
 export function countsText(rows: Rows): string {
-  const { counts, times } = verdictFigures(rows);
+  const { counts, oldestHold } = verdictFigures(rows);
   const noted = ({ notes }: Figure) => (notes.length > 0 ? ` (${notes.join(', ')})` : '');
   const labelled = (one: Figure) => `${one.label}: ${one.value ?? 'not measured'}${noted(one)}`;
   const counted = counts.map((one) => (one.value ? `${one.value} ${one.label}${noted(one)}` : labelled(one)));
-  return `${[counted.join(', '), ...times.map(labelled)].join('. ')}.`;
+  return `${counted.join(', ')}. ${labelled(oldestHold)}.`;
 }
 
 /** The measured values, the largest first. */

@@ -1,7 +1,7 @@
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
-import { isFinding, orderByServer } from './entries.js';
-import { barAbout, type HoldBar, holdBars } from './hold-bars.js';
+import { isFinding } from './entries.js';
+import { allBars, barAbout, evidenceOf, type HoldBar, lastUsOf } from './hold-bars.js';
 import type { ShownTimeline } from './timeline.js';
 
 /** A timeline of up to this many entries fits on a screen or two. */
@@ -17,7 +17,7 @@ const LAST_ENTRIES = 6;
 export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
   const { entries: all } = timeline;
   if (all.length <= BRIEF_ENTRIES) return timeline;
-  const bars = barsOf(all);
+  const bars = allBars(all, evidenceOf(timeline));
   const bad = bars.findLast(
     ({ hasExpired, timed }) => hasExpired || timed.some(({ entry }) => isFinding(entry)),
   );
@@ -35,16 +35,26 @@ export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
 
 /** The entries of a finding's hold and of its neighbours. */
 export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFinding): TimelineEntry[] {
-  const bars = barsOf(entries);
-  const others = bars.filter(({ grant }) =>
-    finding.others.some(({ owner, grantUs }) => owner === grant.owner && grantUs === grant.serverUs),
-  );
-  const kept = new Set([...around(bars, barAbout(bars, finding)), ...others].flatMap(entriesOf));
+  const bars = allBars(entries, evidenceOf(finding));
+  const chosen = barAbout(bars, finding);
+  const related = bars.filter((bar) => chosen && isRelated(bar, chosen, finding));
+  const others = bars.filter((bar) => isNamed(bar, finding));
+  const kept = new Set([...around(related, chosen), ...others].flatMap(entriesOf));
   return entries.filter((entry) => kept.has(entry));
 }
 
-function barsOf(entries: readonly TimelineEntry[]): HoldBar[] {
-  return orderByServer(entries).flatMap((server) => holdBars(server));
+/** Whether a hold belongs in the picture of the chosen one. Another server's does if the two may have overlapped. */
+export function isRelated(bar: HoldBar, chosen: HoldBar, finding?: ShownFinding): boolean {
+  if (bar.serverId === chosen.serverId || (finding && isNamed(bar, finding))) return true;
+  const untilUs = (one: HoldBar) =>
+    one.endUs ?? (one === chosen && one.hasExpired ? Infinity : lastUsOf(one));
+  return (
+    bar.grant.owner !== chosen.grant.owner && bar.grantUs < untilUs(chosen) && chosen.grantUs < untilUs(bar)
+  );
+}
+
+function isNamed({ grant }: HoldBar, { others }: ShownFinding): boolean {
+  return others.some(({ owner, grantUs }) => owner === grant.owner && grantUs === grant.serverUs);
 }
 
 function entriesOf({ timed }: HoldBar): TimelineEntry[] {

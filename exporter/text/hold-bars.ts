@@ -1,15 +1,18 @@
-import type { LossFacts } from '../../contract/loss-cause.js';
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
-import type { Damage } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
-import { isFinding, isGrant, type ServerEntries } from './entries.js';
+import { isFinding, isGrant, orderByServer, type ServerEntries } from './entries.js';
+
+/** The kinds and outcomes of entries that show that a lock was gone. */
+const GONE: readonly (string | undefined)[] = ['expired', 'stolen', 'lost', 'overlap', 'ghost_holder'];
 
 /** One hold as a bar: from its grant over its lease to the end of its work, by one server's clock. */
 export interface HoldBar {
   readonly grant: TimelineEntry;
-  readonly grantUs: number;
+  readonly serverId: string | undefined;
+  grantUs: number;
   /** When Redis last confirmed that the holder owned the lock. */
   ownUs: number;
   /** When the lease ended, or an earlier time at which the lock was found gone. Infinite for a lock without a lease. */
@@ -17,21 +20,42 @@ export interface HoldBar {
   /** The lock may have disappeared at any time between `ownUs` and `leaseEndUs`. */
   isEndUncertain: boolean;
   /** When the work ended; left out while that is not known. */
-  endUs?: number;
+  endUs?: number | undefined;
   /** The last time after `leaseEndUs` at which the holder still used the lock. */
   lateUs?: number;
   /** Its lock is known to have ended without a release. */
   hasExpired: boolean;
-  /** Set for a loss that our lock client has measured. */
-  lost?: { readonly damage: Damage; readonly loss: LossFacts };
+  /** The finding that has the hold's damage, or that shows its holder alive until `lateUs`. */
+  evidence?: HoldEvidence;
   /** Its entries, the grant first. */
   readonly timed: { readonly entry: TimelineEntry; readonly us: number }[];
 }
 
+/** The fields of a finding (the record of a lost or expired lock) that decide how its hold is drawn. */
+export interface HoldEvidence
+  extends Pick<ShownFinding, 'holder' | 'suspectFromUs'>,
+    Partial<Pick<ShownFinding, 'holderAliveUs' | 'connections' | 'damage' | 'loss'>> {
+  /** The ages of a lost hold at its commits, which another finding's entries may lack. */
+  readonly commitsMs?: readonly number[];
+}
+
+/** A lock's holds whose holders were seen alive after the expiry, and those whose clients have reported their loss. */
+export type LockEvidence = Partial<Record<'seenAlive' | 'losses', readonly HoldEvidence[]>>;
+
+/** Everything that a picture draws its holds from. An older exporter sends a finding without the lock's other losses. */
+export function evidenceOf(answer: LockEvidence | (LockEvidence & HoldEvidence)): HoldEvidence[] {
+  return [...('holder' in answer ? [answer] : []), ...(answer.seenAlive ?? []), ...(answer.losses ?? [])];
+}
+
+/** The holds of all servers. */
+export function allBars(entries: readonly TimelineEntry[], evidence: readonly HoldEvidence[]): HoldBar[] {
+  return orderByServer(entries).flatMap((server) => holdBars(server, evidence));
+}
+
 /** The holds that one server granted, in the order of their grants. A lost hold is drawn by its finding's damage. */
 export function holdBars(
-  { timed, elsewhere }: ServerEntries,
-  findings: readonly HoldEvidence[] = [],
+  { serverId, timed, elsewhere }: ServerEntries,
+  evidence: readonly HoldEvidence[],
 ): HoldBar[] {
   const bars: HoldBar[] = [];
   const byOwner = new Map<string, HoldBar>();
@@ -45,6 +69,7 @@ export function holdBars(
     if (isNext) {
       const next = {
         grant: entry,
+        serverId,
         grantUs: us,
         ownUs: us,
         leaseEndUs,
@@ -57,23 +82,11 @@ export function holdBars(
     } else if (bar) addTo(bar, entry, us, leaseEndUs);
   }
   for (const [at, bar] of bars.entries()) trimToNextGrant(bar, bars[at + 1]);
-  for (const { holder, damage, loss } of findings) {
-    const bar = byOwner.get(holder.owner ?? '');
-    if (bar && damage && loss) applyDamage(bar, damage, loss);
+  for (const one of evidence) {
+    const bar = one.damage ? byOwner.get(one.holder.owner ?? '') : barAbout(bars, one);
+    if (bar) applyEvidence(bar, one);
   }
   return bars;
-}
-
-/**
- * The fields of a finding (the record of a lost or expired lock) that identify its hold, and say until when its holder
- * was alive.
- */
-export interface HoldEvidence {
-  readonly holder: Pick<Party, 'owner' | 'grantUs'>;
-  readonly suspectFromUs: number | null;
-  readonly holderAliveUs?: number;
-  readonly damage?: Damage | undefined;
-  readonly loss?: LossFacts | null;
 }
 
 /**
@@ -85,7 +98,7 @@ export function barAbout(
   { holder, suspectFromUs }: HoldEvidence,
 ): HoldBar | undefined {
   const own = bars.filter(({ grant }) => grant.owner === holder.owner);
-  if (holder.grantUs !== undefined && own.length === 1) return own[0];
+  if (holder.grantUs !== undefined && own.every(({ grantUs }) => grantUs === own[0]?.grantUs)) return own[0];
   return own.findLast(({ grantUs }) => grantUs < (suspectFromUs ?? Infinity));
 }
 
@@ -128,16 +141,16 @@ function isSameGrant(bar: HoldBar, entry: TimelineEntry, us: number): boolean {
 }
 
 function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: number): void {
-  const { kind, outcome, settledUs, leaseAgeMs = 0, leaseMs = 0 } = entry;
-  // A paused holder notices the end of its lease late.
-  const overdueUs = Math.max(0, leaseAgeMs - leaseMs) * US_PER_MS;
+  const { kind, source, outcome, settledUs } = entry;
   bar.timed.push({ entry, us });
-  bar.hasExpired ||= kind === 'expired' || showsGone(entry);
+  // Only the finding's damage says when a lock client lost its lock.
+  if (kind === 'lost' && source !== 'report') return;
+  const isGone = GONE.includes(kind) || GONE.includes(outcome);
+  bar.hasExpired ||= isGone;
   if (outcome === 'renewed') bar.leaseEndUs = leaseEndUs;
   if (outcome === 'renewed' || outcome === 'held') bar.ownUs = us;
-  if (kind === 'expired' || (kind === 'lost' && outcome === 'deadline'))
-    bar.leaseEndUs = Math.min(bar.leaseEndUs, us - overdueUs);
-  else if (showsGone(entry) && us < bar.leaseEndUs - EARLY_END_US) {
+  if (kind === 'expired') bar.leaseEndUs = Math.min(bar.leaseEndUs, us);
+  else if (isGone && us < bar.leaseEndUs - EARLY_END_US) {
     bar.leaseEndUs = us;
     bar.isEndUncertain = true;
   }
@@ -146,22 +159,18 @@ function addTo(bar: HoldBar, entry: TimelineEntry, us: number, leaseEndUs: numbe
   if (kind === 'release') bar.endUs = Math.max(settledUs ?? us, bar.grantUs + 1);
 }
 
-function applyDamage(bar: HoldBar, damage: Damage, loss: LossFacts): void {
-  const at = (ageMs: number) => bar.grantUs + ageMs * US_PER_MS;
-  bar.lost = { damage, loss };
-  bar.ownUs = at(damage.confirmedMs);
-  bar.leaseEndUs = at(damage.goneMs);
-  bar.isEndUncertain = true;
-  bar.hasExpired = true;
-  // Change notifications take a deleted key for a release, so only the holder can say when its work ended.
-  if (damage.endMs === undefined) delete bar.endUs;
-  else bar.endUs = at(damage.endMs);
-}
-
-/**
- * Whether the entry shows that the lock was gone. A loss at `maxHoldMs` does not, because the key is still in Redis.
- */
-function showsGone({ kind, outcome }: TimelineEntry): boolean {
-  if (kind === 'lost') return outcome !== 'max_hold';
-  return kind === 'overlap' || kind === 'ghost_holder' || outcome === 'expired' || outcome === 'stolen';
+/** Draws a lost hold by its damage alone, or extends an expired hold to the last time its holder was seen alive. */
+function applyEvidence(bar: HoldBar, evidence: HoldEvidence): void {
+  const { holder, damage, commitsMs = [], holderAliveUs = 0 } = evidence;
+  if (damage) {
+    const grantUs = holder.grantUs ?? bar.grantUs;
+    const at = (ageMs: number) => grantUs + ageMs * US_PER_MS;
+    Object.assign(bar, { evidence, grantUs, isEndUncertain: true, hasExpired: true });
+    bar.ownUs = at(damage.confirmedMs);
+    bar.leaseEndUs = at(damage.goneMs);
+    bar.lateUs = at(Math.max(damage.goneMs, ...commitsMs));
+    // Change notifications take a deleted key for a release, so only the holder can say when its work ended.
+    bar.endUs = damage.endMs === undefined ? undefined : at(damage.endMs);
+  } else if (bar.hasExpired && bar.endUs === undefined && holderAliveUs >= lastUsOf(bar))
+    Object.assign(bar, { evidence, lateUs: holderAliveUs });
 }

@@ -3,19 +3,26 @@
 // token.
 
 import { causeRow } from '../findings/causes.js';
-import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { groupBy, US_PER_MS } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import type { ShownKey } from '../model/revealed.js';
 import { isFinding, isGrant, orderByServer, type ServerEntries, type TimedEntry } from './entries.js';
-import { barAbout, type HoldBar, type HoldEvidence, holdBars, holderOf, lastUsOf } from './hold-bars.js';
+import {
+  evidenceOf,
+  type HoldBar,
+  type HoldEvidence,
+  holdBars,
+  holderOf,
+  type LockEvidence,
+  lastUsOf,
+} from './hold-bars.js';
 import { ownerInfoText, REVEAL_HINT, revealedKeyText, shortOwner, shortPartyText } from './names.js';
 import { plainText } from './plain.js';
 
 const BAR_WIDTH = 60;
 
-export interface ShownTimeline extends ShownKey {
+export interface ShownTimeline extends ShownKey, LockEvidence {
   /**
    * `null` if the exporter monitors several Redis databases and none has this lock. After a lookup by key, `lock` is
    * then `null` too.
@@ -32,10 +39,6 @@ export interface ShownTimeline extends ShownKey {
   readonly keysRevealed?: boolean;
   /** Ids of the lock's findings, the latest first. */
   readonly findings?: readonly string[];
-  /** The expired holds whose holders were seen alive afterwards. */
-  readonly seenAlive?: readonly HoldEvidence[];
-  /** The holds whose clients have reported their loss. */
-  readonly losses?: readonly HoldEvidence[];
 }
 
 /** Maximum number of other holders on an overlap's line. */
@@ -86,10 +89,7 @@ export function timelineText(timeline: ShownTimeline): string {
       `Its findings: ${findings.slice(0, MAX_FINDINGS).join(', ')}${findings.length > MAX_FINDINGS ? ', …' : ''}`,
     );
   // Print both kind and outcome, even if redundant ("acquire acquired"), because scripts search this output for them.
-  const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`, [
-    ...(timeline.seenAlive ?? []),
-    ...(timeline.losses ?? []),
-  ]);
+  const list = serversText(entries, ({ kind, outcome = '' }) => `${kind} ${outcome}`, evidenceOf(timeline));
   return `${[...lines, ...forgottenLines(timeline)].join('\n')}\n\n${list}`;
 }
 
@@ -108,7 +108,10 @@ export function forgottenLines({ entries, omitted, forgotten = 0, hidden = 0 }: 
 }
 
 /** The lists and bars of {@link timelineText}, without its heading. */
-export function entriesText(entries: readonly TimelineEntry[], evidence?: readonly HoldEvidence[]): string {
+export function entriesText(
+  entries: readonly TimelineEntry[],
+  evidence: readonly HoldEvidence[] = [],
+): string {
   return serversText(
     entries,
     ({ kind, outcome = '' }) => (outcome.startsWith(kind) ? outcome : `${kind} ${outcome}`),
@@ -116,13 +119,10 @@ export function entriesText(entries: readonly TimelineEntry[], evidence?: readon
   );
 }
 
-/**
- * Renders only the bars of {@link entriesText}. The bar of the finding's hold is extended for as long as its holder is
- * known to have been alive. Empty if there is no grant.
- */
-export function barsText(entries: readonly TimelineEntry[], finding: ShownFinding): string {
+/** Renders only the bars of {@link entriesText}. Empty if there is no grant. */
+export function barsText(entries: readonly TimelineEntry[], evidence: readonly HoldEvidence[]): string {
   return orderByServer(entries)
-    .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries), [finding]))
+    .flatMap((server) => barLines(server, server.timed[0]?.us ?? 0, labelsOf(entries), evidence))
     .map((line) => `${line}\n`)
     .join('');
 }
@@ -149,7 +149,7 @@ function labelsOf(entries: readonly TimelineEntry[]): Labels {
 function serversText(
   entries: readonly TimelineEntry[],
   wording: Wording,
-  evidence: readonly HoldEvidence[] = [],
+  evidence: readonly HoldEvidence[],
 ): string {
   const servers = orderByServer(entries);
   const warning = servers.length > 1 ? ['Several servers: their clocks are not compared.\n'] : [];
@@ -262,11 +262,7 @@ function shortMs(ms: number): number {
   return Number(ms.toFixed(3));
 }
 
-/**
- * The holds of one server as bars on one scale, with a legend and the scale's ends: `#` work under the lease, `?` the
- * period in which a lost lock may have gone, `!` work without the lock, `>` not known to have ended. None without a
- * grant.
- */
+/** The holds of one server as bars on one scale, with a legend in the web UI's words. None without a grant. */
 function barLines(
   server: ServerEntries,
   startUs: number,
@@ -275,28 +271,17 @@ function barLines(
 ): string[] {
   const bars = holdBars(server, evidence);
   if (bars.length === 0) return [];
-  const beyond = evidence.filter((one) => extendByEvidence(bars, one)).length > 0 ? 'alive' : 'work';
+  const beyond = bars.some((bar) => bar.evidence && !bar.evidence.damage) ? 'alive' : 'worked';
   const ends = bars.map(lastUsOf);
   const endUs = Math.max(...ends, ...server.timed.map(({ us }) => us ?? startUs), startUs + 1);
   const end = `${((endUs - startUs) / US_PER_MS).toFixed(3)} ms`;
-  const doubt = bars.some(({ isEndUncertain }) => isEndUncertain) ? ' ? lock lost at an unknown moment,' : '';
+  const doubt = bars.some(({ isEndUncertain }) => isEndUncertain) ? ' ? not confirmed by Redis,' : '';
   return [
     '',
-    `Holds on one scale: # work under the lease,${doubt} ! ${beyond} without it, > not known to have ended`,
+    `Holds on one scale: # held,${doubt} ! ${beyond} without the lock, > no end seen`,
     `${' '.repeat(labelOf(bars[0]?.grant.owner).length + 3)}0${end.padStart(BAR_WIDTH - 1)}`,
     ...bars.map((bar) => `${labelOf(bar.grant.owner)}  ${barText(bar, startUs, endUs)}`),
   ];
-}
-
-/**
- * Extends the bar of an expired, unreleased hold to the last time its holder was seen alive. Returns whether it did.
- */
-function extendByEvidence(bars: readonly HoldBar[], finding: HoldEvidence): boolean {
-  const bar = barAbout(bars, finding);
-  const { holderAliveUs = 0 } = finding;
-  if (!bar?.hasExpired || bar.endUs !== undefined || holderAliveUs <= lastUsOf(bar)) return false;
-  bar.lateUs = holderAliveUs;
-  return true;
 }
 
 function barText(bar: HoldBar, startUs: number, lastUs: number): string {
@@ -324,6 +309,6 @@ function markOf(
 ): string {
   if (endUs === undefined && fromUs >= (lateUs ?? leaseEndUs)) return '>';
   // Work without the lease always gets at least one cell.
-  if ((endUs ?? lateUs) !== undefined && toUs > leaseEndUs) return '!';
+  if (Math.min(toUs, endUs ?? lateUs ?? 0) > leaseEndUs) return '!';
   return isEndUncertain && toUs > ownUs ? '?' : '#';
 }

@@ -12,6 +12,7 @@ import type { FindingAnswer } from '../store/queries/answers.js';
 import type { ShownLock } from '../store/queries/locks-answer.js';
 import type { Trouble } from '../store/troubles/troubles.js';
 import { ANSWER_LABELS, findingFacts, SUMMARY_LABELS } from '../text/finding.js';
+import { evidenceOf, type HoldEvidence } from '../text/hold-bars.js';
 import { libraryText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital, plainText } from '../text/plain.js';
 import { entriesText, forgottenLines, timelineText } from '../text/timeline.js';
@@ -53,9 +54,9 @@ export function lockPage(
 ${troublesOf(lock, held[0], troubles).map((trouble) => troubleSection(trouble, answers))}
 ${latest && html`<section class="verdict ${judgeFinding(latest).answer}"><p><b>Latest finding:</b> <a href="/finding/${latest.id}">${rowOf(latest).title}</a>, ${heldBy(latest, nowMs)}</p><p><b>What to do:</b> ${withCode(judgeFinding(latest).advice)}</p></section>`}
 ${held.length > 0 && html`<h2>Held now</h2>${heldTable(held, storesOf(scene))}${held.map(waitersSection)}`}
-${holdsSection(holdsFigure(entries, { owner, others: findings }))}
+${holdsSection(holdsFigure(timeline, { owner }))}
 ${findings.length > 1 && findingsSection(scene, { linePer: 'finding', limit: LISTED_FINDINGS, rest: 'search for the lock' })}
-${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, findings, forgottenLines(timeline))}
+${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, evidenceOf(timeline), forgottenLines(timeline))}
 ${timeline.keysRevealed === false && html`<p class="note">${withCode(REVEAL_HINT)}</p>`}
 </main>`;
   return frame({ title: `Lock ${lock}`, body });
@@ -100,10 +101,10 @@ ${badge(answer)}
 <p class="lead">Lock <code>${revealedKeyText(finding) || lock}</code>${library && ` (${libraryText(finding)})`}, ${heldBy(finding, nowMs)}</p>
 ${summary.map(([label, text]) => html`<p><b>${label}:</b> ${withCode(capital(text))}${!text.endsWith('.') && '.'}</p>`)}
 </section>
-${holdsSection(holdsFigure(entries, { finding }))}
+${holdsSection(holdsFigure(finding, { finding }))}
 <h2>Facts</h2>
 <dl class="card facts">${details.map(([label, text]) => html`<div><dt>${label}</dt><dd>${label === 'Trace' && traceUrl ? html`<a href="${traceUrl}">${holder.traceId}</a>` : text}</dd></div>`)}</dl>
-${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries, [finding])}
+${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries, evidenceOf(finding))}
 </main>
 <footer>${!keysRevealed && withCode(REVEAL_HINT)} <a href="/api/v1/findings/${id}">JSON of finding ${id}</a></footer>`;
   return frame({ title: `Finding ${id}`, body });
@@ -120,9 +121,9 @@ function holdsSection(figure: Html | undefined): Part {
 function foldedTimeline(
   title: string,
   entries: readonly TimelineEntry[],
-  findings: readonly ShownFinding[],
+  evidence: readonly HoldEvidence[],
   notes: readonly string[] = [],
 ): Html {
   return html`<details><summary>${title}</summary>
-<div class="card" tabindex="0" role="region" aria-label="${title}"><pre>${[...notes, entriesText(entries, findings)].join('\n')}</pre></div></details>`;
+<div class="card" tabindex="0" role="region" aria-label="${title}"><pre>${[...notes, entriesText(entries, evidence)].join('\n')}</pre></div></details>`;
 }

@@ -127,8 +127,8 @@ function storeLinks({ stores }: Status, { reasons, resources }: Verdict): Html {
 /** Renders a chart of the holds around the finding that made the verdict "unsafe". */
 function worstSection(finding: FindingAnswer | undefined): Part {
   if (finding === undefined) return undefined;
-  const { id, lock, entries } = finding;
-  const figure = holdsFigure(entries, { finding });
+  const { id, lock } = finding;
+  const figure = holdsFigure(finding, { finding });
   return (
     figure &&
     html`<section><h2>What happened <small><a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>, by Redis’s clock, UTC</small></h2>${figure}</section>`

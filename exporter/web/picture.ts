@@ -5,11 +5,20 @@
 import { type Protection, protectionAt, timeWithoutLockText } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
-import type { TimelineEntry } from '../findings/timeline.js';
+import { entryOfGrant, type TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime } from '../model/durations.js';
-import { orderByServer, type ServerEntries } from '../text/entries.js';
-import { barAbout, type HoldBar, holdBars, holderOf, lastUsOf } from '../text/hold-bars.js';
+import { isGrant, orderByServer, type ServerEntries } from '../text/entries.js';
+import { isRelated } from '../text/excerpt.js';
+import {
+  allBars,
+  barAbout,
+  evidenceOf,
+  type HoldBar,
+  holderOf,
+  type LockEvidence,
+  lastUsOf,
+} from '../text/hold-bars.js';
 import { partyText, shortOwner, shortPartyText } from '../text/names.js';
 import { countText } from '../text/plain.js';
 import { TimeAxis } from './axis.js';
@@ -35,21 +44,32 @@ export interface Subject {
   readonly owner?: string | undefined;
   /** The finding about the owner's hold. */
   readonly finding?: ShownFinding | undefined;
-  /** Further findings of the lock. */
-  readonly others?: readonly ShownFinding[];
 }
 
-/** A hold to draw. `alive` is the finding, if any, which shows that the holder was alive after the lock expired. */
-type Bar = HoldBar & {
-  readonly alive?: ShownFinding;
-  readonly isChosen: boolean;
-  readonly holder: Partial<Party>;
-};
+type Bar = HoldBar & { readonly isChosen: boolean; readonly holder: Partial<Party> };
 
-/** The picture of the holds around one hold, with a legend of the shapes that it uses. Undefined without a hold. */
-export function holdsFigure(entries: readonly TimelineEntry[], subject: Subject): Html | undefined {
-  const servers = orderByServer([...missingGrant(entries, subject.finding), ...entries]);
-  const pictures = servers.flatMap((server) => timelinePicture(server, subject) ?? []);
+/**
+ * The picture of the holds around one hold, with a legend of the shapes that it uses. Undefined without a hold.
+ * @param answer a lock's timeline, or a finding with its own
+ */
+export function holdsFigure(
+  answer: LockEvidence & { readonly entries: readonly TimelineEntry[] },
+  { owner, finding }: Subject,
+): Html | undefined {
+  const entries = [
+    ...missingGrant(answer.entries, finding),
+    ...lostGrants(answer.entries, answer),
+    ...answer.entries,
+  ];
+  const all = allBars(entries, evidenceOf(answer));
+  const chosen = finding ? barAbout(all, finding) : all.findLast(({ grant }) => grant.owner === owner);
+  const bars = all
+    .filter((bar) => chosen === undefined || isRelated(bar, chosen, finding))
+    .map((bar) => ({ ...bar, holder: holderOfBar(bar, finding), isChosen: bar === chosen }));
+  const pictures = orderByServer(entries).flatMap((server) => {
+    const own = bars.filter(({ serverId }) => serverId === server.serverId);
+    return timelinePicture(server, chosen ? barsAround(own) : own.slice(-MAX_HOLDS)) ?? [];
+  });
   if (pictures.length === 0) return undefined;
   return html`<figure class="card">${pictures}<figcaption class="note">${legend(html`${pictures}`, [
     ['work', 'held'],
@@ -85,9 +105,16 @@ function missingGrant(entries: readonly TimelineEntry[], finding: ShownFinding |
   return [{ ...holder, ...time, kind: 'acquire', outcome: 'acquired', source, reason: 'first_seen' }];
 }
 
+/** Makes up the grants of lost holds that the entries mention, because a loss note adds no grant to a timeline. */
+function lostGrants(entries: readonly TimelineEntry[], { losses = [] }: LockEvidence): TimelineEntry[] {
+  return losses.flatMap(({ holder, loss }) => {
+    const own = entries.filter(({ owner }) => owner === holder.owner);
+    return own.length === 0 || own.some(isGrant) ? [] : (entryOfGrant(holder, 'client', loss?.leaseMs) ?? []);
+  });
+}
+
 /** The holds of one server: a row for each, with its holder, its renewals and commits, and the overlaps behind them. */
-function timelinePicture(server: ServerEntries, subject: Subject): Html | undefined {
-  const bars = chooseBars(withFindings(server, subject));
+function timelinePicture(server: ServerEntries, bars: readonly Bar[]): Html | undefined {
   if (bars.length === 0) return undefined;
   const fromUs = Math.min(...bars.map(({ grantUs }) => grantUs));
   const toUs = Math.max(...bars.map(barEndUs), fromUs + 1);
@@ -106,26 +133,18 @@ ${bars.map((bar, row) => barOf(bar, LABEL + topOf(row), xOf))}
 </svg>`;
 }
 
-function withFindings(server: ServerEntries, { owner, finding, others = [] }: Subject): Bar[] {
-  const findings = [...others, ...(finding ? [finding] : [])];
-  const bars = holdBars(server, findings);
-  const chosen = finding ? barAbout(bars, finding) : bars.findLast(({ grant }) => grant.owner === owner);
-  const alive = findings.filter(({ holderAliveUs }) => holderAliveUs);
-  return bars.map((bar) => {
-    const own = alive.find((one) => barAbout(bars, one) === bar && bar.hasExpired);
-    // Prefer the holder from the finding if it has an address. MONITOR can supply one, but change notifications cannot.
-    const traced = [finding?.holder, finding?.other].find(
-      (party) => party?.address && party.owner === bar.grant.owner,
-    );
-    const holder = traced ?? holderOf(bar.timed.map(({ entry }) => entry));
-    return { ...bar, holder, isChosen: bar === chosen, ...(own && { alive: own }) };
-  });
+/** Prefers the holder that a finding names, because change notifications show no address, and may show no name. */
+function holderOfBar({ grant, timed, evidence }: HoldBar, finding: ShownFinding | undefined): Partial<Party> {
+  if (evidence?.damage) return evidence.holder;
+  const parties = [evidence?.holder, finding?.holder, finding?.other];
+  const traced = parties.find((party) => party?.address && party.owner === grant.owner);
+  return traced ?? holderOf(timed.map(({ entry }) => entry));
 }
 
-/** The holds around the chosen one, or the latest. */
-function chooseBars(all: readonly Bar[]): readonly Bar[] {
+/** The holds around the chosen one. On another server than the chosen hold's, the first ones. */
+function barsAround(all: readonly Bar[]): readonly Bar[] {
   const chosen = all.find(({ isChosen }) => isChosen);
-  if (chosen === undefined) return all.slice(-MAX_HOLDS);
+  if (chosen === undefined) return all.slice(0, MAX_HOLDS);
   const marginUs = (barEndUs(chosen) - chosen.grantUs) * MARGIN;
   const near = all.filter(
     (bar) => barEndUs(bar) >= chosen.grantUs - marginUs && bar.grantUs <= barEndUs(chosen) + marginUs,
@@ -139,42 +158,35 @@ function barEndUs(bar: Bar): number {
 }
 
 /** The time after the end of the lock in which the holder is known to have been alive, and how that is known. */
-function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, alive, lost }: Bar) {
+function timeWithoutLock({ grantUs, leaseEndUs, endUs, lateUs, evidence }: Bar) {
   const length = (untilUs: number) => measuredTime((untilUs - leaseEndUs) / US_PER_MS);
-  if (lost?.damage.endMs !== undefined) {
-    const text = timeWithoutLockText(lost.damage, lost.damage.endMs, lost.loss);
+  const { damage, loss, connections } = evidence ?? {};
+  if (damage?.endMs !== undefined && loss) {
+    const text = timeWithoutLockText(damage, damage.endMs, loss);
     return { kind: 'beyond', untilUs: endUs ?? leaseEndUs, text };
-  }
-  if (lost) {
-    const knownUs = Math.max(lateUs ?? 0, leaseEndUs);
-    return {
-      kind: 'beyond open',
-      untilUs: knownUs + (knownUs - grantUs) * OPEN_SHARE,
-      text: 'end of the work not known',
-    };
   }
   if (endUs !== undefined)
     return endUs > leaseEndUs
       ? { kind: 'beyond', untilUs: endUs, text: `${length(endUs)} without the lock` }
       : undefined;
-  if (lateUs !== undefined)
+  if (lateUs === undefined) return undefined;
+  if (damage) {
+    const untilUs = lateUs + (lateUs - grantUs) * OPEN_SHARE;
+    return { kind: 'beyond open', untilUs, text: 'end of the work not known' };
+  }
+  if (!evidence)
     return { kind: 'beyond', untilUs: lateUs, text: `at least ${length(lateUs)} without the lock` };
-  const untilUs = alive?.holderAliveUs;
-  if (untilUs === undefined) return undefined;
-  const kind = alive?.connections === 'open' ? 'beyond by-connections' : 'beyond by-lock';
-  return { kind, untilUs, text: `alive for at least ${length(untilUs)} after the expiry` };
+  const kind = connections === 'open' ? 'beyond by-connections' : 'beyond by-lock';
+  return { kind, untilUs: lateUs, text: `alive for at least ${length(lateUs)} after the expiry` };
 }
 
 function barOf(bar: Bar, y: number, xOf: (us: number) => number): Html {
-  const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired, lost } = bar;
+  const { grant, holder, grantUs, leaseEndUs, endUs, hasExpired, isEndUncertain } = bar;
   const beyond = timeWithoutLock(bar);
   const heldUs = Math.min(lastUsOf(bar), leaseEndUs);
-  const sureUs = lost ? Math.min(bar.ownUs, heldUs) : heldUs;
-  const details = [
-    partyText(holder),
-    `owner ${shortOwner(grant.owner)}`,
-    grant.fence && `fence ${grant.fence}`,
-  ];
+  const sureUs = isEndUncertain ? Math.min(bar.ownUs, heldUs) : heldUs;
+  const fence = holder.fence ?? grant.fence;
+  const details = [partyText(holder), `owner ${shortOwner(grant.owner)}`, fence && `fence ${fence}`];
   const who = shortPartyText(holder);
   const label = html`<tspan class="${bar.isChosen && 'chosen'}">${who.length > MAX_NAME ? `${who.slice(0, MAX_NAME)}…` : who}</tspan> <tspan class="dim">· ${lengthText(bar, heldUs)}</tspan>`;
   // On a phone a name does not fit beside its bar, so a copy at the left edge replaces it.
@@ -185,14 +197,15 @@ ${rectangle(endUs === undefined && !hasExpired ? 'open' : 'work', xOf(grantUs), 
 ${sureUs < heldUs && rectangle('unconfirmed', xOf(sureUs), xOf(heldUs), y, BAR)}
 ${beyond && beyond.untilUs > leaseEndUs && rectangle(beyond.kind, xOf(leaseEndUs), xOf(beyond.untilUs), y, BAR)}
 ${beyond && textAt('bad', xOf(Math.min(leaseEndUs, beyond.untilUs)), xOf(beyond.untilUs), y + BAR + NOTE - 2, beyond.text)}
-${bar.timed.map(({ entry, us }) => (entry.kind === 'commit' ? commitMark(bar, entry, us, xOf, y) : !(beyond && entry.kind === 'expired') && eventMark(entry, xOf(us), y)))}
+${bar.timed.map(({ entry, us }) => !(beyond && entry.kind === 'expired') && eventMark(entry, xOf(us), y))}
+${commitsOf(bar).map(({ protection, us }) => mark(...COMMIT_MARKS[protection], xOf(us), y))}
 </g>`;
 }
 
 function lengthText({ grant, grantUs, endUs, hasExpired, isEndUncertain }: Bar, heldUs: number): string {
   const heldMs = (heldUs - grantUs) / US_PER_MS;
   const atLeast = grant.reason === 'first_seen' ? 'at least ' : '';
-  if (isEndUncertain && grant.source === 'client') return `had it for at most ${leaseTime(heldMs)}`;
+  if (isEndUncertain && !atLeast) return `had it for at most ${leaseTime(heldMs)}`;
   if (hasExpired) return `had it for ${atLeast}${leaseTime(heldMs)}`;
   return endUs === undefined ? 'no end seen' : measuredTime(heldMs);
 }
@@ -220,17 +233,20 @@ const COMMIT_MARKS: Readonly<Record<Protection, readonly [name: string, sign: st
   without_lock: ['commit without-lock', '◈'],
 };
 
-/** A commit is a diamond. That of a lost hold is placed by the same age from which the finding's text judges it. */
-function commitMark(
-  bar: Bar,
-  { spanMs }: TimelineEntry,
-  us: number,
-  xOf: (us: number) => number,
-  y: number,
-): Html {
-  if (!bar.lost || spanMs === undefined) return mark(...COMMIT_MARKS.under_lock, xOf(us), y);
-  const atUs = Math.min(bar.grantUs + spanMs * US_PER_MS, barEndUs(bar));
-  return mark(...COMMIT_MARKS[protectionAt(bar.lost.damage, spanMs)], xOf(atUs), y);
+/** The commits of a hold. Those of a lost hold are placed by the same ages from which its finding's text judges them. */
+function commitsOf(bar: Bar): { readonly protection: Protection; readonly us: number }[] {
+  const { grantUs, ownUs, leaseEndUs, isEndUncertain, timed, evidence } = bar;
+  const { damage, commitsMs } = evidence ?? {};
+  if (damage && commitsMs)
+    return commitsMs.map((ageMs) => ({
+      protection: protectionAt(damage, ageMs),
+      us: Math.min(grantUs + ageMs * US_PER_MS, barEndUs(bar)),
+    }));
+  const commits = timed.filter(({ entry }) => entry.kind === 'commit');
+  return commits.map(({ us }) => {
+    if (us >= leaseEndUs) return { protection: 'without_lock', us };
+    return { protection: isEndUncertain && us >= ownUs ? 'unconfirmed' : 'under_lock', us };
+  });
 }
 
 function mark(name: string, sign: string, x: number, y: number): Html {

@@ -45,7 +45,8 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
   const first = answer === 'safe' || answer === 'unjudged' ? undefined : others.shift();
   // Show an ongoing outage of Redis above the headline, so that an earlier loss does not hide it.
   const down = others.filter(([{ code }]) => code === 'not_read');
-  const { counts, times } = verdictFigures(scene.resources);
+  const { counts, oldestHold } = verdictFigures(scene.resources);
+  const tiles = [...counts.map((one) => tile(one, 'count')), tile(oldestHold, 'time')].filter(Boolean);
   const period = periodText(Math.min(scene.nowMs - sinceAtMs, RECENT_MS));
   const head = first
     ? html`<h1>${capital(first[0].statement)}.</h1>
@@ -59,19 +60,20 @@ ${findingLinks(first[0], scene)}${lockDetails(first)}
   return html`<section class="verdict ${answer}">
 ${badge(leadingAnswer(scene.verdict))}
 ${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${unmonitored}
-<div class="counts">${counts.map((one) => tile(one, 'count'))}${times.map((one) => tile(one, 'time'))}</div>
-<p class="dim">Counted over the last 15 minutes, or since the start. ${NOT_SEEN}</p>
+${tiles.length > 0 && html`<div class="counts">${tiles}</div>`}
+<p class="dim">${tiles.length > 0 && 'Counted over the last 15 minutes, or since the start. '}${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
 }
 
 /**
- * Renders one figure. CSS puts the label on top. The HTML is ordered so that it also reads well as plain text: "3
- * expired" for a count, and "Last grant 4s ago" for a time.
+ * Renders one figure, if it is measured. CSS puts the label on top. The HTML is ordered so that it also reads well as
+ * plain text: "3 expired" for a count, and "Oldest hold now 4s" for a time.
  */
-function tile({ label, value, notes }: Figure, kind: 'count' | 'time'): Html {
-  const parts = [html`<span>${label}</span> `, value ? html`<b>${value}</b> ` : html`<i>not measured</i> `];
-  return html`<p>${value && kind === 'count' ? parts.reverse() : parts}<small>${notes.join(', ')}</small></p>\n`;
+function tile({ label, value, notes }: Figure, kind: 'count' | 'time'): Part {
+  if (value === undefined) return undefined;
+  const parts = [html`<span>${label}</span> `, html`<b>${value}</b> `];
+  return html`<p>${kind === 'count' ? parts.reverse() : parts}<small>${notes.join(', ')}</small></p>\n`;
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Timeline } from '../../findings/timeline.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import { keepKey, type ShownKey, withMasks, withoutNames } from '../../model/revealed.js';
+import type { LockEvidence } from '../../text/hold-bars.js';
 import { judgeFindingPaging } from '../resources/paging.js';
 import type { Store } from '../store.js';
 import { lockWarnings } from '../troubles/lock-warnings.js';
@@ -64,21 +65,7 @@ export function createAnswers(
       keyBase64,
       sinceAtMs,
       findings: ids,
-      seenAlive: kept.flatMap(
-        ({
-          shown: {
-            holder: { owner, grantUs },
-            suspectFromUs,
-            holderAliveUs,
-          },
-        }) =>
-          holderAliveUs === undefined ? [] : [{ holder: { owner, grantUs }, suspectFromUs, holderAliveUs }],
-      ),
-      losses: kept.flatMap(({ shown: { holder, suspectFromUs, damage, loss } }) =>
-        damage
-          ? [{ holder: { owner: holder.owner, grantUs: holder.grantUs }, suspectFromUs, damage, loss }]
-          : [],
-      ),
+      ...holdEvidence(kept),
       ...withEvidence(state.timelines.read(lock), kept),
     });
   };
@@ -116,7 +103,11 @@ export function createAnswers(
           wasMutex: state.policies.wasMutex(finding.resource),
         }),
       );
-      return reveal({ ...linked(wholeFinding(kept)), paging });
+      const owners = new Set(kept.evidence.entries.map(({ owner }) => owner));
+      const near = findings.list
+        .ofLock(kept.shown.lock)
+        .filter(({ shown }) => owners.has(shown.holder.owner));
+      return reveal({ ...linked(wholeFinding(kept)), paging, ...holdEvidence(near) });
     },
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (key: Buffer) => {
@@ -182,6 +173,30 @@ export function createAnswers(
       return answer.sample === 'ok' ? { ...answer, matching } : answer;
     },
     leaseUse: (resource?: string) => state.leaseUse.read(clock.wallMs(), resource),
+  };
+}
+
+/** The parts of a lock's findings from which every picture draws their holds, so that a hold looks the same in each. */
+function holdEvidence(findings: readonly KeptFinding[]): LockEvidence {
+  return {
+    seenAlive: findings.flatMap(({ shown: { holder, suspectFromUs, holderAliveUs, connections } }) =>
+      holderAliveUs === undefined
+        ? []
+        : { holder, suspectFromUs, holderAliveUs, ...(connections && { connections }) },
+    ),
+    losses: findings.flatMap(({ shown: { holder, suspectFromUs, damage, loss }, evidence }) => {
+      if (!damage) return [];
+      const commits = evidence.entries.filter(
+        ({ kind, owner }) => kind === 'commit' && owner === holder.owner,
+      );
+      return {
+        holder,
+        suspectFromUs,
+        damage,
+        loss,
+        commitsMs: commits.flatMap(({ spanMs }) => spanMs ?? []),
+      };
+    }),
   };
 }
 

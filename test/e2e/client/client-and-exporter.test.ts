@@ -95,11 +95,11 @@ it('a sidecar reports no ghost holder for a lock that an older client holds in a
   expect(await exporter.value('redis_lock_lost_total')).toBe(1);
 });
 
-it('with a sidecar on the same Redis, the web UI says that clients probably report to it; only a second central exporter causes a double-count warning', async () => {
+it('with a sidecar on the same Redis, the web UI does not warn that reports are missing; only a second central exporter causes a double-count warning', async () => {
   await startSidecar();
   const exporter = await start(server.url);
   await connect(noEmitter()).locks.acquire('lock:stock:1', LONG);
-  await untilShown(exporter, '/', 'probably report to sidecars');
+  await untilShown(exporter, '/api/v1/resources', 'isUnheard');
   expect(await read(exporter, '/')).not.toMatch(/counts will double|do not arrive/);
   const twin = await start(server.url);
   for (const one of [exporter, twin]) await untilShown(one, '/', 'counts will double');

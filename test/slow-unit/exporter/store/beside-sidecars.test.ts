@@ -62,7 +62,7 @@ describe.each([[[]], [['--trace', 'auto']]])(
 );
 
 it.each(['--watch-connections', '--watch-connections=false'])(
-  'with %s, the web UI attributes missing client reports to sidecars if other exporters are connected, and otherwise warns',
+  'with %s, the web UI warns of missing client reports only if no other exporter is connected',
   async (flag) => {
     const beside = await fleet(flag);
     const alone = await busyShop(flag);
@@ -71,10 +71,10 @@ it.each(['--watch-connections', '--watch-connections=false'])(
     alone.every(1000, () => take('lock:stock:1', 100));
     for (const { pass } of [beside, alone]) await pass(MINUTE);
     expect(beside.answers().verdict().warnings).toEqual([]);
-    expect(beside.page()).toContain('probably report to sidecars');
+    expect(beside.answers().resources().resources).toMatchObject([{ isUnheard: true }]);
+    expect(beside.page()).not.toContain('do not arrive at this exporter');
     const page = overviewPage(alone.exporter.answers(), {}, alone.clock.wallMs());
     expect(page).toContain('do not arrive at this exporter');
-    expect(page).not.toContain('probably report to sidecars');
   },
 );
 
@@ -125,7 +125,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
         .hot(10)
         .locks.map(({ meanHoldMs }) => meanHoldMs),
     ).toEqual(Array(10).fill(null));
-    expect(page()).toContain('the reports of the lock client');
+    expect(page()).not.toContain('Lease used, P99');
     expect(page()).toContain('without short holds');
     expect(page()).not.toMatch(/\d locks? held now/);
   });

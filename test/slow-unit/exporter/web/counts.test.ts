@@ -6,6 +6,8 @@ import { busyShop, LEASE_MS } from '../../../unit/exporter/inference/busy-shop.j
 const TOKEN = '8f14e45f-ceea-467f-a8d5-1f0b0c9d7e21';
 const SELECTED = ['--key-prefix', 'lock:', '--discover'];
 
+const lastGrants = (page: string) => page.match(/(?<=data-title="Last grant"><span class="">)[^<]+/g);
+
 async function start(...flags: string[]) {
   const shop = await busyShop(...flags);
   const connection = shop.server.connect('10.1.0.2');
@@ -24,16 +26,17 @@ async function start(...flags: string[]) {
 
 describe.each(['auto', 'off'])('the verdict box of the web UI with --trace %s', (trace) => {
   it.each([0, 300])(
-    'shows the age of the last grant of a resource whose %d ms holds have stopped, while another stays busy',
+    'leaves to the table the age of the last grant of a resource whose %d ms holds have stopped, while another stays busy',
     async (holdMs) => {
-      const { every, hold, pass, box } = await start(...SELECTED, '--trace', trace);
+      const { every, hold, pass, box, page } = await start(...SELECTED, '--trace', trace);
       every(SECOND, (n) => hold(`lock:order:${n}`, 300));
       hold('lock:tag:0', 300);
       const stop = every(SECOND, (n) => hold(`lock:tag:${n}`, holdMs));
       await pass(MINUTE);
       stop();
       await pass(150_500);
-      expect(box()).toMatch(/No loss seen.*Last grant 2m\d+s ago in tag, &lt;1s ago in order/s);
+      expect(box()).toContain('No loss seen');
+      expect(lastGrants(page())).toEqual(['&lt;1s', expect.stringMatching(/^2m\d+s$/)]);
     },
   );
 
@@ -42,9 +45,8 @@ describe.each(['auto', 'off'])('the verdict box of the web UI with --trace %s', 
     for (const holdMs of [300, 400, LEASE_MS + 2000]) hold(`lock:order:${holdMs}`, holdMs);
     hold('lock:order:1', MINUTE, { leaseMs: 2 * MINUTE });
     await pass(20_500);
-    const calls =
-      trace === 'auto' ? '0 refused at once 0 failed' : 'refused at once not measured failed not measured';
-    expect(box()).toContain(`2 released in time 1 expired ${calls} Oldest hold now 20s`);
+    const calls = trace === 'auto' ? '0 refused at once 0 failed ' : '';
+    expect(box()).toContain(`2 released in time 1 expired ${calls}Oldest hold now 20s`);
   });
 
   it('counts expiries and no releases for a holder that acquires its lock again after each expiry', async () => {
@@ -76,7 +78,8 @@ it('the web UI counts a lock client’s releases, expiries and failed calls, and
   b('lock:stock:1', 100, { waitMs: 0 });
   b('lock:stock:1', 100, { waitMs: 500 });
   await pass(30 * SECOND);
-  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 failed.*Last grant 3\ds ago/);
+  expect(box()).toMatch(/1 released in time 1 expired 1 refused at once 1 failed/);
+  expect(lastGrants(page())).toEqual([expect.stringMatching(/^3\ds$/)]);
   expect(page()).toContain('>Yes<');
 });
 
@@ -107,7 +110,7 @@ it('the web UI says that a loss would "Usually" page when it can only be inferre
 
 it('the web UI’s verdict box lists discovered keys that are not monitored', async () => {
   const { every, send, pass, box, clock } = await start('--trace', 'auto');
-  expect(box()).toContain('released in time not measured expired not measured refused at once not measured');
+  expect(box()).not.toMatch(/released in time|not measured|Counted over/);
   every(2 * SECOND, () => send('SET', 'scheduler_lock_report', `${clock.wallMs()}999999`));
   await pass(2 * MINUTE);
   expect(box()).toContain('Not monitored: scheduler_lock_report');

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ExporterRequest } from '../../../../exporter/cli/ask.js';
+import type { Damage } from '../../../../exporter/findings/damage.js';
+import { NOBODY } from '../../../../exporter/findings/finding.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
 import { briefTimeline } from '../../../../exporter/text/excerpt.js';
@@ -13,8 +15,10 @@ const START_US = 1_796_000_000_000_000;
 
 /** A client's wall time so long after the start. */
 const wall = (ms: number) => ({ atMs: A.atMs + ms });
-const textOf = (entries: readonly TimelineEntry[]) =>
-  timelineText({ store: 'orders', lock: LOCK, entries, omitted: null, sinceAtMs: A.atMs });
+const textOf = (entries: readonly TimelineEntry[], damage?: Damage) => {
+  const losses = damage ? [{ holder: { ...NOBODY, owner: A.owner }, suspectFromUs: null, damage }] : [];
+  return timelineText({ store: 'orders', lock: LOCK, entries, omitted: null, sinceAtMs: A.atMs, losses });
+};
 
 const overlap: TimelineEntry[] = [
   { ...A, kind: 'acquire', outcome: 'acquired', serverUs: START_US, leaseMs: 300, spanMs: 2 },
@@ -40,8 +44,8 @@ const overlap: TimelineEntry[] = [
 ];
 
 describe('a lock’s timeline as text', () => {
-  const drawn = (entries: TimelineEntry[]) => {
-    const lines = textOf(entries).split('\n');
+  const drawn = (entries: TimelineEntry[], damage?: Damage) => {
+    const lines = textOf(entries, damage).split('\n');
     return lines.flatMap((line) => /\|(.*)\|/.exec(line)?.[1]?.trimEnd() ?? []);
   };
   const granted = { ...A, kind: 'acquire', outcome: 'acquired', serverUs: START_US, leaseMs: 800 } as const;
@@ -160,7 +164,7 @@ describe('a lock’s timeline as text', () => {
       { ...A, kind: 'overlap', cause: 'slow_work', serverUs: START_US + 300_000, latestFence: 101 },
     ];
     const text = textOf([...overlap, ...found]);
-    expect(text).toContain('# work under the lease, ! work without it, > not known to have ended');
+    expect(text).toContain('# held, ! worked without the lock, > no end seen');
     const scale = text.split('\n').find((line) => line.endsWith('600.000 ms'));
     expect(scale).toHaveLength('aaaaaaaa  |'.length + 60);
     expect(scale?.indexOf('0')).toBe('aaaaaaaa  |'.length);
@@ -179,7 +183,10 @@ describe('a lock’s timeline as text', () => {
         leaseMs: 800,
         spanMs: 401,
       } as const;
-      expect(drawn([granted, found, { ...released, ...settled }])).toEqual(['?'.repeat(40) + '!'.repeat(20)]);
+      const entries = [granted, found, { ...released, ...settled }];
+      const damage = { confirmedMs: 0, goneMs: 400, endMs: 600 };
+      expect(drawn(entries, damage)).toEqual(['?'.repeat(40) + '!'.repeat(20)]);
+      expect(textOf(entries, damage)).toContain('? not confirmed by Redis,');
     },
   );
 
@@ -212,7 +219,9 @@ describe('a lock’s timeline as text', () => {
       serverUs: START_US + 599_000,
       leaseMs: 800,
     } as const;
-    expect(drawn([granted, found, { ...released, ...settled }])).toEqual([`${'?'.repeat(59)}!`]);
+    expect(
+      drawn([granted, found, { ...released, ...settled }], { confirmedMs: 0, goneMs: 599, endMs: 600 }),
+    ).toEqual([`${'?'.repeat(59)}!`]);
   });
 
   it('draws a hold as unprotected from the next holder’s grant, even if the loss was noticed only at the release', () => {
@@ -228,6 +237,16 @@ describe('a lock’s timeline as text', () => {
       '?'.repeat(30) + '!'.repeat(30),
       ' '.repeat(30) + '#'.repeat(30),
     ]);
+  });
+
+  it('draws no work without the lock for a lost hold whose end is unknown, unless it committed late', () => {
+    const found = { ...A, ...wall(850), kind: 'lost', outcome: 'deadline', spanMs: 850 } as const;
+    const damage = { confirmedMs: 0, goneMs: 800 };
+    expect(drawn([granted, found], damage)[0]).toMatch(/^\?+>+$/);
+    const losses = [
+      { holder: { ...NOBODY, owner: A.owner }, suspectFromUs: null, damage, commitsMs: [1600] },
+    ];
+    expect(barsText([granted, found], losses)).toContain(`|${'?'.repeat(30)}${'!'.repeat(30)}|>`);
   });
 
   it('draws a hold as protected until its release when the client gave it up at maxHoldMs', () => {
@@ -246,7 +265,9 @@ describe('a lock’s timeline as text', () => {
       serverUs: START_US + 1_200_000,
       leaseMs: 0,
     } as const;
-    expect(drawn([granted, found, wrongType, next])[0]).toBe('?'.repeat(15) + '!'.repeat(15));
+    expect(drawn([granted, found, wrongType, next], { confirmedMs: 0, goneMs: 300, endMs: 600 })[0]).toBe(
+      '?'.repeat(15) + '!'.repeat(15),
+    );
     expect(textOf([granted, wrongType])).toMatch(/~600 +aaaaaaaa {2}release error/);
   });
 
@@ -459,8 +480,8 @@ it('the timeline extends an expired hold’s bar for as long as its holder is kn
     { ...watched, kind: 'expired', serverUs: START_US + 1e6 },
   ];
   const expired = { holder: { owner: A.owner }, suspectFromUs: START_US + 1e6 } as ShownFinding;
-  expect(barsText(entries, expired)).toContain(`|${'#'.repeat(60)}|>`);
-  const lost = barsText(entries, { ...expired, holderAliveUs: START_US + 4e6 });
+  expect(barsText(entries, [expired])).toContain(`|${'#'.repeat(60)}|>`);
+  const lost = barsText(entries, [{ ...expired, holderAliveUs: START_US + 4e6 }]);
   expect(lost).toContain(`|${'#'.repeat(15)}${'!'.repeat(45)}|>`);
-  expect(lost).toContain('! alive without it');
+  expect(lost).toContain('! alive without the lock');
 });

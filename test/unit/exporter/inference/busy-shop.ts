@@ -70,9 +70,12 @@ export async function busyShop(...flags: string[]) {
       jointCommands: false,
       onWarning() {},
     });
-    return (key: string, holdMs: number, options = {}) =>
+    return (key: string, holdMs: number, options = {}, commitsMs: readonly number[] = []) =>
       void client
-        .withLock(key, { leaseMs: LEASE_MS, watchdog: false, ...options }, () => process.sleep(holdMs))
+        .withLock(key, { leaseMs: LEASE_MS, watchdog: false, ...options }, (lease) => {
+          for (const ms of commitsMs) void process.sleep(ms).then(() => lease.committed());
+          return process.sleep(holdMs);
+        })
         .then(
           () => (truth.released += 1),
           () => {},

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { findingFacts } from '../../../../exporter/text/finding.js';
+import { evidenceOf } from '../../../../exporter/text/hold-bars.js';
 import { barsText, timelineText } from '../../../../exporter/text/timeline.js';
 import { makeStore } from './make-store.js';
 
@@ -30,8 +31,10 @@ it('a finding pages on its own, without referring to the previous finding, when 
 it('a lock’s timeline draws a hold with the same bar as the finding for that hold', async () => {
   const { first, answers } = await withOverruns(500);
   const bar = (text: string) => /\|.*\|/.exec(text)?.[0];
-  expect(bar(timelineText(answers.timeline(first.lock)))).toBe(bar(barsText(first.entries, first)));
-  expect(bar(barsText(first.entries, first))).toContain('#!');
+  expect(bar(timelineText(answers.timeline(first.lock)))).toBe(
+    bar(barsText(first.entries, evidenceOf(first))),
+  );
+  expect(bar(barsText(first.entries, evidenceOf(first)))).toContain('#!');
 });
 
 it('the alert text of an abandoned hold says that it sends no page itself, and points to the central exporter', async () => {

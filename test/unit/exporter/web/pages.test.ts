@@ -128,12 +128,6 @@ it('the html template escapes interpolated values, except nested html fragments'
   );
 });
 
-it('the web UI suggests --sample-mode for the "Expired" column only if no resource is watched', () => {
-  const swept: ResourceFigures = { ...WATCHED, resource: 'job', sources: ['sweep'], expired: null };
-  expect(pageOf({ resources: [swept] })).toMatch(/“Expired” needs .{0,10}--sample-mode/);
-  expect(pageOf({ resources: [swept, WATCHED] })).toContain('“Expired” needs change notifications');
-});
-
 describe('the link of an incident’s page', () => {
   const published = (id: string, ...kinds: ('lost' | 'failover' | 'incident')[]) =>
     found('lost', { id, publishedAs: [{ resource: 'stock', kinds, atMs: NOW_MS }] });
@@ -194,7 +188,8 @@ describe('the verdict on the web UI’s overview', () => {
     expect(page).toContain(`<title>${word} · `);
     expect(/<h1>(.*)<\/h1>/.exec(page)?.[1]?.toLowerCase()).toContain(statement.toLowerCase());
     expect(page.includes('Next step:')).toBe(word !== 'No loss seen');
-    expect(page).toMatch(/Oldest hold.*Last grant.*without a lock is not seen/s);
+    expect(page).toMatch(/without a lock is not seen/);
+    expect(/<section class="verdict.*?<\/section>/s.exec(page)?.[0]).not.toMatch(/Last grant|not measured</);
   });
 
   it('stays safe for a monitored resource when another database has unmonitored locks', () => {
@@ -247,7 +242,7 @@ describe('the verdict on the web UI’s overview', () => {
 describe('the web UI’s table of resources', () => {
   const titles = (page: string) => page.match(/(?<=<th class="number">)[^<]+/g);
 
-  it('omits the columns for which no resource has data, and names the flag that would add them', () => {
+  it('omits the columns for which no resource has data', () => {
     const page = pageOf({});
     expect(titles(page)).toEqual([
       'Lease used, P99',
@@ -256,8 +251,19 @@ describe('the web UI’s table of resources', () => {
       'Longest hold',
       'Last grant',
     ]);
-    expect(page).toContain('“Failure rate”, “Unlock returned 0”, “Lost” need <code>--trace auto</code>');
     expect(page).toContain('1.2s</span><small>lease 30s');
+  });
+
+  it.each<[string, string, Partial<ResourceFigures>]>([
+    ['many locks expired under their holders', 'all of it', { lost: 50, allExpired: 50 }],
+    ['many holders were seen alive after the expiry', 'all of it', { overruns: 50, allExpired: 50 }],
+    ['many locks were removed', '–', { lost: 50, allExpired: 0 }],
+    ['less than one hold in 100 was lost', '≤ 25%', { lost: 2, allExpired: 2 }],
+    ['many keys expired on purpose', '≤ 25%', { lost: 0, allExpired: 50 }],
+    ['the lost holds were measured', '&gt; 150%', { lost: 50, leaseUseP99: { above: 1.5, atMost: 2 } }],
+  ])('if %s, shows the lease use as "%s"', (_, shown, facts) => {
+    const page = pageOf({ resources: [{ ...WATCHED, ...facts }] });
+    expect(/data-title="Lease used, P99"><span class="\w*">([^<]+)/.exec(page)?.[1]).toBe(shown);
   });
 
   it('shows a dash instead of 0 for a figure that is measured only for another resource', () => {
@@ -343,7 +349,7 @@ describe('the web UI’s view of one lock', () => {
     lockPage(
       {
         status: () => ({ store: 'orders', version: '1', uptimeS: 600, stores: [STORE] }),
-        timeline: () => ({ ...LOCK, sinceAtMs: 0, entries }),
+        timeline: () => ({ ...LOCK, sinceAtMs: 0, entries, seenAlive: findings }),
         verdict: () => ({
           answer: 'safe',
           sinceAtMs: 0,
