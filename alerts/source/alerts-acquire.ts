@@ -6,11 +6,6 @@ import { percent, type Thresholds } from './thresholds.js';
 export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
   const { durations, limits, floors } = thresholds;
   const state = { subject: 'acquire', signal: 'state', scope: 'resource' } as const;
-  const lastMinute = {
-    comment: `Calls that timed out or had an error in the last ${duration(durations.recoveryWindow)}.`,
-    record: 'resource:redis_lock_failed_calls:increase75s',
-    expr: increases(counted('failedCalls'), durations.recoveryWindow),
-  };
   const pageRatio = failureRatio('5m', durations.pageWindow, floors.acquires);
   const ticketRatio = failureRatio('15m', durations.ticketWindow, floors.acquires);
   return [
@@ -19,7 +14,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'AcquireFailing',
       needs: 'trace_always',
       severity: 'critical',
-      ...whileFailing(pageRatio, limits.acquireFailing, lastMinute, durations.acquireFailingFor),
+      ...unlessRecovered(pageRatio, limits.acquireFailing, durations.acquireFailingFor, thresholds),
       threshold: `over ${percent(limits.acquireFailing)} of calls in ${duration(durations.pageWindow)}`,
       pending: durations.acquireFailingFor,
       keep: durations.acquireFailingKeep,
@@ -32,11 +27,11 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'AcquireFailureRateHigh',
       needs: 'trace_always',
       severity: 'warning',
-      ...whileFailing(
+      ...unlessRecovered(
         ticketRatio,
         limits.acquireFailureRateHigh,
-        pageRatio,
         durations.acquireFailureRateHighFor,
+        thresholds,
       ),
       threshold: `over ${percent(limits.acquireFailureRateHigh)} of calls in ${duration(durations.ticketWindow)}`,
       pending: durations.acquireFailureRateHighFor,
@@ -74,14 +69,30 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
 }
 
 /**
- * The condition that `ratio` exceeds its limit, unless the failures have stopped. Otherwise the calls of a short outage
- * would stay in the window until `for` has passed, and notify when all is well again. Failures that come and go for
- * longer than `pending` still alert, at most that much later.
- * @param lately the failures in a shorter window
+ * The condition that `ratio` exceeds its limit, unless an outage caused that and is over. Its calls would otherwise stay
+ * in the window until `for` has passed, and notify when all is well again. Errors that keep coming back still alert, at
+ * most `pending` later.
  */
-function whileFailing(ratio: RecordingRule, limit: number, lately: RecordingRule, pending: number) {
-  const hasStopped = `${lately.record} == 0 unless ${ratio.record} offset ${duration(pending)} > ${limit}`;
-  return when(ratio, `> ${limit}\nunless (${hasStopped})`, lately);
+function unlessRecovered(
+  ratio: RecordingRule,
+  limit: number,
+  pending: number,
+  { durations, limits }: Thresholds,
+) {
+  const { bridge, ticketWindow } = durations;
+  const now = (counter: string) => `sum by (${RESOURCE}) (irate(redis_lock_${counter}[${duration(bridge)}]))`;
+  const errors = counted('failedCalls').replace('"}', '|wait_limit|deadline"}');
+  const recovered = {
+    comment:
+      'Resources whose calls succeed again, after most failures were errors of Redis or the connection.',
+    record: 'resource:redis_lock_acquire_failures:recovered',
+    expr: [
+      `${now(counted('failedCalls'))}\n< ${limits.recovered} * ${now('acquire_total')}`,
+      `and ${increases(errors, ticketWindow)}\n> ${increases(counted('failedCalls'), ticketWindow)} / 2`,
+    ].join('\n'),
+  };
+  const isRepeated = `max_over_time(${ratio.record}[${duration(ticketWindow)}] offset ${duration(pending)}) > ${limit}`;
+  return when(ratio, `> ${limit}\nunless (${recovered.record} unless ${isRepeated})`, recovered);
 }
 
 /**

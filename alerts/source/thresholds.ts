@@ -90,8 +90,6 @@ export const THRESHOLDS = {
      * fault.
      */
     pageWindow: 5 * MINUTE,
-    /** Calls count as no longer failing after this range without a failure. Its scrapes cover a minute. */
-    recoveryWindow: 75,
     /**
      * Range of the rates that open tickets. It is longer, to cover rarely used locks, and because tickets are not
      * urgent.
@@ -218,6 +216,8 @@ export const THRESHOLDS = {
     acquireFailing: TROUBLE_LIMITS.failingShare,
     /** Share of failed calls that opens a ticket. Capacity or Redis has a problem, but most calls still succeed. */
     acquireFailureRateHigh: 0.2,
+    /** Share of failed calls between two scrapes below which an outage is over. It allows for the usual time-outs. */
+    recovered: 0.05,
     /**
      * P99 of hold time divided by lease that pages. It equals a bucket bound, because quantiles are interpolated within
      * a bucket: with a limit of 1, holds of 0.99 leases could page.

@@ -498,9 +498,13 @@ groups:
 - name: redis-lock-alerts-states
   interval: 30s
   rules:
-  # Calls that timed out or had an error in the last 75s.
-  - record: resource:redis_lock_failed_calls:increase75s
-    expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[75s]))
+  # Resources whose calls succeed again, after most failures were errors of Redis or the connection.
+  - record: resource:redis_lock_acquire_failures:recovered
+    expr: |-
+      sum by (cluster, namespace, job, store, resource) (irate(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[2m]))
+      < 0.05 * sum by (cluster, namespace, job, store, resource) (irate(redis_lock_acquire_total[2m]))
+      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed|wait_limit|deadline"}[15m]))
+      > sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[15m])) / 2
   # Share of the calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls in 5m.
   - record: resource:redis_lock_acquire_failures:max_ratio5m
     expr: |-
@@ -552,7 +556,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
-        unless (resource:redis_lock_failed_calls:increase75s == 0 unless resource:redis_lock_acquire_failures:max_ratio5m offset 5m > 0.5)
+        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
         unless resource:redis_lock_no_page:for_states
       )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
@@ -573,7 +577,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
-        unless (resource:redis_lock_failed_calls:increase75s == 0 unless resource:redis_lock_acquire_failures:max_ratio5m offset 5m > 0.5)
+        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
         and resource:redis_lock_no_page:for_states
       )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
@@ -1441,7 +1445,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio15m > 0.2
-        unless (resource:redis_lock_acquire_failures:max_ratio5m == 0 unless resource:redis_lock_acquire_failures:max_ratio15m offset 20m > 0.2)
+        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m) > 0.2)
       )
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
     for: 20m

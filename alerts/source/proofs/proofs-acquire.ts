@@ -18,11 +18,14 @@ function calls(
   ];
 }
 
-/** Ten calls a minute, and in the minutes of an outage a hundred, because callers retry. All of those fail. */
-function retried(isDown: (minute: number) => boolean): Line[] {
+/**
+ * A hundred calls a minute, of which `usual` fail. In the bad minutes there are a thousand, because callers retry, and all
+ * of those fail.
+ */
+function retried(isBad: (minute: number) => boolean, reason = 'connection', usual = 0): Line[] {
   return [
-    counter('redis_lock_acquire_total', WAITS, (now) => (isDown(now) ? 100 : 10)),
-    counter(FAILURES, { ...WAITS, reason: 'connection' }, (now) => (isDown(now) ? 100 : 0)),
+    counter('redis_lock_acquire_total', WAITS, (now) => (isBad(now) ? 1000 : 100)),
+    counter(FAILURES, { ...WAITS, reason }, (now) => (isBad(now) ? 1000 : usual)),
   ];
 }
 
@@ -73,8 +76,8 @@ function failing(page: 'true' | 'false'): Proof {
     silent: {
       'the standbys of a leader give up': [...calls(100, 100, undefined, 'unknown'), expected(1), ...noPage],
       ...declaredTimeouts(page),
-      'calls failed for five minutes, and succeed again': [
-        ...retried((now) => now > 82 && now <= 87),
+      'calls failed for four minutes, and succeed again': [
+        ...retried((now) => now > 82 && now <= 86, 'connection', 9),
         ...calls(100, 50, undefined, 'try', 'contended'),
         ...noPage,
       ],
@@ -87,6 +90,14 @@ function failing(page: 'true' | 'false'): Proof {
       'errors of Redis at a leader': [
         ...calls(4.01, 2.0451, 90, 'wait', 'connection'),
         policyLine({ kind: 'leader', page }),
+      ],
+      'callers of a stuck lock come in a rush, and others succeed afterwards': [
+        ...retried((now) => now > 72 && now <= 76, 'wait_limit'),
+        ...noPage,
+      ],
+      'more than one call in twenty goes on failing after the errors': [
+        ...retried((now) => now > 72 && now <= 76, 'connection', 5.5),
+        ...noPage,
       ],
       'Redis is down in two of every four minutes': [
         ...retried((now) => now >= ONSET - 4 && now < 90 && now % 4 < 2),
