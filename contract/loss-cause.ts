@@ -16,6 +16,8 @@ export const LOSS_FIELDS = [
   'renewalError',
   'isConnectionClosed',
   'isServerChanged',
+  'isServerInDoubt',
+  'checkedMs',
   'form',
 ] as const;
 export type LossFacts = Readonly<Pick<LostEvent, (typeof LOSS_FIELDS)[number]>>;

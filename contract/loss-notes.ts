@@ -9,12 +9,13 @@ export const NOTES_KEY = 'redis-lock-fence:losses';
 /** Field of a stream entry that has the note, as JSON. Readers ignore other fields. */
 export const NOTE_FIELD = 'note';
 /** Maximum length of the stream. Together with `MAX_NOTE_BYTES`, it keeps the stream below 1 MB. */
-export const MAX_NOTES = 256;
+export const MAX_NOTES = 320;
 export const MAX_NOTE_BYTES = 3000;
 /** The stream expires this long after its last note. */
 export const NOTES_TTL_MS = 86_400_000;
 /**
  * When lost work ends, the client repeats its note with the field `work` and this `delayMs`. Older exporters skip such
- * an "end" as too old. With the true delay, one that had missed the note would count the loss again.
+ * an "end" as too old. With the true delay, one that had missed the note would count the loss again. After the reply to
+ * its release, the client repeats the end as an "answer", whose `work` says whether anybody else had the lock.
  */
 export const END_DELAY_MS = 2 * NOTES_TTL_MS;

@@ -41,7 +41,7 @@ export interface FoundLoss {
   readonly work?: WorkEnd;
 }
 
-export type Writes = Omit<WorkEnd, 'endMs'>;
+export type Writes = Pick<WorkEnd, 'committedMs' | 'acceptedMs' | 'rejectedMs'>;
 
 /**
  * The members of `Hold` that its renewals, checks, release and registry use. The interface avoids an import cycle with
@@ -60,7 +60,9 @@ export interface HeldLock extends RosterMember {
   readonly keepUntilMs: number;
   /** The Redis process that last confirmed the lease. */
   readonly confirmedBy: RedisRun;
-  /** Why renewals have failed since then. */
+  /** The hold's age when it sent the last check that Redis confirmed. */
+  readonly checkedMs: number | undefined;
+  /** Why renewals have failed since `confirmedBy` replied. */
   renewalFailure: FailureFacts | undefined;
   /** The writes that the work has reported. */
   readonly writes: Writes | undefined;
@@ -86,4 +88,14 @@ export interface HeldLock extends RosterMember {
   notifyClosing(): void;
   abortIdleWork(): void;
   ended(): void;
+}
+
+/**
+ * Whether the latest reply came from the server that granted the lock, as far as is known. In a cluster, this is
+ * assumed as long as no node has left. Only then can times be compared, because a new master may report a grant time
+ * that the old master's clock wrote.
+ */
+export function isOnOneServer({ serverClock: { redisRun }, grant }: HeldLock): boolean {
+  const granted = grant.time.redisRun;
+  return redisRun === granted || redisRun?.isSameServer(granted) === true;
 }

@@ -57,6 +57,7 @@ export class Hold implements DeadlineItem, HeldLock {
   readonly #context: ClientContext;
   readonly serverClock = new ServerClock();
   confirmedBy: RedisRun;
+  checkedMs: number | undefined;
   renewalFailure: FailureFacts | undefined;
   writes: Writes | undefined;
   noteEnd: NoteEnd | undefined;
@@ -171,8 +172,9 @@ export class Hold implements DeadlineItem, HeldLock {
     }
   }
 
-  /** Applies a check that confirmed the lease. Has an effect only while the hold is in doubt. */
+  /** Applies a check that confirmed the lease. Its `leftMs` counts only while the hold is in doubt. */
   confirm(leftMs: number | null, sent: SendTime): void {
+    this.checkedMs = Math.max(this.checkedMs ?? 0, sent.sentMs - this.grant.sentMs);
     if (!this.isInDoubt) return;
     this.term.confirm(leftMs, sent);
     this.#context.deadlines.set(this, this.term.endMs);

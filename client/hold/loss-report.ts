@@ -5,14 +5,14 @@ import { duration } from '../events/client-event.js';
 import { isClosedForGood } from '../redis/lock-connection.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { FailureFacts } from '../results.js';
-import type { FoundLoss, HeldLock } from './held-lock.js';
+import { type FoundLoss, type HeldLock, isOnOneServer } from './held-lock.js';
 
 /**
  * Emits the event of a lost lock. Also records the loss in a Redis stream, unless the hold has only reached
  * `maxHoldMs`.
  */
 export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLoss): LossFacts {
-  const { identity, grant, term, renewalFailure, confirmedBy } = hold;
+  const { identity, grant, term, renewalFailure, confirmedBy, checkedMs } = hold;
   const { nowMs, answer, isAfterMaxHold } = found;
   // If the monotonic clock still shows time left, the lease may have ended while the machine slept.
   const sleptMs = nowMs < term.leaseEndMs ? hold.sleptThroughMs() : 0;
@@ -20,6 +20,8 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
   const sinceGrantMs = nowMs - grant.sentMs + sleptMs;
   const latest = latestGrant(answer);
   const { redisRun } = hold.serverClock;
+  // A Cluster does not say which node replied, so there a missing key may mean a new master.
+  const isInDoubt = !isOnOneServer(hold) || (answer !== undefined && context.redis.isCluster);
   const fields = {
     kind: 'lost',
     by,
@@ -36,6 +38,8 @@ export function emitLoss(context: ClientContext, hold: HeldLock, found: FoundLos
       confirmedBy.id &&
       redisRun?.id &&
       confirmedBy.id !== redisRun.id && { isServerChanged: true }),
+    ...(isInDoubt && { isServerInDoubt: true }),
+    ...(checkedMs !== undefined && { checkedMs: duration(checkedMs) }),
     ...latest,
     ...(isAfterMaxHold && { isAfterMaxHold }),
   } as const;

@@ -69,6 +69,17 @@ function judgeNotOwned(answer: OkAnswer<ReleaseReply>, reply: NotOwned, hold: Se
   return { result, foundLost, gone: isDoubtful ? undefined : reply, needsCleanUp: false };
 }
 
+/**
+ * Whether anybody else had the lock during the work, by the reply of the server that granted it. Undefined if the reply
+ * does not show that: it names only the latest grant, and a holder without a fencing token leaves no trace.
+ */
+export function hadOtherHolder(reply: ReleaseReply, hold: SettledHold): boolean | undefined {
+  if (reply.word === 'released') return false;
+  if (reply.word === 'wrong_type') return undefined;
+  if (wasGrantedBefore(reply, hold)) return true;
+  return reply.word === 'expired' && reply.latestFence === hold.fence ? false : undefined;
+}
+
 /** Whether another owner was granted the lock before the work finished, by Redis's own clock. */
 function wasGrantedBefore(
   { latestFence, latestGrantUs }: NotOwned,

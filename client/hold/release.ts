@@ -5,8 +5,8 @@ import { duration, type EventFields, reasonOf } from '../events/client-event.js'
 import { type Answer, Command, type CommandHandler } from '../redis/command.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { ReleaseResult } from '../results.js';
-import type { HeldLock } from './held-lock.js';
-import { judgeReleaseReply } from './release-verdict.js';
+import { type HeldLock, isOnOneServer } from './held-lock.js';
+import { hadOtherHolder, judgeReleaseReply, type SettledHold } from './release-verdict.js';
 
 /** Values captured at the moment when the work finished. */
 interface Settled {
@@ -30,12 +30,19 @@ export function releaseHold(
       onAnswer: (answer) => resolve(endHold(context, hold, settled, answer)),
     };
     new Command(context, handler, context.commandTimeoutMs);
-    hold.noteEnd?.(workOf(hold, settledMs));
+    hold.noteEnd?.ended(workOf(hold, settledMs));
   });
 }
 
 function workOf({ grant, writes }: HeldLock, settledMs: number): WorkEnd {
   return { endMs: duration(settledMs - grant.sentMs), ...writes };
+}
+
+/** The facts that the reply to a lost hold's release adds; undefined if there are none. */
+function shownBy(reply: ReleaseReply, hold: HeldLock, state: SettledHold): Partial<WorkEnd> | undefined {
+  if (!isOnOneServer(hold)) return { isServerInDoubt: true };
+  const hadOther = hadOtherHolder(reply, state);
+  return hadOther === undefined ? undefined : { hadOtherHolder: hadOther };
 }
 
 function endHold(
@@ -49,19 +56,23 @@ function endHold(
   const settledUs = serverClock.lowerBoundUs(settledMs);
   const comparableUs = isOnOneServer(hold) ? settledUs : undefined;
   const isNamed = serverClock.redisRun?.id !== undefined;
-  const { result, foundLost, gone, needsCleanUp } = judgeReleaseReply(answer, {
+  const state = {
     fence: hold.identity.fence,
     leaseEndMs: hold.term.leaseEndMs,
     settledUs: comparableUs,
     wasLost: hold.knownLoss !== undefined && !hold.isLostOnlyByMaxHold,
-  });
+  };
+  const { result, foundLost, gone, needsCleanUp } = judgeReleaseReply(answer, state);
+  const shown =
+    (foundLost || hold.knownLoss !== undefined) && answer.ok ? shownBy(answer.reply, hold, state) : undefined;
+  if (shown) hold.noteEnd?.answered({ ...workOf(hold, settledMs), ...shown });
   if (foundLost)
     hold.reportLoss({
       by: 'release',
       nowMs: answer.receivedMs,
       loopDelayMs,
       answer: gone,
-      work: workOf(hold, settledMs),
+      work: { ...workOf(hold, settledMs), ...shown },
     });
   if (needsCleanUp) context.cleanUp.start({ ...grant.args, leaseMs: hold.term.longestLeaseMs }, keepUntilMs);
   const fields = {
@@ -74,7 +85,7 @@ function endHold(
     lost: hold.knownLoss !== undefined,
     loopDelayMs: duration(loopDelayMs),
   } as EventFields;
-  if (hold.knownLoss !== undefined) Object.assign(fields, hold.writes);
+  if (hold.knownLoss !== undefined) Object.assign(fields, hold.writes, shown);
   if (result.outcome !== 'released') Object.assign(fields, reasonOf(result), latestGrant(gone));
   // Omit `settledUs` if the reply may come from another server than the grant, and that server's id is unknown. The
   // exporter would compare it with the first server's times. `latestGrantUs` is still sent, because if both times were
@@ -87,14 +98,4 @@ function endHold(
   context.events.emit(hold.identity, fields, stamp);
   hold.ended();
   return result;
-}
-
-/**
- * Whether the latest reply came from the server that granted the lock, as far as is known. In a cluster, this is
- * assumed as long as no node has left. Only then can times be compared, because a new master may report a grant time
- * that the old master's clock wrote.
- */
-function isOnOneServer({ serverClock: { redisRun }, grant }: HeldLock): boolean {
-  const granted = grant.time.redisRun;
-  return redisRun === granted || redisRun?.isSameServer(granted) === true;
 }

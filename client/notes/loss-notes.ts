@@ -6,6 +6,7 @@ import { ownerDigest } from '../../contract/lock-id.js';
 import { CONTRACT_VERSION } from '../../contract/wire/constants.js';
 import type { LostEvent, WorkEnd } from '../../contract/wire/event.js';
 import type { Note } from '../../contract/wire/note.js';
+import { ANSWER_PREFIX, END_PREFIX } from '../../lua/note-script.js';
 import { type LockName, resourceGroupOf } from '../events/lock-name.js';
 import type { LockConnection } from '../redis/lock-connection.js';
 import type { Warnings } from '../warnings.js';
@@ -25,10 +26,19 @@ const NOTES_PER_NAME = 100;
  */
 const MAX_COUNTS = 1000;
 
-/** Maximum ends of lost work in each `WINDOW_MS`. They do not use up the limits of the notes. */
+/**
+ * Maximum ends of lost work in each `WINDOW_MS`, and as many answers that name a second holder although their end was
+ * left out. They do not use up the limits of the notes.
+ */
 const ENDS_PER_CLIENT = 20;
 
-export type NoteEnd = (work: WorkEnd) => void;
+/** Adds to the note of a loss. */
+export interface NoteEnd {
+  /** Call it before the reply to the release, because the process may exit next. */
+  ended(work: WorkEnd): void;
+  /** Call it if the reply to the release has added facts. */
+  answered(work: WorkEnd): void;
+}
 
 /** Fields that all notes of one client share. */
 export type NoteSender = Pick<Note, 'store' | 'isStoreSet' | 'db' | 'app' | 'instance'>;
@@ -41,7 +51,7 @@ export class LossNotes {
   readonly #counts = new Map<string, number>();
   #windowEndMs = Number.NEGATIVE_INFINITY;
   #limited = 0;
-  #ends = 0;
+  #added = { ends: 0, others: 0 };
 
   /**
    * @param connections the servers to write to. For a Redlock these are all masters, because the exporter may read any
@@ -61,7 +71,7 @@ export class LossNotes {
   /**
    * Queues a note. `sendNewNotes` writes it later, together with the other losses that the same stall of the process
    * caused.
-   * @returns the function to call when the work ends; undefined if the note was dropped, or already has that end
+   * @returns undefined if the note was dropped, or already has that end
    */
   leave(
     event: LostEvent,
@@ -84,9 +94,19 @@ export class LossNotes {
     } as const;
     for (const writer of this.#writers) writer.add(group, note);
     if (hold.work) return undefined;
-    return (work) => {
-      if (!this.#admitsEnd()) return;
-      for (const writer of this.#writers) writer.addEnd(group, { ...note, work });
+    const add = (kind: string, work: WorkEnd): void => {
+      for (const writer of this.#writers) writer.addEnd(kind, { ...note, work });
+    };
+    let hasEnd = false;
+    return {
+      ended: (work) => {
+        hasEnd = this.#admitsAdded('ends');
+        if (hasEnd) add(END_PREFIX + group, work);
+      },
+      answered: (work) => {
+        if (hasEnd || (work.hadOtherHolder && this.#admitsAdded('others')))
+          add(ANSWER_PREFIX[work.hadOtherHolder ? 'other' : 'rest'] + event.owner, work);
+      },
     };
   }
 
@@ -103,14 +123,14 @@ export class LossNotes {
     const nowMs = this.#clock.monoMs();
     if (nowMs < this.#windowEndMs) return;
     this.#counts.clear();
-    this.#ends = 0;
+    this.#added = { ends: 0, others: 0 };
     this.#windowEndMs = nowMs + WINDOW_MS;
   }
 
-  #admitsEnd(): boolean {
+  #admitsAdded(kind: 'ends' | 'others'): boolean {
     this.#resetIfDue();
-    this.#ends += 1;
-    return this.#ends <= ENDS_PER_CLIENT;
+    this.#added[kind] += 1;
+    return this.#added[kind] <= ENDS_PER_CLIENT;
   }
 
   #admits(group: string, name: string): boolean {

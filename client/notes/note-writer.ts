@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../contract/clock.js';
 import { END_DELAY_MS, MAX_NOTE_BYTES, NOTES_KEY } from '../../contract/loss-notes.js';
 import type { Note } from '../../contract/wire/note.js';
-import { END_PREFIX, NOTE_SCRIPT } from '../../lua/note-script.js';
+import { NOTE_SCRIPT } from '../../lua/note-script.js';
 import { duration } from '../events/client-event.js';
 import { guarded, isReady } from '../redis/database-check.js';
 import { isEnded, type LockConnection } from '../redis/lock-connection.js';
@@ -19,8 +19,8 @@ import { SpareConnection } from './spare-connection.js';
  * waiting.
  */
 export const MAX_WAITING_NOTES = 200;
-/** Maximum ends that wait besides the notes. */
-const MAX_WAITING_ENDS = 20;
+/** Maximum ends and answers that wait besides the notes. */
+const MAX_WAITING_ENDS = 60;
 /** Age at which an unwritten note is dropped, because so old a loss would no longer page anybody. */
 const GIVE_UP_MS = 900_000;
 /** First and longest pause between two attempts. */
@@ -92,11 +92,11 @@ export class NoteWriter {
     else this.#new.push(this.#queue({ group, note, isEnd: false }));
   }
 
-  /** Sends the end of lost work at once, because the process may exit next. It waits only behind unsent notes. */
+  /** Sends an end or an answer at once, because the process may exit next. It waits only behind unsent notes. */
   addEnd(group: string, note: PendingNote['note']): void {
     const notes = this.#notes();
     if (this.#pending.size - notes.length >= MAX_WAITING_ENDS) return;
-    const end = this.#queue({ group: END_PREFIX + group, note, isEnd: true });
+    const end = this.#queue({ group, note, isEnd: true });
     if (notes.every(({ inFlight }) => inFlight))
       void this.#send([end], this.spare?.inPlaceOfCluster ?? this.#redis);
   }

@@ -186,6 +186,11 @@ const checkEvent = z.discriminatedUnion('outcome', [
   z.object({ ...checkCommon, outcome: outcome('error'), ...failure }),
 ]);
 
+const isServerInDoubt = z
+  .boolean()
+  .optional()
+  .describe('If lost: Redis may have changed its master since the grant, by what the client has seen');
+
 const lostEvent = z.object({
   ...holdCommon,
   ...latestGrant,
@@ -217,6 +222,10 @@ const lostEvent = z.object({
     .boolean()
     .optional()
     .describe('Another Redis process replied than the one that last confirmed the lease'),
+  isServerInDoubt,
+  checkedMs: durationMs
+    .optional()
+    .describe('The hold’s age when it sent the last check that Redis confirmed'),
   watchdog: z.boolean().optional().describe('The lease was renewed automatically'),
   isScoped: z
     .boolean()
@@ -236,9 +245,21 @@ const writes = {
     .describe('If lost: the hold’s age when the storage last rejected its fencing token'),
 } as const;
 
+/** What the reply to the release of a lost hold has shown. */
+const afterWork = {
+  hadOtherHolder: z
+    .boolean()
+    .optional()
+    .describe(
+      'If lost: true if a higher fencing token was granted before the work ended, false if the granting server still had this hold as its latest',
+    ),
+  isServerInDoubt,
+} as const;
+
 export const workEndSchema = z.object({
   endMs: durationMs.describe('The hold’s age when its work ended'),
   ...writes,
+  ...afterWork,
 });
 export type WorkEnd = z.infer<typeof workEndSchema>;
 
@@ -263,6 +284,7 @@ const releaseCommon = {
     ),
   loopDelayMs: durationMs.describe('Worst event-loop delay during the hold'),
   ...writes,
+  ...afterWork,
 } as const;
 
 const releaseEvent = z.discriminatedUnion('outcome', [

@@ -38,8 +38,11 @@ async function entriesIn(admin: Pick<Redis, 'xrange'>) {
 
 const notesIn = async (admin: Pick<Redis, 'xrange'>) =>
   (await entriesIn(admin)).filter(({ delayMs }) => delayMs !== END_DELAY_MS);
-const endsIn = async (admin: Redis) =>
+const addedIn = async (admin: Redis) =>
   (await entriesIn(admin)).filter(({ delayMs }) => delayMs === END_DELAY_MS);
+const isAnswer = ({ work }: { work?: object | undefined }) => work !== undefined && 'hadOtherHolder' in work;
+const endsIn = async (admin: Redis) => (await addedIn(admin)).filter((entry) => !isAnswer(entry));
+const answersIn = async (admin: Redis) => (await addedIn(admin)).filter(isAnswer);
 
 async function lose(client: Pick<LockClient, 'acquire'>, admin: Redis, key: string) {
   const lease = await client.acquire(key, LONG);
@@ -213,4 +216,44 @@ test('in a storm of 200 losses, the ends of the work are limited, and no note is
     expect(client.stats.notesDropped).toBeUndefined();
   }
   expect([(await notesIn(admin)).length, (await endsIn(admin)).length]).toEqual([200, MAX_RECENT_ENDS]);
+  const ownersOf = (entries: { event: { owner: string } }[]) => entries.map(({ event }) => event.owner);
+  expect(ownersOf(await answersIn(admin))).toEqual(ownersOf(await endsIn(admin)));
+});
+
+/** Loses a lock that a check has confirmed. With `isTaken`, another client holds it before the work ends. */
+async function loseBeside(server: Awaited<ReturnType<typeof startRedis>>, key: string, isTaken: boolean) {
+  const { client } = realClient(server, CLIENT);
+  const lease = await client.acquire(key, LONG);
+  await lease.check();
+  await server.client().del(key);
+  await lease.check();
+  if (isTaken) await realClient(server).client.withLock(key, LONG, () => {});
+  // The end of the work is dated by the holder's last reply, so it must be later than any error of that.
+  await new Promise((resolve) => setTimeout(resolve, isTaken ? 1000 : 0));
+  await lease.release();
+  await client.close();
+}
+
+test.each([true, false])(
+  'the note says after the release whether another holder had the lock: %s',
+  async (isTaken) => {
+    const { server, admin } = await setUp();
+    await loseBeside(server, 'lock:stock:1', isTaken);
+    expect(await entriesIn(admin)).toMatchObject([
+      { event: { by: 'check', checkedMs: expect.any(Number) } },
+      { work: { endMs: expect.any(Number) } },
+      { work: { hadOtherHolder: isTaken } },
+    ]);
+  },
+);
+
+test('a second holder is noted after a storm has used up the room for ends', async () => {
+  const { server, admin } = await setUp();
+  for (let id = 0; id < MAX_RECENT_ENDS; id += 1) await loseBeside(server, `lock:stock:${id}`, false);
+  await loseBeside(server, 'lock:stock:99', true);
+  expect(await endsIn(admin)).toHaveLength(MAX_RECENT_ENDS / 2);
+  expect((await entriesIn(admin)).at(-1)).toMatchObject({
+    keyBase64: btoa('lock:stock:99'),
+    work: { hadOtherHolder: true },
+  });
 });
