@@ -13,8 +13,6 @@ export interface AdviceContext {
   readonly time: (ms: number) => string;
   /** Time from the grant to the end of the work, once that is known. */
   readonly workMs?: number | undefined;
-  /** The longest usual hold of the resource, if that is far below the lease. */
-  readonly shortHoldMs?: number | undefined;
 }
 
 export function adviseOnLoss(cause: LossCause, facts: LossFacts, context: AdviceContext): LossAdvice {
@@ -93,16 +91,15 @@ function adviseOnLateRenewal(facts: LossFacts, context: AdviceContext): LossAdvi
 }
 
 function adviseOnSlowWork(facts: LossFacts, context: AdviceContext): LossAdvice {
-  const { time, workMs, shortHoldMs } = context;
+  const { time, workMs } = context;
   const lease = time(facts.leaseMs);
-  const usual = shortHoldMs === undefined ? '' : ` Other holds take at most ${time(shortHoldMs)}.`;
   if (mayLackRelease(facts, context))
     return {
-      why: `The lease of ${lease} ended without a release.${usual}`,
+      why: `The lease of ${lease} ended without a release.`,
       change: REMEDIES.releaseOrUseWatchdog,
     };
   return {
-    why: `The work took longer than the lease of ${lease}${workMs === undefined ? '' : `, and ended after ${time(workMs)}`}.${usual}`,
+    why: `The work took longer than the lease of ${lease}${workMs === undefined ? '' : `, and ended after ${time(workMs)}`}.`,
     change: REMEDIES.useWatchdog,
   };
 }

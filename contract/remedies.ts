@@ -3,7 +3,7 @@
 
 import type { RedisReason } from './wire/outcomes.js';
 
-const USE_WATCHDOG = 'set `watchdog: true`, which renews `leaseMs`, with `maxHoldMs` above the slowest run.';
+const USE_WATCHDOG = 'renew the lease with `watchdog: true`, and set `maxHoldMs` above the slowest run.';
 const SHORTEN_PAUSE = 'Move blocking work off the event loop, or raise `leaseMs` to twice the pause';
 const RELEASE = 'Make sure that every path calls `release()`, as `withLock` does.';
 const RAISE_MAX_HOLD = 'Raise `maxHoldMs` above the slowest run, unless the work hung.';
@@ -40,7 +40,7 @@ export const REMEDIES = {
   shortenPause: `${SHORTEN_PAUSE}.`,
   // Without renewals, the work before the pause has already used up part of the lease.
   shortenPauseAndRenew: `${SHORTEN_PAUSE} and set \`watchdog: true\`.`,
-  useWatchdog: `Unless a call hung or the process was short of CPU, ${USE_WATCHDOG}`,
+  useWatchdog: `If a call hung or the process was short of CPU, fix that. Otherwise ${USE_WATCHDOG}`,
   releaseOrUseWatchdog: `${RELEASE} If the work was only slow, or short of CPU, ${USE_WATCHDOG}`,
   renewSooner: 'Call `renew()` more often, or raise `leaseMs` above the slowest step between two calls.',
   releaseOrRenewSooner: `${RELEASE} If a step was only slow, call \`renew()\` more often, or raise \`leaseMs\` above that step.`,

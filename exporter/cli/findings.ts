@@ -1,4 +1,5 @@
 import { suggest } from '../config/values.js';
+import { hadOtherHolder } from '../findings/damage.js';
 import { explainLoss } from '../findings/explain-loss.js';
 import { firstToRead } from '../findings/first-to-read.js';
 import { judgeFinding } from '../findings/kinds.js';
@@ -228,13 +229,13 @@ function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }:
     { title: 'RESOURCE', text: (one) => plainText(one.resource), minWidth: 10 },
     { title: 'LOCK', text: (one) => revealedKeyText(one) || one.lock, minWidth: 16 },
     { title: 'HOLDER', text: ({ holder }) => nameOf(holder), minWidth: 16 },
-    { title: 'OTHER', text: ({ other }) => nameOf(other), minWidth: 8 },
+    { title: 'OTHER', text: (one) => otherText(one, nameOf(one.other)), minWidth: 9 },
     { title: 'CAUSE', text: ({ cause }) => plainText(cause ?? '') },
     { title: 'TRACE', text: ({ traceUrl }) => plainText(traceUrl ?? '') },
   ];
   const hints = [
-    findings.some(({ other }) => nameOf(other)) &&
-      'OTHER is the next holder of the lock, and may be the same process. In an overlap, both had it at once.',
+    findings.some((one) => otherText(one, nameOf(one.other))) &&
+      'OTHER says whether anybody else had the lock during the work. A name alone is the next holder, which may be the same process.',
     findings.some(sidecarMayKnow) && `${ASK_SIDECAR}.`,
     findings.some(({ id }) => id) && `\`${commands.finding}\` shows all facts of one, and whether it pages.`,
     keysRevealed === false && REVEAL_HINT,
@@ -242,14 +243,26 @@ function listLines(answer: FindingsAnswer, { resource, nowMs, width, commands }:
   const { worst, offered } = chooseFinding(findings, nowMs);
   return [
     head.filter(Boolean).join(', '),
-    ...(offered && offered !== worst
-      ? [`Start with ${offered.id}, because later losses like it do not show how their work ended.`]
-      : []),
+    ...(offered && offered.kind !== 'overlap' && offered !== findings[0] && hadOtherHolder(offered)
+      ? [`Start with ${offered.id}, because another holder had its lock.`]
+      : offered && offered !== worst
+        ? [`Start with ${offered.id}, because later losses like it do not show how their work ended.`]
+        : []),
     '',
     ...tableLines(findings, columns, width),
     ...(offered?.id ? ['', `What to do about ${offered.id}: ${judgeFinding(offered).advice}`] : []),
     ...(hints.length > 0 ? ['', ...hints] : []),
   ];
+}
+
+const OTHER_HOLDER = { seen: 'yes', none_seen: 'none seen', unknown: 'not known' } as const;
+
+/** Begins with `yes` if another holder had the lock during the work, so that a search lists just those findings. */
+function otherText(finding: ShownFinding, name: string): string {
+  const isSplit = (finding.kind === 'split_brain' && finding.certain) || finding.failover === 'granted_twice';
+  if (isSplit || hadOtherHolder(finding)) return name ? `yes: ${name}` : OTHER_HOLDER.seen;
+  const answer = finding.damage?.otherHolder;
+  return answer ? (OTHER_HOLDER[answer] ?? OTHER_HOLDER.unknown) : name;
 }
 
 function savingLines({ saving = 'ok' }: FindingsAnswer): string[] {

@@ -10,7 +10,11 @@ export type Protection = 'under_lock' | 'unconfirmed' | 'without_lock';
 
 /** The phases of a lost hold, in ms since its grant. Between `confirmedMs` and `goneMs`, nobody knows whether it had the lock. */
 export interface Damage {
-  /** The last renewal that Redis confirmed, or 0. */
+  /** Whether anybody else had the lock during the work. An older exporter does not say. */
+  readonly otherHolder?: 'seen' | 'none_seen' | 'unknown';
+  /** Redis may have changed its master, and a replaced master goes on confirming locks. */
+  readonly isMasterInDoubt?: true;
+  /** Redis showed that the holder had its lock until then, or 0. */
   readonly confirmedMs: number;
   /** The key was gone by then. */
   readonly goneMs: number;
@@ -44,4 +48,14 @@ export function timeWithoutLockText({ confirmedMs, goneMs }: Damage, endMs: numb
   // Redis may have run a renewal that it did not answer.
   const mayBeRenewed = isUnanswered(loss.renewalError ?? '') && !loss.isConnectionClosed;
   return `${mayBeRenewed ? 'about' : 'at least'} ${least}`;
+}
+
+export function hadOtherHolder({
+  kind,
+  damage,
+}: {
+  readonly kind: string;
+  readonly damage?: Damage;
+}): boolean {
+  return kind === 'overlap' || damage?.otherHolder === 'seen';
 }

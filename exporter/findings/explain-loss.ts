@@ -30,8 +30,11 @@ const ERROR_MS = 1500;
 const NOTICE_MS = 500;
 /** A client may move to the new master this long before the exporter leaves the old one. */
 const SWITCH_MS = 5000;
-/** Errors with which Redis refuses renewals during a failover or while it starts. */
-const INCIDENT_ERRORS = ['readonly', 'loading', 'cluster_down', 'master_down', 'moved'];
+/** An old master may go on granting locks for this long after a failover, until the Sentinels demote it. */
+const TWO_MASTERS_MS = 30_000;
+/** Errors with which Redis refuses renewals during a failover, and also while it starts or moves a slot. */
+const FAILOVER_ERRORS = ['readonly', 'cluster_down', 'master_down'];
+const INCIDENT_ERRORS = [...FAILOVER_ERRORS, 'loading', 'moved'];
 
 type Explanation = Partial<
   Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
@@ -44,17 +47,27 @@ type Explanation = Partial<
 export function explainLoss(recorded: RecordedFinding, entries: readonly TimelineEntry[]): ShownFinding {
   const { seen, ...finding } = recorded;
   const { loss } = finding;
-  if (!seen) return loss ? { ...finding, ...damageOf(finding, loss, entries).shown } : finding;
+  if (!seen) return loss ? { ...finding, ...damageOf(finding, loss, entries) } : finding;
   const known = { ...finding, ...ofKey(finding, seen) };
   if (!loss) return known;
-  const { shown, isEarly } = damageOf(known, loss, entries);
   // A client that has met its deadline cannot know that its key went earlier.
-  const cause = isEarly && !wasSeenRemoved(known) ? 'deleted' : known.cause;
+  const cause = endOfKey(known, loss, entries).isEarly && !wasSeenRemoved(known) ? 'deleted' : known.cause;
   const incident = seen.around && !known.isFreed && ofIncident({ ...known, cause }, loss, seen.around);
-  const goneUs = (shown && timeAt(known, shown.damage.goneMs)) ?? Infinity;
+  const explained = { ...known, cause, ...incident };
+  const shown = { ...explained, ...damageOf(explained, loss, entries, seen.around) };
+  return { ...shown, suspectFromUs: suspectFromUsOf(shown) };
+}
+
+function suspectFromUsOf(finding: ShownFinding): number | null {
+  const { kind, damage, suspectFromUs, suspectUntilUs } = finding;
   // The suspect time of an overlap is defined as the other holder's grant.
-  const isSooner = known.kind === 'lost' && goneUs < (known.suspectFromUs ?? Infinity) - EARLY_END_US;
-  return { ...known, cause, ...incident, ...(isSooner && { suspectFromUs: goneUs }), ...shown };
+  const ageMs =
+    kind === 'lost' && damage ? damage[damage.isMasterInDoubt ? 'confirmedMs' : 'goneMs'] : undefined;
+  const goneUs = ageMs === undefined ? undefined : timeAt(finding, ageMs);
+  const fromUs =
+    goneUs !== undefined && goneUs < (suspectFromUs ?? Infinity) - EARLY_END_US ? goneUs : suspectFromUs;
+  // A loss may be proven only after its work has ended, and its start is then not known.
+  return fromUs !== null && fromUs > (suspectUntilUs ?? Infinity) ? null : fromUs;
 }
 
 /** The cause by the reports of lock clients and the samples of their keys alone. */
@@ -125,27 +138,83 @@ function lengthOf({ fromMs, untilMs }: TimeSpan): number {
   return Math.round(untilMs - fromMs);
 }
 
-/** The damage, unless the hold was only given up, and whether the key was seen to go well before the lease's end. */
-function damageOf(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]) {
-  const { work, kind } = finding;
+/** The hold's ages at which its lease ended and its key was seen gone, and whether that was well before. */
+function endOfKey(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]) {
   const seenMs = seenGoneMs(finding, loss, entries);
   const expiry = entries.find((entry) => entry.kind === 'expired' && entry.owner === finding.holder.owner);
-  const confirmedMs = renewedAtMs(loss);
   // A renewal whose reply was lost may have kept the key for longer than the client knew.
   const leaseEndMs = Math.max(lastLeaseFromMs(loss) + loss.leaseMs, (expiry && ageOf(expiry, finding)) ?? 0);
-  const isEarly = !expiry && seenMs < leaseEndMs - EARLY_REMOVAL_MS;
-  if (loss.by === 'max_hold' && kind === 'lost' && !isEarly && !wasSeenRemoved(finding)) return { isEarly };
+  return { seenMs, expiry, leaseEndMs, isEarly: !expiry && seenMs < leaseEndMs - EARLY_REMOVAL_MS };
+}
 
+/** A hold that was only given up has no damage. */
+function damageOf(
+  finding: ShownFinding,
+  loss: LossFacts,
+  entries: readonly TimelineEntry[],
+  around?: SeenAround,
+): Pick<ShownFinding, 'damage'> {
+  const { work, kind, cause, hasRestarted } = finding;
+  const { seenMs, expiry, leaseEndMs, isEarly } = endOfKey(finding, loss, entries);
+  if (loss.by === 'max_hold' && kind === 'lost' && !isEarly && !wasSeenRemoved(finding)) return {};
+  const isWatched = expiry && expiry.source !== 'sweep' && !expiry.reason && !wasSeenRemoved(finding);
+  // A deletion just before the end of the lease looks like an expiry.
+  const keptMs = isWatched && isOneKey(loss.form) ? (ageOf(expiry, finding) ?? 0) - EARLY_REMOVAL_MS : 0;
+  const isInDoubt = mayHaveNewMaster(finding, loss, around);
+  // A process that started only after the last renewal cannot have been master before it.
+  const sureMs = !isInDoubt || cause === 'restart' || hasRestarted ? renewedAtMs(loss) : 0;
+  const confirmedMs = isInDoubt ? sureMs : Math.max(sureMs, loss.checkedMs ?? 0, keptMs);
   const noticedMs =
     loss.by === 'max_hold' || (loss.by === 'deadline' && expiry) ? Infinity : loss.sinceGrantMs;
   const goneMs = Math.max(confirmedMs, Math.min(leaseEndMs, noticedMs, seenMs));
   const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
-  const damage = {
-    ...phases,
-    ...(work && { endMs: rounded(endOfWorkMs(finding, loss, work.endMs)) }),
-    ...(work?.committedMs !== undefined && { commit: protectionAt(phases, work.committedMs) }),
+  const endMs = work && rounded(endOfWorkMs(finding, loss, work.endMs));
+  const isAlone = work?.hadOtherHolder === false && !isInDoubt;
+  const hasOther =
+    work?.hadOtherHolder || showsOtherHolder(finding, loss, entries, endMs ?? loss.sinceGrantMs);
+  return {
+    damage: {
+      ...phases,
+      ...(endMs !== undefined && { endMs }),
+      ...(work?.committedMs !== undefined && { commit: protectionAt(phases, work.committedMs) }),
+      otherHolder: hasOther ? 'seen' : isAlone ? 'none_seen' : 'unknown',
+      ...(isInDoubt && { isMasterInDoubt: true }),
+    },
   };
-  return { isEarly, shown: { damage } };
+}
+
+/** Nobody knows when an old master was replaced, so any change that was noticed around the hold counts. */
+function mayHaveNewMaster(
+  { cause, work, damage }: ShownFinding,
+  loss: LossFacts,
+  around?: SeenAround,
+): boolean {
+  if (loss.isServerChanged || loss.isServerInDoubt || work?.isServerInDoubt || damage?.isMasterInDoubt)
+    return true;
+  if (cause === 'failover' || cause === 'server_changed' || FAILOVER_ERRORS.includes(loss.renewalError ?? ''))
+    return true;
+  if (!around) return false;
+  const sinceMs = around.lostMs - around.transitMs - loss.sinceGrantMs - TWO_MASTERS_MS;
+  const hasNewRun = around.incidents.some(({ kind, seenMs }) => kind === 'restart' && seenMs >= sinceMs);
+  return hasNewRun || (around.failover?.untilMs ?? -Infinity) >= sinceMs;
+}
+
+/** Whether a reply during the work, or a grant that this exporter knows, shows another holder before `workedMs`. */
+function showsOtherHolder(
+  finding: ShownFinding,
+  { form }: LossFacts,
+  entries: readonly TimelineEntry[],
+  workedMs: number,
+): boolean {
+  const { kind, other, failover, holder } = finding;
+  if (kind === 'overlap' || failover === 'granted_twice') return true;
+  if (kind === 'ghost_holder' && other && form === undefined) return true;
+  return entries.some((entry) => {
+    const { owner, outcome, latestFence = 0, fence = Infinity } = entry;
+    if (owner === holder.owner) return entry.kind === 'lost' && outcome !== 'release' && latestFence > fence;
+    const ageMs = outcome === 'acquired' && owner && form === undefined ? (ageOf(entry, finding) ?? 0) : 0;
+    return ageMs > 0 && ageMs < workedMs - EARLY_REMOVAL_MS;
+  });
 }
 
 /** The hold's age when its key was first seen gone or with another holder. Infinite if that was not seen. */

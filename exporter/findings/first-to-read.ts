@@ -1,22 +1,27 @@
+import { hadOtherHolder } from './damage.js';
 import { judgeFinding } from './kinds.js';
 import type { ShownFinding } from './shown-finding.js';
 
 /**
- * Chooses the finding to offer for a loss: the newest one with the same resource, statement and cause whose work is
- * known to have ended, because only that one can describe the damage. In a burst of losses the newest rarely can,
- * since its holder still works, or Redis had no room for the note of its end.
+ * Chooses the finding to offer for a loss, among those of its resource with the same statement: the newest with a second
+ * holder, or else the newest with the same cause whose work is known to have ended. In a burst of losses the newest of
+ * all rarely knows its damage, since its holder still works, or Redis had no room for the note of its end.
  * @param findings the latest first
  * @returns `newest` if there is no better finding
  */
 export function firstToRead(newest: ShownFinding, findings: readonly ShownFinding[]): ShownFinding {
   const { store, resource, cause } = newest;
   const { statement } = judgeFinding(newest);
-  const isAlike = (one: ShownFinding) =>
-    one.store === store &&
-    one.resource === resource &&
-    one.cause === cause &&
-    judgeFinding(one).statement === statement;
-  return [newest, ...findings].find((one) => isEndKnown(one) && isAlike(one)) ?? newest;
+  const first = (isWanted: (one: ShownFinding) => boolean) =>
+    [newest, ...findings].find(
+      (one) =>
+        one.store === store &&
+        one.resource === resource &&
+        isWanted(one) &&
+        judgeFinding(one).statement === statement,
+    );
+  const ended = first((one) => isEndKnown(one) && one.cause === cause);
+  return first((one) => isEndKnown(one) && hadOtherHolder(one)) ?? first(hadOtherHolder) ?? ended ?? newest;
 }
 
 /** Whether the end of the work is known: from our lock client's report, or otherwise from the holder's late release. */

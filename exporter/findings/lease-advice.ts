@@ -97,5 +97,5 @@ function measured({ hold, suspectUntilUs }: LeaseFacts): string | undefined {
 function shortHoldsText({ hold, usualHoldMs }: LeaseFacts): string | undefined {
   const leaseMs = hold?.leaseMs;
   if (!usualHoldMs || !leaseMs || usualHoldMs > FAR_BELOW_LEASE * leaseMs) return undefined;
-  return `other holds take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}`;
+  return `holds that end in time take at most ${measuredTime(usualHoldMs)}, and the lease was ${leaseTime(leaseMs)}`;
 }

@@ -90,28 +90,31 @@ function adviseOnSlowWork(
   loss: LossFacts,
   { work, usualHoldMs, provenBy, stallMs }: ReportedFacts,
 ): LossAdvice {
-  const shortHoldMs = usualHoldMs && usualHoldMs <= FAR_BELOW_LEASE * loss.leaseMs ? usualHoldMs : undefined;
   // An older client does not say whether it used `withLock`. Suspect its release only if that would be reported here.
-  const { isScoped = shortHoldMs === undefined || provenBy === 'note' } = loss;
-  const { why, change } = adviseOnLoss(
-    'slow_work',
-    { ...loss, isScoped },
-    { time, workMs: work?.endMs, shortHoldMs },
-  );
+  const isUnusual = usualHoldMs && usualHoldMs <= FAR_BELOW_LEASE * loss.leaseMs;
+  const { isScoped = !isUnusual || provenBy === 'note' } = loss;
+  const { why, change } = adviseOnLoss('slow_work', { ...loss, isScoped }, { time, workMs: work?.endMs });
   const stall = stallMs
     ? ` It is not known whether the work waited for Redis, which was silent for up to ${time(stallMs)}.`
     : '';
   return { why: why + stall, change };
 }
 
-/** Says how long the holder worked without its lock, and which writes it reported. */
+const OTHER_HOLDER = {
+  seen: 'Another holder had the lock during this work.',
+  none_seen: 'No other holder was seen.',
+  unknown: 'It is not known whether anybody else had the lock.',
+} as const;
+
+/** Says whether anybody else had the lock, how long the holder worked without it, and which writes it reported. */
 export function describeDamage(loss: LossFacts, finding: Granted & ReportedFacts): string {
   const { work, damage } = finding;
   if (!damage && loss.by === 'max_hold')
     return 'None is known, because the client stopped the work before its lease ended.';
+  const other = OTHER_HOLDER[damage?.otherHolder ?? 'unknown'] ?? OTHER_HOLDER.unknown;
   if (!work || damage?.endMs === undefined)
-    return 'The end of the work is not known, so the holder may still be writing. Check the storage.';
-  const extent = `The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
+    return `${other} The end of the work is not known, so the holder may still be writing. Check the storage.`;
+  const extent = `${other} The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
   if (loss.isScoped === undefined) return `${extent} Check its writes in the timeline and the storage.`;
   return `${extent} ${describeWrites(work, damage, finding)}`;
 }
@@ -124,7 +127,7 @@ const COMMITS: Readonly<Record<Protection, string>> = {
 
 function describeWrites(
   { committedMs, acceptedMs, rejectedMs }: WorkEnd,
-  { commit }: Damage,
+  { commit, confirmedMs, isMasterInDoubt }: Damage,
   finding: Granted,
 ): string {
   const at = (ms: number): string => {
@@ -140,5 +143,9 @@ function describeWrites(
   ].filter(Boolean);
   if (reported.length === 0) return 'It reported no write, but may have made one. Check the storage.';
   const isSuspect = commit !== undefined && commit !== 'under_lock' && acceptedMs === undefined;
-  return `${reported.join(' ')} ${isSuspect ? 'Check that write and any earlier one, unless they were fenced.' : 'Check for other writes.'}`;
+  if (!isSuspect) return `${reported.join(' ')} Check for other writes.`;
+  if (confirmedMs > 0)
+    return `${reported.join(' ')} Redis last confirmed the lock ${at(confirmedMs)}, so check the writes after that, unless they were fenced.`;
+  const master = isMasterInDoubt ? ' Redis may have changed its master, so its replies clear no write.' : '';
+  return `${reported.join(' ')}${master} Check that write and any earlier one, unless they were fenced.`;
 }

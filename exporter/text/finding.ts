@@ -1,7 +1,6 @@
 // Describes a finding in words. A finding is the record of one lock that expired, was lost or had two holders.
 
 import { causeRow, isDropCause } from '../findings/causes.js';
-import { timeAt } from '../findings/damage.js';
 import type { Party } from '../findings/finding.js';
 import { isDropOnOneMaster, judgeFinding, rowOf } from '../findings/kinds.js';
 import { adviseOnReportedLoss, describeDamage } from '../findings/loss-answers.js';
@@ -21,7 +20,7 @@ import { countText, plainText } from './plain.js';
 /** Labels of the facts that are whole sentences. */
 export const ANSWER_LABELS = ['Why', 'Damage', 'Change', 'Meaning', 'What to do', 'Alert'];
 /** Labels of the facts that form a finding's summary: what happened, to which holder, and what to do. */
-export const SUMMARY_LABELS = ['What', 'Key', 'Holder', ...ANSWER_LABELS];
+export const SUMMARY_LABELS = ['What', 'Key', 'Lock id', 'Holder', 'Found', ...ANSWER_LABELS];
 
 /** Returns the known facts of a finding, each with a label. The CLI and the web UI both use it. */
 export function findingFacts(
@@ -33,7 +32,9 @@ export function findingFacts(
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
     Key: revealedKeyText(finding),
+    'Lock id': lock,
     Holder: `${holderWithDigest(holder)}${isNameless(finding) ? NAMELESS : ''}`,
+    Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
     ...(answers ?? {
       Meaning:
         (finding.hold || finding.source === 'report' || finding.provenBy === 'note') &&
@@ -41,18 +42,15 @@ export function findingFacts(
       'What to do': judgeFinding(finding).advice,
     }),
     Alert: paging && plainText(alertText(paging, finding)),
-    Found: `${new Date(foundAtMs).toISOString()}, ${shortTime(nowMs - foundAtMs)} ago`,
     Resource: plainText(resourcesOf(finding).join(', also named ')),
-    'Lock id': lock,
     Library: library && libraryText(finding),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
     ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: holderWithDigest(other) }),
     Reported: finding.report && reportText(finding.report),
     'Other’s trace': other?.traceId && plainText(other.traceId),
-    'Suspect writes': (!finding.hold || kind === 'lost') && windowText(finding),
+    'Suspect writes': !answers && (!finding.hold || kind === 'lost') && windowText(finding),
     Length: typeof lengthMs === 'number' && `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`,
-    Evidence: answers && finding.provenBy === 'note' && meaningText(finding),
     'Probable cause': !answers && causeRow(finding.cause)?.summary,
   };
   return Object.entries(facts).flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
@@ -62,8 +60,7 @@ export function findingFacts(
 function answersOf(finding: ShownFinding): Record<'Why' | 'Damage' | 'Change', string> | undefined {
   const advice = adviseOnReportedLoss(finding);
   if (!advice || !finding.loss) return undefined;
-  const other = finding.kind === 'overlap' ? 'Another holder had the lock during this work. ' : '';
-  return { Why: advice.why, Damage: other + describeDamage(finding.loss, finding), Change: advice.change };
+  return { Why: advice.why, Damage: describeDamage(finding.loss, finding), Change: advice.change };
 }
 
 export const ASK_SIDECAR =
@@ -227,14 +224,9 @@ function leaseText({ hold, loss, report }: ShownFinding): string | undefined {
   return leaseMs === undefined ? undefined : leaseTime(leaseMs);
 }
 
-function windowText(finding: ShownFinding): string | undefined {
-  const { suspectFromUs, suspectUntilUs, damage } = finding;
-  if (typeof suspectFromUs !== 'number') return undefined;
-  const fromUs = Math.min(suspectFromUs, (damage && timeAt(finding, damage.goneMs)) ?? Infinity);
-  const window = `from ${timeText(fromUs)}${typeof suspectUntilUs === 'number' ? ` until ${timeText(suspectUntilUs)}` : ''}`;
-  const confirmedUs = (damage && timeAt(finding, damage.confirmedMs)) ?? fromUs;
-  if (fromUs - confirmedUs < US_PER_MS) return window;
-  return `${window}. Earlier ones are not cleared either, back to ${timeText(confirmedUs)}, when Redis last confirmed the lock`;
+function windowText({ suspectFromUs: fromUs, suspectUntilUs: untilUs }: ShownFinding): string | undefined {
+  if (typeof fromUs !== 'number' || fromUs > (untilUs ?? Infinity)) return undefined;
+  return `from ${timeText(fromUs)}${typeof untilUs === 'number' ? ` until ${timeText(untilUs)}` : ''}`;
 }
 
 function timeText(us: number): string {

@@ -32,7 +32,7 @@ export function waitersText({ waiters, waiting = [] }: Waiters): string {
 
 /** A sentence that compares a long hold with the others; empty if those are not known. */
 export function usualText({ usualHoldMs }: { readonly usualHoldMs?: number | undefined }): string {
-  return usualHoldMs ? `Other holds take at most ${measuredTime(usualHoldMs)}.` : '';
+  return usualHoldMs ? `Holds that end in time take at most ${measuredTime(usualHoldMs)}.` : '';
 }
 
 interface Blocking {

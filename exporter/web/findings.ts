@@ -1,3 +1,4 @@
+import { hadOtherHolder } from '../findings/damage.js';
 import { firstToRead, isEndKnown } from '../findings/first-to-read.js';
 import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
@@ -26,13 +27,21 @@ interface Listing {
  * recent findings come first, and among them the most serious.
  */
 export function findingsSection(scene: Context, listing: Listing): Html {
-  const groups = [...groupBy(scene.findings, (one) => rowOf(one).title).values()].sort(
+  const groups = [...groupBy(scene.findings, titleOf).values()].sort(
     ([a], [b]) => Number(isOld(a, scene)) - Number(isOld(b, scene)) || byGravity(a, b),
   );
   return html`<section>
 <h2>Findings <small>as far as the exporter remembers</small></h2>
 <div class="card">${groups.map((group) => kindGroup(group, scene, listing))}</div>
 </section>`;
+}
+
+/** The losses with a second holder get a group of their own, because only their data is likely to need repair. */
+function titleOf(finding: ShownFinding): string {
+  const { title } = rowOf(finding);
+  return finding.kind !== 'overlap' && hadOtherHolder(finding)
+    ? `${title}, and another holder had it`
+    : title;
 }
 
 function kindGroup(group: Group, scene: Context, { linePer, limit, rest }: Listing): Html {
@@ -44,7 +53,7 @@ function kindGroup(group: Group, scene: Context, { linePer, limit, rest }: Listi
   const offered = firstToRead(latest, group);
   const shown = rows.filter(([first], at) => at < limit || first === offered);
   return html`<div class="group">
-<h3 class="${isOld(latest, scene) ? 'old' : judgeFinding(latest).answer}">${rowOf(latest).title} <small>${amount(group.length, 'finding')}</small></h3>
+<h3 class="${isOld(latest, scene) ? 'old' : judgeFinding(latest).answer}">${titleOf(latest)} <small>${amount(group.length, 'finding')}</small></h3>
 <ul>${shown.map((row) => findingLine(row, scene))}</ul>
 ${rows.length > shown.length && html`<p class="note">${rows.length - shown.length} more: ${rest}</p>`}
 </div>`;

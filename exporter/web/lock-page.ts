@@ -90,7 +90,10 @@ export function findingPage(finding: FindingAnswer, nowMs: number): string {
   const { id, store, resource, lock, library, holder, entries, keysRevealed, traceUrl } = finding;
   const { answer } = judgeFinding(finding);
   const facts = findingFacts(finding, nowMs);
-  const summary = facts.filter(([label]) => ANSWER_LABELS.includes(label));
+  // Whoever was paged for this finding need not read that it pages.
+  const summary = facts.filter(
+    ([label]) => ANSWER_LABELS.includes(label) && !(label === 'Alert' && finding.paging.pages),
+  );
   const details = facts.filter(([label]) => label === 'Holder' || !SUMMARY_LABELS.includes(label));
   const body = html`${header(html`<a href="${overviewUrl({ store, resource })}">resource ${plainText(resource)}</a>
 <a href="/lock/${lock}">This lock now</a>`)}

@@ -104,8 +104,11 @@ function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): b
   return paging.pages !== 'yes' && sources.every((source) => source === 'watch' || source === 'sweep');
 }
 
-function usesText({ uses = [] }: ResourceFigures): string | false {
-  const notes = uses.flatMap((use) => (use === 'mutex' ? [] : USE_NOTES[use]));
+function usesText({ uses = [], lost }: ResourceFigures): string | false {
+  // In a storm of losses most keys expire, although their holders release them.
+  const notes = uses.flatMap((use) =>
+    use === 'mutex' || (use === 'expiring' && lost) ? [] : USE_NOTES[use],
+  );
   return notes.length > 0 && `${uses.length > 1 ? 'some keys seem' : 'seems'} to be ${notes.join(' or ')}`;
 }
 

@@ -107,7 +107,11 @@ function findingLinks({ finding }: Line, { findings }: Scene): Part {
     const { lock, library, holder } = found;
     return html`<p><b>${label}:</b> lock <code>${revealedKeyText(found) || lock}</code>${library && ` (${libraryText(found)})`}, held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>. <a href="/finding/${id}">Open the finding</a></p>`;
   };
-  return [link('Latest whose end is known', finding?.endedId), link('Latest', finding?.id)];
+  const { id, endedId, withOtherHolder } = finding ?? {};
+  if (!withOtherHolder || finding?.kind === 'overlap')
+    return [link('Latest whose end is known', endedId), link('Latest', id)];
+  const taken = `With another holder${withOtherHolder > 1 ? `, one of at least ${withOtherHolder}` : ''}`;
+  return [link(taken, endedId ?? id), endedId && link('Latest', id)];
 }
 
 function lineText(group: Group, scene: Scene): Html {

@@ -104,18 +104,11 @@ export class ClientEvents implements ReportPort {
   }
 
   #lostWorkEnded(release: ClientEvent & { readonly kind: 'release' }, batch: BatchFacts): void {
-    const {
-      lock,
-      owner,
-      settledUs,
-      serverId = batch.serverId,
-      holdMs,
-      committedMs,
-      acceptedMs,
-      rejectedMs,
-    } = release;
+    const { lock, owner, settledUs, serverId = batch.serverId, holdMs: endMs } = release;
+    const { committedMs, acceptedMs, rejectedMs, hadOtherHolder, isServerInDoubt } = release;
+    const work = { endMs, committedMs, acceptedMs, rejectedMs, hadOtherHolder, isServerInDoubt };
     if (settledUs !== undefined) this.#state.findings.settled(lock, owner, settledUs, serverId);
-    this.#state.lossDetails.addPostedEnd(lock, owner, { endMs: holdMs, committedMs, acceptedMs, rejectedMs });
+    this.#state.lossDetails.addPostedEnd(lock, owner, work);
   }
 
   /** Stores the lock keys that came with a batch, and decides whether to ask the client for more keys. */

@@ -18,6 +18,7 @@ export type SeenInRedis = Omit<SeenAround, 'lostMs' | 'transitMs'>;
 interface DetailsState {
   readonly clock: Clock;
   readonly findings: Findings;
+  readonly isSamplingBroken: boolean;
   seenInRedis(lock: string): SeenInRedis;
   note(lock: string, entry: TimelineEntry): void;
 }
@@ -25,7 +26,7 @@ interface DetailsState {
 interface FollowedLoss {
   readonly lock: string;
   around: SeenAround;
-  readonly untilMs: number;
+  untilMs: number;
 }
 
 /**
@@ -56,6 +57,8 @@ export class LossDetails {
   tick(nowMs: number): void {
     const { findings } = this.#state;
     for (const [owner, followed] of this.#byOwner) {
+      // An exporter that cannot reach Redis learns of a new master only afterwards.
+      if (this.#state.isSamplingBroken) followed.untilMs = nowMs + INTERRUPTED_MS;
       if (nowMs > followed.untilMs) this.#byOwner.delete(owner);
       const { lock, around } = followed;
       const { incidents, stall, failover } = this.#state.seenInRedis(lock);
@@ -84,12 +87,13 @@ export class LossDetails {
   /** Adds the end of the work from a note, with the timeline entries that the client's events would have made. */
   addNotedEnd(lock: string, owner: string, work: WorkEnd, grantUs: number): void {
     const { findings } = this.#state;
-    const open = findings.ofLoss(lock, owner).filter((finding) => !finding.work);
-    for (const entry of open[0] ? entriesOf(open[0], work, grantUs) : []) this.#state.note(lock, entry);
-    for (const finding of open) {
+    const all = findings.ofLoss(lock, owner);
+    const open = all.find((finding) => !finding.work);
+    for (const entry of open ? entriesOf(open, work, grantUs) : []) this.#state.note(lock, entry);
+    for (const finding of all) {
       const suspectUntilUs = finding.suspectUntilUs ?? Math.round(grantUs + work.endMs * US_PER_MS);
-      findings.amend(finding.id, { work, suspectUntilUs });
-      findings.collectAgain(finding);
+      findings.amend(finding.id, { work: { ...work, ...finding.work }, suspectUntilUs });
+      if (!finding.work) findings.collectAgain(finding);
     }
   }
 }

@@ -29,13 +29,21 @@ const FINDINGS: Readonly<Partial<Record<Outcome, Pick<ShownFinding, 'kind' | 'ce
   may_have_expired: { kind: 'expired', certain: false },
 };
 
+/** Marks an expiry that does not show that the key was there until then. */
+const DOUBT = { reason: 'perhaps_released' };
+
 /** Publishes the current state of a hold. @param evidence the newest evidence, which `hold` already includes */
 export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
   const outcome = outcomeOf(hold.facts);
   const { end } = evidence;
   const endedByLease = (hold.facts.hasExpired || outcome === 'may_have_expired') && !isDropped(hold.facts);
+  const isDoubtful = end?.reports === 'yes' && (!hold.facts.hasExpired || end.isUnseen);
   if (end && endedByLease && isFirst(hold, 'timeline'))
-    state.note(hold.lock, entryOfObserved(end, state.clock.wallMs()), end.key);
+    state.note(
+      hold.lock,
+      { ...entryOfObserved(end, state.clock.wallMs()), ...(isDoubtful && DOUBT) },
+      end.key,
+    );
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
   const isListed = state.losses.isListed(hold.owner);
   if (!isListed) countOutcome(state, hold);

@@ -4,6 +4,7 @@
 
 import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
+import { hadOtherHolder } from '../../findings/damage.js';
 import { firstToRead } from '../../findings/first-to-read.js';
 import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
@@ -57,8 +58,10 @@ export interface Reason {
   /** The latest finding with this reason, and in `count` the number of such findings. */
   readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & {
     readonly count: number;
-    /** An earlier finding that knows how its work ended, if the latest does not. The advice is then about that one. */
+    /** An earlier finding with a second holder, or that knows how its work ended. The advice is then about that one. */
     readonly endedId?: string;
+    /** How many of them are known to have had a second holder, if any. */
+    readonly withOtherHolder?: number;
   };
 }
 
@@ -226,7 +229,8 @@ export function byAnswer(a: { readonly answer: Answer }, b: { readonly answer: A
 }
 
 export function byGravity(a: ShownFinding, b: ShownFinding): number {
-  return byAnswer(judgeFinding(a), judgeFinding(b)) || kindRank(a.kind) - kindRank(b.kind);
+  const byOther = Number(hadOtherHolder(b)) - Number(hadOtherHolder(a));
+  return byAnswer(judgeFinding(a), judgeFinding(b)) || kindRank(a.kind) - kindRank(b.kind) || byOther;
 }
 
 function byGravityOfReason(a: Reason, b: Reason): number {
@@ -234,6 +238,7 @@ function byGravityOfReason(a: Reason, b: Reason): number {
   return (
     byAnswer(a, b) ||
     kindRank(a.finding.kind) - kindRank(b.finding.kind) ||
+    Number(!a.finding.withOtherHolder) - Number(!b.finding.withOtherHolder) ||
     b.finding.foundAtMs - a.finding.foundAtMs
   );
 }
@@ -263,7 +268,8 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
   return [
     ...groupBy(recent, (one) => JSON.stringify([one.resource, judgeFinding(one).statement])).values(),
   ].map((group) => {
-    const [latest] = group;
+    const [latest] = group.sort((a, b) => kindRank(a.kind) - kindRank(b.kind) || b.foundAtMs - a.foundAtMs);
+    const withOtherHolder = group.filter(hadOtherHolder).length;
     const { id, kind, foundAtMs, resource } = latest;
     const offered = firstToRead(latest, group);
     const judged = judgeFinding(offered);
@@ -280,6 +286,7 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
         foundAtMs,
         count: group.length,
         ...(offered !== latest && { endedId: offered.id }),
+        ...(withOtherHolder > 0 && { withOtherHolder }),
       },
     };
   });

@@ -177,7 +177,7 @@ describe('the advice for an expired lock', () => {
     await world.usual(20, 500, 20_000);
     await world.hang(22_000, 20_000);
     expect(adviceOf(world)).toMatch(
-      /^No unlock arrived in time, although other holds take at most 50\dms, and the lease was 20s/,
+      /^No unlock arrived in time, although holds that end in time take at most 50\dms, and the lease was 20s/,
     );
     expect(adviceOf(world)).not.toContain('lengthen the lease');
   });

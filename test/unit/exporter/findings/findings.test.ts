@@ -193,5 +193,5 @@ it('a restored loss gets its damage, and keeps the cause and the suspect time th
   expect(shown.suspectFromUs).toBe(1_500_000);
   restored.restore({ ...shown, suspectFromUs: late.goneUs, entries: [] });
   expect(restored.shown()).toEqual([{ ...shown, suspectFromUs: late.goneUs, damage }]);
-  expect(damage).toEqual({ confirmedMs: 0, goneMs: 500 });
+  expect(damage).toEqual({ confirmedMs: 0, goneMs: 500, otherHolder: 'unknown' });
 });

@@ -128,6 +128,15 @@ it('the html template escapes interpolated values, except nested html fragments'
   );
 });
 
+it('offers the one loss with a second holder among newer harmless ones, and lists it apart', () => {
+  const lost = (id: string, otherHolder: 'seen' | 'none_seen', agoMs: number) =>
+    found('lost', { id, foundAtMs: NOW_MS - agoMs, damage: { confirmedMs: 0, goneMs: 1, otherHolder } });
+  const harmless = Array.from({ length: 40 }, (_, at) => lost(`harmless${at}`, 'none_seen', at));
+  const page = pageOf({ findings: [...harmless, lost('taken', 'seen', 5000)], view: { resource: 'stock' } });
+  expect(/href="\/finding\/(\w+)/.exec(page)?.[1]).toBe('taken');
+  expect(page).toContain('Lock lost during the work, and another holder had it <small>1 finding</small>');
+});
+
 describe('the link of an incident’s page', () => {
   const published = (id: string, ...kinds: ('lost' | 'failover' | 'incident')[]) =>
     found('lost', { id, publishedAs: [{ resource: 'stock', kinds, atMs: NOW_MS }] });
