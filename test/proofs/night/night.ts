@@ -4,13 +4,13 @@ import { MINUTE, SECOND, VirtualClock } from '../../simulation/clock.js';
 import { SimulatedExporter } from '../../simulation/exporter.js';
 import { Network } from '../../simulation/redis/network.js';
 import { SCRAPE_MS } from '../../simulation/scrapes.js';
+import { lockConnection } from '../../simulation/site/client-connection.js';
+import { redisOfExporter } from '../../simulation/site/exporter-connections.js';
+import { Site } from '../../simulation/site/site.js';
 import { type Layout, SIDECAR } from '../company/company.js';
 import { Pod } from '../company/pod.js';
 import { Target } from '../company/target.js';
-import { lockConnection } from './client-connection.js';
-import { redisOfExporter } from './exporter-connections.js';
 import { OUTAGES, type Outage, PODS } from './outages.js';
-import { Site } from './site.js';
 import { SETTINGS, Traffic, type Truth } from './traffic.js';
 
 /** Notifications are counted for this long after an outage. */

@@ -1,7 +1,7 @@
 import { sleep } from '../../../exporter/model/sleep.js';
 import type { Chance } from '../../simulation/chance.js';
 import { MINUTE, SECOND } from '../../simulation/clock.js';
-import type { Site } from './site.js';
+import type { Site } from '../../simulation/site/site.js';
 
 export const PODS = ['a', 'b', 'c'];
 
@@ -50,7 +50,7 @@ export const OUTAGES: readonly Outage[] = [
       site.clock.setTimer(() => failOver(site, chance), downAfterMs);
       await sleep(site.clock, lengthMs);
       site.setState(site.first, 'up');
-      site.clock.setTimer(() => demote(site), 10 * SECOND);
+      site.clock.setTimer(() => site.demote(), 10 * SECOND);
     },
   },
   {
@@ -64,7 +64,7 @@ export const OUTAGES: readonly Outage[] = [
     async play(site, lengthMs, chance) {
       failOver(site, chance);
       await sleep(site.clock, lengthMs);
-      demote(site);
+      site.demote();
     },
   },
   {
@@ -100,19 +100,8 @@ export const OUTAGES: readonly Outage[] = [
   },
 ];
 
-/** The Sentinels promote the replica, name it within a second, and then announce it, at which the lock clients move. */
+/** Promotes a replica that has received every write so far. */
 function failOver(site: Site, chance: Chance): void {
-  const namedMs = chance.between(100, SECOND);
   site.second.succeed(site.first);
-  site.clock.setTimer(() => {
-    site.master = site.second;
-  }, namedMs);
-  site.clock.setTimer(() => {
-    for (const listener of site.onSwitch) listener();
-  }, namedMs + chance.between(100, SECOND));
-}
-
-function demote({ first }: Site): void {
-  first.isReplica = true;
-  first.closeConnections();
+  site.failOver(chance);
 }

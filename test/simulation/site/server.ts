@@ -1,11 +1,11 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { HostPort } from '../../../exporter/redis/connection-options.js';
-import { CHECK, ourClient } from '../../simulation/apps/our-client.js';
-import type { Client } from '../../simulation/redis/client.js';
-import type { Fields } from '../../simulation/redis/info.js';
-import type { Work } from '../../simulation/redis/meter.js';
-import { type Reply, replyError, type Words } from '../../simulation/redis/protocol.js';
-import { ModelRedis, nameOf } from '../../simulation/redis/server.js';
+import { CHECK, ourClient } from '../apps/our-client.js';
+import type { Client } from '../redis/client.js';
+import type { Fields } from '../redis/info.js';
+import type { Work } from '../redis/meter.js';
+import { type Reply, replyError, type Words } from '../redis/protocol.js';
+import { ModelRedis, nameOf } from '../redis/server.js';
 
 /** `frozen`: it reads nothing, although its kernel accepts connections. `busy`: a script has run for over 5 s. */
 export type ServerState = 'up' | 'frozen' | 'busy' | 'down';

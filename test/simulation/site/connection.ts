@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Timer } from '../../../contract/clock.js';
-import type { Pushes } from '../../simulation/redis/client.js';
-import type { Reply, Words } from '../../simulation/redis/protocol.js';
+import type { Pushes } from '../redis/client.js';
+import type { Reply, Words } from '../redis/protocol.js';
 import type { Server } from './server.js';
 import type { Site } from './site.js';
 import { Socket } from './socket.js';
@@ -95,7 +95,7 @@ export class Connection extends EventEmitter {
     const { site, host, findServer, isReadyAfter, commandTimeoutMs, invalidate = () => {} } = this.#options;
     const server = findServer();
     this.status = 'connecting';
-    if (!site.reachesRedis(host))
+    if (!site.reachesRedis(host, server))
       this.#after(CONNECT_TIMEOUT_MS, () => this.#close(systemError('ETIMEDOUT')));
     else if (server.state === 'down') this.#close(systemError('ECONNREFUSED'));
     else {

@@ -2,8 +2,8 @@ import type { LockConnection } from '../../../client/index.js';
 import { DEAD_SOCKET_TIMEOUTS } from '../../../client/redis/connection-limits.js';
 import { ReconnectPace } from '../../../client/redis/reconnect-pace.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../../contract/wire/constants.js';
-import { connectionOf } from '../../simulation/apps/our-client.js';
-import type { Words } from '../../simulation/redis/protocol.js';
+import { connectionOf } from '../apps/our-client.js';
+import type { Words } from '../redis/protocol.js';
 import { Connection } from './connection.js';
 import type { Site } from './site.js';
 
@@ -13,7 +13,7 @@ export function lockConnection(site: Site, host: string): LockConnection {
   const connection = new Connection({
     site,
     host,
-    findServer: () => site.master,
+    findServer: () => site.masterFor(host),
     commandTimeoutMs: DEFAULT_COMMAND_TIMEOUT_MS,
     pauseMs: pace.pauseMs,
     // The ready check is on only with Sentinels. Otherwise any reply completes the handshake.
@@ -46,6 +46,6 @@ export function lockConnection(site: Site, host: string): LockConnection {
     off: (event, listener) => connection.off(event, listener),
   };
   ReconnectPace.set(redis, pace);
-  site.onSwitch.push(() => connection.reconnect());
+  site.onSwitch.set(host, () => connection.reconnect());
   return redis;
 }

@@ -1,5 +1,5 @@
-import type { Client, Pushes } from '../../simulation/redis/client.js';
-import type { Reply, Words } from '../../simulation/redis/protocol.js';
+import type { Client, Pushes } from '../redis/client.js';
+import type { Reply, Words } from '../redis/protocol.js';
 import type { Server } from './server.js';
 import type { Site } from './site.js';
 
@@ -42,7 +42,7 @@ export class Socket {
   /** A frozen server will still run the requests that its kernel has received. Those of a cut-off host are dropped. */
   close(): void {
     this.#isClosed = true;
-    if (!this.#site.reachesRedis(this.#host)) this.#waiting.length = 0;
+    if (!this.#site.reachesRedis(this.#host, this.#server)) this.#waiting.length = 0;
     this.#pass(() => this.#server.disconnect(this.#client));
   }
 
@@ -52,7 +52,7 @@ export class Socket {
   }
 
   readonly #flush = (): void => {
-    if (this.#server.state === 'frozen' || !this.#site.reachesRedis(this.#host))
+    if (this.#server.state === 'frozen' || !this.#site.reachesRedis(this.#host, this.#server))
       this.#site.afterChange(this.#flush);
     else for (const act of this.#waiting.splice(0)) act();
   };

@@ -1,4 +1,4 @@
-// Stand-ins for the exporter's two classes around ioredis. Unlike those of the simulation, they time out, pause
+// Stand-ins for the exporter's two classes around ioredis. Unlike those in ../redis/connector.ts, they time out, pause
 // between attempts to connect, and follow the Sentinels.
 import type { RedisReason } from '../../../contract/wire/outcomes.js';
 import type { ChangeConnection, ChangeHandlers } from '../../../exporter/redis/change-listener.js';
@@ -15,7 +15,7 @@ import {
 } from '../../../exporter/redis/connection-options.js';
 import { isReply, redisReasonOf } from '../../../exporter/redis/errors.js';
 import { Info } from '../../../exporter/redis/info.js';
-import { decodeReply, type Reply, type Words, wordOf } from '../../simulation/redis/protocol.js';
+import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
 import { Connection } from './connection.js';
 import type { Site } from './site.js';
 
@@ -40,7 +40,7 @@ function optionsOf(
   host: string,
   { address, commandTimeoutMs = COMMAND_TIMEOUT_MS }: ConnectionSettings,
 ) {
-  const findServer = () => (address.kind === 'tcp' ? site.serverAt(address) : site.master);
+  const findServer = () => (address.kind === 'tcp' ? site.serverAt(address) : site.masterFor(host));
   return { site, host, findServer, commandTimeoutMs };
 }
 
@@ -144,13 +144,13 @@ class Commands implements CommandConnection {
 /** As `ChangeListener`, with RESP2 and CLIENT TRACKING. */
 class Changes implements ChangeConnection {
   readonly masterAddress: HostPort | undefined;
-  readonly #site: Site;
+  readonly #findMaster: () => HostPort;
   readonly #connection: Connection;
   readonly #settled: Promise<unknown>;
 
   constructor(site: Site, host: string, settings: ConnectionSettings, handlers: ChangeHandlers) {
-    this.masterAddress = settings.address.kind === 'sentinel' ? site.master.address : undefined;
-    this.#site = site;
+    this.masterAddress = settings.address.kind === 'sentinel' ? site.masterFor(host).address : undefined;
+    this.#findMaster = () => site.masterFor(host).address;
     this.#connection = new Connection({
       ...optionsOf(site, host, settings),
       pauseMs: () => undefined,
@@ -189,9 +189,7 @@ class Changes implements ChangeConnection {
   }
 
   isDeposed(): Promise<boolean> {
-    return Promise.resolve(
-      this.masterAddress !== undefined && this.masterAddress !== this.#site.master.address,
-    );
+    return Promise.resolve(this.masterAddress !== undefined && this.masterAddress !== this.#findMaster());
   }
 
   close(): void {
