@@ -94,7 +94,7 @@ const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
   read();
   for (let at = 0; at < args.length; at += 2) {
     const [group = '', note = ''] = args.slice(at);
-    if (group.startsWith(END_PREFIX)) {
+    if (group.startsWith(END_PREFIX) || group.startsWith('answer:')) {
       read();
       call('TIME');
     } else taken += 1;

@@ -1,0 +1,140 @@
+// Compares what the exporters show with the truth of a story.
+import { expect } from 'vitest';
+import { EXTENT, type Page, readPage } from './page.js';
+import type { Played } from './play.js';
+
+/** A round trip in the model, and the time until the exporter has read a changed key. */
+const DELAY_MS = 150;
+/** The longest time in the model from a call to its reply, such as from the end of the work to that of its release. */
+const REPLY_MS = 3;
+/** An eviction this shortly before the end of a lease can be taken for its expiry. */
+const EXPIRY_ERROR_MS = 20;
+/** A key that goes this shortly before the end of its lease may have been released, or may have expired. */
+const LEASE_END_MS = 500;
+
+export const EXPORTERS = ['sidecar', 'central'] as const;
+type Exporter = (typeof EXPORTERS)[number];
+
+/** The pages of the first pod's loss at one exporter. */
+export function pagesOf({ found, nowMs }: Played, exporter: Exporter): Page[] {
+  return found[exporter]
+    .filter(({ loss, holder }) => loss && holder.instance === 'a')
+    .map((finding) => readPage(finding, nowMs));
+}
+
+/** Each is run on every page of the loss. */
+export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: Exporter) => void> = {
+  'no unprotected write is called protected'({ damage, commit, marks }, { truth: { commitsMs, goneMs } }) {
+    if (commit === 'commit') expect(commitsMs.at(-1), damage).toBeLessThanOrEqual(goneMs);
+    // A note has only the last commit.
+    for (const [at, atMs] of commitsMs.slice(commitsMs.length - marks.length).entries())
+      if (marks[at] === 'commit') expect(atMs, 'a commit in the picture').toBeLessThanOrEqual(goneMs);
+  },
+
+  'no protected write is called unprotected'({ damage, commit }, { truth: { commitsMs, goneMs } }) {
+    if (commit === 'commit without-lock') expect(commitsMs.at(-1), damage).toBeGreaterThan(goneMs - DELAY_MS);
+  },
+
+  'a write that the one master confirmed is not doubted'({ damage, commit }, played, exporter) {
+    if (confirmationOf(played, exporter)) expect(commit, damage).toBe('commit');
+  },
+
+  'the time without the lock is within its bounds'({ damage, least, most }, { story, truth }) {
+    const trueMs = Math.max(0, truth.endMs - truth.goneMs);
+    if (!story.failover) expect(least ?? most, damage).toBeDefined();
+    if (least) expect(least.ms, damage).toBeLessThanOrEqual(trueMs + least.errorMs);
+    if (most) expect(most.ms, damage).toBeGreaterThanOrEqual(trueMs - most.errorMs);
+  },
+
+  'text and picture agree'({ damage, bar, commit, marks }) {
+    expect(EXTENT.exec(bar)?.[0], `the time in the picture of: ${damage}`).toBe(EXTENT.exec(damage)?.[0]);
+    expect(marks.at(-1), `the last commit in the picture of: ${damage}`).toBe(commit);
+  },
+
+  'Damage begins with the answer that the JSON has'({ damage, otherHolder, finding }) {
+    expect(otherHolder, damage).toBeDefined();
+    expect(finding.damage).toMatchObject({ otherHolder });
+  },
+
+  'no second holder is invented'({ damage, otherHolder }, { truth }) {
+    if (otherHolder === 'seen') expect(truth.otherHolderMs, damage).toBeLessThanOrEqual(truth.endMs);
+  },
+
+  'no second holder is denied'({ damage, otherHolder }, { story, truth }) {
+    if (truth.otherHolderMs < truth.endMs - REPLY_MS) expect(otherHolder, damage).not.toBe('none_seen');
+    if (truth.otherHolderMs < truth.endMs - DELAY_MS && !story.failover)
+      expect(otherHolder, damage).toBe('seen');
+  },
+};
+
+/** Each is run once for a story. */
+export const STORY_CHECKS: Record<string, (played: Played) => void> = {
+  'a loss has a finding'(played) {
+    for (const exporter of EXPORTERS)
+      if (mustBeFound(played, exporter)) expect(pagesOf(played, exporter), exporter).not.toEqual([]);
+  },
+
+  'no period ends before it begins'({ found }) {
+    for (const { kind, suspectFromUs, suspectUntilUs } of [...found.sidecar, ...found.central])
+      expect(suspectFromUs ?? -Infinity, kind).toBeLessThanOrEqual(suspectUntilUs ?? Infinity);
+  },
+
+  // With one master, every release gets its reply.
+  'both exporters give one answer about other holders of the one master'(played) {
+    if (played.story.failover) return;
+    const answers = EXPORTERS.flatMap((exporter) => pagesOf(played, exporter).map((one) => one.otherHolder));
+    expect(answers).toEqual(answers.map(() => answers[0]));
+  },
+
+  'no deletion on the one master is invented'(played) {
+    if (played.story.failover || played.truth.isRemoved) return;
+    for (const exporter of EXPORTERS)
+      expect(pagesOf(played, exporter).map(({ finding }) => finding.cause)).not.toContain('deleted');
+  },
+
+  'a removal that the central exporter saw is the cause'(played) {
+    const finding = findingOfSeenRemoval(played);
+    if (finding === undefined) return;
+    expect(['deleted', 'eviction']).toContain(finding.cause);
+    if (finding.kind === 'lost')
+      expect(finding.suspectFromUs).toBeLessThan((played.truth.goneMs + DELAY_MS) * 1000);
+  },
+};
+
+/** How the one master confirmed the lock after the last commit, in a way that this exporter can know. */
+export function confirmationOf({ story, truth }: Played, exporter: Exporter): 'reply' | 'expiry' | undefined {
+  const commitMs = truth.commitsMs.at(-1);
+  if (story.failover || commitMs === undefined) return undefined;
+  if (truth.confirmedMs > commitMs + REPLY_MS) return 'reply';
+  const isExpiredLater = truth.isExpired && truth.goneMs > commitMs + LEASE_END_MS + REPLY_MS;
+  return exporter === 'central' && isExpiredLater ? 'expiry' : undefined;
+}
+
+/**
+ * With notifications, the central exporter sees every removal. One in the last half second may be a release. An
+ * eviction just before the end of an earlier lease can look like an expiry, and a paused holder cannot correct that.
+ */
+export function findingOfSeenRemoval(played: Played): Page['finding'] | undefined {
+  const { story, truth } = played;
+  if (!story.hasNotifications || !truth.isRemoved) return undefined;
+  const finding = pagesOf(played, 'central')[0]?.finding;
+  if (!finding?.loss) return undefined;
+  const { leaseMs, leaseAgeMs = 0, sinceGrantMs } = finding.loss;
+  const leaseEndMs = (finding.holder.grantUs ?? 0) / 1000 + sinceGrantMs - leaseAgeMs + leaseMs;
+  if (truth.goneMs > leaseEndMs - LEASE_END_MS - DELAY_MS) return undefined;
+  const isLikeExpiry =
+    story.others.some(({ does }) => does === 'evicted') &&
+    truth.leaseEndsMs.some((ms) => ms >= truth.goneMs && ms - truth.goneMs < EXPIRY_ERROR_MS);
+  return isLikeExpiry && finding.cause === 'pause' ? undefined : finding;
+}
+
+/**
+ * Whether the work went on after its key had gone. A release that is still on its way at the end of the lease proves
+ * nothing, because the key may have expired after the work. In a failover, a holder on the old master may notice no
+ * loss, and a note that it leaves there is dropped. So only the exporter that gets its reports must have the loss.
+ */
+function mustBeFound({ story, truth, isLost }: Played, exporter: Exporter): boolean {
+  if (story.failover) return isLost && exporter === 'sidecar';
+  const isReleasedAtLeaseEnd = Math.abs(truth.endMs - Math.max(...truth.leaseEndsMs)) <= REPLY_MS;
+  return isLost || (truth.goneMs < truth.endMs && !isReleasedAtLeaseEnd);
+}
