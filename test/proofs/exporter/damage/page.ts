@@ -21,11 +21,12 @@ export type Page = ReturnType<typeof readPage>;
 export function readPage(finding: Finding, nowMs: number) {
   const page = findingPage(finding, nowMs);
   const damage = /<b>Damage:<\/b>(.*)<\/p>/.exec(page)?.[1]?.split('</p>')[0]?.trim() ?? '';
-  const bar =
-    page
-      .split('<g>')
-      .find((part) => part.includes('class="chosen"'))
-      ?.split('</g>')[0] ?? '';
+  // After a failover, the hold has a bar in the picture of each server.
+  const bar = page
+    .split('<g>')
+    .filter((part) => part.includes('class="chosen"'))
+    .map((part) => part.split('</g>')[0])
+    .join('');
   return {
     finding,
     damage,

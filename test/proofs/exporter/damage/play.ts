@@ -58,8 +58,9 @@ export async function play(story: Story) {
   return { story, truth, found, isLost: outcome === 'lost', nowMs: clock.wallMs() };
 }
 
-async function work({ steps }: Story, { process }: Pod, lease: Lease, truth: Truth): Promise<void> {
+async function work({ steps, stops }: Story, { process }: Pod, lease: Lease, truth: Truth): Promise<void> {
   truth.beginWork(lease);
+  const stopped = new Promise((resolve) => stops && lease.signal.addEventListener('abort', resolve));
   for (const { does, ms } of steps) {
     const nowMs = process.wallMs();
     if (does === 'pause') process.pause(ms);
@@ -69,7 +70,8 @@ async function work({ steps }: Story, { process }: Pod, lease: Lease, truth: Tru
       truth.commitsMs.push(nowMs);
       lease.committed();
     }
-    await process.sleep(ms + 5);
+    await Promise.race([process.sleep(ms + 5), stopped]);
+    if (stops && lease.signal.aborted) break;
   }
   truth.endWork();
 }

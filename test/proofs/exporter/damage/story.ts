@@ -9,6 +9,8 @@ const step = fc.oneof(
 const hold = {
   leaseMs: fc.constantFrom(1000, 3000, 8000),
   watchdog: fc.boolean(),
+  /** The work ends as soon as its lease's signal aborts. */
+  stops: fc.constantFrom(false, false, false, true),
   steps: fc.array(step, { minLength: 3, maxLength: 9, size: 'max' }),
   others: fc.array(
     fc.record({
