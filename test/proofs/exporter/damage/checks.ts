@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { EXTENT, type Page, readPage } from './page.js';
 import type { Played } from './play.js';
+import type { Story } from './story.js';
 
 /** A round trip in the model, and the time until the exporter has read a changed key. */
 const DELAY_MS = 150;
@@ -24,7 +25,9 @@ export function pagesOf({ found, nowMs }: Played, exporter: Exporter): Page[] {
 
 /** Each is run on every page of the loss. */
 export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: Exporter) => void> = {
-  'no unprotected write is called protected'({ damage, commit, marks }, { truth: { commitsMs, goneMs } }) {
+  'no unprotected write is called protected'({ damage, commit, marks }, played, exporter) {
+    if (isFailoverHidden(played, exporter)) return;
+    const { commitsMs, goneMs } = played.truth;
     if (commit === 'commit') expect(commitsMs.at(-1), damage).toBeLessThanOrEqual(goneMs);
     // A note has only the last commit.
     for (const [at, atMs] of commitsMs.slice(commitsMs.length - marks.length).entries())
@@ -39,11 +42,13 @@ export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: 
     if (confirmationOf(played, exporter)) expect(commit, damage).toBe('commit');
   },
 
-  'the time without the lock is within its bounds'({ damage, least, most }, { story, truth }) {
+  'the time without the lock is within its bounds'({ damage, least, most }, played, exporter) {
+    const { story, truth } = played;
     const trueMs = Math.max(0, truth.endMs - truth.goneMs);
     if (!story.failover) expect(least ?? most, damage).toBeDefined();
     if (least) expect(least.ms, damage).toBeLessThanOrEqual(trueMs + least.errorMs);
-    if (most) expect(most.ms, damage).toBeGreaterThanOrEqual(trueMs - most.errorMs);
+    if (most && !isFailoverHidden(played, exporter))
+      expect(most.ms, damage).toBeGreaterThanOrEqual(trueMs - most.errorMs);
   },
 
   'text and picture agree'({ damage, bar, commit, marks }) {
@@ -60,7 +65,9 @@ export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: 
     if (otherHolder === 'seen') expect(truth.otherHolderMs, damage).toBeLessThanOrEqual(truth.endMs);
   },
 
-  'no second holder is denied'({ damage, otherHolder }, { story, truth }) {
+  'no second holder is denied'({ damage, otherHolder }, played, exporter) {
+    if (isFailoverHidden(played, exporter)) return;
+    const { story, truth } = played;
     if (truth.otherHolderMs < truth.endMs - REPLY_MS) expect(otherHolder, damage).not.toBe('none_seen');
     if (truth.otherHolderMs < truth.endMs - DELAY_MS && !story.failover)
       expect(otherHolder, damage).toBe('seen');
@@ -101,6 +108,19 @@ export const STORY_CHECKS: Record<string, (played: Played) => void> = {
   },
 };
 
+/** Whether the first pod is still cut off when the findings are read. */
+function isStillCutOff({ failover }: Story): boolean {
+  return failover !== undefined && failover.kind !== 'planned' && !failover.heals;
+}
+
+/**
+ * Whether this exporter is a sidecar that is still cut off with its pod and the old master. Nothing that they reach
+ * shows the failover, so the sidecar takes the old master's replies for true until the partition heals.
+ */
+function isFailoverHidden({ story }: Played, exporter: Exporter): boolean {
+  return isStillCutOff(story) && story.hasSidecars && exporter === 'sidecar';
+}
+
 /** How the one master confirmed the lock after the last commit, in a way that this exporter can know. */
 export function confirmationOf({ story, truth }: Played, exporter: Exporter): 'reply' | 'expiry' | undefined {
   const commitMs = truth.commitsMs.at(-1);
@@ -134,7 +154,9 @@ export function findingOfSeenRemoval(played: Played): Page['finding'] | undefine
  * loss, and a note that it leaves there is dropped. So only the exporter that gets its reports must have the loss.
  */
 function mustBeFound({ story, truth, isLost }: Played, exporter: Exporter): boolean {
-  if (story.failover) return isLost && exporter === 'sidecar';
+  const isUnheard =
+    !story.hasSidecars && story.failover?.kind === 'partition from everything' && isStillCutOff(story);
+  if (story.failover) return isLost && exporter === 'sidecar' && !isUnheard;
   const isReleasedAtLeaseEnd = Math.abs(truth.endMs - Math.max(...truth.leaseEndsMs)) <= REPLY_MS;
   return isLost || (truth.goneMs < truth.endMs && !isReleasedAtLeaseEnd);
 }

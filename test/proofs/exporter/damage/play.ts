@@ -76,7 +76,7 @@ async function work({ steps, stops }: Story, { process }: Pod, lease: Lease, tru
   truth.endWork();
 }
 
-/** Returns the time at which the old master becomes a replica. Until then both masters take writes. */
+/** Returns the time at which the failover is over. Both masters take writes until the old one is demoted. */
 function scheduleFailover(site: Site, failover: Failover, truth: Truth, second: Pod): number {
   const { kind, atMs, isReplicated, lengthMs, secondHolderMs } = failover;
   const chance = new Chance(`failover ${failover.seed}`);
@@ -90,9 +90,10 @@ function scheduleFailover(site: Site, failover: Failover, truth: Truth, second: 
 
   let demotedMs = promotedMs + lengthMs;
   if (kind !== 'planned') {
+    at(site, atMs, () => site.partition('a', kind === 'partition from Redis' ? 'Redis' : 'everything'));
+    if (!failover.heals) return demotedMs;
     const healedMs = demotedMs;
     demotedMs += chance.between(SECOND, 10 * SECOND);
-    at(site, atMs, () => site.partition('a', kind === 'partition from Redis' ? 'Redis' : 'everything'));
     at(site, healedMs, () => site.heal());
     at(site, healedMs + chance.between(100, 2 * SECOND), () => site.onSwitch.get('a')?.());
   }

@@ -32,6 +32,8 @@ const failover = fc.record({
   isReplicated: fc.boolean(),
   /** From the promotion until the partition heals, or until the old master of a planned failover is demoted. */
   lengthMs: fc.integer({ min: 2100, max: 20_000 }),
+  /** Otherwise a partition still lasts when the findings are read. */
+  heals: fc.constantFrom(true, true, true, false),
   /** From the promotion until the second pod asks for the lock. */
   secondHolderMs: fc.option(fc.integer({ min: 1200, max: 5000 }), { nil: undefined }),
   /** Draws the delays of the Sentinels. */
