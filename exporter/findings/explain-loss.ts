@@ -206,8 +206,9 @@ function showsOtherHolder(
   entries: readonly TimelineEntry[],
   workedMs: number,
 ): boolean {
-  const { kind, other, failover, holder } = finding;
-  if (kind === 'overlap' || failover === 'granted_twice') return true;
+  const { kind, other, failover, holder, suspectUntilUs } = finding;
+  if (kind === 'overlap') return true;
+  if (failover === 'granted_twice' && (other?.grantUs ?? 0) < (suspectUntilUs ?? Infinity)) return true;
   if (kind === 'ghost_holder' && other && form === undefined) return true;
   return entries.some((entry) => {
     const { owner, outcome, latestFence = 0, fence = Infinity } = entry;
@@ -219,14 +220,15 @@ function showsOtherHolder(
 
 /** The hold's age when its key was first seen gone or with another holder. Infinite if that was not seen. */
 function seenGoneMs(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]): number {
-  const { kind, holder, serverId, suspectFromUs } = finding;
+  const { kind, holder, serverId, suspectFromUs, failover } = finding;
   const isProof = (entry: TimelineEntry) =>
     (entry.kind === 'overlap' || entry.kind === 'ghost_holder') && entry.owner === holder.owner;
   const ages = entries
     .filter((entry) => isProof(entry) || showsRemoval(entry, finding, loss))
     .map((entry) => ageOf(entry, finding));
   // After a reply that found the key missing, `suspectFromUs` is the last renewal, at which the key was still there.
-  if (kind !== 'lost' || (loss.by === 'deadline' && wasSeenRemoved(finding)))
+  // For a grant that was not replicated, it is only the last reply of the old master.
+  if (kind !== 'lost' || (loss.by === 'deadline' && wasSeenRemoved(finding) && failover !== 'not_replicated'))
     ages.push(ageOf({ serverUs: suspectFromUs ?? undefined, serverId: serverId ?? undefined }, finding));
   return Math.min(...ages.map((ageMs) => (ageMs !== undefined && ageMs > 0 ? ageMs : Infinity)));
 }

@@ -83,8 +83,11 @@ export function holdBars(
   }
   for (const [at, bar] of bars.entries()) trimToNextGrant(bar, bars[at + 1]);
   for (const one of evidence) {
-    const bar = one.damage ? byOwner.get(one.holder.owner ?? '') : barAbout(bars, one);
-    if (bar) applyEvidence(bar, one);
+    // After a failover, a note and the watch may each show the same grant, by different servers.
+    const own = one.damage
+      ? bars.filter(({ grant }) => grant.owner === one.holder.owner)
+      : [barAbout(bars, one)];
+    for (const bar of own) if (bar) applyEvidence(bar, one);
   }
   return bars;
 }

@@ -1,3 +1,4 @@
+import { entryOfObserved } from '../../findings/timeline.js';
 import { libraryById } from '../../libraries/all.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
@@ -171,7 +172,7 @@ export class MarkedHolds {
   }
 
   #ended(event: ObservedEvent, followed: FollowedEvent): void {
-    const { reports, uses } = this.#state;
+    const { reports, uses, findings, clock } = this.#state;
     const reported = this.reportedOf(event);
     if (reported === 'nothing' && !this.#mayBeForgotten(event)) {
       followed.apply(event);
@@ -180,6 +181,11 @@ export class MarkedHolds {
     if (event.kind === 'expired' && (reported === 'grant' || reported === 'given_up'))
       followed.applyIfAlive?.(this.asReported(event), () => reports.of(event.owner) !== 'end');
     uses.observed(event, { isReported: true });
+    // The expiry of a lost hold shows for how long its writes were protected.
+    if (event.kind !== 'expired' || event.isUnseen || event.isEvicted) return;
+    const lock = this.#state.lockOf(event.key);
+    if (findings.ofLoss(lock, event.owner ?? '').length > 0)
+      this.#state.note(lock, entryOfObserved(event, clock.wallMs()), event.key);
   }
 
   /**
