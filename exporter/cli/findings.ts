@@ -259,10 +259,14 @@ const OTHER_HOLDER = { seen: 'yes', none_seen: 'none seen', unknown: 'not known'
 
 /** Begins with `yes` if another holder had the lock during the work, so that a search lists just those findings. */
 function otherText(finding: ShownFinding, name: string): string {
-  const isSplit = (finding.kind === 'split_brain' && finding.certain) || finding.failover === 'granted_twice';
+  const isSplit =
+    (finding.kind === 'split_brain' && finding.certain) ||
+    (finding.failover === 'granted_twice' && !finding.damage);
   if (isSplit || hadOtherHolder(finding)) return name ? `yes: ${name}` : OTHER_HOLDER.seen;
   const answer = finding.damage?.otherHolder;
-  return answer ? (OTHER_HOLDER[answer] ?? OTHER_HOLDER.unknown) : name;
+  return answer
+    ? (OTHER_HOLDER[answer] ?? OTHER_HOLDER.unknown)
+    : name || (finding.hasEmitter ? OTHER_HOLDER.unknown : '');
 }
 
 function savingLines({ saving = 'ok' }: FindingsAnswer): string[] {

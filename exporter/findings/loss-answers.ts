@@ -133,7 +133,7 @@ function describeWrites(
   const at = (ms: number): string => {
     const us = timeAt(finding, ms);
     if (us === undefined) return `${time(ms)} after the grant`;
-    return `at ${new Date(us / US_PER_MS).toISOString().slice(11, 19)} UTC`;
+    return `at ${new Date(us / US_PER_MS).toISOString().slice(11, 23)} UTC`;
   };
   const reported = [
     commit && committedMs !== undefined && `It reported a commit ${at(committedMs)}, ${COMMITS[commit]}.`,
@@ -145,7 +145,7 @@ function describeWrites(
   const isSuspect = commit !== undefined && commit !== 'under_lock' && acceptedMs === undefined;
   if (!isSuspect) return `${reported.join(' ')} Check for other writes.`;
   if (confirmedMs > 0)
-    return `${reported.join(' ')} Redis last confirmed the lock ${at(confirmedMs)}, so check the writes after that, unless they were fenced.`;
+    return `${reported.join(' ')} Redis still had its lock ${at(confirmedMs)}, so check the writes after that, unless they were fenced.`;
   const master = isMasterInDoubt ? ' Redis may have changed its master, so its replies clear no write.' : '';
   return `${reported.join(' ')}${master} Check that write and any earlier one, unless they were fenced.`;
 }

@@ -1,8 +1,8 @@
-import { entryOfObserved } from '../../findings/timeline.js';
 import { libraryById } from '../../libraries/all.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { ExpiredEvent, Observation, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { FollowedEvent } from '../inference-port.js';
+import { noteExpiry } from '../losses/publish-hold.js';
 import type { StoreState } from '../state.js';
 import type { Reported } from './client-reports.js';
 
@@ -148,6 +148,7 @@ export class MarkedHolds {
     const { coverage, clock, sampling } = this.#state;
     const { delivery, hasClient } = coverage.of(resource);
     this.#lastEndMs = clock.monoMs();
+    delivery.hasUnreleasedEnd ||= !hasClient;
     if (delivery.isUnheard && !hasClient && !(awaitsNote && sampling?.notes?.state === 'ok')) {
       apply();
       return;
@@ -172,7 +173,7 @@ export class MarkedHolds {
   }
 
   #ended(event: ObservedEvent, followed: FollowedEvent): void {
-    const { reports, uses, findings, clock } = this.#state;
+    const { reports, uses, findings } = this.#state;
     const reported = this.reportedOf(event);
     if (reported === 'nothing' && !this.#mayBeForgotten(event)) {
       followed.apply(event);
@@ -181,11 +182,10 @@ export class MarkedHolds {
     if (event.kind === 'expired' && (reported === 'grant' || reported === 'given_up'))
       followed.applyIfAlive?.(this.asReported(event), () => reports.of(event.owner) !== 'end');
     uses.observed(event, { isReported: true });
-    // The expiry of a lost hold shows for how long its writes were protected.
     if (event.kind !== 'expired' || event.isUnseen || event.isEvicted) return;
-    const lock = this.#state.lockOf(event.key);
-    if (findings.ofLoss(lock, event.owner ?? '').length > 0)
-      this.#state.note(lock, entryOfObserved(event, clock.wallMs()), event.key);
+    // The expiry of a lost hold shows for how long its writes were protected. A paused holder reports its loss later.
+    const isLost = findings.ofLoss(this.#state.lockOf(event.key), event.owner ?? '').length > 0;
+    if (isLost || (reported === 'grant' && !this.mayBeMinimumHold(event))) noteExpiry(this.#state, event);
   }
 
   /**

@@ -108,7 +108,7 @@ export class ObservedHolds {
     const state = this.#state;
     const { clock, metrics, hotKeys, leaseUse, coverage } = state;
     const record = coverage.of(event.resource);
-    if (record.delivery.isUnheard) this.#addToTimeline(event);
+    if (record.delivery.isUnheard || record.delivery.hasUnreleasedEnd) this.#addToTimeline(event);
     if (!coverage.isUnpublished(event)) return;
     hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());
     if (record.hasUntimedHolds(clock.monoMs())) return;

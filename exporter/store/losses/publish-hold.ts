@@ -3,7 +3,7 @@
 // A "late" command is one that the holder sends after its lock is gone.
 
 import type { RecordedFinding, ShownFinding } from '../../findings/shown-finding.js';
-import { entryOfObserved } from '../../findings/timeline.js';
+import { entryOfObserved, type TimelineEntry } from '../../findings/timeline.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { withoutNames } from '../../model/revealed.js';
 import type { StoreState } from '../state.js';
@@ -32,18 +32,25 @@ const FINDINGS: Readonly<Partial<Record<Outcome, Pick<ShownFinding, 'kind' | 'ce
 /** Marks an expiry that does not show that the key was there until then. */
 const DOUBT = { reason: 'perhaps_released' };
 
+/** Adds an expiry to its lock's timeline, once. */
+export function noteExpiry(
+  state: StoreState,
+  end: ExpiredEvent,
+  isDoubtful = false,
+  lock = state.lockOf(end.key),
+): void {
+  const isIt = ({ kind, serverUs }: TimelineEntry) => kind === 'expired' && serverUs === end.serverUs;
+  if (end.reports === 'yes' && state.timelines.read(lock).entries.some(isIt)) return;
+  state.note(lock, { ...entryOfObserved(end, state.clock.wallMs()), ...(isDoubtful && DOUBT) }, end.key);
+}
+
 /** Publishes the current state of a hold. @param evidence the newest evidence, which `hold` already includes */
 export function publishHold(state: StoreState, hold: UnreleasedHold, evidence: HoldEvidence): void {
   const outcome = outcomeOf(hold.facts);
   const { end } = evidence;
   const endedByLease = (hold.facts.hasExpired || outcome === 'may_have_expired') && !isDropped(hold.facts);
   const isDoubtful = end?.reports === 'yes' && (!hold.facts.hasExpired || end.isUnseen);
-  if (end && endedByLease && isFirst(hold, 'timeline'))
-    state.note(
-      hold.lock,
-      { ...entryOfObserved(end, state.clock.wallMs()), ...(isDoubtful && DOUBT) },
-      end.key,
-    );
+  if (end && endedByLease && isFirst(hold, 'timeline')) noteExpiry(state, end, isDoubtful, hold.lock);
   if (end && hold.facts.isExpirySettled && isFirst(hold, 'expiry')) countExpiry(state, hold, end);
   const isListed = state.losses.isListed(hold.owner);
   if (!isListed) countOutcome(state, hold);

@@ -19,6 +19,8 @@ const STAND_IN_MS = 30_000;
 export class ReportDelivery {
   /** A recent acquisition was not reported within `UNHEARD_MS`. */
   isUnheard = false;
+  /** A hold has ended without a release before any report arrived, so its finding may need what Redis shows. */
+  hasUnreleasedEnd = false;
   /** The grant whose report is awaited, with the monotonic time at which Redis showed it. */
   awaited: { readonly owner: string; readonly sinceMs: number } | undefined;
   /** Wall times between which the exporter has counted the clients' calls and holds itself. */
@@ -48,6 +50,7 @@ export class ReportDelivery {
   heard(wallMs: number): void {
     this.awaited = undefined;
     this.isUnheard = false;
+    this.hasUnreleasedEnd = false;
     this.standDown(wallMs);
   }
 

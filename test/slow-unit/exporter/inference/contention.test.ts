@@ -29,7 +29,7 @@ async function workers(work: (send: (...words: string[]) => unknown, name: strin
 /** Runs a step later. It returns whether the worker still works. */
 type Later = (ms: number, step: () => boolean) => void;
 
-it('reports a contended lock as saturated even if retries cannot be grouped into calls, and explains the missing failure rate', async () => {
+it('reports a contended lock as saturated even if retries cannot be grouped into calls, and shows no failure rate', async () => {
   const { answers, total, clock } = await workers((send, name, later) =>
     later(2900, () => send('EVAL', RELEASE.source, '1', 'lock:page:1', name) === null),
   );
@@ -41,7 +41,7 @@ it('reports a contended lock as saturated even if retries cannot be grouped into
     troubles: [{ kind: 'saturated', critical: false, hot: { key: 'lock:page:1', locks: 1 } }],
   });
   const page = overviewPage(answers, {}, clock.wallMs());
-  expect(page).toContain('“Failure rate” needs calls that the trace can tell from their retries');
+  expect(page).not.toContain('Failure rate');
   expect(page).toContain('Attempts refused');
 });
 

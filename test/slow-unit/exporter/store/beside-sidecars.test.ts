@@ -187,3 +187,17 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     expect(exporter.answers().resources().resources).toMatchObject([{ holds: truth.released }]);
   });
 });
+
+it.each([SECOND, MINUTE])(
+  'sees a second holder without a fencing token, %d ms after the first grant',
+  async (ms) => {
+    const { pods, pass, answers } = await fleet();
+    pods[0]?.('lock:stock:2', 100);
+    await pass(ms);
+    pods[0]?.('lock:stock:1', 4000, { leaseMs: 1000 });
+    await pass(1200);
+    pods[1]?.('lock:stock:1', 1200, { fence: false });
+    await pass(10 * SECOND);
+    expect(answers().findings().findings).toMatchObject([{ kind: 'lost', damage: { otherHolder: 'seen' } }]);
+  },
+);
