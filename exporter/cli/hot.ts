@@ -3,7 +3,7 @@ import { shortTime } from '../model/durations.js';
 import { adviceOfMinute, gaveUpShare } from '../model/hot-advice.js';
 import type { HotAnswer, ShownHotLock } from '../store/queries/answers.js';
 import { mergeHot } from '../store/queries/merge-answers.js';
-import { actionLines, findingOf } from '../text/hot-advice.js';
+import { actionLines, CONTENDED_LEGEND, findingOf } from '../text/hot-advice.js';
 import { PARTIAL_HINT, REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText, plainText } from '../text/plain.js';
 import { type Column, tableLines } from '../text/table.js';
@@ -25,7 +25,7 @@ const COLUMNS: readonly Column<ShownHotLock>[] = [
   { title: 'LOCK', text: (one) => revealedKeyText(one) || one.lock, minWidth: 16 },
   { title: 'RESOURCE', text: ({ resource }) => plainText(resource), minWidth: 12 },
   { title: 'ATTEMPTS', text: ({ attempts }) => attempts?.toLocaleString('en') ?? '', align: 'right' },
-  { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio), align: 'right' },
+  { title: 'CONTENDED', text: ({ contendedRatio }) => percentText(contendedRatio), align: 'right' },
   { title: 'HOLDS', text: ({ holds }) => holds?.toLocaleString('en') ?? '', align: 'right' },
   { title: 'BUSY', text: ({ busyRatio }) => percentText(busyRatio), align: 'right' },
   { title: 'FREE', text: ({ headroomRatio }) => percentText(headroomRatio), align: 'right' },
@@ -42,7 +42,7 @@ export const HOT: Command = {
   name: 'hot',
   usage: '[--limit COUNT] [--store NAME] [--json] [--exporter ADDRESS] [options]',
   purpose: 'lists the busiest and the most used locks',
-  help: `Asks running exporters which locks were held longest, used most or refused most in the last full
+  help: `Asks running exporters which locks were held longest, used most or contended most in the last full
 minute. A lock that is nearly always held, while callers fail or wait, is saturated.
 \`redis-lock-exporter timeline LOCK\` shows one lock.
 
@@ -75,9 +75,10 @@ function hotText(
   const note: Column<ShownHotLock> = { title: 'NOTE', text: (one) => findingOf(adviceOf(one)) };
   const columns = [...(store === null ? [STORE_COLUMN] : []), ...COLUMNS, note];
   const hints = [
+    locks.some((one) => one.contendedRatio !== null) && CONTENDED_LEGEND,
     ...actionLines(locks.map(adviceOf), { isPartial }),
     locks.some((one) => one.contendedRatio === null) &&
-      'Refusals are known from the lock client, and from --trace auto while it traces all the time and can read the library’s commands.',
+      'Contended attempts are known from the lock client, and from --trace auto while it traces all the time and can read the library’s commands.',
     isPartial === true && PARTIAL_HINT,
     keysRevealed === false && REVEAL_HINT,
   ].filter((hint) => hint !== false);

@@ -21,3 +21,10 @@ export function actionLines(
 export function findingOf(advice: Advice | undefined): string {
   return advice ? ADVICE[advice].finding : '';
 }
+
+/**
+ * Explains the column CONTENDED of the tables of hot locks. The column is not called REFUSED, because that word means a
+ * call that does not wait.
+ */
+export const CONTENDED_LEGEND =
+  'CONTENDED is the share of attempts that found the lock held, including the retries of calls that wait.';

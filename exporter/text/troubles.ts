@@ -40,11 +40,11 @@ interface Blocking {
   readonly refused?: { readonly calls: number; readonly address?: string | undefined } | undefined;
 }
 
-/** Sentences about how long a lock will stay, and whom it has refused; empty if neither is known. */
+/** Sentences about how long a lock will stay, and whom it has blocked; empty if neither is known. */
 export function blockingText({ leftMs, refused }: Blocking, kind = ''): string {
   const left = leftMs && kind !== 'stuck' ? `It expires in ${shortTime(leftMs)}.` : '';
   const from = refused?.address ? `, the last from ${plainText(refused.address)}` : '';
-  return [left, refused && `It has refused ${countText(refused.calls, 'call')}${from}.`]
+  return [left, refused && `It has blocked ${countText(refused.calls, 'call')}${from}.`]
     .filter(Boolean)
     .join(' ');
 }
@@ -73,7 +73,7 @@ export function saturationText({
   locks,
 }: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & { readonly locks: number }): string {
   const callers = contendedRatio
-    ? `${percentText(contendedRatio)} of its attempts were refused`
+    ? `${percentText(contendedRatio)} of its attempts found it held`
     : 'callers waited for it';
   const more = locks > 1 ? ` The resource has ${countText(locks - 1, 'more such lock')}.` : '';
   return `was held ${percentText(busyRatio)} of the last minute, and ${callers}.${more}`;

@@ -61,7 +61,7 @@ export function hotSection(
         cell: ({ meanHoldMs }) => (meanHoldMs === null ? NOT_KNOWN : measuredTime(meanHoldMs)),
       },
       hasAttempts && {
-        title: 'Attempts refused',
+        title: 'Contended attempts',
         kind: 'number',
         by: ({ contendedRatio }) => contendedRatio,
         cell: ({ contendedRatio }) => percentText(contendedRatio) || NOT_KNOWN,
@@ -76,7 +76,7 @@ export function hotSection(
     { limit, sorting: view && { name: 'hot', view } },
   );
   return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
-${!hasAttempts && html`<p class="note">Not measured: “Attempts refused” needs ${withCode(needOfAttempts(scene))}.</p>`}</section>`;
+${!hasAttempts && html`<p class="note">Not measured: “Contended attempts” needs ${withCode(needOfAttempts(scene))}.</p>`}</section>`;
 }
 
 function badge(hot: ShownHotLock): Part {

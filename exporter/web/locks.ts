@@ -11,7 +11,7 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
   stuck: 'stuck',
   overdue: 'held too long',
   left_over: 'left over',
-  blocking: 'refuses callers',
+  blocking: 'blocks callers',
   no_expiry: 'no expiry',
 };
 

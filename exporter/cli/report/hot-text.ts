@@ -1,7 +1,7 @@
 import { ADVICE, growthFactor, NEARLY_FULL, needsChange } from '../../model/hot-advice.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import type { ShownKey } from '../../model/revealed.js';
-import { actionLines, findingOf } from '../../text/hot-advice.js';
+import { actionLines, CONTENDED_LEGEND, findingOf } from '../../text/hot-advice.js';
 import { revealedKeyText } from '../../text/names.js';
 import { fits, namesText, paragraph } from '../../text/paragraphs.js';
 import { percentText, plainText } from '../../text/plain.js';
@@ -40,9 +40,15 @@ export const LOCK: Column<NamedLock> = {
 
 const NOTE: Column<ReportedHotLock> = { title: 'NOTE', text: noteText };
 
+const CONTENDED: Column<ReportedHotLock> = {
+  title: 'CONTENDED',
+  text: ({ contendedRatio }) => percentText(contendedRatio ?? null),
+  align: 'right',
+};
+
 const CALLS: readonly Column<ReportedHotLock>[] = [
   { title: 'ATTEMPTS', text: ({ attempts }) => countOf(attempts), align: 'right' },
-  { title: 'REFUSED', text: ({ contendedRatio }) => percentText(contendedRatio ?? null), align: 'right' },
+  CONTENDED,
   { title: 'HOLDS', text: ({ holds }) => countOf(holds), align: 'right' },
 ];
 
@@ -76,7 +82,7 @@ export function hotOverview(all: readonly ReportedHotLock[], form: TextLayout): 
 export function hotDetails(locks: readonly ReportedHotLock[], form: TextLayout): string[] {
   const notes = form.isOfPeriod
     ? [
-        'The counts are those of the highest minute. Here REFUSED counts attempts, also those of calls that wait. Each exporter publishes only its ten hottest locks of a minute, so the figures may be too low. Readers count only as attempts.',
+        'The counts are those of the highest minute. Each exporter publishes only its ten hottest locks of a minute, so the figures may be too low. Readers count only as attempts.',
       ]
     : [];
   if (locks.length === 0) return [];
@@ -104,6 +110,7 @@ function hotLines(
     { title: 'CAN GROW', text: growthText, align: 'right' },
   ];
   const legend = [
+    ...(more.includes(CONTENDED) && locks.some((hot) => CONTENDED.text(hot)) ? [CONTENDED_LEGEND] : []),
     `BUSY is the share of time held${isOfPeriod ? ', in the period (MEAN) and in the busiest minute without one long hold (PEAK)' : ''}.`,
     `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds and bursts get no larger.`,
     ...(locks.some(({ advice }) => advice === 'calls_unknown')

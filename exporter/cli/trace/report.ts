@@ -32,7 +32,7 @@ const MISTAKES: Readonly<Record<Mistake, { title: string; risk: string; fix: str
     fix: 'Grant with one command: SET key token NX PX lease.',
   },
   refusal_prolongs: {
-    title: 'A refused attempt prolongs the lease',
+    title: 'A contended attempt prolongs the lease',
     risk: 'While others retry, the lock of a dead holder never expires.',
     fix: 'Set the expiry only with the grant: SET key token NX PX lease.',
   },

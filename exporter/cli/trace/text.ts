@@ -145,7 +145,7 @@ function noteLines({ resources: rows, omissions }: AuditReport): string[] {
       (row) => row.lostByConnection > 0,
     ),
     those(
-      'Failed calls and waits are unknown, because the commands do not show which attempts belong to one call, or which were refused',
+      'Failed calls and waits are unknown, because the commands do not show which attempts belong to one call, or which found the lock held',
       (row) => row.failedCalls === null && isAllRead(row),
     ),
     those(

@@ -42,7 +42,10 @@ it('reports a contended lock as saturated even if retries cannot be grouped into
   });
   const page = overviewPage(answers, {}, clock.wallMs());
   expect(page).not.toContain('Failure rate');
-  expect(page).toContain('Attempts refused');
+  expect(page).toContain('Contended attempts');
+  expect(page).toMatch(/9\d% of its attempts found it held/);
+  // These callers retry, so none of them is refused.
+  expect(page).not.toMatch(/refus/i);
 });
 
 it('does not report a leader lock as saturated when standbys keep polling it', async () => {

@@ -95,6 +95,16 @@ it('the hot command prints a table, or says when to ask again if the first minut
   expect((await runWith(['hot'], { ...answer, windowComplete: false })).out).toContain('ask again in 20s');
 });
 
+it('the hot command calls attempts that found the lock held contended, and never refused', async () => {
+  const hot = { lock: LOCK, resource: 'stock', attempts: 80, contendedRatio: 0.88, busyRatio: 0.5 };
+  const locks = [{ ...hot, headroomRatio: 0.5, meanHoldMs: 150 }];
+  const answer = { windowMs: 60_000, windowComplete: true, attempts: 80, locks };
+  const { out } = await runWith(['hot'], answer);
+  expect(out).toMatch(/ATTEMPTS +CONTENDED.*\n.* 80 +88% /);
+  expect(out).toContain('CONTENDED is the share of attempts that found the lock held');
+  expect(out).not.toMatch(/refus/i);
+});
+
 it('the findings command queries the exporter at the address of --local-listen', async () => {
   for (const address of ['[::1]:9999', 'unix:/run/locks.sock']) {
     const { asked } = await runWith(['findings', '--local-listen', address], FINDINGS);
