@@ -1,7 +1,8 @@
 import { annotations } from './annotations.js';
 import type { ClassicDashboard, GridPosition, HeadingPanel, QueryPanel } from './grafana-types.js';
-import { DASHBOARD_TITLES, links } from './links.js';
-import type { DashboardSource, PanelSource, Section } from './panel-source.js';
+import { DASHBOARD_TITLES, type DashboardUid, links } from './links.js';
+import { panelId } from './panel-ids.js';
+import type { DashboardSource, PanelSource } from './panel-source.js';
 import { variables } from './variables.js';
 
 /** Number of columns in Grafana's layout grid. */
@@ -25,37 +26,33 @@ export function buildDashboard(source: DashboardSource): ClassicDashboard {
     templating: { list: [...variables(source.uid), ...(source.hiddenVariables ?? [])] },
     annotations: { list: annotations() },
     links: links(source.uid),
-    panels: placed(source.sections),
+    panels: placed(source),
   };
 }
 
-/** Assigns ids and grid positions: left to right, wrapping when a panel does not fit. */
-function placed(sections: readonly Section[]): readonly (QueryPanel | HeadingPanel)[] {
+/** Assigns grid positions: left to right, wrapping when a panel does not fit. */
+function placed({ uid, sections }: DashboardSource): readonly (QueryPanel | HeadingPanel)[] {
   const panels: (QueryPanel | HeadingPanel)[] = [];
-  let id = 1;
   let y = 0;
   for (const section of sections) {
     const isOpen = !section.collapsed;
-    const headingId = section.title === undefined ? undefined : id++;
-    const top = headingId === undefined ? y : y + 1;
-    const flown = flow(section.panels, id, top);
-    id += flown.panels.length;
-    if (headingId !== undefined) {
-      panels.push(heading(section.title ?? '', headingId, y, isOpen ? [] : flown.panels));
-    }
+    const { title } = section;
+    const top = title === undefined ? y : y + 1;
+    const flown = flow(uid, section.panels, top);
+    if (title !== undefined) panels.push(heading(title, panelId(uid, title), y, isOpen ? [] : flown.panels));
     if (isOpen) panels.push(...flown.panels);
     y = isOpen ? flown.bottom : top;
   }
   return panels;
 }
 
-function flow(sources: readonly PanelSource[], firstId: number, top: number) {
+function flow(uid: DashboardUid, sources: readonly PanelSource[], top: number) {
   const panels: QueryPanel[] = [];
   let y = top;
   for (const line of lines(sources)) {
     let x = 0;
     for (const { panel, width, height } of line) {
-      panels.push(withPosition(panel, firstId + panels.length, { x, y, w: width, h: height }));
+      panels.push(withPosition(panel, panelId(uid, panel.title), { x, y, w: width, h: height }));
       x += width;
     }
     y += Math.max(...line.map(({ height }) => height));

@@ -9,7 +9,7 @@ import { NOTHING } from './meaning.js';
 import { largestBucket, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { FAILURE_RATE, perPoint, RULE_STEP } from './recorded-sums.js';
-import { ANY, FAILURES, LEASE_USE } from './steps.js';
+import { ANY, FAILURES, LEASE_USE, NEAR_LEASE_TEXT } from './steps.js';
 import { ofTeam, unlessOtherTeam } from './teams.js';
 
 /**
@@ -44,7 +44,7 @@ function leaseUse(): PanelSource {
   return timeseries({
     ...GRAPH,
     title: 'Lease used, P99',
-    description: `Good: below 80 %. Hold time against the lease: the share that passed before the release or the next renewal. At 100 % a lock ends while it is needed: lengthen the lease, or shorten the work. A hold counts when it ends. ${EACH_POINT}`,
+    description: `Good: below ${NEAR_LEASE_TEXT}. Hold time against the lease: the share that passed before the release or the next renewal. At 100 % a lock ends while it is needed: lengthen the lease, or shorten the work. A hold counts when it ends. ${EACH_POINT}`,
     noData: NOTHING.recordedHolds,
     unit: 'percentunit',
     softMax: 1,

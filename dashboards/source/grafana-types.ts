@@ -81,7 +81,10 @@ type Typed<Type extends string, Options, Custom> = Omit<
 
 /** Settings for some fields only, such as one column of a table. */
 export interface FieldOverride {
-  readonly matcher: { readonly id: 'byName' | 'byRegexp' | 'byFrameRefID'; readonly options: string };
+  readonly matcher: {
+    readonly id: 'byName' | 'byRegexp' | 'byFrameRefID' | 'byType';
+    readonly options: string;
+  };
   readonly properties: readonly { readonly id: string; readonly value: unknown }[];
 }
 

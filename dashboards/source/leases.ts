@@ -1,23 +1,23 @@
 import { RECORDED } from '../../exporter/model/across-exporters.js';
 import { COUNTS, LEASE_USE as LEASE } from '../../exporter/model/counts.js';
 import { LEVELS, VERDICT_RULE } from '../../exporter/model/reasons.js';
+import { TROUBLE_LIMITS } from '../../exporter/model/verdict.js';
 import { anyOf, BY_RESOURCE, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
 import { RESOURCE_LINK } from './links.js';
 import { NOTHING, type Steps } from './meaning.js';
-import { lookup, lookupRecorded, recorded } from './metrics.js';
+import { bucketBounds, lookup, lookupRecorded, recorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { total } from './recorded-sums.js';
 import { orNoneSeen, stat } from './stat-panel.js';
-import { LEASE_USE } from './steps.js';
+import { LEASE_USE, NEAR_LEASE_TEXT } from './steps.js';
 import { table } from './table-panel.js';
 import { everMutexesOfTeam, ofTeam } from './teams.js';
 
 /**
- * Shares of the lease from which the table advises a change. As in the `report` command, a hold should use at most half
- * of its lease. Both values must be bucket bounds of the histogram.
+ * Share of a lease that is not renewed from which the table advises a longer one. As in the `report` command, a hold
+ * should use at most half of its lease.
  */
 const HALF = 0.5;
-const NEARLY_ALL = 0.8;
 /** Fewer holds than this say little about their 99th percentile. */
 const ENOUGH: Steps = [[1000, 'plain']];
 
@@ -48,7 +48,7 @@ export function leasesToLengthen(): PanelSource {
     width: 12,
     lists: true,
     textPx: 18,
-    steps: [[HALF, 'warn'], ...LEASE_USE],
+    steps: [[HALF, 'warn'], ...LEASE_USE.filter(([from]) => from > HALF)],
     queries: [
       {
         legend: '{{resource}}',
@@ -68,8 +68,7 @@ export function leases(): PanelSource {
   const holds = sumBy(BY_RESOURCE, ofTeam(total(recorded(RECORDED.holds), '$__range'), `kind=~"${KINDS}"`));
   return table({
     title: 'Which lease should change?',
-    description:
-      'Good: the lease fits. The most urgent first. A lease is too short if any hold used over half of it, or over 80 % between two renewals. Fewer than a thousand holds (grey) say little. The command “report” also suggests a length, and says where a shorter lease would do. Leaders and throttles are left out.',
+    description: `Good: the lease fits. The most urgent first. A lease is too short if any hold used over half of it, or over ${NEAR_LEASE_TEXT} between two renewals. Fewer than a thousand holds (grey) say little. The command “report” also suggests a length, and says where a shorter lease would do. Leaders and throttles are left out.`,
     noData: NOTHING.recordedHolds,
     width: 24,
     height: 7,
@@ -117,7 +116,7 @@ function advice(): string {
   const expired = `${increaseShown(lookup(COUNTS.expired.metrics[0]))} > 0`;
   const cases = anyOf(
     `4 * sgn(${usesAtLeast(HALF)} unless ${RENEWED})`,
-    `3 * sgn(${usesAtLeast(NEARLY_ALL)})`,
+    `3 * sgn(${usesAtLeast(TROUBLE_LIMITS.nearLease)})`,
     `2 * sgn(${lost} or ${expired} unless ${ON} ${lookup('resource_info', 'kind="cron"')})`,
     `sgn(${most(RECORDED.holds)} > 0)`,
   );
@@ -132,7 +131,11 @@ function advice(): string {
 /**
  * Selects the resources in which a hold used over `share` of its lease. It reads only the buckets `share` and +Inf, which
  * gives the same result as all buckets, and is much cheaper over a week.
+ * @throws Error if `share` is not a bucket bound, because the query would then never select anything
  */
 function usesAtLeast(share: number): string {
+  const bounds = bucketBounds(LEASE.metric).filter((bound) => bound < 1);
+  if (!bounds.includes(share))
+    throw new Error(`${share} is not a bucket bound of ${LEASE.metric}. Choose one of ${bounds.join(', ')}`);
   return `${leaseUse(lookupRecorded(RECORDED.leaseUse, `le=~"${share}|.Inf"`))} >= ${share}`;
 }

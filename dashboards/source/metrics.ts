@@ -61,6 +61,12 @@ export function alerts(...more: string[]): string {
   return `ALERTS{${[...own, ...bridged, ...more].join(',')}}`;
 }
 
+/** The finite upper bounds of a histogram's buckets. Empty for other metrics. */
+export function bucketBounds(name: FamilyName): readonly number[] {
+  const spec = specOf(name);
+  return spec.type === 'histogram' ? spec.buckets : [];
+}
+
 /** The largest finite bucket: a quantile that reaches it may in truth be anything above. */
 export function largestBucket(name: FamilyName): number {
   const spec = specOf(name);

@@ -17,7 +17,7 @@ import { NOTHING } from './meaning.js';
 import { buckets, family, lookupRecorded } from './metrics.js';
 import type { PanelSource } from './panel-source.js';
 import { RULE_STEP } from './recorded-sums.js';
-import { ANY, FAILURES, LEASE_USE } from './steps.js';
+import { ANY, FAILURES, LEASE_USE, NEAR_LEASE_TEXT } from './steps.js';
 import { table } from './table-panel.js';
 
 /** Outside Kubernetes, a target has only `instance`. */
@@ -43,7 +43,7 @@ export function podTable(): PanelSource {
   const leaseUse = sumBy([...BY_POD, 'le'], increaseShown(buckets(LEASE.metric)));
   return table({
     title: 'In which pod? Losses and failed calls of the time shown',
-    description: `Good: no losses, and all pods alike. The worst first. Lease used is the P99, and should stay below 80 %. If one pod stands out, look at that pod and its node; if all suffer, at the lock or at Redis. A pod that died before it was scraped is missing, but the web UI names it. ${NEEDS_SIDECARS}`,
+    description: `Good: no losses, and all pods alike. The worst first. Lease used is the P99, and should stay below ${NEAR_LEASE_TEXT}. If one pod stands out, look at that pod and its node; if all suffer, at the lock or at Redis. A pod that died before it was scraped is missing, but the web UI names it. ${NEEDS_SIDECARS}`,
     noData: 'Needs the lock client. The web UI names the holders of other libraries',
     width: 24,
     height: 6,
@@ -88,7 +88,7 @@ export function leaseUseByPod(): PanelSource {
   return timeseries({
     ...GRAPH,
     title: 'Lease used by pod, P99',
-    description: `Good: below 80 %, and all pods alike. One high line is a slow pod. ${NEEDS_SIDECARS}`,
+    description: `Good: below ${NEAR_LEASE_TEXT}, and all pods alike. One high line is a slow pod. ${NEEDS_SIDECARS}`,
     noData: NOTHING.holds,
     softMax: 1,
     steps: LEASE_USE,

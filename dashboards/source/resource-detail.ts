@@ -103,7 +103,7 @@ function busy(): PanelSource {
   const peaks = (rule: `resource${string}`) => everMutexesOfTeam(perPoint('max', recorded(rule)));
   return timeseries({
     title: 'Busy share of the hottest lock',
-    description: `Good: held below 70 % of each minute. Above that, Capacity review says whether the lock is saturated, or had one long hold. Leaders have no busy share. ${LOWER_BOUND}`,
+    description: `Good: held below 70 % of each minute. Above that, Capacity review says whether the lock is saturated, or had one long hold. A contended attempt found the lock held. Leaders have no busy share. ${LOWER_BOUND}`,
     noData: 'Not among the ten hottest locks',
     unit: 'percentunit',
     width: 8,
@@ -113,7 +113,7 @@ function busy(): PanelSource {
     queries: [
       { legend: NAMED, expr: maxBy(BY_RESOURCE, peaks(HOT_BUSY_RULE)), due: 'minutes' },
       {
-        legend: 'attempts refused',
+        legend: 'contended attempts',
         meaning: 'otherLine',
         expr: maxBy([], peaks(RECORDED.hotContended)),
         due: 'minutes',

@@ -17,7 +17,7 @@ import { buckets, type FamilyName, family } from './metrics.js';
 import type { PanelSource, PanelSpec, Section } from './panel-source.js';
 import { heatmap } from './panels.js';
 import { leaseUseByPod } from './pods.js';
-import { LEASE_USE } from './steps.js';
+import { LEASE_USE, NEAR_LEASE_TEXT } from './steps.js';
 
 /** Panels about contention and wait times. */
 export function waiting(): Section {
@@ -67,8 +67,7 @@ export function holding(): Section {
       leaseUseByPod(),
       timeseries({
         title: 'Lease used by the last hold',
-        description:
-          'Good: below 80 %. The hold that was released last, for locks too rare for a quantile, such as a nightly job. With several exporters, that of the one with the latest grant.',
+        description: `Good: below ${NEAR_LEASE_TEXT}. The hold that was released last, for locks too rare for a quantile, such as a nightly job. With several exporters, that of the one with the latest grant.`,
         noData: NOTHING.traffic,
         unit: 'percentunit',
         width: 8,

@@ -1,4 +1,5 @@
 import { NEARLY_FULL } from '../../exporter/model/hot-advice.js';
+import { TROUBLE_LIMITS } from '../../exporter/model/verdict.js';
 import type { Meaning, Steps } from './meaning.js';
 
 /**
@@ -7,13 +8,15 @@ import type { Meaning, Steps } from './meaning.js';
  */
 export const ANY = (meaning: Meaning): Steps => [[0.5, meaning]];
 
+/** The share from which a hold is near its lease, as the descriptions of panels write it. */
+export const NEAR_LEASE_TEXT = `${Number((100 * TROUBLE_LIMITS.nearLease).toFixed(1))} %`;
+
 /**
- * Colour thresholds for hold time divided by lease. 0.8 leaves a fifth of the lease for one pause or slow call. Red
- * begins just above 1, because an expired lock is measured as exactly 1, and a quantile of expired locks can be
- * slightly higher.
+ * Colour thresholds for hold time divided by lease. Amber begins where the alerts do. Red begins just above 1, because
+ * an expired lock is measured as exactly 1, and a quantile of expired locks can be slightly higher.
  */
 export const LEASE_USE: Steps = [
-  [0.8, 'warn'],
+  [TROUBLE_LIMITS.nearLease, 'warn'],
   [1.001, 'bad'],
 ];
 

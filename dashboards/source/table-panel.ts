@@ -33,6 +33,15 @@ interface TableSpec extends PanelSpec {
 /** Minimum column width. Less would cut off numbers, and Grafana's default of 150 pushes columns off a small screen. */
 const COLUMN_PX = 60;
 
+/** Text of an empty cell. Without it, Grafana would show `noData`, the text that is meant for an empty table. */
+const EMPTY_CELL = '–';
+
+/** Applies to all label columns, which are the only ones that contain strings. */
+const LABEL_OVERRIDE: FieldOverride = {
+  matcher: { id: 'byType', options: 'string' },
+  properties: [{ id: 'noValue', value: EMPTY_CELL }],
+};
+
 /** A table as of now, joined from one query for each column. */
 export function table(words: TableSpec): PanelSource {
   return {
@@ -54,8 +63,8 @@ export function table(words: TableSpec): PanelSource {
       },
       fieldConfig: {
         defaults: {
-          // Applies to label columns, and to columns without a unit of their own.
-          unit: 'none',
+          // The unit of the label columns. With any other, Grafana shows 007 as 7, and also puts that into links.
+          unit: 'string',
           noValue: words.noData,
           custom: {
             align: 'auto',
@@ -66,6 +75,7 @@ export function table(words: TableSpec): PanelSource {
           },
         },
         overrides: [
+          LABEL_OVERRIDE,
           ...words.columns.map(columnOverride),
           ...widthOverrides(words.widths),
           ...(words.hidden ?? []).map(hiddenOverride),
@@ -97,11 +107,10 @@ function columnOverride(column: Column): FieldOverride {
     matcher: { id: 'byName', options: column.title },
     properties: [
       { id: 'unit', value: column.unit },
-      // Show a dash in an empty cell. Otherwise it would show `noData`, the text that is meant for an empty table.
-      { id: 'noValue', value: '–' },
+      { id: 'noValue', value: EMPTY_CELL },
       ...decimals,
       ...(column.words ? [{ id: 'custom.align', value: 'left' }] : []),
-      { id: 'mappings', value: mappings('–', column.words) },
+      { id: 'mappings', value: mappings(EMPTY_CELL, column.words) },
       {
         id: 'thresholds',
         value: thresholds(column.steps ?? [], column.base ?? (column.words ? 'unknown' : 'plain')),

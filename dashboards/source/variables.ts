@@ -11,6 +11,9 @@ const RESOURCE_INFO = 'redis_lock_resource_info';
 
 const EDITOR = 'PrometheusVariableQueryEditor-VariableQuery';
 
+/** When Grafana reads a variable's list. Each refresh of a dashboard counts as a change of its time range. */
+const REFRESH = { onLoad: 1, withTimeRange: 2 } as const;
+
 /** The filter variables, in order. The choice in each one limits the options of those after it. */
 const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'team', 'resource'] as const;
 
@@ -28,14 +31,25 @@ const DESCRIPTIONS: Readonly<Record<Name, string>> = {
 };
 
 /**
- * Builds the variables. They are the same on every dashboard, so that links can pass them on. The only difference is
- * that `resource` has no All on the detail dashboard.
+ * Builds the variables. They are the same on every dashboard, so that links can pass them on. On the detail dashboard,
+ * `resource` has no All, and the lists are not refreshed.
  */
 export function variables(uid: DashboardUid): readonly Variable[] {
-  const chain = CHAIN.map(queryVariable).map((variable) =>
-    variable.name === 'resource' && uid === 'redis-lock-resource' ? withoutAll(variable) : variable,
-  );
-  return [dataSourceVariable(), ...chain, webUiVariable()];
+  const chain = CHAIN.map(queryVariable);
+  return [
+    dataSourceVariable(),
+    ...(uid === 'redis-lock-resource' ? chain.map(forDetail) : chain),
+    webUiVariable(),
+  ];
+}
+
+/**
+ * Adapts a filter variable to the detail dashboard, where its list is read only when the dashboard opens. Grafana keeps
+ * a linked value that is not in the list only until it reads the list again, and then selects the first resource. That
+ * also happens when an earlier variable of the chain changes, so none of them may be refreshed.
+ */
+function forDetail(variable: Variable): Variable {
+  return { ...(variable.name === 'resource' ? withoutAll(variable) : variable), refresh: REFRESH.onLoad };
 }
 
 /**
@@ -51,7 +65,7 @@ export function hiddenList(name: string, label: string, expr: string): Variable 
     datasource: DATA_SOURCE,
     query: { qryType: 3, query, refId: EDITOR },
     regex: `/${label}="([^"]+)"/`,
-    refresh: 2,
+    refresh: REFRESH.withTimeRange,
     multi: true,
     includeAll: true,
     current: { selected: true, text: ['All'], value: ['$__all'] },
@@ -97,13 +111,13 @@ function dataSourceVariable(): Variable {
     type: 'datasource',
     query: 'prometheus',
     regex: '',
-    // Grafana's default data source. Without this, Grafana takes the first Prometheus by name.
+    // Grafana's default data source, if that is a Prometheus. Otherwise Grafana takes the first Prometheus by name.
     current: { selected: true, text: 'default', value: 'default' },
     hide: 0,
     includeAll: false,
     multi: false,
     options: [],
-    refresh: 1,
+    refresh: REFRESH.onLoad,
     skipUrlSync: false,
   };
 }
@@ -121,7 +135,7 @@ function queryVariable(name: Name): Variable {
     datasource: DATA_SOURCE,
     query: labelValues(source(name), name),
     regex: '',
-    refresh: 2,
+    refresh: REFRESH.withTimeRange,
     sort: 5,
     multi: true,
     includeAll: true,

@@ -16,6 +16,11 @@ describe('the Grafana provisioning files', () => {
     expect(datasources[0]).not.toHaveProperty('uid');
   });
 
+  it('mark no data source as the default, because Grafana does not start with two defaults', () => {
+    const { datasources } = parse(read('dashboards/provisioning/datasources/redis-lock.yaml'));
+    expect(datasources[0]).not.toHaveProperty('isDefault');
+  });
+
   it('load dashboards from the path that docs/dashboards.md names', () => {
     const { apiVersion, providers } = parse(read('dashboards/provisioning/dashboards/redis-lock.yaml'));
     expect(apiVersion).toBe(1);

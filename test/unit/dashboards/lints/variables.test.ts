@@ -1,8 +1,9 @@
 import type { Variable } from '../../../../dashboards/source/grafana-types.js';
-import { listVariableQueries } from '../../../support/panel-queries.js';
+import { listVariableQueries, shippedDashboards } from '../../../support/panel-queries.js';
 import { parsePromql } from '../../../support/promql.js';
 import { anyDashboard, dashboardWith, describeLint, type Lint } from '../lint.js';
 
+const DETAIL = 'redis-lock-resource';
 const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'resource'];
 
 /**
@@ -33,14 +34,24 @@ function faultsOf(uid: string, variable: Variable): string[] {
   if (variable.type === 'textbox') return [];
   if (JSON.stringify(variable.query).includes('__name__'))
     return [`${uid} / ${variable.name}: matches names`];
-  const isOne = uid === 'redis-lock-resource' && variable.name === 'resource';
+  const isOne = uid === DETAIL && variable.name === 'resource';
   const begins = isOne
     ? variable.includeAll === false && variable.current === undefined
     : variable.includeAll === true &&
       variable.allValue === '.*' &&
       variable.current?.value.toString() === '$__all';
-  const right = variable.type === 'query' && variable.refresh === 2 && variable.multi === true && begins;
-  return right ? [] : [`${uid} / ${variable.name}: not several values, All as .*, refreshed with the time`];
+  const right = variable.type === 'query' && variable.multi === true && begins;
+  return right ? refreshFaults(uid, variable) : [`${uid} / ${variable.name}: not several values, All as .*`];
+}
+
+/**
+ * When Grafana reads a list again, it replaces a linked value that is not listed. All still includes that value, but the
+ * first resource of the detail does not.
+ */
+function refreshFaults(uid: string, { name, refresh }: Variable): string[] {
+  if (uid === DETAIL)
+    return refresh === 1 ? [] : [`${uid} / ${name}: a refresh can replace the linked resource`];
+  return refresh === 2 ? [] : [`${uid} / ${name}: not refreshed with the time`];
 }
 
 /** Each variable is narrowed down by all before it, by a regular expression. */
@@ -53,11 +64,11 @@ const chain: Lint = (dashboard) =>
       .map((name) => `${where}: not narrowed down by $${name}`);
   });
 
-function changed(name: string, change: Partial<Variable>) {
-  const list = anyDashboard().templating.list.map((variable) =>
+function changed(name: string, change: Partial<Variable>, dashboard = anyDashboard()) {
+  const list = dashboard.templating.list.map((variable) =>
     variable.name === name ? { ...variable, ...change } : variable,
   );
-  return dashboardWith({ templating: { list } });
+  return { ...dashboard, templating: { list } };
 }
 
 describeLint('all dashboards have the same chained, multi-value template variables', lint, [
@@ -87,6 +98,15 @@ describeLint('all dashboards have the same chained, multi-value template variabl
     dashboard: changed('job', { refresh: 1 }),
     fault: 'refreshed with',
   },
+  ...['store', 'resource'].map((name) => ({
+    what: `a list of ${name}s that is refreshed on Resource detail`,
+    dashboard: changed(
+      name,
+      { refresh: 2 },
+      shippedDashboards().find(({ uid }) => uid === DETAIL),
+    ),
+    fault: `${name}: a refresh can replace the linked resource`,
+  })),
   {
     what: 'a hard-coded default data source',
     dashboard: changed('datasource', { current: { text: 'mine', value: 'P1809F7CD0C75ACF3' } }),
