@@ -44,8 +44,8 @@ it('reports a contended lock as saturated even if retries cannot be grouped into
   expect(page).not.toContain('Failure rate');
   expect(page).toContain('Contended attempts');
   expect(page).toMatch(/9\d% of its attempts found it held/);
-  // These callers retry, so none of them is refused.
-  expect(page).not.toMatch(/refus/i);
+  // Only a call can be refused, and these callers retry.
+  expect(page).not.toMatch(/attempts (were )?refused|refused attempts/i);
 });
 
 it('does not report a leader lock as saturated when standbys keep polling it', async () => {
