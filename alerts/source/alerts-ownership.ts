@@ -136,8 +136,8 @@ export function ownershipAlerts({ durations, limits }: Thresholds): AlertSpec[] 
         },
         `> 0`,
       ),
-      summary: 'Redis locks were probably lost, as in a failover',
-      says: 'locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders.',
+      summary: 'Redis locks were probably lost',
+      says: 'locks probably ended while their holders were still at work, but there is no proof. The findings name the locks, their holders and the cause.',
       next: 'Check what those holders wrote.',
     },
     {

@@ -197,7 +197,7 @@ export const REDIS_PROOFS: readonly Proof[] = [
     goneAt: ONSET + 31,
     labels: { ...WARNING, signal: 'event', subject: 'ownership' },
     scope: 'store',
-    says: 'locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders.',
+    says: 'locks probably ended while their holders were still at work, but there is no proof. The findings name the locks, their holders and the cause.',
     silent: {
       'ends that are only unknown': [
         counter('redis_lock_observed_unknown_ends_total', AT_RESOURCE, once(10)),

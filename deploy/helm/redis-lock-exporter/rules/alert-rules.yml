@@ -824,8 +824,8 @@ groups:
       subject: ownership
       signal: event
     annotations:
-      summary: Redis locks were probably lost, as in a failover
-      description: "Store {{ $labels.store }}: locks that were held at a failover were missing on the new master, or a holder came back late without its token or after its own unlock. None of these is proof of a loss. The findings name the locks and their holders. Check what those holders wrote. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
+      summary: Redis locks were probably lost
+      description: "Store {{ $labels.store }}: locks probably ended while their holders were still at work, but there is no proof. The findings name the locks, their holders and the cause. Check what those holders wrote. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
       command: *ofStore
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
