@@ -286,10 +286,10 @@ interface DiscoverHints {
    */
   readonly isLeader?: boolean;
   /**
-   * Data can have the same content, such as a cart with one product. So keys that are not named like a lock count as
-   * its locks only if their TTL is short. Default false.
+   * Data can have the same content, such as a cart with one product. So keys that are not named like a lock are only
+   * a guess: `always`, or once MONITOR has shown them `overwritten`, which the library never does. Default never.
    */
-  readonly mayBeData?: boolean;
+  readonly mayBeData?: 'always' | 'overwritten';
   /** Matches the names of its locks that are meant to expire, and are never released. */
   readonly neverReleased?: RegExp;
 }

@@ -388,16 +388,18 @@ export class DiscoveredLocks {
   /**
    * Forgets discovered locks that new evidence refutes:
    * - Locks restored from `--state-dir` whose keys now hold only ordinary data.
-   * - Locks recognised by their value alone, if MONITOR showed only unconditional writes (no NX) to their keys.
+   * - Locks recognised by their value alone, if their keys are counted, or only written unconditionally (no NX).
    */
   #forgetRefuted(seen: readonly KeyFamily[]): void {
     const byShape = groupBy(seen, ({ shape }) => shape);
     for (const [id, { family, isRestored }] of this.#locks) {
-      const isByValueOnly = family.category !== 'library' && !saysLock(family.shape);
+      const mayBeData = family.category !== 'library' || family.library?.discover?.mayBeData;
       const isRefuted = (now: KeyFamily) =>
         (isRestored && hasDataContent(now) && !hasDataContent(family) && !isFoundByDeletions(family)) ||
-        (isByValueOnly && now.traced === 'overwritten');
-      if (byShape.get(family.shape)?.every(isRefuted)) this.#locks.delete(id);
+        (mayBeData && !saysLock(family.shape) && now.traced === 'overwritten');
+      const alike = byShape.get(family.shape);
+      const same = alike?.find((now) => idOf(now) === id);
+      if (same ? isRefuted(same) : alike?.every(isRefuted)) this.#locks.delete(id);
     }
   }
 

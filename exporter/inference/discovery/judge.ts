@@ -1,7 +1,7 @@
 import { mayHaveSecret } from '../../../contract/key-ids.js';
 import { clearlySaysLock, dataWordOf, saysLeader, saysLock } from '../../libraries/key-shape.js';
 import type { Library } from '../../libraries/library.js';
-import { HASH_LEASE_MS, hasDataContent, type KeyFamily, type KeyHistory, total } from './seen-keys.js';
+import { hasDataContent, type KeyFamily, type KeyHistory, total } from './seen-keys.js';
 import { GUESSABLE } from './token-traits.js';
 
 /**
@@ -37,8 +37,9 @@ const DATA: Judgement = { is: 'data', reason: '' };
 /** Decides by name, value and behaviour whether a group of similarly named keys are locks. */
 export function judge(family: KeyFamily): Judgement {
   const { category, library, shape, keys, traced } = family;
-  const mayBeData = library?.discover?.mayBeData && leaseOf(keys) > HASH_LEASE_MS && !saysLock(shape);
-  if (category === 'hash' || mayBeData) return judgeHash(family);
+  const doubt = saysLock(shape) ? undefined : library?.discover?.mayBeData;
+  if (category === 'hash' || doubt === 'always' || (doubt && traced === 'overwritten'))
+    return judgeHash(family);
   if (category === 'library') return { is: 'lock', reason: behaviourOf(keys) };
   if (traced === 'lock') return { is: 'lock', reason: 'the trace saw it released by its token' };
   if (category === 'brief') return judgeBrief(family);
@@ -52,7 +53,7 @@ export function judge(family: KeyFamily): Judgement {
   if (!isUsed) return { is: 'doubtful', reason: 'a random value, but never released or renewed' };
   const behaviour = behaviourOf(keys);
   if (word !== undefined) return { is: 'doubtful', reason: `${behaviour}, but the name says "${word}"` };
-  const counterEvidence = traced ? 'they are written whether they exist or not' : counterEvidenceOf(family);
+  const counterEvidence = traced ? 'they are counted or overwritten' : counterEvidenceOf(family);
   if (counterEvidence !== undefined)
     return { is: 'doubtful', reason: `${behaviour}, but ${counterEvidence}` };
   return isProven(family)

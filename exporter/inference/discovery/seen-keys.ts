@@ -46,8 +46,8 @@ export interface KeyFamily {
   /** Redis has more such keys than the sample in `keys` may hold. */
   hasMore: boolean;
   hasKeyWithoutExpiry: boolean;
-  /** Evidence from MONITOR: clients use the keys as locks, or only ever write them unconditionally (no NX). */
-  readonly traced?: 'lock' | 'overwritten';
+  /** MONITOR has proven the keys to be locks, or they are counted or only ever written unconditionally (no NX). */
+  traced?: 'lock' | 'overwritten';
   /**
    * Evidence from MONITOR that the client which set a key also deletes it: after reading it to check its own token
    * (`compared`), or without a check (`plain`).
@@ -212,6 +212,14 @@ export class SeenKeys {
   #addLive(name: string, live: LiveKey, nowMs: number, quota: Quota): void {
     const lock = this.#recognizer.recognise(name, live);
     const known = this.#followed.get(name);
+    // A value of 0 or 1 is a count and not a lock's flag if it changes, or if such keys also hold other numbers.
+    const value = lock?.content?.type === 'string' ? lock.content.value : '';
+    const flags = NUMBER.test(value) && this.#families.get(`flag ${shapeOf(name)}`);
+    if (
+      flags &&
+      (!FLAG.test(value) || (known?.history.isHeld && known.history.token?.digest !== ownerDigest(value)))
+    )
+      flags.traced = 'overwritten';
     // Treat a key that cannot be a lock as absent, because the exporter would skip it even if a key pattern matched.
     if (lock === undefined) this.#sawFree(name, nowMs);
     else if (known?.category === categoryOf(name, lock, live))
@@ -298,9 +306,10 @@ export function familyOfRelease({ key, token, leaseMs }: ProvenHold): KeyFamily 
 const TOKEN = /^(?=.*[A-Za-z])(?=.*\d|.*[a-z][A-Z].*[a-z][A-Z])(?!\w+:\/\/|\/)[\w+/=:.@|#-]{8,128}$/;
 /** Value of a hand-written lock: a constant, or a Unix timestamp in seconds or finer. */
 const FLAG = /^(?:[01]?|true|yes|locked|lock|1\d{9}(?:\d{3}){0,3}(?:\.\d+)?)$/i;
+const NUMBER = /^-?\d{1,9}(?:\.\d+)?$/;
 
 /** Longest TTL at which a hash may be a lock although its name does not say so. Carts and sessions live longer. */
-export const HASH_LEASE_MS = 600_000;
+const HASH_LEASE_MS = 600_000;
 
 function categoryOf(
   name: string,

@@ -1,4 +1,4 @@
-import { shapeOf } from '../../libraries/key-shape.js';
+import { saysLock, shapeOf } from '../../libraries/key-shape.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { DeletedHold, KeyWrite, ProvenHold } from '../trace/events.js';
 import { Deletions } from './deletions.js';
@@ -33,6 +33,7 @@ export class TracedShapes implements TraceKnowledge {
    */
   readonly #conditional = new BoundedMap<string, Deletions>(MAX_SHAPES.written);
   readonly #unconditional = new BoundedMap<string, true>(MAX_SHAPES.written);
+  readonly #counted = new BoundedMap<string, true>(MAX_SHAPES.written);
   readonly #proven = new BoundedMap<string, { readonly family: KeyFamily; readonly untilMs: number }>(
     MAX_SHAPES.proven,
   );
@@ -61,7 +62,8 @@ export class TracedShapes implements TraceKnowledge {
   written(key: string, how: KeyWrite): void {
     const shape = shapeOf(key);
     const deletions = this.#conditional.get(shape) ?? (how === 'if_missing' ? new Deletions() : undefined);
-    if (deletions) {
+    if (how === 'counted') this.#counted.setNewest(shape, true);
+    else if (deletions) {
       deletions.countWrite();
       this.#unconditional.delete(shape);
       this.#conditional.setNewest(shape, deletions);
@@ -89,7 +91,13 @@ export class TracedShapes implements TraceKnowledge {
 
   /** Marks groups of sampled keys with the evidence from MONITOR, and adds the locks that only MONITOR has shown. */
   addTo(seen: readonly KeyFamily[], nowMs: number): readonly KeyFamily[] {
-    return this.#withDeleted(this.#withProven(seen, nowMs), nowMs);
+    return this.#withDeleted(this.#withProven(seen, nowMs), nowMs).map((family) => {
+      // Counting outweighs NX, deletions and a compared value, because rate limiters use those too.
+      const { shape, category, release } = family;
+      const mayBeNumber = (category === 'flag' || category === 'brief') && release !== 'compared';
+      const isCounter = mayBeNumber && this.#counted.has(shape) && !saysLock(shape);
+      return isCounter ? { ...family, traced: 'overwritten', release: undefined } : family;
+    });
   }
 
   /**

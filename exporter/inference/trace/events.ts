@@ -248,7 +248,7 @@ export interface DeletedHold {
   readonly wasRead: boolean;
 }
 
-export type KeyWrite = 'if_missing' | 'unconditionally';
+export type KeyWrite = 'if_missing' | 'unconditionally' | 'counted';
 
 /** Receives reports of how the keys of one database are used, selected or not, so that locks can be discovered. */
 export interface KeyUses {

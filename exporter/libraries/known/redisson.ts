@@ -105,7 +105,7 @@ export const NODE_REDISSON: Library = {
   channelsOf: (key) => [portChannel(key)],
   // A waiter unsubscribes before each retry, which looks the same as giving up.
   trace: { hidesCalls: true },
-  discover: { mayBeData: true },
+  discover: { mayBeData: 'always' },
   shows: ['process'],
   hasRunId: true,
   expiry: '30 s, renewed every 10 s by its watchdog unless the caller gave a lease',
@@ -115,7 +115,7 @@ export const NODE_REDISSON: Library = {
     fixIfRenewed:
       'No renewal came in time, so look for a blocked event loop or a lost connection, and raise `lockWatchdogTimeout` above it.',
   },
-  note: 'A lock with a `clientId` of your own is recognised only if that id is a UUID. Select others with `--key-pattern`.',
+  note: 'Select its locks with `--key-pattern`, unless their names contain "lock" and any `clientId` of your own is a UUID.',
   unlock: {
     does: 'Deletes the lock and wakes its waiters, also through the stream `redisson:events` if that exists.',
     writes: async ({ key, peek }) => {
@@ -146,6 +146,7 @@ export const REDISSON: readonly Library[] = [
     traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
     keys: [],
     read: redissonHolders,
+    discover: { mayBeData: 'overwritten' },
     isDistinct: true,
     isTokenReused: true,
     helpers: [

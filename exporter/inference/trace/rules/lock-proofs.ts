@@ -101,6 +101,9 @@ export class LockProofs {
       return undefined;
     if (hasLease) this.#uses.mayBeLock?.(key);
     const hasAsked = first?.does === 'read';
+    // A lock in a hash counts its holder's entries too, but its script asks first whether the lock is free.
+    if (operations.some(({ does }) => does === 'field'))
+      this.#uses.written(key, hasAsked || first?.name === 'hsetnx' ? 'if_missing' : 'unconditionally');
     const grant = operations.find(({ does }) => does === 'take' || (does === 'write' && hasAsked));
     if (grant && 'token' in grant && 'leaseMs' in grant) this.#attempt(grant, command);
     const own = grant ? undefined : this.#findOwn(key, script.inArgs);
@@ -163,6 +166,8 @@ export class LockProofs {
 
   #use(operation: Operation, atUs: number): void {
     const { key, name, does } = operation;
+    if (does === 'count') this.#uses.written(key, 'counted');
+    if (does === 'field') this.#uses.written(key, name === 'hsetnx' ? 'if_missing' : 'unconditionally');
     const known = this.#keys.get(key);
     if (known === undefined) return;
     const { attempts, grant } = known;
@@ -170,7 +175,8 @@ export class LockProofs {
       for (const attempt of [grant.attempt, ...attempts]) extend(attempt, operation, atUs);
     if (name === 'get' || name === 'mget') grant.readsLeft -= 1;
     if (name === 'get' || name === 'watch') grant.readUs = atUs;
-    if (does === 'count' || does === 'unknown') grant.isChanged = true;
+    if (does === 'count') this.#keys.delete(key);
+    if (does === 'unknown') grant.isChanged = true;
     if (does === 'write' || does === 'rewrite') grant.isChanged ||= !hasToken(grant.attempt, operation.token);
   }
 

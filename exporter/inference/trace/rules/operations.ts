@@ -137,7 +137,7 @@ const COMMANDS: readonly (readonly [names: string, parse: Parse])[] = [
   ['pexpire', expire(MS)],
   ['expireat', expire(AT_SECONDS)],
   ['pexpireat', expire(AT_MS)],
-  ['hset hmset hsetnx hincrby', setFields],
+  ['hset hmset hsetnx hincrby hincrbyfloat', setFields],
   ['zadd sadd', addMember],
   ['hdel zrem srem delifeq', remove],
   ['delex', deleteIf],
@@ -149,7 +149,7 @@ const COMMANDS: readonly (readonly [names: string, parse: Parse])[] = [
     'type getrange pttl ttl hlen hmget hgetall scard zcard zcount zrangebyscore zremrangebyscore',
     firstKey('read'),
   ],
-  ['incr incrby decr decrby', firstKey('count')],
+  ['incr incrby incrbyfloat decr decrby', firstKey('count')],
   ['rename renamenx copy smove', everyKey('unknown')],
 ];
 

@@ -70,11 +70,11 @@ export const LIBRARY_CASES: readonly LibraryCase[] = [
   },
   {
     library: 'node-redisson',
-    key: 'deploy:1',
+    key: 'deploy:1:lock',
     keyPatterns: ['deploy:*'],
     commands: [
-      ['HINCRBY', 'deploy:1', `${UUID}:${OTHER_UUID}`, 1],
-      ['PEXPIRE', 'deploy:1', 30_000],
+      ['HINCRBY', 'deploy:1:lock', `${UUID}:${OTHER_UUID}`, 1],
+      ['PEXPIRE', 'deploy:1:lock', 30_000],
     ],
     resource: 'deploy',
     ownerInfo: { process: UUID },

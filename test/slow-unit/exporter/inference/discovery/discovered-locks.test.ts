@@ -246,6 +246,56 @@ describe('discovery with evidence from MONITOR', () => {
     see(using(...keys));
     expect(keys.map(resourceOf)).toEqual([undefined, 'mixed', 'cart']);
   });
+
+  const flags = (keys: readonly string[]) => (story: Story) => {
+    for (const key of range(5).flatMap(() => keys)) {
+      story.set(key, '1', 20_000);
+      story.gone(key, 100);
+    }
+  };
+
+  it('rules out keys that are counted, even with NX, unless they hold a token or their name contains "lock"', () => {
+    const { see, discovery, resourceOf } = start();
+    const keys = ['attempts:1', 'import:1:lock', 'seat:1'];
+    const sample = (story: Story) => {
+      flags(keys.slice(0, 2))(story);
+      story.use(keys.slice(2));
+    };
+    see(sample);
+    expect(keys.map(resourceOf)).toEqual(['attempts', 'import', 'seat']);
+    for (const how of ['counted', 'if_missing'] as const)
+      for (const key of keys) discovery.uses.written(key, how);
+    see(sample);
+    expect(keys.map(resourceOf)).toEqual([undefined, 'import', 'seat']);
+  });
+
+  it.each(['0', '2', '-1', '1.5'])(
+    'rules out keys with the value 1 without a trace, once one of them holds %s',
+    (count) => {
+      const { see, resourceOf } = start();
+      see(flags(['attempts:1']));
+      expect(resourceOf('attempts:1')).toBe('attempts');
+      see((story) => {
+        flags(['attempts:1'])(story);
+        for (const value of ['1', count]) story.set('attempts:1', value, 20_000);
+      });
+      expect(resourceOf('attempts:1')).toBeUndefined();
+    },
+  );
+
+  it('rules out hashes like those of Redisson that are only ever written without a check', () => {
+    const { see, discovery, resourceOf } = start();
+    const keys = ['basket:1', 'order:1', 'cart:1:lock'];
+    const sample = (story: Story) => {
+      for (const key of keys) story.setHash(key, { [`${UUID}:17`]: '1' }, 30_000);
+    };
+    see(sample);
+    expect(resourceOf('basket:1')).toBe('basket');
+    discovery.uses.written('order:1', 'if_missing');
+    for (const key of keys) discovery.uses.written(key, 'unconditionally');
+    see(sample);
+    expect(keys.map(resourceOf)).toEqual([undefined, 'order', 'cart']);
+  });
 });
 
 describe('discovered keys that differ only in one word', () => {

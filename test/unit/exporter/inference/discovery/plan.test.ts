@@ -237,8 +237,9 @@ describe('discovery of hashes', () => {
   const DAY_MS = 86_400_000;
 
   it.each<[string, string, string, Record<string, string>, number | null, 'deleted' | 'expired']>([
-    ['selects', 'a lock of node-redisson', 'deploy', PORT, 30_000, 'deleted'],
-    ['selects', 'a lock of node-redisson that was never released', 'deploy', PORT, 30_000, 'expired'],
+    ['only lists', 'a lock of node-redisson that is not named like one', 'deploy', PORT, 30_000, 'deleted'],
+    ['selects', 'a named lock of node-redisson that was never released', 'a-lock', PORT, 30_000, 'expired'],
+    ['skips', 'a visitor with a field of two UUIDs, who expires', 'viewers', PORT, 15_000, 'expired'],
     [
       'selects',
       'a long lock of node-redisson that is named like one',

@@ -45,6 +45,10 @@ it.each([
     'a counter without a lease, whose script has the count as an argument',
     ['0 1 evalsha up 1 job 1 | get job | set job 1', '10 1 evalsha down 1 job 1 | get job | del job'],
   ],
+  [
+    'a quota whose script has its first value as an argument',
+    [take(0, '5'), '5 1 decr job', release(10, '5')],
+  ],
   ['a word without a lease', ['0 1 setnx job pending', '10 1 delex job ifeq pending']],
   ['a release with another token', [take(0), release(10, B)]],
   ['the release of a refused caller', [take(0), inVain(10)]],
@@ -68,6 +72,21 @@ it('the tracer reports to discovery whether a key with a TTL is written with NX 
     'if_missing',
     'unconditionally',
   ]);
+});
+
+it.each([
+  ...['incr job', 'incrby job 2', 'incrbyfloat job 0.5', 'decr job', 'decrby job 2'].map((one) => [
+    one,
+    'counted',
+  ]),
+  ['evalsha f 1 job | get job | incr job', 'counted'],
+  ['hset job field 1', 'unconditionally'],
+  ['hincrbyfloat job field 1', 'unconditionally'],
+  ['evalsha f 1 job | hincrby job field 1 | pexpire job 1000', 'unconditionally'],
+  ['hsetnx job field 1', 'if_missing'],
+  ['evalsha f 1 job | exists job | hincrby job field 1 | pexpire job 1000', 'if_missing'],
+])('the tracer reports "%s" to discovery as %s', (command, how) => {
+  expect(play([`0 1 ${command}`]).writes).toEqual([how]);
 });
 
 it.each([
