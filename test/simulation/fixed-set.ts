@@ -1,6 +1,6 @@
 import { HOUR, MINUTE, SECOND } from './clock.js';
 import { PAIR_WORLDS, scenario } from './pair-worlds.js';
-import { LISTS, type Scenario, type World } from './scenario.js';
+import { LISTS, ORDINARY_DATA_NAMES, type Scenario, type World } from './scenario.js';
 
 function world(
   name: string,
@@ -77,6 +77,7 @@ const HEALTHY: readonly World[] = [
       lookAlikes: ['sessions', 'one-time-tokens', 'idempotency-keys', 'counter'],
     }),
   ),
+  world('only-data', 25, [], { lookAlikes: ORDINARY_DATA_NAMES }),
   world('rare-long-holds', 16, [
     { ...MUTEX, longEvery: 40 },
     { ...scenario(['varied', 'watchdog', 'pool', 'none']), longEvery: 40 },

@@ -22,7 +22,13 @@ export const LOOK_ALIKE_NAMES = [
   'counter',
   'counter-with-limit-1',
 ] as const;
-export type LookAlike = (typeof LOOK_ALIKE_NAMES)[number];
+/** Ordinary data with short expiries, which drawn worlds leave out. `apps/ordinary-data.ts` defines it. */
+export const ORDINARY_DATA_NAMES = [
+  ...['presence', 'baskets', 'baskets-by-number', 'short-sessions'],
+  ...['login-counters', 'running-uploads', 'quotas', 'spending', 'rate-limiters'],
+] as const;
+export type OrdinaryData = (typeof ORDINARY_DATA_NAMES)[number];
+export type LookAlike = (typeof LOOK_ALIKE_NAMES)[number] | OrdinaryData;
 
 export type ListName = keyof typeof LISTS;
 export type EntryOf<List extends ListName> = (typeof LISTS)[List][number];

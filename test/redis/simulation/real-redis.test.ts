@@ -8,6 +8,7 @@ import { parseClientList } from '../../../exporter/redis/client-list.js';
 import { Info } from '../../../exporter/redis/info.js';
 import { Application } from '../../simulation/apps/application.js';
 import { COUNT } from '../../simulation/apps/look-alikes.js';
+import { COUNT_ATTEMPT } from '../../simulation/apps/ordinary-data.js';
 import { RECIPE_SCRIPTS } from '../../simulation/apps/recipes.js';
 import { SAVE } from '../../simulation/apps/string-recipes.js';
 import type { Held, Worker } from '../../simulation/apps/worker.js';
@@ -202,6 +203,26 @@ describe('the simulated Redis gives the same replies and MONITOR lines as a real
       ['other', 'plain'],
     ])
       model.execute(client, ['EVAL', SAVE.source, '2', 'lock', 'state', ...args, '3600']);
+    await expectSameOnRedis(model);
+  });
+
+  it('for the commands of ordinary data', async () => {
+    const model = new RecordedRedis();
+    const client = model.connect('app');
+    for (const words of [
+      ['EVAL', COUNT_ATTEMPT.source, '1', 'count'],
+      ['EVAL', COUNT_ATTEMPT.source, '1', 'count'],
+      ['INCR', 'count'],
+      ['DECR', 'count'],
+      ['INCRBYFLOAT', 'count', '0.5'],
+      ['PTTL', 'count'],
+      ['HSET', 'hash', 'field', '1'],
+      ['HSET', 'hash', 'field', '2'],
+      ['HDEL', 'hash', 'field'],
+      ['HDEL', 'hash', 'field'],
+      ['EXISTS', 'hash'],
+    ])
+      model.execute(client, words);
     await expectSameOnRedis(model);
   });
 

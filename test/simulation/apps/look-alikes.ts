@@ -5,6 +5,7 @@ import type { Words } from '../redis/protocol.js';
 import { modelScript } from '../redis/script.js';
 import type { ModelRedis } from '../redis/server.js';
 import type { LookAlike } from '../scenario.js';
+import { ORDINARY_DATA } from './ordinary-data.js';
 
 const HOST = '10.0.0.6';
 
@@ -16,7 +17,7 @@ interface Request {
 }
 
 /** Data that is written and deleted much as a lock is. */
-interface Data {
+export interface Data {
   /** The beginning of its keys. */
   readonly prefix: string;
   readonly everyMs: number;
@@ -91,6 +92,7 @@ export const LOOK_ALIKES: Readonly<Record<LookAlike, Data>> = {
   },
   counter: counter('backlog', '50'),
   'counter-with-limit-1': counter('tasks', '1'),
+  ...ORDINARY_DATA,
 };
 
 /** Starts a service that uses such data, on one connection that stays open. */

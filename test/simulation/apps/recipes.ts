@@ -1,5 +1,6 @@
 import type { EntryOf, Scenario } from '../scenario.js';
 import { COUNT } from './look-alikes.js';
+import { COUNT_ATTEMPT } from './ordinary-data.js';
 import { ourClient } from './our-client.js';
 import type { Recipe } from './recipe.js';
 import { REDISSON_RECIPES } from './redisson.js';
@@ -15,4 +16,8 @@ export function recipeOf({ recipe, emitter }: Scenario): Recipe {
   return recipe === 'our-client' && emitter ? ourClient(emitter) : RECIPES[recipe];
 }
 
-export const RECIPE_SCRIPTS = [...Object.values(RECIPES).flatMap(({ scripts }) => scripts), COUNT];
+export const RECIPE_SCRIPTS = [
+  ...Object.values(RECIPES).flatMap(({ scripts }) => scripts),
+  COUNT,
+  COUNT_ATTEMPT,
+];

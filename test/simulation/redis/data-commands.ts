@@ -1,4 +1,4 @@
-import { bytesOf, SortedSet } from './keyspace.js';
+import { bytesOf, SortedSet, type Value } from './keyspace.js';
 import { globOf, OK, type Reply, replyError, type Words } from './protocol.js';
 import type { Command, ModelRedis } from './server.js';
 
@@ -43,12 +43,20 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
   hincrby: (server, [key = '', field = '', by]) =>
     withHash(server, key, (hash) => {
       const count = Number(hash.get(field) ?? 0) + Number(by);
-      const entry = server.keys.peek(key);
-      hash.set(field, String(count));
-      if (entry) server.keys.notify(key, 'written', entry);
-      else server.keys.put(key, hash);
+      write(server, key, hash.set(field, String(count)));
       return count;
     }),
+  hset: (server, [key = '', field = '', value = '']) =>
+    withHash(server, key, (hash) => {
+      const isNew = !hash.has(field);
+      write(server, key, hash.set(field, value));
+      return Number(isNew);
+    }),
+  hdel: removeMember,
+  incr: (server, [key = '']) => add(server, key, 1),
+  decr: (server, [key = '']) => add(server, key, -1),
+  incrby: (server, [key = '', by]) => add(server, key, Number(by)),
+  incrbyfloat: (server, [key = '', by]) => String(add(server, key, Number(by))),
   // Only as the loss notes use them. A stream is kept like a hash, from each id to its fields as JSON.
   xadd: (server, [key = '', , maxLength, , ...fields]) =>
     withHash(server, key, (stream) => {
@@ -71,14 +79,7 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
       server.keys.put(key, new SortedSet([...set, [member, score]]), server.keys.peek(key)?.expiresMs);
       return 1;
     }),
-  zrem: (server, [key = '', member = '']) =>
-    withHash(server, key, (set) => {
-      const entry = server.keys.peek(key);
-      if (!entry || !set.delete(member)) return 0;
-      if (set.size === 0) server.keys.remove(key, 'deleted');
-      else server.keys.notify(key, 'written', entry);
-      return 1;
-    }),
+  zrem: removeMember,
   zrange: (server, [key = '']) => withHash(server, key, (set) => [...set].flat()),
   // The queues of fair locks, which the exporter looks for and no recipe has.
   llen: () => 0,
@@ -101,6 +102,29 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
 export function optionOf(words: Words, name: string): string | undefined {
   const at = words.findIndex((word) => word.toUpperCase() === name);
   return at < 0 ? undefined : words[at + 1];
+}
+
+/** Changes a key's value, and keeps its expiry. */
+function write({ keys }: ModelRedis, key: string, value: Value): void {
+  const entry = keys.peek(key);
+  if (entry?.value === value) keys.notify(key, 'written', entry);
+  else keys.put(key, value, entry?.expiresMs);
+}
+
+function add(server: ModelRedis, key: string, amount: number): Reply {
+  return withString(server, key, (value = '0') => {
+    write(server, key, String(Number(value) + amount));
+    return Number(value) + amount;
+  });
+}
+
+function removeMember(server: ModelRedis, [key = '', member = '']: Words): Reply {
+  return withHash(server, key, (members) => {
+    if (!members.delete(member)) return 0;
+    if (members.size === 0) server.keys.remove(key, 'deleted');
+    else write(server, key, members);
+    return 1;
+  });
 }
 
 function withString(server: ModelRedis, key: string, read: (value: string | undefined) => Reply): Reply {
