@@ -103,8 +103,9 @@ export class SampleRedis {
       if (cause) error.message = error.message.replace(UNKNOWN_CAUSE, () => cause);
       sentinelError = undefined;
       hideSecrets(error);
-      settings.onError?.(error);
-      this.#recordError(this.#preferAuthError(error));
+      const refusal = this.#preferAuthError(error);
+      settings.onError?.(refusal);
+      this.#recordError(refusal);
       // Drop a connection whose handshake failed, because after a failed SELECT ioredis goes on in database 0.
       if (redis.status === 'connect') this.reconnect();
     });
@@ -227,7 +228,7 @@ export class SampleRedis {
    * Replaces a NOPERM error with the earlier AUTH error if Redis ignored the password. A password without a user name
    * leaves the connection logged in as the default user, so the real cause of NOPERM is then the login.
    */
-  #preferAuthError(answer: unknown): unknown {
+  #preferAuthError<T>(answer: T): T | Error {
     return redisReasonOf(answer) === 'no_permission' ? (this.#ignoredPassword ?? answer) : answer;
   }
 

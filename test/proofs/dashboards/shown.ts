@@ -20,15 +20,13 @@ export type Shown = Readonly<Record<string, Value | Readonly<Record<string, Valu
 export function queryOf(place: string, choice: Choice = {}, times = TIMES) {
   const [title, column] = place.split(' / ');
   const panel = PANELS.find((one) => one.title.split(':')[0] === title);
-  const at = column
-    ? (panel?.fieldConfig.overrides.findIndex((one) => one.matcher.options === column) ?? -1)
-    : 0;
+  const overrides = panel?.fieldConfig.overrides.filter(({ matcher }) => matcher.id === 'byName') ?? [];
+  const at = column ? overrides.findIndex((one) => one.matcher.options === column) : 0;
   const target = panel?.targets[at];
   if (!panel || !target) throw new Error(`no panel ${place}`);
-  const { defaults, overrides } = panel.fieldConfig;
   const mappings = column
     ? overrides[at]?.properties.find(({ id }) => id === 'mappings')?.value
-    : defaults.mappings;
+    : panel.fieldConfig.defaults.mappings;
   const words = Object.entries(
     (mappings as { options: Record<string, { text: string }> }[])[0]?.options ?? {},
   );

@@ -67,6 +67,7 @@ describe('the JSON API and its reference documentation', () => {
       isLibraryGuessed: _guess,
       hasRestarted: _restarted,
       isFreed: _freed,
+      stalledNode: _node,
       ...others
     } = documentedFields('A finding');
     const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
