@@ -1,4 +1,5 @@
 # Settings for the exporters of these examples. In production, give the same file to the sidecars and the central exporter.
 resources:
-  digest: { kind: try, page-on: overruns } # a copy that finds the lock held is meant to skip its run
+  # A copy that finds the lock held is meant to skip its run. For each further job, add a line such as `mail: *job`.
+  digest: &job { kind: try, page-on: overruns }
   outbox: { kind: leader } # held for as long as the process lives

@@ -21,7 +21,7 @@ const everyMs = Number(EVERY_MS);
 const redis = createLockConnection({ url: REDIS_URL });
 const locks = new LockClient({ redis, emitter: createHttpEmitter({ app: 'mailer', url: EXPORTER_URL }) });
 
-// A job has no id, so "all" stands in for one. The resource is then "digest", while lock:digest would be "default".
+// Give each job its own resource, here "digest". "all" stands in for an id, because lock:digest would be in "default".
 const KEY = 'lock:digest:all';
 const options = {
   leaseMs: 60_000, // a killed copy blocks the job for this long

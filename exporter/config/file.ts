@@ -1,4 +1,4 @@
-import { isMap, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
+import { type Document, isAlias, isMap, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
 import { cleanResourceName, DEFAULT_RESOURCE_CAP, OTHER_RESOURCE } from '../../contract/resource.js';
 import type { ReadFile } from '../model/read-file.js';
 import { codeOf, type Diagnostics, type Given, orProblem } from './given.js';
@@ -52,6 +52,7 @@ interface Reading {
   /** Converts a character offset to `file:line`. */
   readonly at: (offset: number) => string;
   readonly diagnostics: Diagnostics;
+  readonly document: Document;
 }
 
 type Pairs = YAMLMap.Parsed['items'];
@@ -73,7 +74,7 @@ export function readSettingsFile(path: string, readFile: ReadFile, diagnostics: 
     problems.push(`${path} must be a map: one "option: value" a line`);
   const pairs = isReliable && isMap(contents) ? contents.items : [];
   const list = pairs.find(({ key }) => scalarValue(key) === STORES_KEY);
-  const reading = { at, diagnostics };
+  const reading = { at, diagnostics, document };
   const top = readMap(
     pairs.filter((pair) => pair !== list),
     reading,
@@ -95,7 +96,8 @@ function readText(path: string, readFile: ReadFile): string {
   return text.replace(/\r\n?/g, '\n');
 }
 
-function readMap(pairs: Pairs, { at, diagnostics }: Reading): SettingsMap {
+function readMap(pairs: Pairs, reading: Reading): SettingsMap {
+  const { at, diagnostics } = reading;
   const { problems } = diagnostics;
   const given: Given = {};
   let resources: Resources = { policies: new Map(), teams: new Map() };
@@ -103,7 +105,7 @@ function readMap(pairs: Pairs, { at, diagnostics }: Reading): SettingsMap {
     const origin = at(key.range[0]);
     const name = scalarValue(key);
     const row = OPTION_ROWS.find(([, { flag }]) => flag === `--${name}`);
-    if (name === POLICIES_KEY) resources = readResources(value, at, origin, diagnostics);
+    if (name === POLICIES_KEY) resources = readResources(value, origin, reading);
     else if (row === undefined) problems.push(`${origin} ${unknownKey(name)}`);
     else {
       const [option, { type, count }] = row;
@@ -154,14 +156,12 @@ function readStore({ items, range }: YAMLMap.Parsed, reading: Reading): StoreEnt
 
 /**
  * Reads the value of `resources`: a map from a resource to a map of {@link POLICY_FIELDS}.
- * @param at converts a character offset to `file:line`
  * @param origin `file:line` of the `resources` key
  */
 function readResources(
   node: unknown,
-  at: (offset: number) => string,
   origin: string,
-  { problems, warnings }: Diagnostics,
+  { at, document, diagnostics: { problems, warnings } }: Reading,
 ): Resources {
   const policies = new Map<string, ResourcePolicy>();
   const teams = new Map<string, string>();
@@ -178,7 +178,8 @@ function readResources(
         problems.push(
           `${subject} the name of a resource must be text of 1 to 64 characters without control characters`,
         );
-      const { policy, team } = readResource(String(name), value, subject, problems);
+      const fields = isAlias(value) ? value.resolve(document) : value;
+      const { policy, team } = readResource(String(name), fields, subject, problems);
       if (policy) policies.set(String(name), policy);
       if (team) teams.set(String(name), team);
     }

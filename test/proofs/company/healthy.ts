@@ -74,14 +74,14 @@ const RECIPES: Readonly<Record<string, Use>> = {
         );
       }),
   },
-  cron: {
+  clean: {
     what: 'the recipe for a cron job that all pods try',
     app: 'office',
     kind: 'try',
     start: ({ every, pods, chance }) =>
       every(MINUTE, MINUTE, () => {
         const options = { leaseMs: 60_000, watchdog: true, maxHoldMs: 600_000, holdAtLeastMs: 30_000 };
-        const job = { ...options, key: 'cron:clean', deadlineMs: 15_000, workMs: chance.spread(500, 40_000) };
+        const job = { ...options, key: 'clean:all', deadlineMs: 15_000, workMs: chance.spread(500, 40_000) };
         for (const pod of pods()) void pod.run(job);
       }),
   },

@@ -18,7 +18,7 @@ const JOB = { leaseMs: 60_000, watchdog: true, maxHoldMs: 600_000, holdAtLeastMs
 const TICK = { ...JOB, isScheduled: true, everyMs: MINUTE, workMs: 200, deadlineMs: 15_000 } as const;
 const RECIPES: Workload['routines'] = [
   { key: 'stock:1', everyMs: 3000, leaseMs: 5000, waitMs: 1000, workMs: 30 },
-  { ...TICK, key: 'cron:clean' },
+  { ...TICK, key: 'clean:all' },
   { ...TICK, key: 'digest:all', everyMs: 10_000, workMs: 1000, holdAtLeastMs: 5000, deadlineMs: 2500 },
   // A synchronous job, whose key stays for minutes after its release.
   { ...TICK, key: 'sync:all', everyMs: 290_000, watchdog: false, leaseMs: 600_000, holdAtLeastMs: 120_000 },
@@ -41,7 +41,7 @@ const HANG = { ...JOB, atMs: 8.75 * MINUTE, workMs: LENGTH_MS, pods: 'a' };
 const WORKLOAD: Workload = {
   lengthMs: LENGTH_MS,
   settingsFile: JSON.stringify({
-    resources: { ...guide, ...examples, sync: guide.cron, renewing: guide.cron, blocked: guide.cron },
+    resources: { ...guide, ...examples, sync: guide.clean, renewing: guide.clean, blocked: guide.clean },
   }),
   pods: ['a', 'b', 'c'].map((name) => ({ name, fromMs: 0, untilMs: Infinity })),
   routines: [

@@ -56,6 +56,12 @@ describe('the "resources" section of the settings file', () => {
     });
   });
 
+  it('lets resources share a policy by an alias', () => {
+    const job = { kind: 'try', pageOn: 'overruns' };
+    const yaml = 'resources:\n  clean: &job { kind: try, page-on: overruns }\n  mail: *job\n';
+    expect(policiesOf(yaml)).toMatchObject({ clean: job, mail: job });
+  });
+
   it('may be left out', () => {
     expect(policiesOf('store: shop\n')).toEqual({});
   });
@@ -77,6 +83,7 @@ describe('the "resources" section of the settings file', () => {
     ['resources:\n  stock: { interval: 1h }\n', '"stock" interval is allowed only with kind cron'],
     ['resources:\n  stock: { kind: cron, interval: 5s }\n', 'interval must be from 1m to 800h'],
     ['resources:\n  1: { kind: cron }\n', 'the name of a resource must be text'],
+    ['resources:\n  mail: *job\n', '"mail" must be a map of kind'],
     ['resorces: {}\n', '"resorces" is not an option (did you mean resources?)'],
   ])('rejects %j with one error that says what is expected', (yaml, problem) => {
     expect(policiesOf(yaml)).toEqual([expect.stringContaining(problem)]);
