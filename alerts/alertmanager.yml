@@ -63,6 +63,9 @@ route:
             # It stays open for as long as a job keeps coming near its lease, and has nothing new to say meanwhile.
             - matchers: ['alertname="RedisLockLastHoldNearLease"']
               repeat_interval: 4d
+        # It stays open through quiet hours too.
+        - matchers: ['alertname="RedisLockHoldNearLease"']
+          repeat_interval: 4d
         - matchers: ['severity="info"']
           receiver: lock-notes
           # Within the five days for which Alertmanager remembers a notification by default.

@@ -25,6 +25,7 @@ export function acquireAlerts(thresholds: Thresholds): AlertSpec[] {
     {
       ...state,
       name: 'AcquireFailureRateHigh',
+      isReadLater: true,
       needs: 'trace_always',
       severity: 'warning',
       ...unlessRecovered(

@@ -1,8 +1,9 @@
-// Tickets about holds that use nearly their whole lease. One cause must open one ticket, so two alerts share the work:
+// Tickets about holds that use nearly their whole lease. Both stay open through quiet hours, which show no cure.
 //
-// - RedisLockHoldNearLease judges a steady stream of such holds by its P99, and ends with the stream.
-// - RedisLockLastHoldNearLease judges the runs of a job one by one, and stays open while they recur.
+// - RedisLockHoldNearLease judges a frequent lock by its P99.
+// - RedisLockLastHoldNearLease judges the runs of a job one by one.
 
+import { PEAK_USE_RATIO } from '../../exporter/metrics/catalogue/spec.js';
 import { LEASE_USE } from '../../exporter/model/counts.js';
 import { RENEW_LATE } from '../../exporter/model/late-renewals.js';
 import {
@@ -16,38 +17,37 @@ import {
   RESOURCE_AT,
   rates,
 } from './promql.js';
+import { recent } from './recent-events.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import { percent, type Thresholds } from './thresholds.js';
 
 const TICKET = { subject: 'lease', severity: 'warning', scope: 'resource' } as const;
 const PEAK = LEASE_USE.metric;
 const FIXED = 'renewed="false"';
-/** Bounds of the buckets that say how near a hold came. The last two tell a hold that ended too late. */
-const NEAR_BOUNDS = '0.8|0.9|0.95|1.001|1.05|.Inf';
+/** The highest bound that is read. It tells a hold that ended too late. */
+const TOO_LATE = 1.05;
 
 export function nearLeaseAlerts(thresholds: Thresholds): AlertSpec[] {
   const { durations, limits } = thresholds;
   const fixed = fixedLeaseP99(thresholds, '15m', durations.ticketWindow);
   const [buckets, peak] = peakUseP99(thresholds);
-  const runs = runRules(thresholds, peak);
-  const steady = {
-    comment: `P99 of the lease used, or that of the holds without a renewal if it is higher. Resources are left out while RedisLockLastHoldNearLease reports their holds.`,
-    record: 'resource:redis_lock_lease_used:p99_15m',
-    expr: `(${fixed.record} > ${peak.record}\n  or ${peak.record}\n  or ${fixed.record})\nunless ${runs.last.record}`,
-  };
-  const figures = [fixed, buckets, peak, ...Object.values(runs)];
-  const [repeated, open] = lastingRules(thresholds, runs.last);
+  const [p99, repeatedP99, openP99] = lastingP99Rules(thresholds, fixed, peak);
+  const figures = [fixed, buckets, peak, p99, repeatedP99];
+  const [nearest, last] = runRules(thresholds, openP99);
+  const [repeated, open] = lastingRules(thresholds, last);
   return [
     {
       ...TICKET,
       name: 'HoldNearLease',
       needs: 'watch',
       signal: 'state',
-      ...when(steady, `> ${limits.holdNearLease}`, ...figures),
+      ...when(openP99, `> ${limits.holdNearLease}`, ...figures),
       threshold: `P99 of lease used over ${percent(limits.holdNearLease)}`,
       pending: durations.holdNearLeaseFor,
+      keepsTeam: { after: repeatedP99.record, seconds: durations.runMemory },
+      isReadLater: true,
       summary: 'Work under a Redis lock takes nearly its whole lease',
-      says: 'the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost.',
+      says: 'the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost. This ticket stays open until a later P99 shows the cure, or for a day if the lock is too quiet for one.',
       next: 'Raise the lease. If the lock has a watchdog, look for a blocked process or a slow Redis.',
     },
     {
@@ -57,11 +57,11 @@ export function nearLeaseAlerts(thresholds: Thresholds): AlertSpec[] {
       signal: 'state',
       ...when(
         peak,
-        `> ${limits.leaseNearlyUsedUp}\nunless ${fixed.record} > ${limits.holdNearLease}`,
+        `> ${limits.holdNearLease}\nunless ${fixed.record} > ${limits.holdNearLease}`,
         fixed,
         buckets,
       ),
-      threshold: `P99 of lease used over ${percent(limits.leaseNearlyUsedUp)}, by renewed holds`,
+      threshold: `P99 of lease used over ${percent(limits.holdNearLease)}, by renewed holds`,
       pending: durations.leaseNearlyUsedUpFor,
       summary: 'Renewals of a Redis lock come nearly too late',
       says: 'the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%.',
@@ -72,10 +72,11 @@ export function nearLeaseAlerts(thresholds: Thresholds): AlertSpec[] {
       name: 'LastHoldNearLease',
       needs: 'trace_always',
       signal: 'event',
-      ...when(open, `> ${limits.lastHoldNearLease}`, ...figures, repeated),
-      threshold: `one run over ${percent(limits.lastHoldNearLease)} of its lease`,
+      ...when(open, `> ${limits.holdNearLease}`, ...figures, openP99, nearest, last, repeated),
+      threshold: `one run over ${percent(limits.holdNearLease)} of its lease`,
       keep: durations.eventKeep,
-      keepsTeam: { after: runs.last.record, seconds: durations.runMemory },
+      keepsTeam: { after: last.record, seconds: durations.runMemory },
+      isReadLater: true,
       summary: 'A job under a Redis lock took nearly its whole lease',
       says: 'a run used about {{ $value | humanizePercentage }} of its lease. If runs keep coming so near, this ticket stays open until a day after the last of them.',
       next: 'Raise the lease. If the lock has a watchdog, look for a blocked process.',
@@ -114,86 +115,82 @@ function peakUseP99({ durations, floors }: Thresholds): [RecordingRule, Recordin
 }
 
 /**
- * Finds the holds that came near their lease. The histograms decide, because the gauge of the last hold is overwritten
- * by the next hold of any job in the resource, and keeps the value of an old run until then.
+ * The P99, and what stands in for it while there are too few holds. Only a P99 that was high in two windows is kept, so
+ * that one slow hold or one stall just before a quiet hour leaves no lasting ticket.
  */
-function nearHolds({
-  durations: { eventWindow },
-  limits,
-}: Thresholds): Record<'nearest' | 'count', RecordingRule> {
-  const near = limits.lastHoldNearLease;
+function lastingP99Rules(
+  { durations }: Thresholds,
+  fixed: RecordingRule,
+  peak: RecordingRule,
+): [p99: RecordingRule, repeated: RecordingRule, open: RecordingRule] {
+  const [window, memory] = [duration(durations.ticketWindow), duration(durations.runMemory)];
+  const p99 = {
+    comment: 'P99 of the lease used, or that of the holds without a renewal if it is higher.',
+    record: 'resource:redis_lock_lease_used:p99_15m',
+    expr: `${fixed.record} > ${peak.record}\nor ${peak.record}\nor ${fixed.record}`,
+  };
+  const repeated = {
+    comment: `The lower of this P99 and the last one that shares no hold with it. Holds that lost their lock have paged, so their ${window} do not count.`,
+    record: 'resource:redis_lock_lease_used:repeated',
+    expr: [
+      `${p99.record} - clamp_min(`,
+      `  ${p99.record} - last_over_time(${p99.record}[${memory}] offset ${window}),`,
+      '  0',
+      ')',
+      `unless on (${RESOURCE}) ${recent('lost', 'failover', 'overrun')}`,
+    ].join('\n'),
+  };
+  const open = {
+    comment: `The P99, or in a quiet hour the last repeated one within ${memory}.`,
+    record: 'resource:redis_lock_lease_used:open',
+    expr: `${p99.record}\nor last_over_time(${repeated.record}[${memory}])`,
+  };
+  return [p99, repeated, open];
+}
+
+/**
+ * Judges rare or long holds one by one. The histograms decide, because the gauge of the last hold is overwritten by the
+ * next hold of any job in the resource, and keeps the value of an old run until then.
+ */
+function runRules(
+  { durations: { eventWindow, ticketWindow }, limits, floors }: Thresholds,
+  p99: RecordingRule,
+): [nearest: RecordingRule, last: RecordingRule] {
+  const near = limits.holdNearLease;
   const rise = (counter: string) => increases(counter, eventWindow, RESOURCE_AT);
-  const buckets = `delta(redis_lock_${PEAK}_bucket{le=~"${NEAR_BOUNDS}"}[${duration(eventWindow)}])`;
+  const bounds = PEAK_USE_RATIO.filter((bound) => bound >= near && bound <= TOO_LATE);
+  const buckets = `delta(redis_lock_${PEAK}_bucket{le=~"${[...bounds, '.Inf'].join('|')}"}[${duration(eventWindow)}])`;
   const unrenewed = observations(
     'hold_lease_ratio',
     { above: near, matchers: [FIXED] },
     eventWindow,
     RESOURCE_AT,
   );
-  return {
-    nearest: {
-      comment: `Upper bound of the most lease that a hold used in ${duration(eventWindow)}, if that is over ${near}. Some libraries renew late by design, so a renewed hold counts only under our own watchdog.`,
-      record: `instance:redis_lock_${PEAK}:max15m`,
-      expr: [
-        `histogram_quantile(1, sum by (${RESOURCE_AT}, le) (${buckets})) > ${near}`,
-        `and ${rise('release_total')} > 0`,
-        `and (\n  ${indent(unrenewed)} > 0\n  or ${rise('renewal_lateness_seconds_count')} > 0\n)`,
-      ].join('\n'),
-    },
-    count: {
-      comment: `Holds that used over ${near} of their lease and still ended in time, in ${duration(eventWindow)}.`,
-      record: 'resource:redis_lock_holds_near_lease:increase15m',
-      expr: `${observations(PEAK, { above: near, upTo: limits.holdBeyondLease }, eventWindow)} > 0`,
-    },
-  };
-}
-
-/** Decides whether the holds near their lease are the runs of a job, or a stream. The rules are in dependency order. */
-function runRules(
-  thresholds: Thresholds,
-  p99: RecordingRule,
-): Record<'nearest' | 'count' | 'stream' | 'job' | 'last', RecordingRule> {
-  const { durations, limits, floors } = thresholds;
-  const { eventWindow, ticketWindow, runDelay, runsApart } = durations;
-  const { nearest, count } = nearHolds(thresholds);
-  const ago = (seconds: number) => `${count.record} offset ${duration(seconds)}`;
-  const recently = ({ record }: RecordingRule) => `max_over_time(${record}[${duration(runsApart)}])`;
-  // The count stops growing one sample before a full window, because a range in Prometheus 3 leaves out its start.
-  const settled = eventWindow - runDelay / 10;
-  const stream = {
-    comment: `Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than ${duration(settled)}. A batch of a few minutes is one run instead.`,
-    record: 'resource:redis_lock_holds_near_lease:stream',
+  const nearest = {
+    comment: `Upper bound of the most lease that a hold used in ${duration(eventWindow)}, if that is over ${near}. The first bound after le must equal that threshold. Some libraries renew late by design, so a renewed hold counts only under our own watchdog.`,
+    record: `instance:redis_lock_${PEAK}:max15m`,
     expr: [
-      `${recently(count)} >= ${floors.nearHolds}`,
-      `and ${recently(p99)} > ${limits.holdNearLease}`,
-      `and (\n  ${count.record} > ${limits.nearHoldsGrowth} * ${ago(runDelay / 2)}\n  or ${ago(settled)}\n)`,
+      `histogram_quantile(1, sum by (${RESOURCE_AT}, le) (${buckets})) > ${near}`,
+      `and ${rise('release_total')} > 0`,
+      `and (\n  ${indent(unrenewed)} > 0\n  or ${rise('renewal_lateness_seconds_count')} > 0\n)`,
     ].join('\n'),
   };
-  const releases = increases('release_total', ticketWindow);
-  const job = {
-    comment: `Resources whose holds are judged one by one. They have fewer than ${floors.holds} releases in ${duration(ticketWindow)}, or holds of over ${limits.jobSeconds} s. From ${floors.streamHolds} releases on, they wait ${duration(runDelay)}, in case a stream has just begun.`,
-    record: 'resource:redis_lock_holds_near_lease:of_job',
-    expr: [
-      `${releases} < ${floors.streamHolds}`,
-      `or (\n  ${releases} < ${floors.holds}\n  or ${indent(observations('hold_seconds', { above: limits.jobSeconds }, eventWindow))} > 0\n)`,
-      `and on (${RESOURCE}) ${ago(runDelay)}`,
-    ].join('\n'),
-  };
+  const long = observations('hold_seconds', { above: limits.jobSeconds }, eventWindow);
   const last = {
-    comment: `Lease used by a job's recent run, if that is over ${limits.lastHoldNearLease}. It is exact while the gauge still shows that run. An expiry is left to the alerts on losses.`,
+    comment: `Lease used by a job's recent run, if that is over ${near}. It is exact while the gauge still shows that run. A job has fewer than ${floors.holds} releases in ${duration(ticketWindow)}, or holds of over ${limits.jobSeconds} s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.`,
     record: 'resource:redis_lock_last_hold_lease_ratio:max',
     expr: [
       `max by (${RESOURCE}) (`,
-      `  last_over_time(redis_lock_last_hold_lease_ratio[${duration(eventWindow)}]) > ${limits.lastHoldNearLease}`,
+      `  last_over_time(redis_lock_last_hold_lease_ratio[${duration(eventWindow)}]) > ${near}`,
       `  and on (${RESOURCE_AT}) ${nearest.record}`,
       `  or on (${RESOURCE_AT}) ${nearest.record}`,
       ')',
-      `and on (${RESOURCE}) ${job.record}`,
-      `unless on (${RESOURCE}) ${stream.record}`,
+      `and (\n  ${increases('release_total', ticketWindow)} < ${floors.holds}\n  or ${indent(long)} > 0\n)`,
+      `unless ${p99.record} offset ${duration(eventWindow)} > ${near}`,
       `unless ${increases('observed_unreported_expired_total', eventWindow)} > 0`,
     ].join('\n'),
   };
-  return { nearest, count, stream, job, last };
+  return [nearest, last];
 }
 
 /**

@@ -555,6 +555,7 @@ function hotLocks({ durations, limits, floors }: Thresholds): AlertSpec[] {
     {
       ...common,
       name: 'HotLockSaturated',
+      isReadLater: true,
       needs: 'client',
       severity: 'warning',
       ...when(mostly, `> ${limits.hotLockBusy}`, attempts, unwaited, busy),

@@ -139,6 +139,10 @@ function findings(spec: AlertSpec, scope: Scope, exporter: string | undefined): 
   const flag = (label: string) => ` --${label}=${shellWord(`$labels.${label}`)}`;
   const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
   const incident = spec.labels?.after_incident === 'true' ? '&incident' : '';
+  if (spec.isReadLater)
+    return {
+      command: `redis-lock-exporter report --prometheus=URL --days=2${flag('store')}${flag('resource')}`,
+    };
   return {
     command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'), scope)}`,
     ...(exporter && {

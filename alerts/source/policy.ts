@@ -66,15 +66,16 @@ export function teamRules(group: string, specs: readonly AlertSpec[], window: nu
     const on = `on (${OWNED[scope]})`;
     const teams = (rows: string) => `group by (${OWNED[scope]}, team) (\n  ${indent(rows)}\n)`;
     const published = publishedTeams(scope, window);
-    const kept = specs.find((spec) => spec.scope === scope && spec.keepsTeam)?.keepsTeam;
-    const keptRule = kept && {
+    const kept = specs.flatMap((spec) => (spec.scope === scope && spec.keepsTeam) || []);
+    const keptS = Math.max(...kept.map(({ seconds }) => seconds)) + window;
+    const keptRule = kept.length > 0 && {
       comment: `The team of each ${scope} whose ticket may outlast its exporters.`,
       record: `${scope}:redis_lock_team:kept_for_${group}`,
-      expr: teams(`${published}\nand ${on} ${kept.after}`),
+      expr: teams(`${published}\nand ${on} (${kept.map(({ after }) => after).join(' or ')})`),
     };
     const rows = [
       published,
-      ...(keptRule ? [`last_over_time(${keptRule.record}[${duration(kept.seconds + window)}])`] : []),
+      ...(keptRule ? [`last_over_time(${keptRule.record}[${duration(keptS)}])`] : []),
       `(\n  ${[...subjects].join('\n  or ')}\n)`,
     ];
     const rule = {

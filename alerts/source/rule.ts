@@ -116,6 +116,8 @@ export interface AlertSpec {
    * resource had at its last sample of the recorded series `after`, because a new label would notify again.
    */
   readonly keepsTeam?: { readonly after: string; readonly seconds: number };
+  /** A ticket that is read hours after its cause, which only Prometheus still knows. Its command is `report`. */
+  readonly isReadLater?: true;
   /** It notifies nobody, and exists to mute other alerts. */
   readonly onlyMutes?: true;
   readonly summary: string;

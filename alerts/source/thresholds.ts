@@ -143,14 +143,9 @@ export const THRESHOLDS = {
     acquireWaitHighFor: 15 * MINUTE,
     holdNearLeaseFor: 15 * MINUTE,
     leaseNearlyUsedUpFor: 15 * MINUTE,
-    /**
-     * How long a slow run beside other holds waits for its ticket. By then it shows whether more such holds follow,
-     * which the P99 then judges.
-     */
-    runDelay: 10 * MINUTE,
     /** Longer than `eventWindow`, in which one run stays, so that a run is never taken for its own repetition. */
     runsApart: 20 * MINUTE,
-    /** How long a run near its lease is remembered. It exceeds a day, so that a nightly job keeps one ticket open. */
+    /** How long a run or a P99 near its lease is remembered. It exceeds a day, so that a nightly job keeps one ticket open. */
     runMemory: 25 * HOUR,
     notAcquiredFor: 5 * MINUTE,
     watchdogRunawayFor: 10 * MINUTE,
@@ -223,22 +218,13 @@ export const THRESHOLDS = {
      * a bucket: with a limit of 1, holds of 0.99 leases could page.
      */
     holdBeyondLease: 1.001,
-    /** P99 of the lease used that opens a ticket. It leaves a fifth of the lease for one pause or slow call. */
+    /** Share of a lease that opens a ticket, as a P99 or in one run of a job. Change it at its source. */
     holdNearLease: TROUBLE_LIMITS.nearLease,
-    /**
-     * P99 of the share of a lease that passes before its renewal. Renewing after a third of the lease gives about 0.35,
-     * so 0.8 means that two renewals in a row came too late.
-     */
-    leaseNearlyUsedUp: TROUBLE_LIMITS.nearLease,
-    /** As holdNearLease, for one run of a job. It must be a bound of the histograms' buckets. */
-    lastHoldNearLease: TROUBLE_LIMITS.nearLease,
     /**
      * Seconds above which a hold among frequent ones counts as a job's run. One pause can bring a shorter hold near its
      * lease, so only the P99 judges those. It must be a bound of the buckets of `hold_seconds`.
      */
     jobSeconds: 10,
-    /** Factor by which the holds near their lease must grow in half of `runDelay`, to count as a stream that goes on. */
-    nearHoldsGrowth: 1.2,
     /**
      * P99 of the wait for a lock, in seconds. A caller behind a usual proxy has given up by then. The next bucket ends
      * at 10.
@@ -281,10 +267,6 @@ export const THRESHOLDS = {
     acquires: TROUBLE_LIMITS.failingCalls,
     /** Minimum number of holds in the window, so that a P99 does not rest on just a few. */
     holds: 20,
-    /** Minimum number of releases in the window that may be the start of a stream, and so must wait for `runDelay`. */
-    streamHolds: 3,
-    /** Minimum number of holds near their lease in the window for a stream. Fewer are the runs of a few jobs. */
-    nearHolds: 5,
     /**
      * Minutes of the last 30 in which a lock must have been saturated. With random calls, even a full key has some
      * quiet minutes.

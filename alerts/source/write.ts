@@ -5,6 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { PEAK_USE_RATIO } from '../../exporter/metrics/catalogue/spec.js';
 import { chartFiles, composeFile, ruleFiles, starterFile } from './files.js';
 import { publishedPages } from './pages.js';
 import { scaleRouting } from './routing.js';
@@ -23,6 +24,10 @@ const { values } = parseArgs({
   },
 });
 
+if (!PEAK_USE_RATIO.includes(THRESHOLDS.limits.holdNearLease))
+  throw new Error(
+    `nearLease must be the bound of a bucket: ${PEAK_USE_RATIO.filter((one) => one < 1).join(', ')}`,
+  );
 const factor = Number(values.faster);
 if (!(factor > 0)) throw new Error('--faster takes a number above 0, such as 10');
 if (factor !== 1 && values.out === 'alerts')

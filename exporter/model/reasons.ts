@@ -124,7 +124,7 @@ export const PROMETHEUS_REASONS = {
   lease_ticket: ticket(
     204,
     'a run nearly used its lease',
-    'Lengthen the lease. The ticket says how near the run came, and stays open for up to a day after the last such run.',
+    'Lengthen the lease. The ticket says how near the holds came, and stays open for up to a day after the last such hold.',
   ),
   other_ticket: ticket(
     202,

@@ -178,6 +178,10 @@ export const TROUBLE_LIMITS = {
   /** Until `usualHolds` releases have been seen, a renewed mutex is held too long after this many leases. */
   stuckLeases: 30,
   refusingMs: 120_000,
+  /**
+   * Share of a lease above which a hold is near its end, for the exporter, the rules and the dashboards. It leaves a fifth
+   * for one pause, and a punctual watchdog uses a third. It must be a bound of `PEAK_USE_RATIO`.
+   */
   nearLease: 0.8,
   failingShare: 0.5,
   failingCalls: 20,

@@ -63,6 +63,10 @@ const FINDINGS: Partial<Record<Proof['scope'], { command: string; findings_url: 
   store: { command: "redis-lock-exporter findings --store='main'", findings_url: `${EXPORTER}/?store=main` },
 };
 
+const REPORT = {
+  command: "redis-lock-exporter report --prometheus=URL --days=2 --store='main' --resource='stock'",
+};
+
 /** The file name of one proof, under which a failure is reported. */
 export function proofFileName({ alert, variant }: Proof): string {
   return `RedisLock${alert}${variant === undefined ? '' : `-${variant}`}.yml`;
@@ -163,14 +167,15 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
   const { says } = scopeOf(proof);
   const scope = spec.coversStore ? 'store' : proof.scope;
   const { dashboard } = scopeOf({ ...proof, scope });
-  const command = signal === 'event' ? FINDINGS[scope]?.command : undefined;
+  const found = spec.isReadLater ? REPORT : FINDINGS[scope];
+  const command = signal === 'event' ? found?.command : undefined;
   return {
     summary: spec.summary,
     description: `${says}: ${proof.says} ${spec.next}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
     ...(namesLibrary(spec) && { library: '' }),
     ...proof.lookedUp,
-    ...FINDINGS[scope],
+    ...found,
     ...(after_incident === 'true' && { findings_url: `${FINDINGS[proof.scope]?.findings_url}&incident` }),
     runbook_url: `${RUNBOOKS}/RedisLock${proof.runbook ?? proof.alert}.md`,
     dashboard_url: dashboard,

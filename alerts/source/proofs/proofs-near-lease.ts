@@ -93,7 +93,7 @@ const HOLD_NEAR_LEASE: Proof = {
   firesAt: 102,
   labels: STATE,
   scope: 'resource',
-  says: 'the slowest 1 % of the holds use 85% of their lease before the release or the next renewal: one pause and the lock is lost.',
+  says: 'the slowest 1 % of the holds use 85% of their lease before the release or the next renewal: one pause and the lock is lost. This ticket stays open until a later P99 shows the cure, or for a day if the lock is too quiet for one.',
   alsoFires: {
     'a watchdog renews late': [...holdLines(stream(1.334, 0.02668, WATCHDOG)), library('redisson')],
     'a few renewed holds among many short ones': holdLines([
@@ -103,6 +103,13 @@ const HOLD_NEAR_LEASE: Proof = {
     'fixed leases beside many healthy renewed holds': holdLines([...stream(2, 0.5), healthy(500, WATCHDOG)]),
     'fixed leases of a library that renews late': [...holdLines(stream(100, 50)), library('redlock')],
     'a stream of long holds': LONG_STREAM,
+    'a batch that is over': holdLines([{ perMinute: fault(0, 30, ONSET + 3), use: 0.85 }]),
+    'a slow hold in each of two bursts': holdLines(
+      [20, ONSET].flatMap((minute) => [
+        { ...healthy(0), perMinute: once(30, minute) },
+        run(0.85, { perMinute: once(1, minute) }),
+      ]),
+    ),
   },
   silent: {
     'every hold takes 0.8 of its lease': holdLines([AT_LIMIT]),
@@ -112,12 +119,26 @@ const HOLD_NEAR_LEASE: Proof = {
       ...holdLines(stream(100, 50, OTHERS)),
       library('redis-semaphore'),
     ],
-    'a batch is one run': holdLines([healthy(2), BATCH]),
-    'two jobs that run ten minutes apart': holdLines([
-      healthy(2),
-      run(0.85),
-      run(0.85, { perMinute: once(1, ONSET + 10) }),
+    'one slow hold, and then too few holds for a P99': holdLines([
+      { ...healthy(0), perMinute: (now) => (now <= ONSET ? 2 : 0) },
+      run(0.85, { seconds: 1 }),
     ]),
+    ...Object.fromEntries(
+      (['lost', 'failover', 'overrun'] as const).map((kind) => [
+        `a batch ends with the event "${kind}"`,
+        [
+          ...holdLines([{ perMinute: fault(0, 30, ONSET + 2), use: 0.85 }]),
+          during(
+            gauge(
+              'redis_lock_last_event_timestamp_seconds',
+              { ...AT_RESOURCE, kind },
+              () => 60 * (ONSET + 2),
+            ),
+            (now) => now >= ONSET + 2,
+          ),
+        ],
+      ]),
+    ),
   },
 };
 
@@ -154,7 +175,7 @@ const LONG_AGO = run(0.85, { perMinute: once(1, 5) });
 
 const RARE_RUN: Proof = {
   ...RUN,
-  why: 'A hold of 0.81 leases of a lock that is held fewer than three times in 15 minutes.',
+  why: 'A hold of 0.81 leases of a lock that is rarely held.',
   lines: holdLines([healthy(0.1), run(0.81, { seconds: 1 })]),
   notYet: 69,
   firesAt: 70,
@@ -175,7 +196,6 @@ const RARE_RUN: Proof = {
       ...holdLines([run(0.81, OTHERS)]),
       ...holdLines([run(0.3, WATCHDOG)], SECOND),
     ],
-    'a stream that begins with three holds a minute': holdLines([{ perMinute: fault(0, 3), use: 0.85 }]),
     'exactly 0.8': holdLines([run(0.8, WATCHDOG)]),
     'a lock of another library expired, and its holder is not back yet': [
       ...holdLines([run(1)]),
@@ -203,12 +223,11 @@ const RUN_BESIDE_OTHERS: Proof = {
   variant: 'beside-frequent',
   why: 'One run of 11 s uses 93 % of its lease. The frequent jobs of its resource overwrite the gauge, so the bucket says how near it came.',
   lines: holdLines([run(0.93, { seconds: 11 }), healthy(10)]),
-  notYet: 79,
-  firesAt: 81,
+  notYet: 69,
+  firesAt: 71,
   stillAt: 97,
   goneAt: 101,
   says: saysOfRun('95%'),
-  skip: { gap: 'the ticket comes ten minutes after the first scrape that shows the run' },
   alsoFires: {
     'a short hold of a lock that is held 19 times in 15 minutes': holdLines([
       healthy(1.19),
@@ -228,16 +247,19 @@ const RUN_BESIDE_OTHERS: Proof = {
     ],
   },
   silent: {
-    'a stream of long holds, from its start to its end': LONG_STREAM,
-    'a stream that slows down': holdLines([
-      { perMinute: fault(0, 1.2, ONSET + 5), use: 0.85 },
-      { perMinute: fault(0, 0.8), use: 0.85 },
-      healthy(2),
-    ]),
-    'a stream of five in the window': holdLines([{ perMinute: fault(0, 0.54), use: 0.85 }, healthy(2)]),
-    'a hold lost its lock, which pages': holdLines([run(1.2), healthy(10)]),
+    'long holds whose P99 was high before': holdLines([{ perMinute: () => 10, use: 0.85 }]),
     'a long run with room': holdLines([run(0.4), healthy(10)]),
   },
+};
+
+const LOST_BESIDE_OTHERS: Proof = {
+  ...RUN_BESIDE_OTHERS,
+  variant: 'lost-beside-frequent',
+  why: 'A run outlasts its lease. The buckets above 1.05 are not read, because the page about the loss has its length.',
+  lines: holdLines([run(1.2), healthy(10)]),
+  says: saysOfRun('105%'),
+  alsoFires: {},
+  silent: { 'a long run with room': holdLines([run(0.4), healthy(10)]) },
 };
 
 /** Tickets about holds that use nearly their whole lease. */
@@ -246,4 +268,5 @@ export const NEAR_LEASE_PROOFS: readonly Proof[] = [
   LEASE_NEARLY_USED_UP,
   RARE_RUN,
   RUN_BESIDE_OTHERS,
+  LOST_BESIDE_OTHERS,
 ];

@@ -70,7 +70,7 @@ describe('Alertmanager routes', () => {
     const waits = routes
       .filter(({ receiver }) => /ticket|note/.test(receiver))
       .map(({ group_wait = '30s' }) => toSeconds(group_wait));
-    expect(waits).toHaveLength(4);
+    expect(waits).toHaveLength(5);
     expect(Math.min(...waits)).toBeGreaterThan(THRESHOLDS.durations.slowEvaluation);
   });
 

@@ -40,8 +40,6 @@ const UNTOLD: Readonly<Record<string, string>> = {
   'troubleFor less': WITHIN_A_MINUTE,
   'evaluation less': WITHIN_A_MINUTE,
   'evaluation more': WITHIN_A_MINUTE,
-  'instance:redis_lock_lease_peak_use_ratio:max15m: no le=~"0.8|0.9|0.95|1.001|1.05|.Inf"':
-    'the matcher only saves reading the other buckets',
   'policyWindow more': 'a policy that outlives its exporter for longer changes nothing that fires',
 };
 

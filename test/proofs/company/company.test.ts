@@ -10,13 +10,23 @@ import { type Day, playDay } from './day.js';
 import { HEALTHY } from './healthy.js';
 import { notificationsOf } from './notifications.js';
 import { wordsOf } from './overview.js';
-import { BUSY_PROBLEMS, DAY, endOfRun, LEASE_PROBLEMS, PROBLEMS, RECURRING_PROBLEMS } from './problems.js';
+import {
+  BUSY_PROBLEMS,
+  CALL_PROBLEMS,
+  CURE_MS,
+  DAY,
+  endOfRun,
+  PROBLEMS,
+  QUIET_PROBLEMS,
+  RECURRING_PROBLEMS,
+  STALL_PROBLEMS,
+} from './problems.js';
 import { STEPS } from './rules.js';
 
 /** In the background of CI this may get no CPU for minutes. */
 const RUN_LIMIT_MS = 1_800_000;
-/** Beside frequent jobs, the rules wait ten minutes after a run, in case a stream of such holds begins. */
-const NOTICE_MS = 12 * MINUTE;
+/** A scrape and an evaluation after a run. */
+const NOTICE_MS = 2 * MINUTE;
 const { COMPANY_LAYOUT, COMPANY_SEED = 'company' } = process.env;
 const LAYOUT = COMPANY_LAYOUT === 'one-exporter' ? 'one exporter' : 'sidecars';
 
@@ -49,7 +59,7 @@ describe(`the traffic, with ${LAYOUT}`, () => {
   });
 
   it('has the busy keys of healthy uses among the hot keys, where a ticket could find them', () => {
-    const busy = ['cron', 'outbox', 'ledger', 'queue', 'migration', 'tickets', 'reindex', 'backup'];
+    const busy = ['clean', 'outbox', 'ledger', 'queue', 'migration', 'tickets', 'reindex', 'backup'];
     expect(day.seen.hot).toEqual(expect.arrayContaining(busy));
   });
 
@@ -104,10 +114,21 @@ describe('notifications', () => {
     expect(names).toContainEqual(expect.stringContaining('HotLockSaturated'));
   });
 
-  it.each(casesOf(LEASE_PROBLEMS))('name only one alert for %s', (_, resource) => {
+  it.each(casesOf(RECURRING_PROBLEMS))('name only one alert for %s', (_, resource) => {
     const names = notificationsOf(day.messages, resource).flatMap(({ alerts }) => alerts);
     expect([...new Set(names)]).toEqual([expect.stringContaining('NearLease')]);
   });
+
+  // Slow holds that begin after a silence are a job's at first.
+  it.each(casesOf({ ...STALL_PROBLEMS, ...QUIET_PROBLEMS }))(
+    'name each alert at most once for %s',
+    (_, resource) => {
+      expect(notificationsOf(day.messages, resource).flatMap(({ alerts }) => alerts)).toBeOneOf([
+        ['RedisLockHoldNearLease'],
+        ['RedisLockLastHoldNearLease', 'RedisLockHoldNearLease'],
+      ]);
+    },
+  );
 });
 
 describe('a ticket', () => {
@@ -118,7 +139,20 @@ describe('a ticket', () => {
     );
   };
 
-  it.each(casesOf(BUSY_PROBLEMS))(
+  it.each(casesOf({ ...STALL_PROBLEMS, ...QUIET_PROBLEMS }).filter(([, resource]) => resource !== 'quote'))(
+    'stays open through quiet hours, and after the traffic has stopped, for %s',
+    (_, resource, { app }) => {
+      const fromMs = APPS[app].fromMs + (resource === 'statement' ? 60 : 45) * MINUTE;
+      expect(closedBetween(resource, fromMs, LENGTH_MS)).toEqual([]);
+    },
+  );
+
+  it('ends when a later P99 shows the cure', () => {
+    expect(closedBetween('quote', APPS.site.fromMs + 45 * MINUTE, CURE_MS)).toEqual([]);
+    expect(lastOpenMs('quote')).toBeLessThan(CURE_MS + 20 * MINUTE);
+  });
+
+  it.each(casesOf(CALL_PROBLEMS))(
     'is open from minute 45 to the end of %s, and then ends',
     (_, resource, { app }) => {
       const { fromMs, untilMs } = APPS[app];
@@ -174,8 +208,19 @@ describe('the overview', () => {
     }).toEqual({ table: [], status: [], where: [], filtered: [] });
   });
 
-  it.each(casesOf(BUSY_PROBLEMS))('ranks %s above a ticket about a run of many hours ago', (_, resource) => {
-    const hidden = dueAt(resource).filter((atS) => rankOf(resource, atS) <= rankOf('mail', atS));
-    expect(firstOf(hidden)).toEqual([]);
+  it.each(casesOf(BUSY_PROBLEMS))(
+    'ranks %s above a ticket about a run of many hours ago',
+    (_, resource, { app }) => {
+      const lastsMs = resource in STALL_PROBLEMS ? APPS[app].untilMs : Infinity;
+      const hidden = dueAt(resource).filter(
+        (atS) => msOf(atS) < lastsMs && rankOf(resource, atS) <= rankOf('mail', atS),
+      );
+      expect(firstOf(hidden)).toEqual([]);
+    },
+  );
+
+  it.each(casesOf(STALL_PROBLEMS))('ranks %s like a job once its traffic has stopped', (_, resource) => {
+    const atS = dueAt('mail').findLast((atS) => msOf(atS) < 25 * HOUR) ?? 0;
+    expect(wordsOf(rankOf(resource, atS))).toBe(wordsOf(rankOf('mail', atS)));
   });
 });

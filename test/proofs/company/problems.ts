@@ -1,7 +1,7 @@
 // Uses of locks about which somebody must be notified.
-import { HOUR, MINUTE, SECOND } from '../../simulation/clock.js';
+import { HOUR, MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
 import type { Job } from '../layouts/workload.js';
-import type { Traffic, Use } from './apps.js';
+import { APPS, type Traffic, type Use } from './apps.js';
 
 export const DAY = 24 * HOUR;
 const FIRST_RUN_MS = 5 * MINUTE;
@@ -39,7 +39,7 @@ function stalls(resource: string, kinds: 'renewed' | 'renewed and fixed'): Use['
   };
 }
 
-const CALL_PROBLEMS: Readonly<Record<string, Use>> = {
+export const CALL_PROBLEMS: Readonly<Record<string, Use>> = {
   sale: {
     what: 'a full key whose calls come at random',
     app: 'market',
@@ -59,7 +59,7 @@ const CALL_PROBLEMS: Readonly<Record<string, Use>> = {
   },
 };
 
-const STALL_PROBLEMS: Readonly<Record<string, Use>> = {
+export const STALL_PROBLEMS: Readonly<Record<string, Use>> = {
   thumbnail: {
     what: 'a frequent lock whose watchdog is late',
     app: 'render',
@@ -75,6 +75,43 @@ const STALL_PROBLEMS: Readonly<Record<string, Use>> = {
 /** Each lasts for the hours of its application. */
 export const BUSY_PROBLEMS = { ...CALL_PROBLEMS, ...STALL_PROBLEMS };
 
+/** A web lock's calls in a quarter of an hour, for each hour of its application. A P99 needs 20. */
+const CALLS_BY_HOUR = [60, 22, 18, 4, 4, 22, 60, 60];
+export const CURE_MS = APPS.site.fromMs + 6.5 * HOUR;
+
+/** Holds that use 82 to 96 % of their lease, until the lease grows at `cureMs`. */
+function webLock(resource: string, cureMs: number): Use['start'] {
+  return ({ atRandom, anyPod, chance }) =>
+    atRandom(15 * SECOND, () => {
+      const nowMs = anyPod().process.wallMs() - START_MS;
+      const calls = CALLS_BY_HOUR[Math.floor((nowMs - APPS.site.fromMs) / HOUR)] ?? 0;
+      if (chance.random() * 60 >= calls) return;
+      const [key, leaseMs] = [`${resource}:${chance.between(1, 1e6)}`, nowMs < cureMs ? 5000 : 15_000];
+      void anyPod().run({ key, leaseMs, waitMs: 1000, workMs: chance.between(4100, 4800) });
+    });
+}
+
+/** Each has enough holds for a P99 only at some hours. */
+export const QUIET_PROBLEMS = {
+  label: { what: 'a web lock with quiet hours', app: 'site', start: webLock('label', Infinity) },
+  quote: {
+    what: 'a web lock that is cured while its traffic goes on',
+    app: 'site',
+    start: webLock('quote', CURE_MS),
+  },
+  statement: {
+    what: 'a nightly batch, a fifth of whose holds come near their lease',
+    app: 'batch',
+    start: ({ every, anyPod, chance }) =>
+      every(DAY, 40 * MINUTE, async () => {
+        for (let id = 0; id < 150; id += 1) {
+          const workMs = id % 5 === 4 ? chance.between(8200, 9500) : chance.between(1000, 5000);
+          await anyPod().run({ key: `statement:${id}`, leaseMs: 10_000, workMs });
+        }
+      }),
+  },
+} as const satisfies Record<string, Use>;
+
 /** A job whose every run comes near its lease. */
 interface RecurringProblem extends Use {
   /** The time by which its second run has ended. */
@@ -87,6 +124,12 @@ export const RECURRING_PROBLEMS: Readonly<Record<string, RecurringProblem>> = {
     app: 'batch',
     repeatedMs: endOfRun(1),
     start: hourly('rollup', () => NEAR),
+  },
+  notice: {
+    what: 'a second job that comes near its lease while the ticket of a cured one is open',
+    app: 'batch',
+    repeatedMs: endOfRun(5),
+    start: hourly('notice', (run) => (run < 4 ? QUICK : NEAR)),
   },
   billing: {
     what: 'a nightly job near its lease',
@@ -149,10 +192,9 @@ const PASSING_PROBLEMS = {
   },
 } as const satisfies Record<string, Use>;
 
-export const LEASE_PROBLEMS = { ...STALL_PROBLEMS, ...RECURRING_PROBLEMS };
-
 export const PROBLEMS: Readonly<Record<string, Use>> = {
   ...BUSY_PROBLEMS,
+  ...QUIET_PROBLEMS,
   ...RECURRING_PROBLEMS,
   ...PASSING_PROBLEMS,
 };

@@ -79,7 +79,7 @@ it.each(rowsOf(index))(
 /** These tickets can open after their rush has ended, when only Prometheus still knows of it. */
 const AFTER_A_RUSH = ['HotLockSaturated', 'AcquireFailureRateHigh', 'AcquireWaitHigh'];
 /** These can outlast the pod that knew the slow hold. */
-const AFTER_A_RUN = ['LastHoldNearLease'];
+const AFTER_A_RUN = ['LastHoldNearLease', 'HoldNearLease'];
 const firstCommandOf = (name: string) =>
   /```sh\n(.*)/.exec(readAlertsFile(`runbooks/RedisLock${name}.md`))?.[1];
 

@@ -854,7 +854,26 @@ groups:
       histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases[10m]))
       and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
-  # Upper bound of the most lease that a hold used in 15m, if that is over 0.8. Some libraries renew late by design, so a renewed hold counts only under our own watchdog.
+  # P99 of the lease used, or that of the holds without a renewal if it is higher.
+  - record: resource:redis_lock_lease_used:p99_15m
+    expr: |-
+      resource:redis_lock_hold_lease_ratio:p99_15m > resource:redis_lock_lease_peak_use_ratio:p99_15m
+      or resource:redis_lock_lease_peak_use_ratio:p99_15m
+      or resource:redis_lock_hold_lease_ratio:p99_15m
+  # The lower of this P99 and the last one that shares no hold with it. Holds that lost their lock have paged, so their 15m do not count.
+  - record: resource:redis_lock_lease_used:repeated
+    expr: |-
+      resource:redis_lock_lease_used:p99_15m - clamp_min(
+        resource:redis_lock_lease_used:p99_15m - last_over_time(resource:redis_lock_lease_used:p99_15m[25h] offset 15m),
+        0
+      )
+      unless on (cluster, namespace, job, store, resource) resource_kind:redis_lock_event:recent{kind=~"lost|failover|overrun"}
+  # The P99, or in a quiet hour the last repeated one within 25h.
+  - record: resource:redis_lock_lease_used:open
+    expr: |-
+      resource:redis_lock_lease_used:p99_15m
+      or last_over_time(resource:redis_lock_lease_used:repeated[25h])
+  # Upper bound of the most lease that a hold used in 15m, if that is over 0.8. The first bound after le must equal that threshold. Some libraries renew late by design, so a renewed hold counts only under our own watchdog.
   - record: instance:redis_lock_lease_peak_use_ratio:max15m
     expr: |-
       histogram_quantile(1, sum by (cluster, namespace, job, store, resource, instance, le) (delta(redis_lock_lease_peak_use_ratio_bucket{le=~"0.8|0.9|0.95|1.001|1.05|.Inf"}[15m]))) > 0.8
@@ -866,35 +885,7 @@ groups:
         ) > 0
         or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
       )
-  # Holds that used over 0.8 of their lease and still ended in time, in 15m.
-  - record: resource:redis_lock_holds_near_lease:increase15m
-    expr: |-
-      sum by (cluster, namespace, job, store, resource) (
-        delta(redis_lock_lease_peak_use_ratio_bucket{le="1.001"}[15m])
-        - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
-      ) > 0
-  # Resources with a stream of holds near their lease: enough to raise the P99, and still growing or older than 14m. A batch of a few minutes is one run instead.
-  - record: resource:redis_lock_holds_near_lease:stream
-    expr: |-
-      max_over_time(resource:redis_lock_holds_near_lease:increase15m[20m]) >= 5
-      and max_over_time(resource:redis_lock_lease_peak_use_ratio:p99_15m[20m]) > 0.8
-      and (
-        resource:redis_lock_holds_near_lease:increase15m > 1.2 * resource:redis_lock_holds_near_lease:increase15m offset 5m
-        or resource:redis_lock_holds_near_lease:increase15m offset 14m
-      )
-  # Resources whose holds are judged one by one. They have fewer than 20 releases in 15m, or holds of over 10 s. From 3 releases on, they wait 10m, in case a stream has just begun.
-  - record: resource:redis_lock_holds_near_lease:of_job
-    expr: |-
-      sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 3
-      or (
-        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
-        or sum by (cluster, namespace, job, store, resource) (
-          delta(redis_lock_hold_seconds_count[15m])
-          - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
-        ) > 0
-      )
-      and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:increase15m offset 10m
-  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. An expiry is left to the alerts on losses.
+  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. A job has fewer than 20 releases in 15m, or holds of over 10 s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -902,16 +893,15 @@ groups:
         and on (cluster, namespace, job, store, resource, instance) instance:redis_lock_lease_peak_use_ratio:max15m
         or on (cluster, namespace, job, store, resource, instance) instance:redis_lock_lease_peak_use_ratio:max15m
       )
-      and on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:of_job
-      unless on (cluster, namespace, job, store, resource) resource:redis_lock_holds_near_lease:stream
+      and (
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+        or sum by (cluster, namespace, job, store, resource) (
+          delta(redis_lock_hold_seconds_count[15m])
+          - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
+        ) > 0
+      )
+      unless resource:redis_lock_lease_used:open offset 15m > 0.8
       unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0
-  # P99 of the lease used, or that of the holds without a renewal if it is higher. Resources are left out while RedisLockLastHoldNearLease reports their holds.
-  - record: resource:redis_lock_lease_used:p99_15m
-    expr: |-
-      (resource:redis_lock_hold_lease_ratio:p99_15m > resource:redis_lock_lease_peak_use_ratio:p99_15m
-        or resource:redis_lock_lease_peak_use_ratio:p99_15m
-        or resource:redis_lock_hold_lease_ratio:p99_15m)
-      unless resource:redis_lock_last_hold_lease_ratio:max
   # A run near its lease, if another within 25h was near it too. The offset skips this same run. Runs that lost their lock have paged, and do not count.
   - record: resource:redis_lock_last_hold_lease_ratio:repeated
     expr: |-
@@ -930,7 +920,7 @@ groups:
           redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
           "team", "$1", "exported_team", "(.+)"
         )
-        and on (cluster, namespace, job, store, resource) resource:redis_lock_last_hold_lease_ratio:max
+        and on (cluster, namespace, job, store, resource) (resource:redis_lock_lease_used:repeated or resource:redis_lock_last_hold_lease_ratio:max)
       )
   # The team of each resource that this group may alert on. The label is missing where there is none.
   - record: resource:redis_lock_team:for_leases
@@ -942,13 +932,13 @@ groups:
         )
         or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_team:kept_for_leases[1530m])
         or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_lease_used:p99_15m
+          resource:redis_lock_lease_used:open
           or resource:redis_lock_last_hold_lease_ratio:open
         )
       )
   - alert: RedisLockHoldNearLease
     expr: |-
-      (resource:redis_lock_lease_used:p99_15m > 0.8)
+      (resource:redis_lock_lease_used:open > 0.8)
       * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
     for: 15m
     labels:
@@ -958,9 +948,8 @@ groups:
       signal: state
     annotations:
       summary: Work under a Redis lock takes nearly its whole lease
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost. Raise the lease. If the lock has a watchdog, look for a blocked process or a slow Redis."
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost. This ticket stays open until a later P99 shows the cure, or for a day if the lock is too quiet for one. Raise the lease. If the lock has a watchdog, look for a blocked process or a slow Redis."
+      command: &ofResource1 redis-lock-exporter report --prometheus=URL --days=2 --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}' --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockLastHoldNearLease
@@ -978,10 +967,9 @@ groups:
       signal: event
     annotations:
       summary: A job under a Redis lock took nearly its whole lease
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a run used about {{ $value | humanizePercentage }} of its lease. If runs keep coming so near, this ticket stays open until a day after the last of them. Raise the lease. If the lock has a watchdog, look for a blocked process. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a run used about {{ $value | humanizePercentage }} of its lease. If runs keep coming so near, this ticket stays open until a day after the last of them. Raise the lease. If the lock has a watchdog, look for a blocked process. Run: redis-lock-exporter report --prometheus=URL --days=2 --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}' --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'"
       library: *library
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      command: *ofResource1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
 # Tickets about locks that stay, and jobs that do not run.
@@ -1239,8 +1227,7 @@ groups:
     annotations:
       summary: Many calls to acquire a Redis lock fail
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Calls that wait are counted apart from those that do not, and this is the higher share. Refused calls are not failures. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      command: *ofResource1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockHotLockSaturated
@@ -1259,8 +1246,7 @@ groups:
     annotations:
       summary: One Redis lock is held nearly all the time
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} was held {{ $value | humanizePercentage }} of the time for most of half an hour. Waits grow without bound as this comes near 100%. Shorten its holds, or split it. If it is a batch whose callers are meant to queue, set kind: cron."
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      command: *ofResource1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
       dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
 # Tickets about locks that are not fully monitored.
