@@ -17,7 +17,7 @@ import {
   RESOURCE_AT,
   rates,
 } from './promql.js';
-import { recent } from './recent-events.js';
+import { EVENTS } from './recent-events.js';
 import { type AlertSpec, type RecordingRule, when } from './rule.js';
 import { percent, type Thresholds } from './thresholds.js';
 
@@ -130,14 +130,14 @@ function lastingP99Rules(
     expr: `${fixed.record} > ${peak.record}\nor ${peak.record}\nor ${fixed.record}`,
   };
   const repeated = {
-    comment: `The lower of this P99 and the last one that shares no hold with it. Holds that lost their lock have paged, so their ${window} do not count.`,
+    comment: `The lower of this P99 and the last one that shares no hold with it. A lost lock has paged, and may stem from an outage, so the ${window} after such a page do not count.`,
     record: 'resource:redis_lock_lease_used:repeated',
     expr: [
       `${p99.record} - clamp_min(`,
       `  ${p99.record} - last_over_time(${p99.record}[${memory}] offset ${window}),`,
       '  0',
       ')',
-      `unless on (${RESOURCE}) ${recent('lost', 'failover', 'overrun')}`,
+      `unless on (${RESOURCE}) ${EVENTS}`,
     ].join('\n'),
   };
   const open = {

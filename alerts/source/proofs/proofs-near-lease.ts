@@ -123,22 +123,17 @@ const HOLD_NEAR_LEASE: Proof = {
       { ...healthy(0), perMinute: (now) => (now <= ONSET ? 2 : 0) },
       run(0.85, { seconds: 1 }),
     ]),
-    ...Object.fromEntries(
-      (['lost', 'failover', 'overrun'] as const).map((kind) => [
-        `a batch ends with the event "${kind}"`,
-        [
-          ...holdLines([{ perMinute: fault(0, 30, ONSET + 2), use: 0.85 }]),
-          during(
-            gauge(
-              'redis_lock_last_event_timestamp_seconds',
-              { ...AT_RESOURCE, kind },
-              () => 60 * (ONSET + 2),
-            ),
-            (now) => now >= ONSET + 2,
-          ),
-        ],
-      ]),
-    ),
+    'a batch ends with a failover that loses a lock': [
+      ...holdLines([{ perMinute: fault(0, 30, ONSET + 2), use: 0.85 }]),
+      during(
+        gauge(
+          'redis_lock_last_event_timestamp_seconds',
+          { ...AT_RESOURCE, kind: 'failover' },
+          () => 60 * (ONSET + 2),
+        ),
+        (now) => now >= ONSET + 2,
+      ),
+    ],
   },
 };
 

@@ -860,14 +860,14 @@ groups:
       resource:redis_lock_hold_lease_ratio:p99_15m > resource:redis_lock_lease_peak_use_ratio:p99_15m
       or resource:redis_lock_lease_peak_use_ratio:p99_15m
       or resource:redis_lock_hold_lease_ratio:p99_15m
-  # The lower of this P99 and the last one that shares no hold with it. Holds that lost their lock have paged, so their 15m do not count.
+  # The lower of this P99 and the last one that shares no hold with it. A lost lock has paged, and may stem from an outage, so the 15m after such a page do not count.
   - record: resource:redis_lock_lease_used:repeated
     expr: |-
       resource:redis_lock_lease_used:p99_15m - clamp_min(
         resource:redis_lock_lease_used:p99_15m - last_over_time(resource:redis_lock_lease_used:p99_15m[25h] offset 15m),
         0
       )
-      unless on (cluster, namespace, job, store, resource) resource_kind:redis_lock_event:recent{kind=~"lost|failover|overrun"}
+      unless on (cluster, namespace, job, store, resource) resource_kind:redis_lock_event:recent
   # The P99, or in a quiet hour the last repeated one within 25h.
   - record: resource:redis_lock_lease_used:open
     expr: |-
