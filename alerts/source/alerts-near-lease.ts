@@ -153,7 +153,7 @@ function lastingP99Rules(
  * next hold of any job in the resource, and keeps the value of an old run until then.
  */
 function runRules(
-  { durations: { eventWindow, ticketWindow }, limits, floors }: Thresholds,
+  { durations: { eventWindow, ticketWindow, bridge }, limits, floors }: Thresholds,
   p99: RecordingRule,
 ): [nearest: RecordingRule, last: RecordingRule] {
   const near = limits.holdNearLease;
@@ -176,8 +176,13 @@ function runRules(
     ].join('\n'),
   };
   const long = observations('hold_seconds', { above: limits.jobSeconds }, eventWindow);
+  const isRare = [
+    `${increases('release_total', ticketWindow)} < ${floors.holds}`,
+    // A busy lock has few holds too, just after a silence.
+    `unless ${increases('release_total', bridge)} >= ${Math.ceil((floors.holds * bridge) / ticketWindow)}`,
+  ].join('\n');
   const last = {
-    comment: `Lease used by a job's recent run, if that is over ${near}. It is exact while the gauge still shows that run. A job has fewer than ${floors.holds} releases in ${duration(ticketWindow)}, or holds of over ${limits.jobSeconds} s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.`,
+    comment: `Lease used by a job's recent run, if that is over ${near}. It is exact while the gauge still shows that run. A job has fewer than ${floors.holds} releases in ${duration(ticketWindow)} and no higher pace now, or holds of over ${limits.jobSeconds} s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.`,
     record: 'resource:redis_lock_last_hold_lease_ratio:max',
     expr: [
       `max by (${RESOURCE}) (`,
@@ -185,7 +190,7 @@ function runRules(
       `  and on (${RESOURCE_AT}) ${nearest.record}`,
       `  or on (${RESOURCE_AT}) ${nearest.record}`,
       ')',
-      `and (\n  ${increases('release_total', ticketWindow)} < ${floors.holds}\n  or ${indent(long)} > 0\n)`,
+      `and (\n  ${indent(isRare)}\n  or ${indent(long)} > 0\n)`,
       `unless ${p99.record} offset ${duration(eventWindow)} > ${near}`,
       `unless ${increases('observed_unreported_expired_total', eventWindow)} > 0`,
     ].join('\n'),

@@ -143,8 +143,8 @@ export const THRESHOLDS = {
     acquireWaitHighFor: 15 * MINUTE,
     holdNearLeaseFor: 15 * MINUTE,
     leaseNearlyUsedUpFor: 15 * MINUTE,
-    /** Longer than `eventWindow`, in which one run stays, so that a run is never taken for its own repetition. */
-    runsApart: 20 * MINUTE,
+    /** Twice `eventWindow`, so that neither one slow spell nor the time until a P99 takes over counts as a repetition. */
+    runsApart: 30 * MINUTE,
     /** How long a run or a P99 near its lease is remembered. It exceeds a day, so that a nightly job keeps one ticket open. */
     runMemory: 25 * HOUR,
     notAcquiredFor: 5 * MINUTE,

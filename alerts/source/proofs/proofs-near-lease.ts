@@ -191,6 +191,10 @@ const RARE_RUN: Proof = {
       ...holdLines([run(0.81, OTHERS)]),
       ...holdLines([run(0.3, WATCHDOG)], SECOND),
     ],
+    'one of the first holds after a silence': holdLines([
+      run(0.85, { seconds: 1 }),
+      { ...healthy(0), perMinute: fault(0, 5) },
+    ]),
     'exactly 0.8': holdLines([run(0.8, WATCHDOG)]),
     'a lock of another library expired, and its holder is not back yet': [
       ...holdLines([run(1)]),
@@ -219,7 +223,7 @@ const RUN_BESIDE_OTHERS: Proof = {
   why: 'One run of 11 s uses 93 % of its lease. The frequent jobs of its resource overwrite the gauge, so the bucket says how near it came.',
   lines: holdLines([run(0.93, { seconds: 11 }), healthy(10)]),
   notYet: 69,
-  firesAt: 71,
+  firesAt: 73,
   stillAt: 97,
   goneAt: 101,
   says: saysOfRun('95%'),
