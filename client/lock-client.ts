@@ -59,8 +59,8 @@ export class LockClient extends Locks implements AsyncDisposable {
   }
 
   /**
-   * Sends the events that wait for the exporter, and leaves the client open. Await it before a response after which
-   * the platform freezes the process. It takes half a second at most, and never rejects.
+   * Sends the events from before the call, and leaves the client open. Await it before a response after which the
+   * platform freezes the process. It does not wait for later events, takes half a second at most, and never rejects.
    */
   flush(): Promise<void> {
     return this.#core.context.events.flushForCaller();

@@ -90,7 +90,8 @@ export interface EventChannel {
    */
   holdsChanged(): void;
   /**
-   * Sends pending events, for at most `timeoutMs`, and stays open. Omit it if events are never queued. Never rejects.
+   * Sends the events from before the call, for at most `timeoutMs`, and stays open. It does not wait for later events,
+   * because a busy client always has some. Omit it if events are never queued. Never rejects.
    * @param options with `endsAtFailure`, it does not wait for a retry
    */
   flush?(timeoutMs: number, options?: { readonly endsAtFailure?: boolean }): Promise<void>;

@@ -21,10 +21,13 @@ class QueuedEvent {
    * `serverId`.
    */
   readonly server: EventServer | undefined;
+  /** Position among all events that the queue has ever had, from 1. */
+  readonly seq: number;
 
-  constructor(event: PendingEvent, server: EventServer | undefined) {
+  constructor(event: PendingEvent, server: EventServer | undefined, seq: number) {
     this.event = event;
     this.server = server;
+    this.seq = seq;
   }
 }
 
@@ -46,6 +49,7 @@ export class EventQueue {
   #oldestOrdinary = 0;
   #length = 0;
   #urgentCount = 0;
+  #lastSeq = 0;
 
   /** @param limit maximum number of events, at least 1. Undefined: the default, or `EVENTS_PER_HOLD` per hold if that is more */
   constructor(limit: number | undefined, source?: Pick<EmitterSource, 'holdCount'>) {
@@ -60,6 +64,17 @@ export class EventQueue {
 
   get hasUrgent(): boolean {
     return this.#urgentCount > 0;
+  }
+
+  /** Sequence number of the latest event that was added, or 0. */
+  get lastSeq(): number {
+    return this.#lastSeq;
+  }
+
+  /** Whether an event with this sequence number or a lower one is still queued. */
+  hasUpTo(seq: number): boolean {
+    const { first } = this;
+    return first !== undefined && first.seq <= seq;
   }
 
   /** The oldest event, left in the queue. */
@@ -90,7 +105,8 @@ export class EventQueue {
     const isFull = this.#isFull();
     if (isFull && !this.#evictFor(event)) return false;
     if (this.#slots.length >= 2 * this.#length + SPARE_SLOTS) this.#compact();
-    this.#slots.push(new QueuedEvent(event, server));
+    this.#lastSeq += 1;
+    this.#slots.push(new QueuedEvent(event, server, this.#lastSeq));
     this.#length += 1;
     if (event.urgent) this.#urgentCount += 1;
     return !isFull;

@@ -1,6 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
 import type { LockEvent } from '../../contract/wire/event.js';
-import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import { REAL_CLOCK, setImmediate } from '../scheduling/real-time.js';
 import { withinTime } from '../scheduling/within-time.js';
 import { Warnings, warnThroughNode } from '../warnings.js';
@@ -58,7 +57,8 @@ class InProcessChannel implements EventChannel {
   readonly #warnings: Warnings<string>;
   readonly #tally = new EventTally();
   readonly #queue: EventQueue;
-  readonly #idleWaiters = new IdleWaiters();
+  /** Pending flushes, each with the sequence number of the last event that it waits for. */
+  readonly #flushes = new Set<{ readonly lastSeq: number; end(): void }>();
   #scheduled = false;
   #closed = false;
   #closing: Promise<void> | undefined;
@@ -87,15 +87,31 @@ class InProcessChannel implements EventChannel {
   }
 
   flush(timeoutMs: number): Promise<void> {
-    return withinTime(this.#idleWaiters.wait(this.#tally.queued), timeoutMs, this.#clock);
+    return this.#flushUpTo(this.#queue.lastSeq, timeoutMs);
+  }
+
+  async #flushUpTo(lastSeq: number, timeoutMs: number): Promise<void> {
+    if (this.#tally.queued === 0) return;
+    const flush = { lastSeq, end: () => {} };
+    const over = new Promise<void>((resolve) => {
+      flush.end = resolve;
+    });
+    this.#flushes.add(flush);
+    await withinTime(over, timeoutMs, this.#clock);
+    this.#flushes.delete(flush);
+  }
+
+  /** Ends the flushes whose events have left the queue. Call it only when no call of the sink is awaited. */
+  #endFlushes(): void {
+    for (const flush of this.#flushes) if (!this.#queue.hasUpTo(flush.lastSeq)) flush.end();
   }
 
   close(timeoutMs = DEFAULT_CLOSE_MS): Promise<void> {
-    this.#closing ??= this.flush(timeoutMs).then(() => {
+    this.#closing ??= this.#flushUpTo(Number.POSITIVE_INFINITY, timeoutMs).then(() => {
       this.#closed = true;
       this.#queue.clear();
       this.#tally.drop('shutdown', this.#tally.queued);
-      this.#idleWaiters.notify(0);
+      this.#endFlushes();
     });
     return this.#closing;
   }
@@ -115,9 +131,9 @@ class InProcessChannel implements EventChannel {
       if (this.#closed) return;
       if (taken) this.#tally.accepted += events.length;
       else this.#tally.drop('refused', events.length);
+      this.#endFlushes();
     }
     this.#scheduled = false;
-    this.#idleWaiters.notify(this.#tally.queued);
   }
 
   async #call(events: LockEvent[]): Promise<boolean> {

@@ -124,7 +124,7 @@ describe('the manual’s NestJS provider', () => {
   });
 });
 
-it('the manual’s function has its calls and failures counted, although each instance is frozen after its response', async () => {
+it('the manual’s function has its calls and failures counted, also concurrent ones, although each instance is frozen after its last response', async () => {
   writeFileSync(join(site.folder, 'function.mjs'), codeBlocks(PAGE, 'js').join(''));
   const counts = () =>
     Promise.all(['acquire', 'acquire_failures'].map((name) => count(name, { resource: 'order' })));
@@ -135,4 +135,9 @@ it('the manual’s function has its calls and failures counted, although each in
     expect(await instance.stdout.next(/./)).toBe(response);
   }
   await expect.poll(counts).toEqual([2, 1]);
+
+  const orderIds = Array.from({ length: 40 }, (_, at) => String(100 + at));
+  const busy = await start(process.execPath, ['invoke.mjs', ...orderIds]);
+  expect(await busy.stdout.next(/./)).toBe(orderIds.map((id) => `shipped ${id}`).join());
+  await expect.poll(counts).toEqual([2 + orderIds.length, 1]);
 });

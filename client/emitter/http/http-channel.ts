@@ -238,6 +238,20 @@ export class HttpChannel implements HttpEventChannel {
   }
 
   flush(timeoutMs: number, { endsAtFailure = false } = {}): Promise<void> {
+    const { lastSeq } = this.#queue;
+    let dropTotal: number | undefined;
+    const isReached = () => {
+      if (this.#isClosed) return true;
+      if (this.#batch !== undefined || this.#queue.hasUpTo(lastSeq)) return false;
+      // Some of the awaited events may have been dropped, so the drops until now must be reported too.
+      dropTotal ??= this.#tally.dropTotal;
+      return this.#hasReported(dropTotal);
+    };
+    return this.#flush(timeoutMs, { isReached, endsAtFailure });
+  }
+
+  /** Unlike `flush`, also waits for the events that are emitted meanwhile. */
+  #drain(timeoutMs: number, { endsAtFailure }: Pick<FlushGoal, 'endsAtFailure'>): Promise<void> {
     return this.#flush(timeoutMs, { isReached: () => this.#isSettled, endsAtFailure });
   }
 
@@ -276,7 +290,7 @@ export class HttpChannel implements HttpEventChannel {
     const { emitted } = this.#tally;
     if (this.#flushes.size > 0 || this.#isSettled || this.#flushedAtExit === emitted) return;
     this.#flushedAtExit = emitted;
-    void this.flush(timeoutMs, { endsAtFailure: true });
+    void this.#drain(timeoutMs, { endsAtFailure: true });
   }
 
   /**
@@ -288,14 +302,18 @@ export class HttpChannel implements HttpEventChannel {
     if (!this.#encoder.started && wasSettled) return Promise.resolve();
     this.#needsClosingBatch = true;
     this.#encoder.markClosing();
-    return this.flush(timeoutMs, { endsAtFailure: wasSettled });
+    return this.#drain(timeoutMs, { endsAtFailure: wasSettled });
   }
 
   /** Nothing is left to report. */
   get #isSettled(): boolean {
     const isIdle = this.#batch === undefined && this.#queue.length === 0;
-    const isReported = !this.#holds.unfinished && this.#dropsReported === this.#tally.dropTotal;
-    return isIdle && isReported && !this.#needsClosingBatch;
+    return isIdle && this.#hasReported(this.#tally.dropTotal);
+  }
+
+  /** Whether the exporter knows of this many drops, and lacks neither a part of the holds nor the closing batch. */
+  #hasReported(dropTotal: number): boolean {
+    return this.#dropsReported >= dropTotal && !this.#holds.unfinished && !this.#needsClosingBatch;
   }
 
   #shut(): void {

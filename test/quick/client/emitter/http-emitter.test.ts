@@ -150,6 +150,40 @@ describe('createHttpEmitter', () => {
     expect(over).toEqual(['second', 'first']);
   });
 
+  it.each([
+    ['one batch', 1, 1],
+    ['several batches', MAX_BATCH_EVENTS + 1, 2],
+  ])('ends a flush of %s with its own events, although later ones keep coming', async (_, count, batches) => {
+    const exporter = await startExporter();
+    const { channel } = open({ url: exporter.url });
+    exporter.misbehave = ({ seq }) => {
+      channel.emit(pending(0));
+      return seq > batches ? { kind: 'silence' } : undefined;
+    };
+    for (const number of range(count)) channel.emit(pending(number));
+    await channel.flush?.(500);
+    expect(numbersOf(exporter.accepted).slice(0, count)).toEqual(range(count));
+    expect(channel.stats().queued).toBeGreaterThan(0);
+  });
+
+  it('does not end a flush because later events were dropped while an earlier one still waits', async () => {
+    const exporter = await startExporter();
+    const { channel } = open({ url: exporter.url, queueLimit: 2 });
+    let flushed: Promise<void> | undefined;
+    exporter.misbehave = ({ seq }) => {
+      if (seq > 1) return undefined;
+      channel.emit(pending(2, true));
+      flushed = channel.flush?.(500);
+      for (const number of range(5, 3)) channel.emit(pending(number));
+      return undefined;
+    };
+    channel.emit(pending(1, true));
+    await exporter.nextRequest();
+    await flushed;
+    expect(numbersOf(exporter.accepted)).toEqual([1, 2, 7]);
+    expect(exporter.batches.at(-1)?.envelope.dropped).toEqual({ client_busy: 4 });
+  });
+
   it('marks only the last batch as closing when close() sends several', async () => {
     const exporter = await startExporter();
     const { channel, source } = open({ url: exporter.url });

@@ -3,6 +3,7 @@ import type { EventHandler } from '../../../../client/emitter/in-process-emitter
 import { createInProcessEmitter } from '../../../../client/emitter/in-process-emitter.js';
 import type { LockEvent } from '../../../../contract/wire/event.js';
 import { FakeClock } from '../../../support/clocks.js';
+import { waitFor } from '../../../support/wait-for.js';
 import { expectBalanced, hold, numbersOf, pending, range, TestSource } from './test-events.js';
 
 function setUp(sink: EventHandler, queueLimit = 100) {
@@ -122,4 +123,25 @@ describe('createInProcessEmitter', () => {
     expect(calls).toEqual([[2]]);
     expect(channel.stats()).toMatchObject({ accepted: 1, dropped: { encode_failed: 1 } });
   });
+});
+
+it('a flush of the in-process emitter waits only for earlier events, but close() also for later ones', async () => {
+  const answers: (() => void)[] = [];
+  const clock = new FakeClock();
+  const sink = () => new Promise<void>((resolve) => answers.push(resolve));
+  const channel = createInProcessEmitter(sink, { clock }).open(new TestSource());
+  const over: string[] = [];
+  const answerCall = async (later: number) => {
+    await waitFor(() => answers.length > 0, { what: 'a call of the sink' });
+    if (later > 0) channel.emit(pending(later));
+    answers.pop()?.();
+    await clock.settle();
+  };
+  channel.emit(pending(1));
+  void channel.flush?.(500).then(() => over.push('flush'));
+  void channel.close(500).then(() => over.push('close'));
+  await answerCall(2);
+  expect(over).toEqual(['flush']);
+  await answerCall(0);
+  expect([over, channel.stats().accepted]).toEqual([['flush', 'close'], 2]);
 });
