@@ -10,7 +10,7 @@ import type {
   RedisReason,
   TimeoutReason,
 } from '../contract/wire/outcomes.js';
-import { scriptCauseOf } from './redis/redis-errors.js';
+import { isSubscriberMode, scriptCauseOf } from './redis/redis-errors.js';
 import type { AcquireFailure, FailureFacts, ReleaseResult } from './results.js';
 
 /** How a lock is named in an error: its resource and its lock id, never its key. */
@@ -33,7 +33,7 @@ export class AcquireError extends RedisLockError {
   constructor(id: ErrorId, detail: string, label: LockLabel, failure: AcquireFailure) {
     const own = 'heldBy' in failure && failure.heldBy ? OWN_LOCK[failure.heldBy] : undefined;
     const text = `${own?.detail ?? detail} (${labelText(label)})`;
-    const remedy = remedyOf(failure) ?? own?.remedy;
+    const remedy = own?.remedy ?? remedyOf(failure);
     super(id, text, { ...causeOf(failure), ...(remedy && { remedy }) });
     this.outcome = failure.outcome;
     this.reason = failure.outcome === 'contended' ? undefined : failure.reason;
@@ -92,8 +92,7 @@ export class AcquireFailedError extends AcquireError {
   declare readonly reason: RedisReason;
 
   constructor(label: LockLabel, failure: AcquireFailure & { outcome: 'error' }) {
-    const isForeign = failure.reason === 'wrong_type';
-    super('acquire_failed', isForeign ? FOREIGN_KEY : `Redis failed: ${wordOf(failure)}`, label, failure);
+    super('acquire_failed', describeFailure(failure), label, failure);
   }
 }
 
@@ -120,6 +119,8 @@ export interface LossFacts {
   readonly measured?: Measured;
   /** The failed renewal that may explain the loss. Its error becomes the `cause`. */
   readonly renewalFailure?: FailureFacts | undefined;
+  /** Whether a call from inside the hold was waiting for the same lock. */
+  readonly hasOwnWaiter?: boolean;
 }
 
 /** The work's result and its release, when the work resolved under a lost lease. */
@@ -242,6 +243,13 @@ export function acquireError(label: LockLabel, failure: AcquireFailure): Acquire
   }
 }
 
+function describeFailure(failure: FailureFacts): string {
+  if (failure.reason === 'wrong_type') return FOREIGN_KEY;
+  if (isSubscriberMode(failure.cause))
+    return 'The connection is in subscriber mode, so it cannot run lock commands';
+  return `Redis failed: ${wordOf(failure)}`;
+}
+
 /** Prefers Redis's error code to the uninformative reason `other`, and adds why a script failed. */
 function wordOf({ reason, redisCode, cause }: FailureFacts): string {
   const word = reason === 'other' && redisCode !== undefined ? redisCode : reason;
@@ -255,11 +263,28 @@ function causeOf(failure: AcquireFailure | Partial<FailureFacts>): { cause?: unk
 
 /** Returns specific advice for this failure, or undefined if the general remedy in `ERRORS` fits. */
 function remedyOf(failure: AcquireFailure): string | undefined {
-  if (failure.outcome === 'aborted' && failure.reason === 'closed') return 'Stop taking work before close().';
-  if (failure.outcome === 'timeout') return TIMEOUT_REMEDIES[failure.reason];
-  return failure.outcome === 'unknown' && failure.reason === 'script' ? SCRIPT_REMEDY : undefined;
+  switch (failure.outcome) {
+    case 'contended':
+      if (failure.leftMs === null) return NO_EXPIRY_REMEDY;
+      return failure.isQueueFull ? FULL_QUEUE_REMEDY : undefined;
+    case 'timeout':
+      return failure.leftMs === null ? NO_EXPIRY_REMEDY : TIMEOUT_REMEDIES[failure.reason];
+    case 'aborted':
+      return failure.reason === 'closed' ? CLOSED_REMEDY : undefined;
+    case 'error':
+      return isSubscriberMode(failure.cause) ? SUBSCRIBER_REMEDY : undefined;
+    case 'unknown':
+      return failure.reason === 'script' ? SCRIPT_REMEDY : undefined;
+    default:
+      return failure satisfies never;
+  }
 }
 
+const NO_EXPIRY_REMEDY = 'Find out who set the key, and delete it if that holder has ended.';
+const FULL_QUEUE_REMEDY = 'Let fewer callers wait at once, shorten the work, or raise queue.maxWaiters.';
+const CLOSED_REMEDY = 'Finish your own work first, and call close() last.';
+const SUBSCRIBER_REMEDY =
+  'Give the lock client a connection of its own, such as one from createLockConnection.';
 const SCRIPT_REMEDY =
   'Do not start the work. See error.cause for the message of Redis. A clean-up was started, because the script may have written.';
 const FOREIGN_KEY =
@@ -269,7 +294,8 @@ const NO_EXPIRY = ': its key has no expiry, so it stays until somebody deletes i
 const OWN_LOCK = {
   caller: {
     detail: 'The caller already holds this lock, so it would wait for itself',
-    remedy: 'Pass the lease down, or use locks.reentrant. A write lock already allows reading.',
+    remedy:
+      'If the holder awaits this call, pass the lease down, or use locks.reentrant. A write lock already allows reading. If it does not, as with an event listener, let the call wait longer.',
   },
   client: {
     detail: 'The lock did not become free within waitMs: this client held it all the time',
@@ -277,6 +303,9 @@ const OWN_LOCK = {
       'If the caller already holds it, it waits for itself: pass the lease down, or use locks.reentrant. Otherwise wait longer, or shorten the work.',
   },
 } as const;
+
+const OWN_WAITER =
+  'A call from inside the work was waiting for the same lock. If the work awaits that call, it waits for itself: pass the lease down, or use locks.reentrant.';
 
 const TIMEOUT_DETAILS: Readonly<Record<TimeoutReason, string>> = {
   wait_limit: 'The lock did not become free within waitMs',
@@ -302,10 +331,10 @@ function labelText({ resource, lock }: LockLabel): string {
   return resource === DEFAULT_RESOURCE ? `lock ${lock}` : `resource ${resource}, lock ${lock}`;
 }
 
-function describeLoss(label: LockLabel, { sinceGrantMs, measured }: LossFacts): string {
+function describeLoss(label: LockLabel, { sinceGrantMs, measured, hasOwnWaiter }: LossFacts): string {
   const time = (ms: number): string => `${Math.round(ms)} ms`;
   const what = `The lock was lost (${labelText(label)}, ${time(sinceGrantMs)} after the grant)`;
-  if (measured === undefined) return what;
-  const { why, change } = adviseOnLoss(causeOfLoss(measured), measured, { time });
-  return `${what}. ${why} ${change}`.replace(/`|\.$/g, '');
+  const advice = measured && adviseOnLoss(causeOfLoss(measured), measured, { time });
+  const sentences = [`${what}.`, hasOwnWaiter && OWN_WAITER, advice?.why, advice?.change];
+  return sentences.filter(Boolean).join(' ').replace(/`|\.$/g, '');
 }

@@ -31,13 +31,6 @@ import type { Waiter } from './waiting-lines.js';
 /** `new` → `asking` (an attempt is in flight) ⇄ `pausing` (backoff between attempts) → `over`. */
 type CallState = 'new' | 'asking' | 'pausing' | 'over';
 
-/**
- * How long a call waits for a lock that its own caller holds, before it fails as a self-deadlock. It is not 0, because
- * the caller may not be awaiting the call, and may release the lock in a moment.
- */
-const OWN_LOCK_WAIT_MS = 250;
-
-const CONTENDED = { outcome: 'contended' } as const;
 const WAIT_LIMIT = { outcome: 'timeout', reason: 'wait_limit' } as const;
 
 type OnResult = (result: AcquireResult, name: LockName) => void;
@@ -261,6 +254,12 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #granted(answer: OkAnswer<AcquireReply>, reply: Granted | Own, sent: SendTime): void {
     const { receivedMs, redisRun } = answer;
     this.#mustCleanUp = true;
+    // The caller's own lease may have ended while this attempt was in flight, which is what freed the lock.
+    const lost = this.#joined ? undefined : this.#failureIfCallerLostLock();
+    if (lost !== undefined) {
+      this.#finish(lost);
+      return;
+    }
     const isOver = receivedMs >= sent.sentMs + this.#plan.leaseMs;
     // A reply can be read after the command timeout only if this process stalled. If the lease expired during the stall
     // and `waitMs` has time left, try again.
@@ -315,6 +314,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
   #contended(reply: Held, { sentMs, receivedMs, redisRun }: OkAnswer<AcquireReply>): void {
     const stamp = { serverUs: reply.serverUs, redisRun };
     const { leftMs, position } = reply;
+    if (this.#callersHold && !this.#wasRefused) this.#callersHold.ownWaiters += 1;
     this.#wasRefused = true;
     if (this.#takesTurns()) this.#context.lines.refused(this.#name.lock, reply, sentMs);
     // A refused attempt can leave state in Redis: a position in the queue, or grants on a minority of Redlock masters.
@@ -322,10 +322,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (position || this.#plan.form === 'redlock') this.#mustCleanUp = true;
     this.#followQueue(reply, receivedMs);
     const { startMs, waitEndMs } = this.#times;
-    if (this.#isCallersLock() && receivedMs >= Math.min(waitEndMs, startMs + OWN_LOCK_WAIT_MS)) {
-      const end = this.#plan.waitMs === 0 ? CONTENDED : WAIT_LIMIT;
-      this.#finish({ ...end, leftMs, heldBy: 'caller' }, stamp);
-    } else if (this.#plan.waitMs === 0) this.#finish({ outcome: 'contended', leftMs }, stamp);
+    if (this.#plan.waitMs === 0) this.#finish({ outcome: 'contended', leftMs }, stamp);
     else if (position === null) this.#finish({ outcome: 'contended', leftMs, isQueueFull: true }, stamp);
     else if (this.#times.isTooLate(receivedMs))
       this.#finish({ outcome: 'timeout', reason: 'deadline', leftMs }, stamp);
@@ -347,8 +344,16 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (this.#plan.form === 'read') this.#readTicket = ticket;
   }
 
-  #isCallersLock(): boolean {
-    return this.#callersHold !== undefined && this.#callersHold.remainingMs() > 0;
+  /**
+   * Marks a failure that the caller's own hold caused. Such a call is not ended early, because the holder may not be
+   * awaiting it, as with an event listener.
+   */
+  #withOwnHold(failure: AcquireFailure): AcquireFailure {
+    if (!this.#wasRefused || !this.#callersHold?.remainingMs()) return failure;
+    const isBlocked =
+      (failure.outcome === 'contended' && !failure.isQueueFull) ||
+      (failure.outcome === 'timeout' && failure.reason !== 'slow_reply');
+    return isBlocked ? { ...failure, heldBy: 'caller' } : failure;
   }
 
   #failed(failure: RedisFailure, answer: Answer<AcquireReply>): void {
@@ -396,7 +401,7 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     const { lines, random } = this.#context;
     const { lock } = this.#name;
     const { retryBaseMs, waitMs } = this.#plan;
-    let capMs = this.#isCallersLock() ? Math.min(this.#retryCapMs, OWN_LOCK_WAIT_MS) : this.#retryCapMs;
+    let capMs = this.#retryCapMs;
     const fromMs = this.#mustCoolDown(nowMs) ? lines.turns.cooldownEndMs(lock) : nowMs;
     if (lines.first(lock) === this) {
       if (fromMs > nowMs) return fromMs;
@@ -449,11 +454,12 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (hasStopped && this.#attempts > 0 && !this.#wasRefused)
       Object.assign(fields, { isNeverRefused: true });
     this.#context.events.emit(subject, Object.assign(fields, reasonOf(failure)), stamp);
-    this.#resolve(failure, name);
+    this.#resolve(this.#withOwnHold(failure), name);
   }
 
   #end(): void {
     this.#state = 'over';
+    if (this.#callersHold && this.#wasRefused) this.#callersHold.ownWaiters -= 1;
     this.#command?.abandon();
     this.#context.deadlines.cancel(this);
     this.#context.deadlines.unref();

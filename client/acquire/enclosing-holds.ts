@@ -1,5 +1,5 @@
 // Tracks which locks the running code holds through the `withLock` calls around it. A nested acquire uses this to
-// re-enter a lock or to detect a self-deadlock. Each acquire of a reentrant lock is a separate hold, called an entry.
+// re-enter a lock or to explain a self-deadlock. Each acquire of a reentrant lock is a separate hold, called an entry.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { ClientContext } from '../client-context.js';

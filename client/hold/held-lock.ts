@@ -68,6 +68,8 @@ export interface HeldLock extends RosterMember {
   readonly writes: Writes | undefined;
   /** Set once a note of the loss is left. */
   noteEnd: NoteEnd | undefined;
+  /** Number of calls that were made inside this hold, and now wait for the same lock. */
+  ownWaiters: number;
   now(): number;
   isValid(): boolean;
   remainingMs(): number;

@@ -13,3 +13,10 @@ export function warnOfUnreleased({ identity }: HeldLock, warnings: Warnings): vo
   const message = `A lease of resource "${identity.name.resource}" has expired and was not released, which counts as a lost lock. If the key is meant to stay until it expires, set holdAtLeastMs and release the lease when the work ends.`;
   warnings.give('lease_not_released', { code: 'lease_not_released', message });
 }
+
+/** Warns, once per resource, of a commit that was reported after the release of its lock. */
+export function warnOfCommitAfterRelease({ identity }: HeldLock, warnings: Warnings): void {
+  const { resource } = identity.name;
+  const message = `committed() was called after the release of a lock of resource "${resource}", so another holder may have worked at the same time. Await all work before the release: Promise.race and Promise.all can return while other steps still run. If the write did end under the lock, call committed() right after it.`;
+  warnings.give(`commit_after_release ${resource}`, { code: 'commit_after_release', message });
+}

@@ -61,6 +61,7 @@ export class Hold implements DeadlineItem, HeldLock {
   renewalFailure: FailureFacts | undefined;
   writes: Writes | undefined;
   noteEnd: NoteEnd | undefined;
+  ownWaiters = 0;
   #state: HoldState = 'held';
   #isClientClosed = false;
   #hasOutlivedKey = false;
@@ -110,6 +111,17 @@ export class Hold implements DeadlineItem, HeldLock {
    */
   get keepUntilMs(): number {
     return this.grant.time.receivedMs + this.grant.plan.holdAtLeastMs;
+  }
+
+  /**
+   * Released, and no longer protected. After its release, a hold is still protected by `holdAtLeastMs`, and by the other
+   * entries of a reentrant lock that share its fencing token.
+   */
+  get isGivenUp(): boolean {
+    if (!this.isSettled || this.now() < this.keepUntilMs) return false;
+    return !this.entries().some(
+      (entry) => entry.identity.fence === this.identity.fence && entry.remainingMs() > 0,
+    );
   }
 
   /** The loss that was already detected. Unlike `loss`, it does not check the deadline. */
@@ -385,7 +397,8 @@ export class Hold implements DeadlineItem, HeldLock {
       abortAfterNotes(this.#context.clock, () => {});
       return;
     }
-    this.#loss = new LeaseLostError(this.identity.name, emitLoss(this.#context, this, found));
+    const facts = emitLoss(this.#context, this, found);
+    this.#loss = new LeaseLostError(this.identity.name, { ...facts, hasOwnWaiter: this.ownWaiters > 0 });
     abortAfterNotes(this.#context.clock, () => this.#controller?.abort(this.#loss));
   }
 

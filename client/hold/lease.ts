@@ -5,6 +5,7 @@ import { invalidOption } from '../options/option-checks.js';
 import { checkLease, type LockKey } from '../options/options.js';
 import type { AcquireFailure, CheckResult, ReleaseResult, RenewResult } from '../results.js';
 import type { Hold } from './hold.js';
+import { warnOfCommitAfterRelease } from './hold-warnings.js';
 
 /** How `tryAcquire` ends. */
 export type AcquireResult<Held = Lease> =
@@ -123,12 +124,13 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Reports that your write is committed. Call it right after the write, so that the exporter can show whether a late
-   * holder wrote.
+   * holder wrote. A call after the release gives the warning `commit_after_release`.
    */
   committed(): void {
     this.#hold.reportLossOfRunningWork(this.#hold.now());
     const sinceGrantMs = this.#hold.recordWrite('committedMs');
     this.#context.events.emit(this.#hold.identity, { kind: 'commit', sinceGrantMs });
+    if (this.#hold.isGivenUp) warnOfCommitAfterRelease(this.#hold, this.#context.warnings);
   }
 
   /**

@@ -24,7 +24,7 @@ const PERMANENT_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>([
 ]);
 
 /** ioredis's own errors that are raised before anything is written or queued. */
-const NEVER_WRITTEN = /enableOfflineQueue options is false/;
+const NEVER_WRITTEN = /enableOfflineQueue options is false|in subscriber mode/;
 const CONNECTION_TEXT =
   /connection is closed|connection close|enableOfflineQueue|max retries per request|cluster redirections|slots cache|startup nodes|sentinels|socket|connect|cluster is|disconnect|subscriber mode/i;
 
@@ -50,6 +50,11 @@ const SCRIPT_CAUSES: readonly (readonly [RegExp, string])[] = [
 export function scriptCauseOf(cause: unknown): string | undefined {
   if (!(cause instanceof Error)) return undefined;
   return SCRIPT_CAUSES.find(([pattern]) => pattern.test(cause.message))?.[1];
+}
+
+/** Whether ioredis or Redis refused a command, because the connection has subscribed to a channel. */
+export function isSubscriberMode(cause: unknown): boolean {
+  return cause instanceof Error && /in subscriber mode|only \(P(\|S)?\)SUBSCRIBE/.test(cause.message);
 }
 
 /** The failure when a lock key or fence key has another type. */

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Redis5 } from '../../peers/ioredis5.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';
@@ -38,6 +38,18 @@ describe('a lock client on the application’s own ioredis 5 connection', () => 
     expect(await Promise.all(many)).toHaveLength(40);
     expect(log.events.filter(({ kind }) => kind === 'release')).toHaveLength(41);
     expect(client.stats).toMatchObject({ held: 0, acquiring: 0, cleanUps: 0 });
+  });
+
+  it('reports a connection in subscriber mode as such, and not as a lost reply', async () => {
+    const subscriber = new Redis5({ port: server.port });
+    onTestFinished(() => subscriber.disconnect());
+    await subscriber.subscribe('news');
+    const { client } = realClient({ redis: subscriber });
+    await expect(client.acquire('lock:c', { leaseMs: 10_000, waitMs: 0 })).rejects.toMatchObject({
+      name: 'AcquireFailedError',
+      message: expect.stringMatching(/^The connection is in subscriber mode.* a connection of its own/),
+    });
+    expect(client.stats.cleanUps).toBe(0);
   });
 
   it('keeps working after Redis restarts', async () => {

@@ -227,7 +227,7 @@ test('close() aborts waiting acquires, and returns at its timeout when Redis doe
   await clock.advance(200);
   await closed;
   expect(await waiting).toMatchObject({ id: 'acquire_aborted', reason: 'closed' });
-  expect(await waiting).toHaveProperty('message', expect.stringContaining('Stop taking work before close()'));
+  expect(await waiting).toHaveProperty('message', expect.stringContaining('call close() last'));
   expect(log.closedWithin).toBe(200);
   // The release keeps its own time limit; then nothing is left.
   expect(client.stats.held).toBe(1);

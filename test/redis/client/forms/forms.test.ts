@@ -186,7 +186,9 @@ describe('a fair lock', () => {
     await fair.acquire(KEY);
     const stop = new AbortController();
     const waiting = fair.acquire(KEY, { signal: stop.signal });
-    await expect(fair.acquire(KEY)).rejects.toThrow('The queue of the lock is full (queue.maxWaiters)');
+    await expect(fair.acquire(KEY)).rejects.toThrow(
+      /^The queue of the lock is full .*\. Let fewer callers wait at once, .* raise queue\.maxWaiters\.$/,
+    );
     stop.abort();
     await expect(waiting).rejects.toMatchObject({ outcome: 'aborted' });
     await untilWaiting(0);

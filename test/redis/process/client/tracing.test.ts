@@ -164,13 +164,11 @@ it.each([
   ['write', 'write'],
   ['fair', 'fair'],
 ] as const)(
-  'work that holds a %s lock and waits for a %s lock on the same key fails with a self-deadlock error',
+  'work that holds a %s lock and asks for a %s lock on the same key fails with a self-deadlock error',
   async (outer, inner) => {
     const { locks } = tracedClient();
     const key = `lock:own:${outer}-${inner}`;
-    const nested = locks[outer].withLock(key, LONG, () =>
-      locks[inner].acquire(key, { ...LONG, waitMs: 1e9 }),
-    );
+    const nested = locks[outer].withLock(key, LONG, () => locks[inner].acquire(key, { ...LONG, waitMs: 0 }));
     await expect(nested).rejects.toThrow(/already holds this lock, so it would wait for itself/);
   },
 );
@@ -178,9 +176,9 @@ it.each([
 it('re-acquiring a key inside a multi or plain lock fails with a self-deadlock error, but a nested read lock succeeds', async () => {
   const { locks } = tracedClient();
   const keys = ['lock:own:a', 'lock:own:b'];
-  await expect(locks.multi.withLock(keys, LONG, () => locks.acquire('lock:own:b', LONG))).rejects.toThrow(
-    /wait for itself/,
-  );
+  await expect(
+    locks.multi.withLock(keys, LONG, () => locks.acquire('lock:own:b', { ...LONG, waitMs: 0 })),
+  ).rejects.toThrow(/wait for itself/);
   const plain = locks.withLock('lock:own:c', LONG, () =>
     locks.acquire('lock:own:c', { ...LONG, waitMs: 50 }),
   );

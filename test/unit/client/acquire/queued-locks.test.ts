@@ -1,7 +1,7 @@
 // Real clients on the model of Redis, in simulated time. Each client stands for a process.
 import { describe, expect, it } from 'vitest';
 import { QueuePace } from '../../../../client/acquire/queue.js';
-import { LockClient } from '../../../../client/index.js';
+import { LockClient, type LockClientOptions } from '../../../../client/index.js';
 import { seededRandom } from '../../../support/clocks.js';
 import { SimulatedConnection, SimulatedProcess, START_MS, Timeline } from '../forms/simulation.js';
 import { ModelRedis } from '../model/model-redis.js';
@@ -17,6 +17,7 @@ function makeSite() {
   const server = new ModelRedis('model', () => (START_MS + time.nowMs) * 1000);
   const random = seededRandom(1);
   const attempts: Request[] = [];
+  const link = { delayMs: ROUND_TRIP_MS / 2 };
   const serve = (request: Request) => {
     if (request.name === 'acquire') attempts.push(request);
     return replyTo(server, request);
@@ -24,12 +25,12 @@ function makeSite() {
   const fillRandom = (bytes: Buffer) => {
     for (let at = 0; at < bytes.length; at += 4) bytes.writeUInt32LE(random() * 2 ** 32, at);
   };
-  const open = () => {
+  const open = (options: Partial<LockClientOptions> = {}) => {
     const redis = new SimulatedConnection(clock, serve, () => ({
       fate: 'answered',
-      delayMs: ROUND_TRIP_MS / 2,
+      delayMs: link.delayMs,
     }));
-    return new LockClient({ redis, clock, random, fillRandom, onWarning: () => {} });
+    return new LockClient({ redis, clock, random, fillRandom, onWarning: () => {}, ...options });
   };
   /** Lets the time pass until the story has ended. */
   const play = async <Result>(story: () => Promise<Result>): Promise<Result> => {
@@ -37,7 +38,16 @@ function makeSite() {
     await Promise.all([result, time.run(600_000, () => {})]);
     return result;
   };
-  return { server, attempts, open, play, now: clock.monoMs, sleep: (ms: number) => clock.sleep(ms) };
+  return {
+    server,
+    attempts,
+    link,
+    open,
+    play,
+    now: clock.monoMs,
+    wallMs: () => clock.wallMs(),
+    sleep: (ms: number) => clock.sleep(ms),
+  };
 }
 
 const times = <Item>(length: number, make: () => Item) => Array.from({ length }, make);
@@ -251,4 +261,119 @@ describe('a waiting writer', () => {
     });
     expect(order).toEqual(['write', 'read']);
   });
+});
+
+describe('a call for a lock that its caller holds', () => {
+  const PAIRS = [
+    ['plain', 'plain'],
+    ['fair', 'fair'],
+    ['write', 'write'],
+    ['write', 'read'],
+    ['read', 'write'],
+    ['multi', 'multi'],
+    ['multi', 'plain'],
+  ] as const;
+  const TRACKED_PAIRS = PAIRS.filter(([outer]) => outer !== 'plain');
+  type LockType = (typeof PAIRS)[number][number];
+
+  function under<Result>(client: LockClient, type: LockType, options: object, work: () => Result) {
+    const all = { ...OPTIONS, ...options };
+    if (type === 'multi') return client.multi.withLock([KEY], all, work);
+    return (type === 'plain' ? client : client[type]).withLock(KEY, all, work);
+  }
+
+  it.each(PAIRS)(
+    'inside %s gets its %s lock after the release, if nobody awaits it',
+    async (outer, inner) => {
+      const { open, play, sleep } = makeSite();
+      const client = open();
+      const result = await play(async () => {
+        let listener: Promise<string> | undefined;
+        await under(client, outer, {}, () => {
+          listener = under(client, inner, { waitMs: 10_000 }, () => 'granted');
+          return sleep(9000);
+        });
+        return listener;
+      });
+      expect(result).toBe('granted');
+    },
+  );
+
+  it.each(PAIRS)(
+    'inside %s fails for its %s lock after waitMs, and names the self-deadlock',
+    async (outer, inner) => {
+      const { open, play, now } = makeSite();
+      const client = open();
+      const startMs = now();
+      const nested = () => under(client, inner, { waitMs: 5000 }, () => {});
+      const [message, tookMs] = await play(() =>
+        under(client, outer, {}, nested).then(
+          () => [],
+          (error) => [error.message, now() - startMs],
+        ),
+      );
+      expect(message).toMatch(/waits? for itself.*wait longer/);
+      expect(tookMs).toBeGreaterThanOrEqual(5000);
+    },
+  );
+
+  it('names the self-deadlock when its deadline comes before the end of waitMs', async () => {
+    const { open, play, wallMs } = makeSite();
+    const client = open();
+    const nested = () => under(client, 'fair', { deadline: wallMs() + 5000 }, () => {});
+    const error = await play(() => under(client, 'fair', {}, nested).catch((thrown) => thrown));
+    expect(error).toMatchObject({ reason: 'deadline', message: expect.stringContaining('wait for itself') });
+  });
+
+  it.each(TRACKED_PAIRS)(
+    'inside %s never gets its %s lock when the outer lease ends, and names the self-deadlock',
+    async (outer, inner) => {
+      const { open, play } = makeSite();
+      const client = open();
+      const nested = () => under(client, inner, {}, () => expect.unreachable());
+      const error = await play(() =>
+        under(client, outer, { leaseMs: 5000 }, nested).catch((thrown) => thrown),
+      );
+      expect(error).toMatchObject({
+        name: 'LeaseLostError',
+        message: expect.stringContaining('waits for itself'),
+      });
+    },
+  );
+
+  it('is not blamed for a loss that comes after it has given up', async () => {
+    const { open, play, sleep } = makeSite();
+    const client = open();
+    const work = () => under(client, 'fair', { waitMs: 100 }, () => {}).catch(() => sleep(6000));
+    const error = await play(() => under(client, 'fair', { leaseMs: 5000 }, work).catch((thrown) => thrown));
+    expect(error).toMatchObject({ name: 'LeaseLostError', message: expect.not.stringContaining('itself') });
+  });
+
+  it('gives back a grant that was in flight when the outer lease ended', async () => {
+    const { open, play, sleep, link } = makeSite();
+    const client = open();
+    const work = async () => {
+      await sleep(4950);
+      link.delayMs = 100;
+      return under(client, 'fair', {}, () => expect.unreachable());
+    };
+    const error = await play(() => under(client, 'fair', { leaseMs: 5000 }, work).catch((thrown) => thrown));
+    expect(error).toMatchObject({ name: 'LeaseLostError' });
+  });
+});
+
+it('a commit of a released reentrant entry gets a warning only once the outer entry is released too', async () => {
+  const { open, play } = makeSite();
+  const codes: string[] = [];
+  const { reentrant } = open({ onWarning: ({ code }) => codes.push(code) });
+  const inner = await play(() =>
+    reentrant.withLock(KEY, OPTIONS, async () => {
+      const lease = await reentrant.withLock(KEY, OPTIONS, (held) => held);
+      lease.committed();
+      return lease;
+    }),
+  );
+  expect(codes).not.toContain('commit_after_release');
+  inner.committed();
+  expect(codes).toContain('commit_after_release');
 });

@@ -36,6 +36,7 @@ test.each<[Error, string, boolean]>([
   [named('Error', 'Command timed out'), 'command_timeout', false],
   [named('Error', 'Connection is closed.'), 'connection', false],
   [named('Error', "Stream isn't writeable and enableOfflineQueue options is false"), 'connection', true],
+  [named('Error', 'Connection in subscriber mode, only subscriber commands may be used'), 'connection', true],
   [named('Error', "Cluster isn't ready and enableOfflineQueue options is false"), 'connection', true],
   [
     named('MaxRetriesPerRequestError', 'Reached the max retries per request limit (which is 1).'),
