@@ -41,5 +41,5 @@ while (!stopping.signal.aborted) {
   }
   await sleep(1000, undefined, { signal: stopping.signal }).catch(() => {});
 }
-await locks.close(); // sends the last events
+await locks.close(); // only after the work has finished; sends the last events
 redis.disconnect(); // safe here, because the loop has waited for its work

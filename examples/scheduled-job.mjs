@@ -64,5 +64,5 @@ for (let tickMs = 0; !stopping.signal.aborted; ) {
   tickMs = (Math.floor(Math.max(tickMs, Date.now()) / everyMs) + 1) * everyMs;
   await sleep(tickMs - Date.now(), tickMs, { signal: stopping.signal }).then(runOnce, () => {});
 }
-await locks.close(); // sends the last events
+await locks.close(); // only after the work has finished; sends the last events
 redis.disconnect(); // safe here, because the loop has waited for its work

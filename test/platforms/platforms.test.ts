@@ -74,7 +74,7 @@ describe.each(RUNTIMES)('the packed client on $name', ({ name, program, args, en
 
 describe('the manual’s NestJS provider', () => {
   beforeAll(async () => {
-    writeFileSync(join(site.folder, 'lock-service.cts'), codeBlocks(PAGE, 'ts').join(''));
+    writeFileSync(join(site.folder, 'lock-service.cts'), codeBlocks(PAGE, 'ts')[0] ?? '');
     const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
     const options = ['--strict', '--skipLibCheck', '--target', 'es2023', '--module', 'nodenext'];
     const forNest = ['--types', 'node', '--experimentalDecorators', '--emitDecoratorMetadata'];

@@ -13,8 +13,8 @@ const FOLDER = join(ROOT, '.cache', 'examples');
 const ADDRESS = 'redis://127.0.0.1:6379';
 const LAST_LOSS = 'redis_lock_last_event_timestamp_seconds';
 const guide = readMarkdown(ROOT, 'docs/migration.md');
-const [oldRedlock, newRedlock, oldSetNx, newSetNx] = codeBlocks(guide, 'js');
-const CODE = { old: `${oldRedlock}${oldSetNx}`, new: `${newRedlock}${newSetNx}` };
+const [oldRedlock, newRedlock, oldSetNx, newSetNx, oldHandle, newHandle] = codeBlocks(guide, 'js');
+const CODE = { old: `${oldRedlock}${oldSetNx}${oldHandle}`, new: `${newRedlock}${newSetNx}${newHandle}` };
 
 /** Runs each line of input beside the guide's code, and prints its result. `hold` works until `finish()` or its signal. */
 const DRIVER = `
@@ -26,6 +26,11 @@ const hold = (signal) => new Promise((resolve) => {
   console.log('holding');
 });
 const quick = () => 'ran';
+const withHandle = (ids, work) => lockOrders(ids).then(async ({ unlock }) => {
+  const result = await work();
+  await unlock();
+  return result;
+});
 for await (const line of (await import('node:readline')).createInterface({ input: process.stdin }))
   Promise.resolve(eval(line)).catch((error) => error.name).then((result) => console.log(line, '=', result));
 `;
@@ -98,7 +103,12 @@ it.each([
   'in the migration guide’s examples, a lock held by the %s code blocks the %s code',
   async (first, second) => {
     const [holder, other] = await Promise.all([startService(first), startService(second)]);
-    for (const call of ['withOrder(1, hold)', 'runReport(hold)', 'withInvoice(1, hold)']) {
+    for (const call of [
+      'withOrder(1, hold)',
+      'runReport(hold)',
+      'withInvoice(1, hold)',
+      'withHandle([4, 5], hold)',
+    ]) {
       const finish = await holder.hold(call);
       expect(await other.call(call.replace('hold', 'quick')), call).toMatch(
         /^(Execution|AcquireTimeout|LockContended)?Error$/,
