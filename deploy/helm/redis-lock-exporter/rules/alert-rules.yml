@@ -998,7 +998,7 @@ groups:
         ) > 0
         or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
       )
-  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. A job has fewer than 20 releases in 15m, or holds of over 10 s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.
+  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. A job has fewer than 20 releases in 15m and no higher pace now, or holds of over 10 s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -1008,6 +1008,7 @@ groups:
       )
       and (
         sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[15m])) < 20
+        unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_release_total[2m])) >= 3
         or sum by (cluster, namespace, job, store, resource) (
           delta(redis_lock_hold_seconds_count[15m])
           - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
@@ -1019,7 +1020,7 @@ groups:
   - record: resource:redis_lock_last_hold_lease_ratio:repeated
     expr: |-
       resource:redis_lock_last_hold_lease_ratio:max <= 1.001
-      and min_over_time(resource:redis_lock_last_hold_lease_ratio:max[25h] offset 20m) <= 1.001
+      and min_over_time(resource:redis_lock_last_hold_lease_ratio:max[25h] offset 30m) <= 1.001
   # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
   - record: resource:redis_lock_last_hold_lease_ratio:open
     expr: |-
