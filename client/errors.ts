@@ -295,7 +295,7 @@ const OWN_LOCK = {
   caller: {
     detail: 'The caller already holds this lock, so it would wait for itself',
     remedy:
-      'If the holder awaits this call, pass the lease down, or use locks.reentrant. A write lock already allows reading. If it does not, as with an event listener, let the call wait longer.',
+      'If the holder awaits this call, pass the lease down, or use locks.reentrant. If the holder does not await it, as with an event listener, let the call wait longer. A write lock already allows reading.',
   },
   client: {
     detail: 'The lock did not become free within waitMs: this client held it all the time',

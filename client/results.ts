@@ -42,6 +42,7 @@ export type AcquireFailure =
       readonly reason: AbortReason;
       readonly cause?: unknown;
       readonly isInLostWork?: true;
+      readonly heldBy?: HeldBy;
     }
   /** Redis certainly did not grant the lock. */
   | ({ readonly outcome: 'error' } & FailureFacts)

@@ -82,6 +82,7 @@ server.listen(Number(PORT), '127.0.0.1', () => console.log(`Try: curl -X POST 12
 // Finishes the orders first, and closes the client last. Both limits together fit into a grace period of 30 s.
 async function stop() {
   console.log('stopping');
+  setInterval(() => server.closeIdleConnections(), 100).unref(); // or keep-alive would delay the end
   const finished = new Promise((resolve) => server.close(resolve)); // waits for the running requests
   await Promise.race([finished, sleep(15_000)]); // but not for one that hangs
   await locks.close({ workMs: 10_000 }); // waits for orders whose callers have hung up

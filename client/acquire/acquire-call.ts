@@ -352,7 +352,8 @@ export class AcquireCall implements DeadlineItem, RosterMember, Waiter, CommandH
     if (!this.#wasRefused || !this.#callersHold?.remainingMs()) return failure;
     const isBlocked =
       (failure.outcome === 'contended' && !failure.isQueueFull) ||
-      (failure.outcome === 'timeout' && failure.reason !== 'slow_reply');
+      (failure.outcome === 'timeout' && failure.reason !== 'slow_reply') ||
+      (failure.outcome === 'aborted' && failure.reason === 'signal');
     return isBlocked ? { ...failure, heldBy: 'caller' } : failure;
   }
 

@@ -173,6 +173,19 @@ it.each([
   },
 );
 
+it('a wait for the caller’s own lock says so when its signal ends it', async () => {
+  const { locks } = tracedClient();
+  const [key, stop] = ['lock:own:signal', new AbortController()];
+  const nested = locks.fair.withLock(key, LONG, async () => {
+    const inner = locks.fair.acquire(key, { ...LONG, waitMs: 60_000, signal: stop.signal });
+    // Replies come in order, so the waiting call has been refused when this one is.
+    await locks.fair.tryAcquire(key, LONG);
+    stop.abort();
+    return inner;
+  });
+  await expect(nested).rejects.toThrow(/already holds this lock/);
+});
+
 it('re-acquiring a key inside a multi or plain lock fails with a self-deadlock error, but a nested read lock succeeds', async () => {
   const { locks } = tracedClient();
   const keys = ['lock:own:a', 'lock:own:b'];

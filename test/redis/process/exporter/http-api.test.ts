@@ -76,6 +76,8 @@ describe('the JSON API and its reference documentation', () => {
       isServerChanged: _changed,
       isConnectionClosed: _closed,
       form: _form,
+      checkedMs: _checked,
+      isServerInDoubt: _doubt,
       isAfterMaxHold: _afterMaxHold,
       ...lossFields
     } = documentedFields('A loss');
