@@ -182,7 +182,7 @@ function runRules(
     `unless ${increases('release_total', bridge)} >= ${Math.ceil((floors.holds * bridge) / ticketWindow)}`,
   ].join('\n');
   const last = {
-    comment: `Lease used by a job's recent run, if that is over ${near}. It is exact while the gauge still shows that run. A job has fewer than ${floors.holds} releases in ${duration(ticketWindow)} and no higher pace now, or holds of over ${limits.jobSeconds} s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.`,
+    comment: `Lease used by a job's recent run, if that is over ${near}. It is exact while the gauge still shows that run. A job has fewer than ${floors.holds} releases in ${duration(ticketWindow)} and no higher pace now, or holds of over ${limits.jobSeconds} s that end in time. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.`,
     record: 'resource:redis_lock_last_hold_lease_ratio:max',
     expr: [
       `max by (${RESOURCE}) (`,
@@ -190,7 +190,7 @@ function runRules(
       `  and on (${RESOURCE_AT}) ${nearest.record}`,
       `  or on (${RESOURCE_AT}) ${nearest.record}`,
       ')',
-      `and (\n  ${indent(isRare)}\n  or ${indent(long)} > 0\n)`,
+      `and (\n  ${indent(isRare)}\n  or ${indent(long)} > 0\n  and on (${RESOURCE}) ${nearest.record} <= ${limits.holdBeyondLease}\n)`,
       `unless ${p99.record} offset ${duration(eventWindow)} > ${near}`,
       `unless ${increases('observed_unreported_expired_total', eventWindow)} > 0`,
     ].join('\n'),

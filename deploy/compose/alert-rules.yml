@@ -970,7 +970,7 @@ groups:
         ) > 0
         or sum by (cluster, namespace, job, store, resource, instance) (increase(redis_lock_renewal_lateness_seconds_count[15m])) > 0
       )
-  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. A job has fewer than 20 releases in 15m and no higher pace now, or holds of over 10 s. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.
+  # Lease used by a job's recent run, if that is over 0.8. It is exact while the gauge still shows that run. A job has fewer than 20 releases in 15m and no higher pace now, or holds of over 10 s that end in time. A P99 that was high before the run is left to RedisLockHoldNearLease, and an expiry to the alerts on losses.
   - record: resource:redis_lock_last_hold_lease_ratio:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
@@ -985,6 +985,7 @@ groups:
           delta(redis_lock_hold_seconds_count[15m])
           - ignoring (le) delta(redis_lock_hold_seconds_bucket{le=~"10|10.0"}[15m])
         ) > 0
+        and on (cluster, namespace, job, store, resource) instance:redis_lock_lease_peak_use_ratio:max15m <= 1.001
       )
       unless resource:redis_lock_lease_used:open offset 15m > 0.8
       unless sum by (cluster, namespace, job, store, resource) (increase(redis_lock_observed_unreported_expired_total[15m])) > 0

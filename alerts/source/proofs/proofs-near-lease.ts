@@ -253,12 +253,12 @@ const RUN_BESIDE_OTHERS: Proof = {
 
 const LOST_BESIDE_OTHERS: Proof = {
   ...RUN_BESIDE_OTHERS,
-  variant: 'lost-beside-frequent',
-  why: 'A run outlasts its lease. The buckets above 1.05 are not read, because the page about the loss has its length.',
-  lines: holdLines([run(1.2), healthy(10)]),
+  variant: 'lost-beside-another',
+  why: 'A run outlasts its lease, and another job overwrites the gauge. The buckets above 1.05 are not read, because the page about the loss has its length.',
+  lines: holdLines([run(1.2), run(0.3)]),
   says: saysOfRun('105%'),
   alsoFires: {},
-  silent: { 'a long run with room': holdLines([run(0.4), healthy(10)]) },
+  silent: { 'a hold of a frequent lock is lost, which pages': holdLines([run(1.2), healthy(10)]) },
 };
 
 /** Tickets about holds that use nearly their whole lease. */
