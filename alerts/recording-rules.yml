@@ -376,7 +376,7 @@ groups:
         # failure_ticket
         or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"})
         # lease_ticket
-        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"} or ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"})
+        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"})
         # other_ticket
         or 202 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"})
       )

@@ -285,7 +285,7 @@ function ofPrometheus(): Case[] {
     ],
     ['saturation_ticket', firing('HotLockSaturated')],
     ['failure_ticket', firing('AcquireFailureRateHigh')],
-    ['lease_ticket', `${firing('HoldNearLease')} or ${firing('LastHoldNearLease')}`],
+    ['lease_ticket', 'ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"}'],
     ['other_ticket', 'ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"}'],
     ['exporter_down', `${DOWN} or ${VERDICT} and on (${JOB}) ${DOWN}`],
     ['not_read', `last_over_time(redis_lock_store_info[1h]) unless on (${STORE}) redis_lock_store_info`],
