@@ -105,10 +105,10 @@ it('the findings command says to run it on the sidecar’s host when the metrics
   );
 });
 
-it('the central exporter’s finding names both holders without --reveal-keys, and says that a sidecar may list an overlap', async () => {
+it('the central exporter’s finding names both holders without --reveal-keys, and says that both had the lock', async () => {
   const [{ id }] = JSON.parse((await findings(central.localUrl, '--json')).out).findings;
   const { out } = await findings(central.localUrl, id);
-  expect(out).toMatch(/Holder +shop pod-a .*Other +shop pod-b at .*sidecar or shard may list an overlap/s);
+  expect(out).toMatch(/Holder +shop pod-a .*Damage +Another holder had the lock .*Other +shop pod-b at /s);
   expect(out).not.toMatch(/not proven|lock:payment/);
 });
 
