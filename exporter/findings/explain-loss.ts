@@ -163,7 +163,9 @@ function damageOf(
   const isInDoubt = mayHaveNewMaster(finding, loss, around);
   // A process that started only after the last renewal cannot have been master before it.
   const sureMs = !isInDoubt || cause === 'restart' || hasRestarted ? renewedAtMs(loss) : 0;
-  const confirmedMs = isInDoubt ? sureMs : Math.max(sureMs, loss.checkedMs ?? 0, keptMs);
+  // A saved finding clears no further write, because the release that saved it may not have recorded a new master.
+  const seenKeptMs = Math.min(keptMs, finding.damage?.confirmedMs ?? Infinity);
+  const confirmedMs = isInDoubt ? sureMs : Math.max(sureMs, loss.checkedMs ?? 0, seenKeptMs);
   const noticedMs =
     loss.by === 'max_hold' || (loss.by === 'deadline' && expiry) ? Infinity : loss.sinceGrantMs;
   const goneMs = Math.max(confirmedMs, Math.min(leaseEndMs, noticedMs, seenMs));

@@ -91,9 +91,11 @@ export class LossDetails {
     const open = all.find((finding) => !finding.work);
     for (const entry of open ? entriesOf(open, work, grantUs) : []) this.#state.note(lock, entry);
     for (const finding of all) {
+      findings.amend(finding.id, { work: { ...work, ...finding.work } });
+      if (finding.work) continue;
       const suspectUntilUs = finding.suspectUntilUs ?? Math.round(grantUs + work.endMs * US_PER_MS);
-      findings.amend(finding.id, { work: { ...work, ...finding.work }, suspectUntilUs });
-      if (!finding.work) findings.collectAgain(finding);
+      findings.amend(finding.id, { suspectUntilUs });
+      findings.collectAgain(finding);
     }
   }
 }

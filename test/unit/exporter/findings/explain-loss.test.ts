@@ -160,3 +160,8 @@ it('gives no start for a suspect time that would begin after its end', () => {
   const more = { holder: NOBODY, suspectUntilUs: (GRANT_MS + 7000) * 1000 };
   expect(explained({ more })).toMatchObject({ suspectFromUs: null });
 });
+
+it('an expiry clears no write of a finding that an older release has saved with its damage', () => {
+  const saved = { ...explained({}), damage: { confirmedMs: 3000, goneMs: 8000 } };
+  expect(explainLoss(saved, [at(8000, {})]).damage).toMatchObject(saved.damage);
+});
