@@ -1,4 +1,4 @@
-# docker compose up --build        the demo: a Redis, workers whose locks now and then are lost, and all the rest
+# docker compose --profile demo up --build        the demo: a Redis, workers whose locks now and then are lost, and all the rest
 # REDIS_URL=redis://host:6379 TRACE=auto docker compose --profile own-redis up --build      the same on a Redis of your own
 #
 # Then: the web UI http://127.0.0.1:9723, Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090,
@@ -10,7 +10,8 @@
 # The containers run as other users and must read the mounted files. After a clone with a umask such as 027, run:
 # chmod -R a+rX alerts dashboards deploy/compose
 #
-# The empty profile is active when no other is given. So `--profile own-redis` starts nothing of the demo.
+# `--profile own-redis` starts nothing of the demo. Docker Compose starts the demo without a profile too, by the empty
+# one, which other tools such as podman-compose ignore.
 name: redis-lock
 
 x-hardened: &hardened

@@ -130,8 +130,11 @@ export interface Library {
 interface Traced {
   /** How this was checked: `run` with the real library, or `read` if only the commands in its source were compared. */
   readonly checked: 'run' | 'read';
-  /** Whether lost locks are detected. `likely`: a loss cannot be proven, because holders release without a token. */
-  readonly losses: 'yes' | 'likely' | 'no';
+  /**
+   * Whether lost locks are detected. `likely`: a loss cannot be proven, because holders release without a token.
+   * `not always`: a holder may send no command after its loss.
+   */
+  readonly losses: 'yes' | 'likely' | 'not always' | 'no';
   readonly failedCalls: 'yes' | 'no' | 'unless it retries' | 'none: a job has one worker';
 }
 

@@ -40,6 +40,9 @@ export const LOCK: Column<NamedLock> = {
 
 const NOTE: Column<ReportedHotLock> = { title: 'NOTE', text: noteText };
 
+const CAN_GROW: Column<ReportedHotLock> = { title: 'CAN GROW', text: growthText, align: 'right' };
+const CAN_GROW_LEGEND = `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds and bursts get no larger.`;
+
 const CONTENDED: Column<ReportedHotLock> = {
   title: 'CONTENDED',
   text: ({ contendedRatio }) => percentText(contendedRatio ?? null),
@@ -107,12 +110,13 @@ function hotLines(
       align: 'right',
     },
     { title: 'GAVE UP', text: ({ gaveUpRatio }) => percentText(gaveUpRatio ?? null), align: 'right' },
-    { title: 'CAN GROW', text: growthText, align: 'right' },
+    CAN_GROW,
   ];
+  const isPrinted = (column: Column<ReportedHotLock>) => columns.includes(column) && locks.some(column.text);
   const legend = [
-    ...(more.includes(CONTENDED) && locks.some((hot) => CONTENDED.text(hot)) ? [CONTENDED_LEGEND] : []),
+    ...(isPrinted(CONTENDED) ? [CONTENDED_LEGEND] : []),
     `BUSY is the share of time held${isOfPeriod ? ', in the period (MEAN) and in the busiest minute without one long hold (PEAK)' : ''}.`,
-    `CAN GROW is the extra traffic up to ${percentText(NEARLY_FULL)} busy, if callers can wait for ten holds and bursts get no larger.`,
+    ...(isPrinted(CAN_GROW) ? [CAN_GROW_LEGEND] : []),
     ...(locks.some(({ advice }) => advice === 'calls_unknown')
       ? ['Failed calls are known only where lock clients report them.']
       : []),

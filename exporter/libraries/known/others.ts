@@ -73,7 +73,7 @@ export const OTHERS: readonly Library[] = [
     title: 'rueidislock',
     language: 'Go',
     checked: { run: '1.0.80' },
-    traced: { checked: 'run', losses: 'yes', failedCalls: 'yes' },
+    traced: { checked: 'run', losses: 'not always', failedCalls: 'yes' },
     keys: ['rueidislock:*'],
     hasUniqueNames: true,
     readsAnything: true,
@@ -84,7 +84,7 @@ export const OTHERS: readonly Library[] = [
     advice: {
       fix: 'Raise `KeyValidity` of the `LockerOption` above the longest pause of the process or its connection.',
     },
-    note: 'A lock has several numbered keys, which count as one lock if their prefix ends in `rueidislock`.',
+    note: 'A lock has several numbered keys, which count as one lock if their prefix ends in `rueidislock`. After its lease has run out, a holder may send no further command, and nothing pages then.',
     unlock: {
       does: 'Deletes each numbered key that has the same token, one after the other.',
       writes: removeHolder,
