@@ -9,7 +9,7 @@ COPY . .
 RUN node scripts/build.mjs --noCheck
 
 FROM node:24-trixie-slim AS exporter
-# A smaller space for young objects saves about 15 MB.
+# Limits the space for young objects, which saves about 15 MB with the trace.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 WORKDIR /app
 COPY --from=build /app/package.json ./package.json
@@ -25,7 +25,8 @@ RUN mkdir /app/dist/exporter && ln -s /app/dist/bundle/exporter /app/dist/export
 USER 65532:65532
 # Only /metrics and health listen beyond the container; ingest listens on its loopback.
 EXPOSE 9722
-HEALTHCHECK --interval=10s --timeout=3s --start-period=5s --retries=3 \
+# Each check starts Node.js, which costs more than a quiet sidecar needs in 10 s.
+HEALTHCHECK --interval=30s --timeout=3s --start-period=30s --retries=3 \
   CMD ["node", "dist/bundle/exporter/healthcheck.js"]
 ENTRYPOINT ["node", "dist/bundle/exporter/bin.js"]
 

@@ -1,5 +1,5 @@
 // The image's HEALTHCHECK: exits with 0 if the exporter is ready. It cannot see the exporter's flags, so it reads
-// variables and tries both protocols. It imports nothing of the exporter, because it starts every 10 s.
+// variables and tries both protocols. It imports nothing of the exporter, because it starts every 30 s.
 import { get as getPlain } from 'node:http';
 import { get as getSecure } from 'node:https';
 
