@@ -3,6 +3,8 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { systemClock } from '../contract/clock.js';
 import { type CliTools, run } from './cli/run.js';
+import { storesOf } from './config/settings.js';
+import { tuneHeap } from './heap.js';
 import { startExporter } from './main.js';
 import { busyMs } from './metrics/process.js';
 import { readRegularFile } from './model/read-file.js';
@@ -34,15 +36,18 @@ export function runProgram(version = packageVersion()): Promise<number> {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     },
-    start: (settings, log) =>
-      startExporter(settings, {
+    start: (settings, log) => {
+      // The trace needs the speed, or it would shed load sooner.
+      if (storesOf(settings).every(({ trace }) => trace === 'off')) tuneHeap('memory');
+      return startExporter(settings, {
         clock,
         random: Math.random,
         log,
         version,
         readFile: readRegularFile,
         busyMs,
-      }),
+      });
+    },
     question: process.stdin.isTTY && process.stderr.isTTY ? askPerson : undefined,
     width: process.stdout.isTTY ? process.stdout.columns : undefined,
     isTerminal: process.stdin.isTTY === true,

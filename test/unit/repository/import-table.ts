@@ -63,7 +63,7 @@ const RULES: readonly Rule[] = [
     packages: ['zod'],
     pure: true,
   },
-  { path: 'exporter/cli/bin.ts', ours: ['exporter/program.ts'] },
+  { path: 'exporter/cli/bin.ts', ours: ['exporter/heap.ts', 'exporter/program.ts'] },
   {
     path: 'exporter/cli/rules.ts',
     ours: ['alerts/source/', 'exporter/config/', 'exporter/cli/', 'exporter/model/'],

@@ -13,7 +13,7 @@ it('the program’s entry point does not statically import inference, commands, 
     platform: 'node',
     format: 'esm',
   });
-  const loaded = new Set([entry]);
+  const loaded = new Set([entry, 'exporter/program.ts']);
   for (const file of loaded)
     for (const { path, kind } of metafile.inputs[file]?.imports ?? [])
       if (kind !== 'dynamic-import') loaded.add(path);
