@@ -75,9 +75,11 @@ function fixOf(finding: LeaseFacts, renewals: number): string {
   if (!isLibraryGuessed) return own;
   // The library is only guessed from the token's format, so give general advice first. The application may use another
   // library with similar tokens, or a wrapper with other settings.
-  const title = libraryById(library ?? undefined)?.title;
+  const title = libraryById(library ?? undefined)?.title.replace(' and ', ' or ');
   const first = generalFix(finding, REMEDIES.longerLeaseThanGap);
-  return [measured(finding), first, `If this is ${title}, used directly: ${own}`].filter(Boolean).join(' ');
+  return [measured(finding), first, `If this is ${title} without a wrapper: ${own}`]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /**
