@@ -364,3 +364,12 @@ it('the end of lost work amends its finding, and by itself counts and lists noth
   await wait();
   expect([await counts(), await times(), findings()]).toMatchObject([{ note: 1 }, published, [{ work }]]);
 });
+
+it('a note adds no time of Redis to the end of work that the client has already reported without one', async () => {
+  const { write, wait, play, findings, store } = await bench();
+  await play('grant post');
+  store.state.lossDetails.addPostedEnd(HOLD.lock, HOLD.owner, { endMs: 13_000 });
+  write(noteOf({}, { work: { endMs: 13_000, committedMs: 12_900 }, delayMs: END_DELAY_MS }));
+  await wait();
+  expect(findings()).toMatchObject([{ work: { committedMs: 12_900 }, suspectUntilUs: null }]);
+});
