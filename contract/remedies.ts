@@ -3,7 +3,8 @@
 
 import type { RedisReason } from './wire/outcomes.js';
 
-const USE_WATCHDOG = 'renew the lease with `watchdog: true`, and set `maxHoldMs` above the slowest run.';
+const USE_WATCHDOG =
+  'renew the lease with `watchdog: true`, and set `maxHoldMs` above the slowest run. `leaseMs` can then stay as it is.';
 const SHORTEN_PAUSE = 'Move blocking work off the event loop, or raise `leaseMs` to twice the pause';
 const RELEASE = 'Make sure that every path calls `release()`, as `withLock` does.';
 const RAISE_MAX_HOLD = 'Raise `maxHoldMs` above the slowest run, unless the work hung.';
@@ -50,7 +51,7 @@ export const REMEDIES = {
     'Look at `evicted_keys` in `INFO stats`. If it rises, move the locks to a Redis without a cache. Otherwise find who deletes the key.',
   fenceAfterServerChange: 'Let your storage check the fencing token, because no lease prevents this.',
   outlastConnection:
-    'Raise `leaseMs` to twice the longest outage of the connection. If other commands, such as `BLPOP`, share it, give the locks their own.',
+    'Raise `leaseMs` to twice the longest outage of the connection. If other commands, such as `BLPOP`, share it, give the locks their own. If other processes got no reply either, look at Redis and the network.',
   closeAfterWork:
     'At a shutdown, follow `close()` with `process.exit()`, and call no `disconnect()` or `quit()` while work runs. If nobody closed the connection, let its `retryStrategy` keep reconnecting.',
   outlastFailover: 'Raise `leaseMs` to twice the time that a failover takes.',
