@@ -24,6 +24,8 @@ import type { TimelineEntry } from './timeline.js';
  * request, so by Redis's clock even the release that follows a deadline can come before the end of the lease.
  */
 export const EARLY_REMOVAL_MS = 500;
+/** The watch reads a key at the end of its lease. If that read gets no reply, it has timed out this much later. */
+export const OVERDUE_READ_MS = 3000;
 /** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
 const ERROR_MS = 1500;
 /** After a stall, Redis may answer the work this long before the exporter notices its own reply. */
@@ -121,6 +123,10 @@ function ofIncident({ cause, work }: ShownFinding, loss: LossFacts, around: Seen
     if (hasFailover) return { cause: 'failover', failover: 'expired' };
     if (!stall || stall.untilMs < fromMs)
       return began('outage', fromMs, untilMs) || began('restart', fromMs, untilMs) ? stalled() : {};
+    // A Redis that pauses only writes still answers pings, so the exporter notices it later than the client.
+    const [sentMs, endMs] = [fromMs - around.transitMs, untilMs - around.transitMs];
+    if (stall.fromMs > endMs && stall.fromMs <= endMs + OVERDUE_READ_MS)
+      return stalled({ ...stall, fromMs: sentMs });
     // A watchdog outlasts a shorter stall.
     const silentMs = Math.min(stall.untilMs, untilMs) - Math.max(stall.fromMs, fromMs);
     return silentMs >= (untilMs - fromMs) / 2 ? stalled(stall) : {};

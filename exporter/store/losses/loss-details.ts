@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../contract/clock.js';
 import type { WorkEnd } from '../../../contract/wire/event.js';
+import { OVERDUE_READ_MS } from '../../findings/explain-loss.js';
 import type { Loss } from '../../findings/finding.js';
 import type { Findings } from '../../findings/findings.js';
 import type { SeenAround, ShownFinding } from '../../findings/shown-finding.js';
@@ -63,12 +64,12 @@ export class LossDetails {
       const { lock, around } = followed;
       const { incidents, stall, failover } = this.#state.seenInRedis(lock);
       // One that began after the loss must not replace the one that explains it.
-      const last = <Span extends TimeSpan>(known?: Span, next?: Span) =>
-        next && (!known || next.fromMs <= around.lostMs) ? next : known;
+      const last = <Span extends TimeSpan>(known?: Span, next?: Span, lateMs = 0) =>
+        next && (!known || next.fromMs <= around.lostMs + lateMs) ? next : known;
       const now = {
         ...around,
         incidents,
-        stall: last(around.stall, stall),
+        stall: last(around.stall, stall, OVERDUE_READ_MS),
         failover: last(around.failover, failover),
       };
       if (!isDeepStrictEqual(now, around)) followed.around = now;

@@ -85,6 +85,15 @@ const CASES: readonly Case[] = [
     renewed: { client: NO_REPLY, central: STALL },
   },
   {
+    name: 'a pause of writes',
+    async stage({ admin }) {
+      await admin.call('CLIENT', 'PAUSE', LEASE_MS + 4000, 'WRITE');
+      await admin.set('after-the-pause', 1);
+    },
+    plain: SLOW,
+    renewed: { client: NO_REPLY, central: STALL },
+  },
+  {
     name: 'BLPOP on the lock connection',
     stage: ({ holder, admin }) => outlast(holder.write('blpop\n'), () => admin.lpush('queue', 1, 2, 3)),
     plain: SLOW,

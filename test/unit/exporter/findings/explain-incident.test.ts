@@ -44,6 +44,7 @@ it.each<[string, keyof typeof MEASURED, Partial<SeenAround>, endS?: number, rene
   ['slow work that goes on long after a stall', 'slow_work', { stall: span(105, 112) }, 140],
   ['a pause during a stall', 'pause', { stall: span(101, 112) }],
   ['a cut connection during a short stall', 'renewal_failed', { stall: span(104, 106) }],
+  ['a cut connection well before a stall', 'renewal_failed', { stall: span(114, 120) }],
   ['a refused renewal during a stall', 'renewal_failed', { stall: span(101, 112) }, 110, 'no_permission'],
   ['a deleted key before a failover', 'deleted', { failover: span(130, 135) }],
   ['a deleted key after a failover', 'deleted', { failover: span(80, 95) }],
@@ -82,4 +83,12 @@ it.each([
 it('names the node of a Cluster that stalled', () => {
   const stall = { ...span(102, 114), node: '10.0.0.7:6379' };
   expect(explain(MEASURED.renewal_failed, { stall })).toMatchObject({ stalledNode: stall.node });
+});
+
+it.each([
+  ['at once', {}],
+  ['only after the pause', { lostMs: 115_000, transitMs: 5000 }],
+])('a pause of writes is a stall since the last renewal, if the loss arrives %s', (_name, arrival) => {
+  const seen = { stall: span(112, 115), ...arrival };
+  expect(explain(MEASURED.renewal_failed, seen)).toEqual({ cause: 'stall', stallMs: 15_000 });
 });

@@ -367,7 +367,7 @@ it('the end of lost work amends its finding, and by itself counts and lists noth
 
 it('a note adds no time of Redis to the end of work that the client has already reported without one', async () => {
   const { write, wait, play, findings, store } = await bench();
-  await play('grant post');
+  await play('post');
   store.state.lossDetails.addPostedEnd(HOLD.lock, HOLD.owner, { endMs: 13_000 });
   write(noteOf({}, { work: { endMs: 13_000, committedMs: 12_900 }, delayMs: END_DELAY_MS }));
   await wait();
