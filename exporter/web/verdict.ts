@@ -16,6 +16,7 @@ import { badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode 
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const SHOWN_PLACES = 3;
+const SILENT_MS = 60_000;
 
 /** Reasons, problems or warnings that have the same `statement`, and are shown together. */
 type Group = readonly [Line, ...Line[]];
@@ -53,7 +54,7 @@ export function verdictSection(scene: Scene, unmonitored: Part): Html {
 <p>${whereText(first, scene)}</p>
 ${findingLinks(first[0], scene)}${lockDetails(first)}
 <p><b>Next step:</b> ${withCode(first[0].advice)}</p>${releaseHint(first[0], scene)}`
-    : html`<h1>${answer === 'safe' ? `No loss seen in the last ${period}` : `Every resource ${UNJUDGED}`}.</h1>`;
+    : html`<h1>${answer === 'safe' ? `No loss seen in the last ${period}` : `Every resource ${UNJUDGED}`}.</h1>${silence(scene)}`;
   const items = others
     .filter((group) => !down.includes(group))
     .map((group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`);
@@ -64,6 +65,13 @@ ${tiles.length > 0 && html`<div class="counts">${tiles}</div>`}
 <p class="dim">${tiles.length > 0 && 'Counted over the last 15 minutes, or since the start. '}${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
+}
+
+/** Says since when no lock has been taken, because an application that cannot lock at all loses none either. */
+function silence({ resources }: Scene): Part {
+  const sinceMs = Math.min(...resources.flatMap(({ sinceGrantMs }) => sinceGrantMs ?? []));
+  if (sinceMs < SILENT_MS || sinceMs === Infinity) return undefined;
+  return html`<p>The exporter last saw a lock being taken ${shortTime(sinceMs)} ago.</p>`;
 }
 
 /**

@@ -40,6 +40,16 @@ describe.each(['auto', 'off'])('the verdict box of the web UI with --trace %s', 
     },
   );
 
+  it('says since when no lock at all has been taken, but not while locks are in use', async () => {
+    const { every, hold, pass, box } = await start(...SELECTED, '--trace', trace);
+    const stop = every(SECOND, (n) => hold(`lock:order:${n}`, 300));
+    await pass(MINUTE);
+    expect(box()).not.toContain('last saw');
+    stop();
+    await pass(150_500);
+    expect(box()).toMatch(/No loss seen.*last saw a lock being taken 2m\d+s ago/);
+  });
+
   it('counts a release after the lease as expired, not as released in time', async () => {
     const { hold, pass, box } = await start(...SELECTED, '--trace', trace);
     for (const holdMs of [300, 400, LEASE_MS + 2000]) hold(`lock:order:${holdMs}`, holdMs);
