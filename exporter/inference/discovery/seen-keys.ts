@@ -47,7 +47,7 @@ export interface KeyFamily {
   hasMore: boolean;
   hasKeyWithoutExpiry: boolean;
   /** MONITOR has proven the keys to be locks, or they are counted or only ever written unconditionally (no NX). */
-  traced?: 'lock' | 'overwritten';
+  traced?: 'lock' | 'overwritten' | undefined;
   /**
    * Evidence from MONITOR that the client which set a key also deletes it: after reading it to check its own token
    * (`compared`), or without a check (`plain`).

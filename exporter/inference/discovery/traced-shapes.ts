@@ -126,8 +126,11 @@ export class TracedShapes implements TraceKnowledge {
     const marked = seen.flatMap((family): KeyFamily[] => {
       const { shape, category } = family;
       const proven = this.#proven.get(shape)?.family;
-      if (proven === undefined)
+      if (proven === undefined) {
+        // MONITOR outranks the sample, to which a lock that stores a small process id looks like a counter.
+        if (this.#conditional.has(shape)) return [{ ...family, traced: undefined }];
         return [this.#unconditional.has(shape) ? { ...family, traced: 'overwritten' } : family];
+      }
       if (category === 'brief') return [];
       if (hasDataContent(family) && !hasDataContent(proven)) return [family];
       missing.delete(shape);

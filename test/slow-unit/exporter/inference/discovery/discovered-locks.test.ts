@@ -283,6 +283,16 @@ describe('discovery with evidence from MONITOR', () => {
     },
   );
 
+  it('keeps a lock that stores small numbers, if the trace shows that it is set with NX and never counted', () => {
+    const { see, discovery, resourceOf } = start();
+    discovery.uses.written('crawl:1', 'if_missing');
+    see((story) => {
+      flags(['crawl:1'])(story);
+      for (const worker of ['1', '0']) story.set('crawl:1', worker, 20_000);
+    });
+    expect(resourceOf('crawl:1')).toBe('crawl');
+  });
+
   it('rules out hashes like those of Redisson that are only ever written without a check', () => {
     const { see, discovery, resourceOf } = start();
     const keys = ['basket:1', 'order:1', 'cart:1:lock'];
