@@ -14,7 +14,11 @@ async function dashboardsWith(nearLease: number): Promise<string[]> {
   return [...dashboardFiles()].flatMap(([path, text]) => (path.startsWith('generated/') ? [text] : []));
 }
 
-afterEach(() => vi.doUnmock(VERDICT));
+afterEach(() => {
+  vi.doUnmock(VERDICT);
+  // The next file in this worker would otherwise get the modules that have read the changed limit.
+  vi.resetModules();
+});
 
 it('every colour, description and query about leases follows TROUBLE_LIMITS.nearLease', async () => {
   const panels = (await dashboardsWith(0.6)).flatMap((text) => queryPanels(JSON.parse(text)));
