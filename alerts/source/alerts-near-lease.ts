@@ -106,7 +106,9 @@ function peakUseP99({ durations, floors }: Thresholds): [RecordingRule, Recordin
     comment: `P99 of the lease used. Needs at least ${floors.holds} holds in ${duration(ticketWindow)}. Libraries that renew late by default are left out.`,
     record: `resource:redis_lock_${PEAK}:p99_15m`,
     expr: [
-      `histogram_quantile(${LEASE_USE.quantile}, sum_over_time(${buckets.record}[${duration(ticketWindow - pageWindow)}]))`,
+      // The last holds leave the buckets a moment before the count. The comparison drops that NaN, which would be
+      // remembered as the last P99.
+      `histogram_quantile(${LEASE_USE.quantile}, sum_over_time(${buckets.record}[${duration(ticketWindow - pageWindow)}])) > 0`,
       `and on (${RESOURCE}) ${increases(`${PEAK}_count`, ticketWindow)} >= ${floors.holds}`,
       `unless on (${RESOURCE}) ${bridged(`resource_library_info{library=~"${RENEW_LATE}"}`, ticketWindow)}`,
     ].join('\n'),

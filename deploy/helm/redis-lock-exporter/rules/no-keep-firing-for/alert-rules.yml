@@ -1040,7 +1040,7 @@ groups:
   # P99 of the lease used. Needs at least 20 holds in 15m. Libraries that renew late by default are left out.
   - record: resource:redis_lock_lease_peak_use_ratio:p99_15m
     expr: |-
-      histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases[10m]))
+      histogram_quantile(0.99, sum_over_time(resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases[10m])) > 0
       and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_library_info{library=~"redlock|redis-semaphore"}[15m])
   # P99 of the lease used, or that of the holds without a renewal if it is higher.
