@@ -65,8 +65,6 @@ export default defineConfig({
     globalSetup: ['test/support/global-setup.ts'],
     setupFiles: ['test/support/setup.ts'],
     pool: 'forks',
-    // Node.js loads the oldest client as it was released.
-    server: { deps: { external: [/\/client-0\.1\.0\//] } },
     // Stages share most modules, so each is compiled only once.
     experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/tests/modules' },
     // These limits only end a test that hangs. A wait gives up earlier, and says what it waited for.

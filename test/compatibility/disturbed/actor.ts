@@ -1,13 +1,10 @@
 import type { Redis } from 'ioredis';
 import * as today from '../../../client/index.js';
 import { type Clock, systemClock } from '../../../contract/clock.js';
+import { type Held, type LockType, lockOf } from '../../support/lock-types.js';
 import { startTcpProxy, type TcpProxy } from '../../support/tcp-proxy.js';
 import { waitFor } from '../../support/wait-for.js';
-import type { LockType, Site } from './site.js';
-
-export type Held = today.Lease | today.MultiLease;
-
-export const leasesOf = (held: Held) => ('leases' in held ? held.leases : [held]);
+import type { Site, Version } from './site.js';
 
 /** Stands for a process that takes locks of one type: a client with its own timers, behind a proxy for each server. */
 export class Actor {
@@ -19,8 +16,9 @@ export class Actor {
 
   private constructor(
     readonly type: LockType,
+    readonly version: Version,
     readonly proxies: readonly TcpProxy[],
-    { createLockConnection, LockClient }: typeof today,
+    { createLockConnection, LockClient, Redlock }: typeof today,
     commandTimeoutMs: number,
     db: number,
   ) {
@@ -32,17 +30,18 @@ export class Actor {
     this.#connections = masters;
     this.#client =
       type === 'redlock'
-        ? new today.Redlock({ masters, ...options })
+        ? new Redlock({ masters, ...options })
         : new LockClient({ redis: masters[0] as Redis, ...options });
   }
 
-  static async start(site: Site, type: LockType, commandTimeoutMs: number): Promise<Actor> {
+  static async start(site: Site, type: LockType, version: Version, commandTimeoutMs: number): Promise<Actor> {
     const servers = type === 'redlock' ? site.servers : site.servers.slice(0, 1);
     const proxies = await Promise.all(servers.map(({ port }) => startTcpProxy({ target: { port } })));
     const actor = new Actor(
       type,
+      version,
       proxies,
-      type === 'oldest' ? site.oldest : today,
+      version === 'released' ? site.released : today,
       commandTimeoutMs,
       site.db,
     );
@@ -50,22 +49,22 @@ export class Actor {
     return actor;
   }
 
-  /** Runs `work` under the lock, which a multi lock takes with a second key. Resolves with the client's error, if any. */
+  get name(): string {
+    return `${this.version} ${this.type}`;
+  }
+
+  /** Runs `work` under the lock. Resolves with the client's error, if any. */
   async withLock(
     key: string,
-    options: today.AcquireOptions,
+    options: today.ReentrantOptions,
     work: (held: Held) => unknown,
   ): Promise<Error | undefined> {
-    const { type } = this;
-    const client = this.#client as today.LockClient;
+    const { locks, keys } = lockOf(this.#client, this.type, key);
     try {
-      if (type === 'multi') await client.multi.withLock([key, `${key}:second`], options, work);
-      else if (type === 'plain' || type === 'oldest' || type === 'redlock')
-        await client.withLock(key, options, work);
-      else await client[type].withLock(key, options, work);
+      await locks.withLock(keys, options, work);
       return undefined;
     } catch (error) {
-      // By id, because the oldest client has its own classes.
+      // By id, because the released client has its own classes.
       if (/^(acquire_|lease_lost)/.test((error as today.RedisLockError).id)) return error as Error;
       throw error;
     }

@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AcquireOptions } from '../../../client/index.js';
+import type { ReentrantOptions } from '../../../client/index.js';
 import type { Random } from '../../../contract/clock.js';
 import { seededRandom } from '../../support/clocks.js';
+import type { LockType } from '../../support/lock-types.js';
 import { PATIENCE_MS } from '../../support/wait-for.js';
 import type { Actor } from './actor.js';
 import { type Call, Referee } from './referee.js';
-import { canHoldAtLeast, type LockType, pick, type Site } from './site.js';
+import { canHoldAtLeast, pick, type Site } from './site.js';
 
 const LEAST_GRANTS = 400;
 const DISTURBANCES = ['pause', 'cut', 'lost answer', 'late request'] as const;
@@ -22,6 +23,7 @@ export class Crowd {
   readonly #site: Site;
   readonly #disturbances: readonly ((typeof DISTURBANCES)[number] | typeof SLOW_SCRIPT)[];
   #grants = 0;
+  #owners = 0;
 
   constructor(site: Site) {
     this.#site = site;
@@ -31,7 +33,7 @@ export class Crowd {
   add(actor: Actor, key: string): void {
     this.#keys.set(actor, key);
     for (const event of [...this.#disturbances, ...eventsOf(actor.type), `grant of ${key}`])
-      this.missing.add(`${actor.type}: ${event}`);
+      this.missing.add(`${actor.name}: ${event}`);
   }
 
   async run(random: Random): Promise<void> {
@@ -57,8 +59,8 @@ export class Crowd {
     return Math.round(150 + (performance.now() - this.#startMs) / 150);
   }
 
-  #saw({ type }: Actor, event: string): void {
-    this.missing.delete(`${type}: ${event}`);
+  #saw({ name }: Actor, event: string): void {
+    this.missing.delete(`${name}: ${event}`);
   }
 
   async #call(actor: Actor, key: string, random: Random): Promise<void> {
@@ -70,6 +72,7 @@ export class Crowd {
       retry: { baseMs: 20, capMs: leaseMs >> 2 },
       watchdog: random() < 0.5,
       ...(holdAtLeastMs > 0 && { holdAtLeastMs }),
+      ...(actor.type === 'reentrant' && { owner: `owner-${this.#owners++}` }),
     };
     const workMs = leaseMs * pick(random, [0, 0.3, 1.3, 1.3]);
     const question = pick(random, ['check', 'renew'] as const);
@@ -88,7 +91,7 @@ export class Crowd {
     await sleep(random() * leaseMs * 2);
   }
 
-  async #enterAgain(actor: Actor, key: string, call: Call, options: AcquireOptions): Promise<void> {
+  async #enterAgain(actor: Actor, key: string, call: Call, options: ReentrantOptions): Promise<void> {
     await actor.withLock(key, options, (held) => {
       this.referee.granted(call, held);
       this.#saw(actor, 'inner entry');

@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
 import type { AcquireOptions, Lease, NotOwnedResult } from '../../../client/index.js';
 import type { Random } from '../../../contract/clock.js';
+import { type Held, leasesOf } from '../../support/lock-types.js';
 import { waitFor } from '../../support/wait-for.js';
-import { type Actor, type Held, leasesOf } from './actor.js';
+import type { Actor } from './actor.js';
 import { Referee } from './referee.js';
 import { canHoldAtLeast, LONG_MS, pick, type Site } from './site.js';
 
@@ -99,7 +100,7 @@ function optionsOf({ cause, watchdog, holdsAtLeast }: Story, attempt: number): A
   };
 }
 
-/** Asks until the lock is granted. `waitMs` would not do, because a shared lock is an error for the oldest client. */
+/** Asks until the lock is granted. Each attempt has its own options. */
 function take(actor: Actor, key: string, options: (attempt: number) => AcquireOptions): Promise<OpenHold> {
   let attempts = 0;
   const attempt = () =>
@@ -115,5 +116,5 @@ function take(actor: Actor, key: string, options: (attempt: number) => AcquireOp
       const ended: Promise<Error | undefined> = actor.withLock(key, options(attempts++), work);
       ended.then(reject, reject);
     });
-  return waitFor(attempt, { what: `the ${actor.type} lock ${key}` });
+  return waitFor(attempt, { what: `the ${actor.name} lock ${key}` });
 }

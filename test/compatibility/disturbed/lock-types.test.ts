@@ -1,54 +1,55 @@
-// Takes every lock type through pauses, cut connections and expiries on real servers, beside the oldest client. In
+// Takes every lock type through pauses, cut connections and expiries on real servers, beside the released client. In
 // database 2, slow scripts are among the faults.
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type * as today from '../../../client/index.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../../client/index.js';
 import { seededRandom } from '../../support/clocks.js';
+import { LOCK_TYPES, type LockType } from '../../support/lock-types.js';
 import { propertySeed } from '../../support/properties.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { PATIENCE_MS } from '../../support/wait-for.js';
-import { loadOldestClient } from '../oldest-client.js';
+import { loadReleasedClient } from '../released-client.js';
 import { Actor } from './actor.js';
 import { Crowd } from './crowd.js';
 import { LOSSES, playLateHolder, SLOW_SCRIPT_LOSSES } from './late-holder.js';
 import { Referee } from './referee.js';
-import { canHoldAtLeast, fenceKeyOf, LONG_MS, type LockType, pick, RIVALS, Site } from './site.js';
+import { canHoldAtLeast, fenceKeyOf, LONG_MS, pick, RIVALS, Site, VERSIONS, type Version } from './site.js';
 
 const SEED = Number(propertySeed());
-const TYPES = Object.keys(RIVALS) as LockType[];
+/** Both versions take each of these locks. */
 const SAME_KEY: readonly LockType[][] = [
-  ['plain', 'plain', 'oldest'],
-  ['reentrant', 'reentrant', 'oldest'],
-  ['multi', 'multi', 'oldest'],
-  ['fair', 'fair', 'oldest'],
-  ['read', 'read', 'write', 'write', 'oldest'],
-  ['redlock', 'redlock', 'redlock'],
+  ['plain'],
+  ['reentrant', 'plain'],
+  ['multi', 'plain'],
+  ['fair', 'plain'],
+  ['read', 'write', 'plain'],
+  ['redlock'],
 ];
 
 const dir = makeTempDir('disturbed');
 const running: Actor[] = [];
-let oldest: typeof today;
+let released: typeof today;
 let site: Site;
 
-async function start(type: LockType, commandTimeoutMs = PATIENCE_MS): Promise<Actor> {
-  const actor = await Actor.start(site, type, commandTimeoutMs);
+async function start(type: LockType, version: Version, commandTimeoutMs = PATIENCE_MS): Promise<Actor> {
+  const actor = await Actor.start(site, type, version, commandTimeoutMs);
   running.push(actor);
   return actor;
 }
 
-beforeAll(async () => {
-  oldest = await loadOldestClient(dir.path);
+const startBoth = (types: readonly LockType[], commandTimeoutMs?: number) =>
+  Promise.all(types.flatMap((type) => VERSIONS.map((version) => start(type, version, commandTimeoutMs))));
+
+beforeAll(() => {
+  released = loadReleasedClient(dir.path);
 });
 afterAll(() => dir.remove());
 
 describe.each([0, 2])(
   `lock types in database %i under process pauses, cut connections and expiries (PROPERTY_SEED=${SEED})`,
   (db) => {
-    /** The oldest client goes on in database 0 after a slow script, so it must not connect during one. */
-    const disturbable = (types: readonly LockType[]) => types.filter((type) => db === 0 || type !== 'oldest');
-
     beforeAll(async () => {
-      site = await Site.start(oldest, db);
+      site = await Site.start(released, db);
     });
     afterEach(async () => {
       await Promise.all(running.splice(0).map((actor) => actor.stop()));
@@ -69,10 +70,7 @@ describe.each([0, 2])(
         );
         crowd.referee.storedFences.set(ahead, fence);
         for (const key of [`lock:${types[0]}:crowd`, ahead]) {
-          const actors = await Promise.all(
-            disturbable(types).map((type) => start(type, DEFAULT_COMMAND_TIMEOUT_MS)),
-          );
-          for (const actor of actors) crowd.add(actor, key);
+          for (const actor of await startBoth(types, DEFAULT_COMMAND_TIMEOUT_MS)) crowd.add(actor, key);
         }
       }
       await crowd.run(seededRandom(SEED));
@@ -80,34 +78,34 @@ describe.each([0, 2])(
       expect([...crowd.missing], 'never occurred').toEqual([]);
     });
 
-    it.each(disturbable(TYPES))(
+    it.each(LOCK_TYPES)(
       'a %s holder whose lock expired and was taken by another gets proof of the overlap',
       async (type) => {
-        const rivals = await Promise.all(RIVALS[type].map((rival) => start(rival)));
+        const rivals = await startBoth(RIVALS[type]);
         const variants = [false, true].flatMap((watchdog) =>
           (canHoldAtLeast(type) ? [false, true] : [false]).flatMap((holdsAtLeast) =>
             rivals.map((next) => ({ watchdog, holdsAtLeast, next })),
           ),
         );
         // A slow script stops the whole server, so it is played with one variant alone.
-        const lanes = db === 0 ? variants : [pick(seededRandom(SEED + TYPES.indexOf(type)), variants)];
+        const lanes = db === 0 ? variants : [pick(seededRandom(SEED + LOCK_TYPES.indexOf(type)), variants)];
         const losses = db === 0 ? LOSSES : SLOW_SCRIPT_LOSSES;
         const plays = lanes.map(async ({ next, ...variant }, lane) => {
-          const random = seededRandom(SEED + 100 * TYPES.indexOf(type) + lane);
+          const random = seededRandom(SEED + 100 * LOCK_TYPES.indexOf(type) + lane);
           const some = () => Array.from({ length: pick(random, [0, 1, 2]) }, () => pick(random, rivals));
-          const late = await start(type);
+          const lates = await startBoth([type]);
           for (const [index, loss] of losses.entries()) {
             const story = {
               ...variant,
               ...loss,
               key: `lock:${type}:${lane}-${index}`,
-              late,
+              late: lates[(SEED + index) % lates.length] as Actor,
               before: some(),
               after: [next, ...some()],
             };
             await playLateHolder(site, story, random).catch((cause) => {
               throw new Error(
-                JSON.stringify(story, (_, value) => (value instanceof Actor ? value.type : value)),
+                JSON.stringify(story, (_, value) => (value instanceof Actor ? value.name : value)),
                 { cause },
               );
             });
@@ -130,10 +128,10 @@ describe.each([0, 2])(
               referee.granted({ type: actor.type }, held),
             ),
           ).toBeUndefined();
-        await hold(await start(type));
+        await hold(await start(type, 'current'));
         await site.skipShortLife(key);
         expect(await site.admins[0]?.keys(`*{${key}}`)).toEqual([]);
-        await hold(await start('oldest'));
+        await hold(await start(type, 'released'));
         expect(referee.faults).toEqual([]);
       },
     );

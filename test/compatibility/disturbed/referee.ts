@@ -1,6 +1,5 @@
 import type { Lease } from '../../../client/index.js';
-import { type Held, leasesOf } from './actor.js';
-import type { LockType } from './site.js';
+import { type Held, type LockType, leasesOf } from '../../support/lock-types.js';
 
 /** One call for a lock. The entries of a reentrant owner are one call. */
 export interface Call {

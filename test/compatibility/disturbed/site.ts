@@ -2,24 +2,26 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type * as today from '../../../client/index.js';
 import type { Random } from '../../../contract/clock.js';
+import type { LockType } from '../../support/lock-types.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { BUSY_AT_ONCE, duringSlowScript } from '../../support/slow-script.js';
 import { waitFor } from '../../support/wait-for.js';
 
-/** Each lock type, and the types that exclude it on the same key. `oldest` is the plain lock of the oldest client. */
-export const RIVALS = {
-  plain: ['plain', 'oldest'],
-  reentrant: ['reentrant', 'oldest'],
-  multi: ['multi', 'oldest'],
-  fair: ['fair', 'oldest'],
-  read: ['write', 'oldest'],
-  write: ['write', 'read', 'oldest'],
+/** Each lock type, and the types that exclude it on the same key. */
+export const RIVALS: Record<LockType, readonly LockType[]> = {
+  plain: ['plain'],
+  reentrant: ['reentrant', 'plain'],
+  multi: ['multi', 'plain'],
+  fair: ['fair', 'plain'],
+  read: ['write', 'plain'],
+  write: ['write', 'read', 'plain'],
   // A lock on one master does not exclude a majority of three.
   redlock: ['redlock'],
-  oldest: ['plain', 'oldest'],
-} as const;
+};
 
-export type LockType = keyof typeof RIVALS;
+export const VERSIONS = ['current', 'released'] as const;
+
+export type Version = (typeof VERSIONS)[number];
 
 /** A lease that does not end by itself. */
 export const LONG_MS = 600_000;
@@ -35,13 +37,13 @@ end
 return 1`;
 
 export const fenceKeyOf = (key: string) => `redis-lock-fence:{${key}}`;
-export const canHoldAtLeast = (type: LockType) => type !== 'multi' && type !== 'oldest';
+export const canHoldAtLeast = (type: LockType) => type !== 'multi';
 
 export function pick<Item>(random: Random, items: readonly Item[]): Item {
   return items[Math.floor(random() * items.length)] as Item;
 }
 
-/** One database on three Redis servers, and the oldest client. All lock types but Redlock use only the first server. */
+/** One database on three Redis servers, and the released client. All lock types but Redlock use only the first server. */
 export class Site {
   /** Undisturbed connections, one to each server. */
   readonly admins: readonly Redis[];
@@ -50,15 +52,15 @@ export class Site {
 
   private constructor(
     readonly servers: readonly RedisServer[],
-    readonly oldest: typeof today,
+    readonly released: typeof today,
     readonly db: number,
   ) {
     this.admins = servers.map((server) => server.client({ db }));
   }
 
-  static async start(oldest: typeof today, db: number): Promise<Site> {
+  static async start(released: typeof today, db: number): Promise<Site> {
     const start = () => startRedis({ args: BUSY_AT_ONCE });
-    return new Site([await start(), await start(), await start()], oldest, db);
+    return new Site([await start(), await start(), await start()], released, db);
   }
 
   /**
