@@ -1,10 +1,8 @@
-import type { LockForm } from '../contract/forms.js';
 import { createResourceClassifier } from '../contract/resource.js';
 import { REPORTING_MARK } from '../contract/token-mark.js';
 import { DEFAULT_STORE, STORE_PATTERN } from '../contract/wire/constants.js';
 import { loadLockScripts } from '../lua/scripts.js';
 import { AcquireCall } from './acquire/acquire-call.js';
-import { runInside } from './acquire/enclosing-holds.js';
 import { LoadShedding } from './acquire/load-shedding.js';
 import { checkQueueOptions } from './acquire/queue.js';
 import { TokenSource } from './acquire/tokens.js';
@@ -14,10 +12,11 @@ import type { ClientContext } from './client-context.js';
 import { closeClient } from './closing.js';
 import { noEmitter } from './emitter/emitter.js';
 import { EventSink } from './events/event-sink.js';
+import { FailureFlush } from './events/failure-flush.js';
 import { createChosenClassifier, type LockName, LockNames } from './events/lock-name.js';
 import { HoldRegistry } from './hold/hold-registry.js';
 import { abortIdleWorkAtExit } from './hold/idle-work.js';
-import { type AcquireResult, holdOf, type Lease } from './hold/lease.js';
+import type { AcquireResult } from './hold/lease.js';
 import { holdingClients } from './hold/overdue-holds.js';
 import { SleepWatch } from './hold/sleep-watch.js';
 import { LossNotes } from './notes/loss-notes.js';
@@ -34,6 +33,7 @@ import {
   type AcquireDefaults,
   type AcquireOptions,
   type AcquirePlan,
+  type CallKind,
   type CloseOptions,
   checkClientLimits,
   checkCloseOptions,
@@ -87,6 +87,7 @@ export interface Servers {
 export class ClientCore {
   readonly context: ClientContext;
   readonly tracer: LockTracer | undefined;
+  readonly failures: FailureFlush;
   readonly #names: LockNames;
   readonly #defaults: AcquireDefaults;
   readonly #warnOnce = (warning: LockWarning): void => this.context.warnings.give(warning.message, warning);
@@ -111,6 +112,7 @@ export class ClientCore {
       },
     );
     this.context = makeContext(options, store, servers);
+    this.failures = new FailureFlush(this.context);
     warnOfUnknownOptions(options, CLIENT_OPTIONS, 'the lock client', this.#warnOnce);
     for (const connection of servers.connections) {
       adviseOnConnection(connection, this.context.warnings);
@@ -118,10 +120,10 @@ export class ClientCore {
     }
   }
 
-  plan(options: AcquireOptions | undefined, form?: LockForm): AcquirePlan {
-    const known = form === 'reentrant' ? REENTRANT_OPTIONS : ACQUIRE_OPTIONS;
+  plan(options: AcquireOptions | undefined, kind: CallKind): AcquirePlan {
+    const known = kind.form === 'reentrant' ? REENTRANT_OPTIONS : ACQUIRE_OPTIONS;
     warnOfUnknownOptions(options, known, 'this lock', this.#warnOnce);
-    return planAcquire(options, this.#defaults, form);
+    return planAcquire(options, this.#defaults, kind);
   }
 
   nameOf(key: LockKey, resource?: string): LockName {
@@ -134,15 +136,6 @@ export class ClientCore {
     const call = new AcquireCall(this.context, name, plan, onResult);
     if (this.#isClosed) call.close();
     call.start();
-  }
-
-  /** Runs the work of a `withLock`, so that calls within it know which locks their caller holds. */
-  runInside<Result>(leases: readonly Lease[], work: () => Result): Result {
-    const { redis } = this.context;
-    return runInside(
-      leases.map((lease) => ({ redis, hold: holdOf(lease) })),
-      work,
-    );
   }
 
   /**

@@ -1,13 +1,11 @@
+import { RedisLockError } from '../contract/errors.js';
 import type { ClientContext } from './client-context.js';
 import type { HeldLock } from './hold/held-lock.js';
 import type { CloseOptions } from './options/options.js';
 import { leaveConnection } from './redis/shared-connection.js';
-import { forEachLimited } from './scheduling/for-each-limited.js';
 import { clearInterval, nextTick, setInterval } from './scheduling/real-time.js';
 import { withinTime } from './scheduling/within-time.js';
 
-/** Limits concurrent releases, because sending all at once would cause timeouts and block the event loop. */
-const RELEASES_AT_ONCE = 500;
 /** Interval of the timer that keeps the process alive. The value does not matter. */
 const ALIVE_MS = 60_000;
 
@@ -15,8 +13,9 @@ const ALIVE_MS = 60_000;
 const EMITTER_GRACE_MS = 100;
 
 /**
- * Closes a lock client that already refuses acquires. After `workMs` it releases the remaining locks, except those of
- * running work. The client stays active until that work ends, because the work needs renewals, a release and events.
+ * Closes a lock client that already refuses acquires. It releases no lock, because it cannot know that the work has
+ * stopped. After `workMs` it aborts the signals of leases from `acquire`, and waits for their holders. The client stays
+ * active while a lock is held, because the work needs renewals, a release and events.
  */
 export async function closeClient(context: ClientContext, limits: Required<CloseOptions>): Promise<void> {
   const { calls, holds, cleanUp, clock, events } = context;
@@ -31,19 +30,13 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     for (const hold of holds.list()) hold.forgetAtExpiry();
     const allReleased = holds.whenEmpty().then(() => cleanUp.whenDone());
     if (workMs > 0) await withinTime(allReleased, workMs, clock);
-    const left = holds.list();
-    const idle = left.filter((hold) => !isAtWork(hold, context));
-    for (const hold of idle) hold.notifyClosing();
-    // Count after the signals have aborted. A caller that releases in its abort listener has stopped its work, and
-    // needs no warning.
-    warnOfFreedLeases(context, idle.filter(({ isHeld }) => isHeld).length);
-    const releases = forEachLimited(idle, RELEASES_AT_ONCE, (hold) => hold.release());
-    await withinTime(releases, timeoutMs, clock);
-    // Count again, because a reentrant acquire that was in flight may have started its work meanwhile.
-    const running = Math.max(
-      left.length - idle.length,
-      holds.list().filter((hold) => isAtWork(hold, context)).length,
-    );
+    const ending = holds.list().filter((hold) => hold.isSettled || !isInWithLock(hold, context));
+    const reason = new RedisLockError('client_closed', 'The lock client is closing', {
+      remedy: 'End the work and release the lease.',
+    });
+    for (const hold of ending) if (!hold.isSettled) hold.stopWork(reason);
+    await withinTime(holds.whenGone(ending), timeoutMs, clock);
+    const running = holds.list().filter(({ isSettled }) => !isSettled).length;
     if (running === 0) {
       await endClient(context, timeoutMs);
       return;
@@ -59,11 +52,9 @@ export async function closeClient(context: ClientContext, limits: Required<Close
 }
 
 /**
- * Whether a hold belongs to a running `withLock`, or is a reentrant hold whose owner has a running `withLock` on that
- * lock.
+ * Whether a hold belongs to a `withLock`, or is a reentrant hold whose owner has a running `withLock` on that lock.
  */
-function isAtWork({ isSettled, identity, grant: { plan } }: HeldLock, { holds }: ClientContext): boolean {
-  if (isSettled) return false;
+function isInWithLock({ identity, grant: { plan } }: HeldLock, { holds }: ClientContext): boolean {
   if (plan.isScoped || plan.ownerDigest === undefined) return plan.isScoped;
   return holds.entriesOf(identity.name.lock, plan.ownerDigest).some(({ grant }) => grant.plan.isScoped);
 }
@@ -91,17 +82,9 @@ async function endClient(context: ClientContext, timeoutMs: number): Promise<voi
   void holds.whenEmpty().then(() => leaveConnection(redis));
 }
 
-function warnOfFreedLeases({ warnings }: ClientContext, count: number): void {
-  if (count === 0) return;
-  const message =
-    `The closing lock client released ${count} of its leases that their callers still had. Work that ignores lease.signal goes on ` +
-    'beside the next holder. Release leases before close(), raise workMs, or use withLock, whose locks close() keeps';
-  warnings.give('closed_with_leases', { code: 'closed_with_leases', message });
-}
-
 function warnOfRunningWork({ warnings }: ClientContext, count: number): void {
   const message =
-    `The lock client was closed while work was running under ${count} of its locks. It keeps these locks, because releasing ` +
-    'them would let two holders work at once. Raise workMs so that close() waits longer';
+    `The lock client was closed while ${count} of its locks were held. It keeps these locks, because releasing them would let ` +
+    'two holders work at once. Release every lease from acquire(), or raise workMs so that close() waits longer';
   warnings.give('closed_at_work', { code: 'closed_at_work', message });
 }

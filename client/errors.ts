@@ -119,8 +119,6 @@ export interface LossFacts {
   readonly measured?: Measured;
   /** The failed renewal that may explain the loss. Its error becomes the `cause`. */
   readonly renewalFailure?: FailureFacts | undefined;
-  /** Whether a call from inside the hold was waiting for the same lock. */
-  readonly hasOwnWaiter?: boolean;
 }
 
 /** The work's result and its release, when the work resolved under a lost lease. */
@@ -295,17 +293,14 @@ const OWN_LOCK = {
   caller: {
     detail: 'The caller already holds this lock, so it would wait for itself',
     remedy:
-      'If the holder awaits this call, pass the lease down, or use locks.reentrant. If the holder does not await it, as with an event listener, let the call wait longer. A write lock already allows reading.',
+      'If the holder awaits this call, pass the lease down: work under that lease, or let both calls use locks.reentrant and give the inner one { owner: lease }. If the holder does not await it, as with an event listener, let the call wait longer, and the holder renew its lease. A write lock already allows reading.',
   },
   client: {
     detail: 'The lock did not become free within waitMs: this client held it all the time',
     remedy:
-      'If the caller already holds it, it waits for itself: pass the lease down, or use locks.reentrant. Otherwise wait longer, or shorten the work.',
+      'If the caller already holds it, it waits for itself: pass the lease down, or use locks.reentrant with { owner: lease }. Otherwise wait longer, or shorten the work.',
   },
 } as const;
-
-const OWN_WAITER =
-  'A call from inside the work was waiting for the same lock. If the work awaits that call, it waits for itself: pass the lease down, or use locks.reentrant.';
 
 const TIMEOUT_DETAILS: Readonly<Record<TimeoutReason, string>> = {
   wait_limit: 'The lock did not become free within waitMs',
@@ -331,10 +326,10 @@ function labelText({ resource, lock }: LockLabel): string {
   return resource === DEFAULT_RESOURCE ? `lock ${lock}` : `resource ${resource}, lock ${lock}`;
 }
 
-function describeLoss(label: LockLabel, { sinceGrantMs, measured, hasOwnWaiter }: LossFacts): string {
+function describeLoss(label: LockLabel, { sinceGrantMs, measured }: LossFacts): string {
   const time = (ms: number): string => `${Math.round(ms)} ms`;
   const what = `The lock was lost (${labelText(label)}, ${time(sinceGrantMs)} after the grant)`;
   const advice = measured && adviseOnLoss(causeOfLoss(measured), measured, { time });
-  const sentences = [`${what}.`, hasOwnWaiter && OWN_WAITER, advice?.why, advice?.change];
+  const sentences = [`${what}.`, advice?.why, advice?.change];
   return sentences.filter(Boolean).join(' ').replace(/`|\.$/g, '');
 }

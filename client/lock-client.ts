@@ -17,18 +17,18 @@ export class LockClient extends Locks implements AsyncDisposable {
   /** @throws RedisLockError `invalid_option`, `invalid_resource_rule` */
   constructor(options: LockClientOptions) {
     const core = new ClientCore(options);
-    super(scriptedForm(core));
+    super(core, scriptedForm(core));
     this.#core = core;
     this.#forms = {
-      reentrant: new Locks(reentrantForm(core)),
-      multi: new Locks(multiForm(core)),
-      fair: new Locks(scriptedForm(core, 'fair')),
-      read: new Locks(scriptedForm(core, 'read')),
-      write: new Locks(scriptedForm(core, 'write')),
+      reentrant: new Locks(core, reentrantForm(core)),
+      multi: new Locks(core, multiForm(core)),
+      fair: new Locks(core, scriptedForm(core, 'fair')),
+      read: new Locks(core, scriptedForm(core, 'read')),
+      write: new Locks(core, scriptedForm(core, 'write')),
     };
   }
 
-  /** Locks that their owner may enter again: inside its `withLock`, or with the same `owner`. */
+  /** Locks that their owner may enter again. A nested call passes the outer lease, or the same text, as `owner`. */
   get reentrant(): Locks<LockKey, Lease, ReentrantOptions> {
     return this.#forms.reentrant;
   }
@@ -68,9 +68,9 @@ export class LockClient extends Locks implements AsyncDisposable {
 
   /**
    * Shuts the client down: refuses new acquires, ends waiting ones (`aborted`, `closed`), waits up to `workMs` until
-   * all locks are released, and flushes the events. A `withLock` that is still running then keeps its lock, may
-   * re-enter a reentrant lock, and still sends events. Other leases are released with a warning, and their signals
-   * abort. Repeated calls share one promise, which never rejects. The connection stays open.
+   * all locks are released, and flushes the events. It releases no lock itself. A `withLock` that is still running then
+   * goes on, may re-enter a reentrant lock, and still sends events. A lease from `acquire` has its signal aborted, and
+   * stays until its holder releases it or it ends. Repeated calls share one promise, which never rejects. The connection stays open.
    * @throws RedisLockError `invalid_option`
    */
   close(options: CloseOptions = {}): Promise<void> {

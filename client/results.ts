@@ -49,6 +49,16 @@ export type AcquireFailure =
   /** The lock may have been granted. The client tries to release it in the background. */
   | ({ readonly outcome: 'unknown' } & FailureFacts);
 
+/**
+ * The failure as the event reports it. A call that `AbortSignal.timeout()` ended has timed out, although its caller gets
+ * `aborted`, as for any signal.
+ */
+export function countedAs(failure: AcquireFailure): AcquireFailure {
+  const reason =
+    failure.outcome === 'aborted' ? (failure.cause as Partial<Error> | null | undefined) : undefined;
+  return reason?.name === 'TimeoutError' ? { outcome: 'timeout', reason: 'wait_limit' } : failure;
+}
+
 /** "You do not own this lock": it is gone (`expired`), or has another owner (`stolen`). */
 export interface NotOwnedResult {
   readonly outcome: NotOwnedOutcome;

@@ -1,6 +1,7 @@
 import type { Clock } from '../../contract/clock.js';
 import type { Granted, Own } from '../../lua/replies.js';
 import type { AcquirePlan } from '../options/options.js';
+import type { SendTime } from '../redis/command.js';
 import { applicationWallMs } from '../scheduling/real-time.js';
 
 /**
@@ -11,6 +12,18 @@ export function grantUs(reply: Granted | Own, leaseMs: number): number {
   if (reply.word === 'granted') return reply.serverUs;
   if (reply.grantUs !== null) return reply.grantUs;
   return Math.max(0, reply.serverUs - Math.max(0, leaseMs - (reply.leftMs ?? leaseMs)) * 1000);
+}
+
+/** Redis counts in whole ms, so the remaining lease that it states can be this much too long. */
+const ROUNDING_MS = 1;
+
+/**
+ * Returns the latest time at which a lease had certainly not begun, after the reply `own`. The `first` unconfirmed attempt
+ * may have waited in a blocked Redis. The lease ends no earlier than `leftMs` after the send of the `last` attempt.
+ */
+export function leaseStart(first: SendTime, last: SendTime, { leftMs }: Own, leaseMs: number): SendTime {
+  const sentMs = last.sentMs - Math.max(0, leaseMs - (leftMs ?? 0)) - ROUNDING_MS;
+  return sentMs > first.sentMs ? { sentMs, offsetMs: last.offsetMs } : first;
 }
 
 /** How much longer than `waitMs` the reply to the last attempt may take, in ms: a network's round trip with a margin. */

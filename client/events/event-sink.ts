@@ -60,6 +60,11 @@ export class EventSink {
     }
   }
 
+  /** Whether the events go to another process, and so are lost if this one ends before they are sent. */
+  get isRemote(): boolean {
+    return this.#channel.flushUrgent !== undefined;
+  }
+
   holdsChanged(): void {
     try {
       this.#channel.holdsChanged();
@@ -96,8 +101,8 @@ export class EventSink {
   }
 
   /** Sends pending events while the application waits. An exporter that refuses the connection costs no waiting. */
-  flushForCaller(): Promise<void> {
-    return withinTime(this.flush(CALLER_FLUSH_MS, { endsAtFailure: true }), CALLER_FLUSH_MS, this.#clock);
+  flushForCaller(timeoutMs = CALLER_FLUSH_MS): Promise<void> {
+    return withinTime(this.flush(timeoutMs, { endsAtFailure: true }), timeoutMs, this.#clock);
   }
 
   /** Sends pending events before a process that has nothing else to do exits. */

@@ -1,8 +1,10 @@
 import type { LockForm } from '../../contract/forms.js';
+import { runInside } from '../acquire/enclosing-holds.js';
 import type { ClientCore } from '../client-core.js';
 import { acquireError, LeaseLostError, type LockLabel, WorkAbortedError, withWork } from '../errors.js';
+import type { Hold } from '../hold/hold.js';
 import { type AcquireResult, holdOf, type Lease } from '../hold/lease.js';
-import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
+import type { AcquireOptions, AcquirePlan, CallKind, LockKey } from '../options/options.js';
 import type { AcquireFailure } from '../results.js';
 import { CallSpans } from '../tracing/call-spans.js';
 import type { LockTracer } from '../tracing/tracer.js';
@@ -17,25 +19,23 @@ type Answer<Held> = Parameters<OnResult<Held>>;
 /** The steps that each lock type (plain, reentrant, fair and so on) implements in its own way. */
 export interface Form<Key, Held, Options> {
   /** Checks the options. */
-  plan(key: Key, options: Options | undefined): AcquirePlan;
+  plan(key: Key, options: Options | undefined, call: Pick<CallKind, 'isScoped'>): AcquirePlan;
   take(key: Key, plan: AcquirePlan, onResult: OnResult<Held>): void;
-  /** Runs the work of `withLock`. */
-  run?<Result>(lease: Held, plan: AcquirePlan, work: (lease: Held) => Result): Result;
-  /** Whether the client has aborted the lease's signal. */
-  isAborted?(lease: Held): boolean;
-  /** Resolves when all events have reached the exporter, or at a time limit. */
-  flushAtExit?(): Promise<void>;
-  /** Resolves when the client's losses have reached the exporter, or at a time limit. Undefined if none is pending. */
-  flushLosses?(whose: 'own' | 'others'): Promise<void> | undefined;
-  readonly tracer?: LockTracer | undefined;
+  /** The single leases of a grant. */
+  leasesOf(held: Held): readonly Lease[];
 }
+
+const SCOPED = { isScoped: true } as const;
+const UNSCOPED = { isScoped: false } as const;
 
 /** The three ways to take a lock, the same for every lock type. */
 export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = AcquireOptions> {
+  readonly #core: ClientCore;
   readonly #form: Form<Key, Held, Options>;
 
   /** Made by the lock client. */
-  constructor(form: Form<Key, Held, Options>) {
+  constructor(core: ClientCore, form: Form<Key, Held, Options>) {
+    this.#core = core;
     this.#form = form;
   }
 
@@ -44,9 +44,9 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
   tryAcquire(key: Key, options?: Options): Promise<AcquireResult<Held>> {
-    if (this.#form.tracer) return this.#takeTraced(key, options, { waitMs: 0 }).then(([result]) => result);
+    if (this.#core.tracer) return this.#takeTraced(key, options, { waitMs: 0 }).then(([result]) => result);
     return new Promise((resolve) =>
-      this.#form.take(key, { ...this.#form.plan(key, options), waitMs: 0 }, resolve),
+      this.#start(key, { ...this.#form.plan(key, options, UNSCOPED), waitMs: 0 }, resolve),
     );
   }
 
@@ -57,13 +57,13 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
    * @throws LeaseLostError if called from work that has lost this lock
    */
   acquire(key: Key, options?: Options): Promise<Held> {
-    if (this.#form.tracer)
+    if (this.#core.tracer)
       return this.#takeTraced(key, options).then(([result, label]) => {
         if (result.outcome !== 'acquired') throw errorOf(label, result);
         return result.lease;
       });
     return new Promise((resolve, reject) =>
-      this.#form.take(key, this.#form.plan(key, options), (result, label) => {
+      this.#start(key, this.#form.plan(key, options, UNSCOPED), (result, label) => {
         if (result.outcome === 'acquired') resolve(result.lease);
         else reject(errorOf(label, result));
       }),
@@ -73,7 +73,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   /**
    * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result, after
    * Redis has replied to the release. After a loss, it waits up to `exitFlushMs` to report the loss before it rejects.
-   * @throws any error of the work, even if the lease was also lost
+   * Without `leaseMs`, the lease is 30 s and the watchdog renews it.
+   * @throws any error of the work, even if the lease was also lost. `lease.signal` aborts before the release
    * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and a
    *   promise for the `release`
    * @throws RedisLockError `client_closed`, with the work's `result`, when the work resolved after the client had
@@ -85,11 +86,11 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
     options: Options,
     work: (lease: Held) => Promise<Result> | Result,
   ): Promise<Result> {
-    const form = this.#form;
-    const plan = { ...form.plan(key, options), isScoped: true };
-    const spans = form.tracer && new CallSpans(form.tracer, plan);
+    const core = this.#core;
+    const plan = this.#form.plan(key, options, SCOPED);
+    const spans = core.tracer && new CallSpans(core.tracer, plan);
     let whose: 'own' | 'others' = 'others';
-    let isAborted = false;
+    let isExiting = false;
     try {
       const [taken, label] = await (spans ? this.#takeIn(spans, key, plan) : this.#take(key, plan));
       // A `multi` lock fails with `slow_reply` when it lost one key while it waited for another, so this call has a
@@ -97,36 +98,50 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
       if (taken.outcome === 'timeout' && taken.reason === 'slow_reply') whose = 'own';
       if (taken.outcome !== 'acquired') throw errorOf(label, taken);
       const { lease } = taken;
+      const holds = this.#form.leasesOf(lease).map(holdOf);
       let result: Result;
       try {
-        const run = () => this.#run(lease, label, plan, work);
+        const run = () => this.#run(holds, label, plan, () => work(lease));
         result = await (spans ? spans.runInHold(run) : run());
+        isExiting = holds.some(isToldToStop);
+      } catch (error) {
+        isExiting = holds.some(isToldToStop);
+        // Failed work may have left steps running, such as the other branches of a `Promise.all`.
+        for (const hold of holds) hold.stopWork(error);
+        throw error;
       } finally {
-        isAborted = form.isAborted?.(lease) === true;
         const released = lease.release();
         // After a loss the reply is not awaited, because there is nothing left to protect.
         if (lease.loss === undefined) await released;
         if (lease.loss !== undefined) whose = 'own';
       }
       if (lease.loss !== undefined) throw withWork(lease.loss, { result, release: lease.release() });
-      if (isAborted) throw new WorkAbortedError(label, result);
+      if (isExiting) throw new WorkAbortedError(label, result);
       return result;
     } catch (error) {
       // An uncaught error ends the process without the emitter's last flush, and the holder would look killed.
-      await (isAborted && whose === 'others' ? form.flushAtExit?.() : form.flushLosses?.(whose));
+      await (isExiting && whose === 'others' ? core.context.events.flushAtExit() : core.flushLosses(whose));
       throw error;
     }
   }
 
-  #take(key: Key, plan: AcquirePlan): Promise<Answer<Held>> {
-    return new Promise((resolve) => this.#form.take(key, plan, (...answer) => resolve(answer)));
+  #start(key: Key, plan: AcquirePlan, onResult: OnResult<Held>): void {
+    this.#form.take(key, plan, (result, label) => {
+      const flushed = result.outcome === 'acquired' ? undefined : this.#core.failures.after(result);
+      if (flushed) void flushed.then(() => onResult(result, label));
+      else onResult(result, label);
+    });
   }
 
-  #run<Result>(lease: Held, label: LockLabel, plan: AcquirePlan, work: (lease: Held) => Result): Result {
+  #take(key: Key, plan: AcquirePlan): Promise<Answer<Held>> {
+    return new Promise((resolve) => this.#start(key, plan, (...answer) => resolve(answer)));
+  }
+
+  #run<Result>(holds: readonly Hold[], label: LockLabel, plan: AcquirePlan, work: () => Result): Result {
     // The signal may have aborted between the grant and now.
     if (plan.signal?.aborted)
       throw acquireError(label, { outcome: 'aborted', reason: 'signal', cause: plan.signal.reason });
-    return this.#form.run ? this.#form.run(lease, plan, work) : work(lease);
+    return plan.form === undefined ? work() : runInside(this.#core.context.redis, holds, work);
   }
 
   /** Acquires a lock, and ends the tracing span of the wait with the outcome. */
@@ -141,12 +156,17 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   }
 
   async #takeTraced(key: Key, options?: Options, changes?: Partial<AcquirePlan>): Promise<Answer<Held>> {
-    const plan = { ...this.#form.plan(key, options), ...changes };
-    const spans = new CallSpans(this.#form.tracer as LockTracer, plan);
+    const plan = { ...this.#form.plan(key, options, UNSCOPED), ...changes };
+    const spans = new CallSpans(this.#core.tracer as LockTracer, plan);
     const answer = await this.#takeIn(spans, key, plan);
     if (answer[0].outcome === 'acquired') spans.beginHold();
     return answer;
   }
+}
+
+/** While the work of a `withLock` runs, only the exit of the process tells it to stop without a loss. */
+function isToldToStop(hold: Hold): boolean {
+  return hold.isToldToStop;
 }
 
 /**
@@ -161,14 +181,8 @@ function errorOf(label: LockLabel, failure: AcquireFailure): Error {
 /** Builds a lock type whose logic is entirely in its Lua scripts. @param form undefined for the plain lock */
 export function scriptedForm(core: ClientCore, form?: LockForm): Form<LockKey, Lease, AcquireOptions> {
   return {
-    plan: (_, options) => core.plan(options, form),
+    plan: (_, options, { isScoped }) => core.plan(options, { form, isScoped }),
     take: (key, plan, onResult) => core.take(core.nameOf(key, plan.resource), plan, onResult),
-    tracer: core.tracer,
-    isAborted: (lease) => holdOf(lease).isAborted,
-    flushAtExit: () => core.context.events.flushAtExit(),
-    flushLosses: (whose) => core.flushLosses(whose),
-    ...(form !== undefined && {
-      run: (lease, _, work) => core.runInside([lease], () => work(lease)),
-    }),
+    leasesOf: (lease) => [lease],
   };
 }

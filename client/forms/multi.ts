@@ -1,8 +1,9 @@
 import type { Clock } from '../../contract/clock.js';
 import { acquireFields } from '../acquire/acquire-event.js';
+import { CallersLock } from '../acquire/callers-lock.js';
 import type { ClientCore } from '../client-core.js';
 import { type LockName, resourceGroupOf } from '../events/lock-name.js';
-import { type AcquireResult, holdOf, type Lease } from '../hold/lease.js';
+import type { AcquireResult, Lease } from '../hold/lease.js';
 import { invalidOption } from '../options/option-checks.js';
 import type { AcquireOptions, AcquirePlan, LockKey } from '../options/options.js';
 import type { Form, OnResult } from './locks.js';
@@ -22,8 +23,8 @@ type Names = readonly [LockName, ...LockName[]];
  */
 export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease, AcquireOptions> {
   return {
-    plan(_, options) {
-      const plan = core.plan(options, 'multi');
+    plan(_, options, { isScoped }) {
+      const plan = core.plan(options, { form: 'multi', isScoped });
       if (plan.holdAtLeastMs === 0) return plan;
       throw invalidOption(
         'holdAtLeastMs must be 0 for several locks, because a failed call gives its locks back at once',
@@ -32,11 +33,7 @@ export function multiForm(core: ClientCore): Form<readonly LockKey[], MultiLease
     take(keys, plan, onResult) {
       void takeAll(core, sortedNames(core, keys, plan), plan).then((answer) => onResult(...answer));
     },
-    run: (set, _, work) => core.runInside(set.leases, () => work(set)),
-    tracer: core.tracer,
-    isAborted: ({ leases }) => leases.some((lease) => holdOf(lease).isAborted),
-    flushAtExit: () => core.context.events.flushAtExit(),
-    flushLosses: (whose) => core.flushLosses(whose),
+    leasesOf: ({ leases }) => leases,
   };
 }
 
@@ -61,20 +58,29 @@ async function takeAll(
   // The metrics count the call once for each resource, at the last key of that resource. If it counted only once in
   // all, the other resources would show their failures but never a success.
   const lastOfResource = new Set(new Map(names.map((name) => [resourceGroupOf(name), name])).values());
+  // Each key gets the rest of `waitMs`, but a waiting call keeps at least 1 ms. With 0, its timeout would be reported as
+  // a harmless contended try.
+  const restOfWaitMs = () => Math.max(Math.min(1, plan.waitMs), plan.waitMs - (clock.monoMs() - startMs));
+  const take = (name: LockName, changes: Partial<AcquirePlan>) =>
+    new Promise<AcquireResult>((resolve) => core.take(name, { ...plan, isShed, ...changes }, resolve));
+  // If the caller holds a later key, wait for that key first, so that the earlier ones stay free for others meanwhile.
+  const isOwn = (name: LockName) => CallersLock.find(core.context, name, plan)?.isHeld;
+  const own = plan.waitMs > 0 && !isShed ? names.slice(1).find(isOwn) : undefined;
+  if (own !== undefined) {
+    const result = await take(own, { isPartial: true, observer: undefined });
+    if (result.outcome !== 'acquired') return [result, own];
+    await result.lease.release();
+  }
   const leases: Lease[] = [];
   const set = new MultiLease(leases);
   const stopRenewing = plan.watchdog ? undefined : keepRenewed(set, plan.leaseMs, clock);
   // A shed call fails at the key that was refused, before it has sent anything.
   for (const name of isShed ? [shed] : names) {
-    // Each key gets the rest of `waitMs`, but a waiting call keeps at least 1 ms. With 0, its timeout would be reported
-    // as a harmless contended try.
-    const waitMs = Math.max(Math.min(1, plan.waitMs), plan.waitMs - (clock.monoMs() - startMs));
+    const waitMs = restOfWaitMs();
     // Earlier keys get the remaining wait on top of `maxHoldMs`, because the limit of the set counts from its last
     // grant.
     const maxHoldMs = plan.maxHoldMs + (name === names.at(-1) ? 0 : waitMs);
-    const result = await new Promise<AcquireResult>((resolve) =>
-      core.take(name, { ...plan, waitMs, maxHoldMs, isShed, isPartial: !lastOfResource.has(name) }, resolve),
-    );
+    const result = await take(name, { waitMs, maxHoldMs, isPartial: !lastOfResource.has(name) });
     if (result.outcome !== 'acquired') {
       stopRenewing?.();
       await set.release();

@@ -30,7 +30,7 @@ export class Redlock extends Locks implements AsyncDisposable {
       { ...rest, clock, redis: masters, scripts: new MajorityScripts(masters, scripts, clock) },
       { connections: masters.all, onEnd: () => masters.stop() },
     );
-    super(scriptedForm(core, 'redlock'));
+    super(core, scriptedForm(core, 'redlock'));
     this.#core = core;
     masters.start();
   }

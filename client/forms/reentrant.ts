@@ -1,7 +1,9 @@
 import { ownerDigest } from '../../contract/lock-id.js';
-import { enclosingEntry } from '../acquire/enclosing-holds.js';
+import { enclosingEntry, validFirst } from '../acquire/enclosing-holds.js';
 import type { ClientCore } from '../client-core.js';
-import type { Lease } from '../hold/lease.js';
+import type { LockName } from '../events/lock-name.js';
+import type { HeldLock } from '../hold/held-lock.js';
+import { holdOf, Lease } from '../hold/lease.js';
 import { invalidOption, show } from '../options/option-checks.js';
 import type { AcquireOptions, LockKey } from '../options/options.js';
 import { type Form, scriptedForm } from './locks.js';
@@ -9,11 +11,11 @@ import { type Form, scriptedForm } from './locks.js';
 /** Options of a reentrant lock, besides `AcquireOptions`. */
 export interface ReentrantOptions extends AcquireOptions {
   /**
-   * Calls with the same owner may hold the lock together, from any process. Use a string that is unique to the task,
-   * such as a UUID. Default: the owner of the enclosing `withLock` of this key. Without this option, a call outside any
-   * `withLock` of the key is a new owner.
+   * Calls with the same owner may hold the lock together. In a nested call, pass the outer call's lease. To enter from
+   * anywhere, even another process, pass every call a text that is unique to the task, such as a UUID. Default: a new
+   * owner, as with a lease of another lock, or of one that its owner has released.
    */
-  owner?: string;
+  owner?: Lease | string | undefined;
 }
 
 /**
@@ -23,12 +25,14 @@ export interface ReentrantOptions extends AcquireOptions {
 export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantOptions> {
   return {
     ...scriptedForm(core, 'reentrant'),
-    plan(key, options) {
-      const plan = core.plan(options, 'reentrant');
-      const given = digestOf(options?.owner);
-      const outer = enclosingEntry(core.nameOf(key), given);
-      if (outer === undefined)
-        return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
+    plan(key, options, { isScoped }) {
+      const plan = core.plan(options, { form: 'reentrant', isScoped });
+      const owner = options?.owner;
+      const name = core.nameOf(key);
+      const given = owner instanceof Lease ? undefined : digestOf(owner);
+      const outer =
+        owner instanceof Lease ? entryOf(holdOf(owner), name) : given && enclosingEntry(name, given);
+      if (!outer) return { ...plan, ownerDigest: given ?? ownerDigest(core.context.tokens.next()) };
       const outerPlan = outer.grant.plan;
       const outerLeftMs = Math.floor(outer.remainingMs());
       // Read the outer hold's current limit instead of its option, because `renew()` may have extended the default
@@ -39,6 +43,7 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
       return {
         ...plan,
         ownerDigest: outerPlan.ownerDigest,
+        outer,
         leaseMs: Math.max(plan.leaseMs, outerLeftMs),
         maxHoldMs:
           options?.maxHoldMs ?? Math.max(plan.maxHoldMs, outerPlan.maxHoldMs, outerLeftMs, outerLimitMs),
@@ -49,8 +54,16 @@ export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantO
   };
 }
 
+/** Finds a running entry of this lock that belongs to the owner of `hold`, preferably `hold` itself. */
+function entryOf(hold: HeldLock, { lock }: LockName): HeldLock | undefined {
+  if (hold.identity.form !== 'reentrant' || hold.identity.name.lock !== lock) return undefined;
+  return validFirst(hold.isSettled ? hold.entries() : [hold, ...hold.entries()]);
+}
+
 function digestOf(owner: unknown): string | undefined {
   if (owner === undefined) return undefined;
   if (typeof owner === 'string' && owner !== '') return ownerDigest(owner);
-  throw invalidOption(`owner must be a text of at least one character, not ${show(owner)}`);
+  throw invalidOption(
+    `owner must be the outer call's lease, or a text of at least one character, not ${show(owner)}`,
+  );
 }

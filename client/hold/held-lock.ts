@@ -68,8 +68,6 @@ export interface HeldLock extends RosterMember {
   readonly writes: Writes | undefined;
   /** Set once a note of the loss is left. */
   noteEnd: NoteEnd | undefined;
-  /** Number of calls that were made inside this hold, and now wait for the same lock. */
-  ownWaiters: number;
   now(): number;
   isValid(): boolean;
   remainingMs(): number;
@@ -87,7 +85,7 @@ export interface HeldLock extends RosterMember {
   lose(by: LostBy, nowMs: number, answer?: NotOwned): void;
   reportLoss(found: FoundLoss): void;
   forgetAtExpiry(): void;
-  notifyClosing(): void;
+  stopWork(reason: unknown): void;
   abortIdleWork(): void;
   ended(): void;
 }

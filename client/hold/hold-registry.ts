@@ -26,6 +26,7 @@ export class HoldRegistry implements HoldingClient {
   readonly #clients: Roster<HoldingClient>;
   readonly #onSooner: (leaseMs: number) => void;
   readonly #idleWaiters = new IdleWaiters();
+  #awaited: { readonly holds: Set<HeldLock>; resolve(): void } | undefined;
   /** Lower bound of all leases. Stale after the shortest hold has ended, until the next full scan. */
   #shortestMs = Number.POSITIVE_INFINITY;
 
@@ -72,6 +73,11 @@ export class HoldRegistry implements HoldingClient {
       if (hold.isValid()) shortestMs = Math.min(shortestMs ?? hold.term.leaseMs, hold.term.leaseMs);
     }
     return shortestMs;
+  }
+
+  /** Least time left among the valid holds; Infinity without any. Scans all holds, so call it only for a failure. */
+  findLeastLeftMs(): number {
+    return this.list().reduce((ms, hold) => Math.min(ms, hold.remainingMs() || ms), Number.POSITIVE_INFINITY);
   }
 
   /** Whether one hold of this lock has lasted since that monotonic time. Scans all holds, so call it only for a failure. */
@@ -123,6 +129,15 @@ export class HoldRegistry implements HoldingClient {
       if (entries?.delete(hold) && entries.size === 0) this.#entries.delete(owner);
     }
     this.#idleWaiters.notify(this.#holds.size);
+    if (this.#awaited?.holds.delete(hold) && this.#awaited.holds.size === 0) this.#awaited.resolve();
+  }
+
+  /** Resolves as soon as these holds have been removed. Only one caller may wait at a time. */
+  whenGone(holds: readonly HeldLock[]): Promise<void> {
+    return new Promise((resolve) => {
+      this.#awaited = { holds: new Set(holds.filter((hold) => this.has(hold))), resolve };
+      if (this.#awaited.holds.size === 0) resolve();
+    });
   }
 
   /** Resolves as soon as there is no hold. */

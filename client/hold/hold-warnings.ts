@@ -1,13 +1,6 @@
 import type { Warnings } from '../warnings.js';
 import type { HeldLock } from './held-lock.js';
 
-/** Warns, once per resource, that the default `maxHoldMs` has ended a hold. */
-export function warnOfDefaultMaxHold({ identity, term, grant }: HeldLock, warnings: Warnings): void {
-  const { resource } = identity.name;
-  const message = `The watchdog gave up a lock of resource "${resource}" after ${Math.round(term.maxHoldEndMs - grant.sentMs)} ms, because maxHoldMs is not set and defaults to ten leases. Work that goes on is not protected. Set maxHoldMs above the slowest work.`;
-  warnings.give(`default_max_hold ${resource}`, { code: 'default_max_hold', message });
-}
-
 /** Warns, once per client, of a lease that expired and was not released. */
 export function warnOfUnreleased({ identity }: HeldLock, warnings: Warnings): void {
   const message = `A lease of resource "${identity.name.resource}" has expired and was not released, which counts as a lost lock. If the key is meant to stay until it expires, set holdAtLeastMs and release the lease when the work ends.`;

@@ -14,7 +14,7 @@ import { NOT_LISTED } from '../roster.js';
 import { type DeadlineItem, NOT_QUEUED } from '../scheduling/deadline-queue.js';
 import { setImmediate } from '../scheduling/real-time.js';
 import type { FoundLoss, Grant, HeldLock, Writes } from './held-lock.js';
-import { warnOfDefaultMaxHold, warnOfUnreleased } from './hold-warnings.js';
+import { warnOfUnreleased } from './hold-warnings.js';
 import { LeaseTerm } from './lease-term.js';
 import { emitLoss } from './loss-report.js';
 import { abortAfterNotes } from './overdue-holds.js';
@@ -61,12 +61,13 @@ export class Hold implements DeadlineItem, HeldLock {
   renewalFailure: FailureFacts | undefined;
   writes: Writes | undefined;
   noteEnd: NoteEnd | undefined;
-  ownWaiters = 0;
   #state: HoldState = 'held';
   #isClientClosed = false;
   #hasOutlivedKey = false;
   #loss: LeaseLostError | undefined;
   #controller: AbortController | undefined;
+  /** Why the work was told to stop although the lock is not lost. */
+  #stop: { readonly reason: unknown } | undefined;
   #renewals: Renewals | undefined;
   #release: Promise<ReleaseResult> | undefined;
   #resolvingDoubt: Promise<void> | undefined;
@@ -135,17 +136,17 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#loss;
   }
 
-  /** Created on first use. Aborted by a loss or by the closing client, never by the holder's own release. */
+  /** Created on first use. Aborted by a loss or by {@link stopWork}, never by the holder's own release. */
   get signal(): AbortSignal {
     const { loss } = this;
     this.#controller ??= new AbortController();
-    if (loss !== undefined) this.#controller.abort(loss);
+    if (this.#stop !== undefined) this.#controller.abort(this.#stop.reason);
+    else if (loss !== undefined) this.#controller.abort(loss);
     return this.#controller.signal;
   }
 
-  /** Whether the signal has aborted. Unlike `signal`, it creates none. */
-  get isAborted(): boolean {
-    return this.#controller?.signal.aborted === true;
+  get isToldToStop(): boolean {
+    return this.#stop !== undefined;
   }
 
   now(): number {
@@ -226,8 +227,6 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#stopTimers(nowMs);
     const loopDelayMs = this.#context.loopDelay.worstSince(this.grant.sentMs, nowMs);
     this.reportLoss({ by, nowMs, loopDelayMs, answer });
-    if (by === 'max_hold' && !this.grant.plan.isMaxHoldSet)
-      warnOfDefaultMaxHold(this, this.#context.warnings);
     // A listener of the signal may have released the hold.
     if (this.isSettled) return;
     const expiryMs = Math.max(nowMs, this.term.leaseEndMs);
@@ -346,28 +345,20 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.holds.delete(this);
   }
 
-  /** Called when the client closes and will release the lock itself. Aborts the signal, so that running work learns of it. */
-  notifyClosing(): void {
-    if (this.isSettled || this.loss !== undefined) return;
-    this.#controller ??= new AbortController();
-    this.#controller.abort(
-      new RedisLockError('client_closed', 'The lock was given back by the closing client'),
-    );
+  /** Aborts the signal, and keeps the lock. The first reason stays, and so does an earlier loss. */
+  stopWork(reason: unknown): void {
+    if (this.loss !== undefined) return;
+    this.#stop ??= { reason };
+    this.#controller?.abort(reason);
   }
 
   /** Aborts the signal of a running `withLock`, without a loss. After `close()`, the application ends its own work. */
   abortIdleWork(): void {
-    const controller = this.#controller;
-    if (
-      !this.grant.plan.isScoped ||
-      this.#isClientClosed ||
-      !this.isHeld ||
-      controller?.signal.aborted !== false
-    )
-      return;
+    const isListening = this.#controller?.signal.aborted === false;
+    if (!this.grant.plan.isScoped || this.#isClientClosed || !this.isHeld || !isListening) return;
     // This gives the event loop another turn, after which the emitter can flush the event of the release.
     setImmediate(() =>
-      controller.abort(
+      this.stopWork(
         new RedisLockError('client_closed', 'The process is about to exit', {
           remedy: 'End the work and call close() before you close the connection.',
         }),
@@ -398,7 +389,7 @@ export class Hold implements DeadlineItem, HeldLock {
       return;
     }
     const facts = emitLoss(this.#context, this, found);
-    this.#loss = new LeaseLostError(this.identity.name, { ...facts, hasOwnWaiter: this.ownWaiters > 0 });
+    this.#loss = new LeaseLostError(this.identity.name, facts);
     abortAfterNotes(this.#context.clock, () => this.#controller?.abort(this.#loss));
   }
 

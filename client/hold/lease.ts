@@ -62,8 +62,9 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Aborts with a `LeaseLostError` when the lease ends or a loss is detected, even if Redis is unreachable. Aborts with
-   * a `RedisLockError` `client_closed` if `close()` releases the lock, or the process is about to exit.
-   * Your own release does not abort it.
+   * the work's own error if the work of `withLock` rejects. Aborts with a `RedisLockError` `client_closed` if the
+   * process is about to exit, or if `close()` has waited `workMs` for a lease from `acquire`. Your own release does not
+   * abort it.
    */
   get signal(): AbortSignal {
     this.#knowsLoss = true;
@@ -77,17 +78,18 @@ export class Lease implements AsyncDisposable {
 
   /**
    * Whether the lease is certainly still valid by this machine's clocks, even after a stall. If the machine may have slept
-   * past the end of the lease, returns false until a background check in Redis has confirmed the lock.
+   * past the end of the lease, returns false until a background check in Redis has confirmed the lock. Also false
+   * once `signal` has aborted.
    */
   isValid(): boolean {
-    const isValid = this.#hold.isValid();
+    const isValid = this.#hold.isValid() && !this.#hold.isToldToStop;
     if (!isValid) this.#knowsLoss = true;
     return isValid;
   }
 
   /** Remaining lease, never more than in Redis; 0 when `isValid()` is false. */
   remainingMs(): number {
-    return this.#hold.remainingMs();
+    return this.#hold.isToldToStop ? 0 : this.#hold.remainingMs();
   }
 
   /**

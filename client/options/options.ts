@@ -14,12 +14,16 @@ import { DEFAULT_RETRY_BASE_MS, DEFAULT_RETRY_CAP_MS, type RetryOptions } from '
 import type { FillRandom } from '../acquire/tokens.js';
 import type { Emitter } from '../emitter/emitter.js';
 import type { SubjectObserver } from '../events/client-event.js';
+import type { HeldLock } from '../hold/held-lock.js';
 import type { LockConnection } from '../redis/lock-connection.js';
 import type { LockTracer } from '../tracing/tracer.js';
 import type { OnWarning } from '../warnings.js';
 import { checkMs, invalidOption, show } from './option-checks.js';
 
-/** The default `maxHoldMs`, as a multiple of `leaseMs`. */
+/** The lease of a `withLock` that names none. The watchdog renews it. */
+const DEFAULT_LEASE_MS = 30_000;
+const DEFAULT_MAX_HOLD_MS = 86_400_000;
+/** The default `maxHoldMs` is a day, or this many leases if that is longer. */
 export const DEFAULT_MAX_HOLD_LEASES = 10;
 /** Default time for which Redis keeps a lock's latest fencing token after a grant that was not released, in ms. */
 export const DEFAULT_FENCE_TTL_MS = 3_600_000;
@@ -34,8 +38,8 @@ export type { LockKey } from '../events/lock-name.js';
 /** How one lock is taken. A value outside its range is refused before anything is sent (`invalid_option`). */
 export interface AcquireOptions {
   /**
-   * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Required, here or in `defaults`. Begin
-   * with twice the P99 duration of the work.
+   * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Default 30 s. Only `withLock` has that
+   * default, and then turns on `watchdog`. `acquire` and `tryAcquire` need this option, here or in `defaults`.
    */
   leaseMs?: number;
   /**
@@ -52,14 +56,14 @@ export interface AcquireOptions {
   deadline?: Date | number;
   /**
    * Ends the wait, with outcome `aborted` and reason `signal`. A lock granted meanwhile is released. The signal never
-   * cancels a release.
+   * cancels a release. The metrics count a call that `AbortSignal.timeout()` ends as timed out.
    */
   signal?: AbortSignal;
   /** The random pauses between attempts: see `RetryOptions`. */
   retry?: RetryOptions;
   /**
    * Renew the lease whenever a third of it has passed, until the work finishes or `maxHoldMs` is reached. Default
-   * false. Work that hangs keeps its lock until `maxHoldMs`.
+   * false. It is on for a `withLock` without `leaseMs`. Work that hangs keeps its lock until `maxHoldMs`.
    */
   watchdog?: boolean;
   /**
@@ -68,8 +72,8 @@ export interface AcquireOptions {
    */
   holdAtLeastMs?: number;
   /**
-   * Longest hold, 1 to 1e10 ms from the grant. Default 10 × lease. At this age renewals end, and the hold counts as
-   * lost. The default limits only the watchdog, and never cuts short a lease that you extended with `renew()`.
+   * Longest hold, 1 to 1e10 ms from the grant. Default 24 h. At this age renewals end, and the hold counts as lost. The
+   * default limits only the watchdog. It is at least ten leases, and never cuts short a lease from `renew()`.
    */
   maxHoldMs?: number;
   /** Ask for a fencing token. Default true. It costs a second key for each lock. */
@@ -170,7 +174,7 @@ export interface CloseOptions {
    */
   workMs?: number;
   /**
-   * How long to wait for the remaining releases, and then again for the last events, in ms. Default 1000. Anything not
+   * How long to wait for the remaining releases, also of leases whose signal `close()` has aborted, and then again for the last events, in ms. Default 1000. Anything not
    * sent by then is lost.
    */
   timeoutMs?: number;
@@ -198,6 +202,8 @@ export interface AcquirePlan {
   readonly form: LockForm | undefined;
   /** Names the owner of a reentrant lock. */
   readonly ownerDigest?: string | undefined;
+  /** The owner's entry of a reentrant lock, in which this call is nested. */
+  readonly outer?: HeldLock;
   /**
    * True for a key of a `multi` lock if a later key has the same resource. Its grant then does not count as a call in
    * the metrics.
@@ -206,6 +212,12 @@ export interface AcquirePlan {
   /** Set for a key of a `multi` lock, because load shedding judges that call once and as a whole. */
   readonly isShed?: boolean;
   readonly observer?: SubjectObserver | undefined;
+}
+
+/** The lock type of a call, and whether the call is a `withLock`. */
+export interface CallKind {
+  readonly form?: LockForm | undefined;
+  readonly isScoped: boolean;
 }
 
 const NO_OPTIONS: AcquireOptions = Object.freeze({});
@@ -217,11 +229,17 @@ const NO_OPTIONS: AcquireOptions = Object.freeze({});
 export function planAcquire(
   options: AcquireOptions = NO_OPTIONS,
   defaults: AcquireDefaults,
-  form?: LockForm,
+  { form, isScoped }: CallKind = { isScoped: false },
 ): AcquirePlan {
   if (typeof options !== 'object' || options === null)
     throw invalidOption(`options must be an object, not ${show(options)}`);
-  const leaseMs = checkLease(pick(options.leaseMs, defaults.leaseMs));
+  const givenLeaseMs = pick(options.leaseMs, defaults.leaseMs);
+  const hasDefaultLease = isScoped && givenLeaseMs === undefined;
+  const watchdog = checkFlag('watchdog', pick(options.watchdog, defaults.watchdog, hasDefaultLease));
+  const holdAtLeastMs = pick(options.holdAtLeastMs, defaults.holdAtLeastMs, 0);
+  // A lease that is not renewed limits the work, so only the user may choose it.
+  const leaseMs = hasDefaultLease && watchdog ? defaultLeaseMs(holdAtLeastMs) : checkLease(givenLeaseMs);
+  const maxHoldMs = pick(options.maxHoldMs, defaults.maxHoldMs);
   const retry = pick(options.retry, defaults.retry);
   const retryBaseMs = retry
     ? checkMs('retry.baseMs', retry.baseMs ?? DEFAULT_RETRY_BASE_MS, 1, MAX_RETRY_MS)
@@ -238,29 +256,25 @@ export function planAcquire(
           MAX_RETRY_MS,
         )
       : DEFAULT_RETRY_CAP_MS,
-    watchdog: checkFlag('watchdog', pick(options.watchdog, defaults.watchdog, false)),
+    watchdog,
     // Limited to the lease, because a crash would end a longer hold early.
-    holdAtLeastMs: checkMs(
-      'holdAtLeastMs, at most leaseMs,',
-      pick(options.holdAtLeastMs, defaults.holdAtLeastMs, 0),
-      0,
-      leaseMs,
-    ),
-    maxHoldMs: checkMs(
-      'maxHoldMs',
-      pick(options.maxHoldMs, defaults.maxHoldMs, leaseMs * DEFAULT_MAX_HOLD_LEASES),
-      1,
-      MAX_DURATION_MS,
-    ),
-    isMaxHoldSet: pick(options.maxHoldMs, defaults.maxHoldMs) !== undefined,
+    holdAtLeastMs: checkMs('holdAtLeastMs, at most leaseMs,', holdAtLeastMs, 0, leaseMs),
+    maxHoldMs:
+      checkOptionalMs('maxHoldMs', maxHoldMs) ??
+      Math.max(DEFAULT_MAX_HOLD_MS, leaseMs * DEFAULT_MAX_HOLD_LEASES),
+    isMaxHoldSet: maxHoldMs !== undefined,
     fence: checkFlag('fence', pick(options.fence, defaults.fence, true)),
     workTimeoutMs: checkOptionalMs('workTimeoutMs', pick(options.workTimeoutMs, defaults.workTimeoutMs)),
     deadline: checkDeadline(options.deadline),
     signal: checkSignal(options.signal),
     resource: checkResource(options.resource),
-    isScoped: false,
+    isScoped,
     form,
   };
+}
+
+function defaultLeaseMs(holdAtLeastMs: number): number {
+  return Math.max(DEFAULT_LEASE_MS, Math.ceil(checkMs('holdAtLeastMs', holdAtLeastMs, 0, MAX_LEASE_MS)));
 }
 
 /**
@@ -271,7 +285,9 @@ export function checkLease(value: unknown): number {
   if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= MAX_LEASE_MS)
     return value;
   if (value === undefined)
-    throw invalidOption('leaseMs is missing: it must be an integer from 1 to 86400000 ms');
+    throw invalidOption(
+      'leaseMs is missing: it must be an integer from 1 to 86400000 ms. Only withLock with the watchdog needs none',
+    );
   throw invalidOption(`leaseMs must be an integer from 1 to ${MAX_LEASE_MS} ms, not ${show(value)}`);
 }
 

@@ -63,9 +63,9 @@ test('a lease shorter than workTimeoutMs causes one warning per resource', async
 
 test('with a watchdog, workTimeoutMs causes a warning only if it exceeds maxHoldMs', async () => {
   const { grant, warnings } = makeBench();
-  await grant('lock:a', { leaseMs: 1000, watchdog: true, workTimeoutMs: 3000 });
+  await grant('lock:a', { leaseMs: 1000, watchdog: true, workTimeoutMs: 30_000 });
   expect(warnings).toEqual([]);
-  await grant('lock:b', { leaseMs: 1000, watchdog: true, workTimeoutMs: 30_000 });
+  await grant('lock:b', { leaseMs: 1000, watchdog: true, maxHoldMs: 10_000, workTimeoutMs: 30_000 });
   expect(warnings.map(({ code }) => code)).toEqual(['max_hold_shorter_than_work']);
 });
 
@@ -217,7 +217,8 @@ test('an event encodes the same before and after the Redis connection closes', a
 
 test('close() aborts waiting acquires, and returns at its timeout when Redis does not reply', async () => {
   const { client, grant, clock, server, log } = makeBench();
-  await grant('lock:b', { leaseMs: 60_000 });
+  const lease = await grant('lock:b', { leaseMs: 60_000 });
+  lease.signal.addEventListener('abort', () => lease.release());
   server.steal('lock:a', 60_000);
   const waiting = client.acquire('lock:a', { leaseMs: 1000, waitMs: 60_000 }).catch((error) => error);
   await clock.settle();
@@ -287,42 +288,36 @@ test('close() waits for the background retry of a release that failed transientl
   expect(client.stats).toMatchObject({ cleanUps: 0, cleanUpsDropped: 0 });
 });
 
-test('close() aborts the signals of all 700 leases, even when Redis replies to no release', async () => {
-  const { client, clock, grant, server } = makeBench();
-  const leases = [];
-  for (let at = 0; at < 700; at += 1) leases.push(await grant(`lock:a:${at}`, { leaseMs: 60_000 }));
-  server.fate = { kind: 'silence' };
-  const closed = client.close({ workMs: 0, timeoutMs: 100 });
-  await clock.advance(200);
-  await closed;
-  expect(leases.every(({ signal }) => signal.aborted)).toBe(true);
-});
-
 test('a closing client rejects an acquire made from a lease’s abort listener', async () => {
   const { client, grant, server } = makeBench();
   const lease = await grant('lock:a', { leaseMs: 60_000 });
   const again = new Promise((resolve) => {
     lease.signal.addEventListener('abort', () => resolve(client.tryAcquire('lock:b', { leaseMs: 60_000 })));
   });
+  lease.signal.addEventListener('abort', () => lease.release());
   await client.close({ workMs: 0 });
   expect(await again).toMatchObject({ outcome: 'aborted', reason: 'closed' });
   expect(server.leftMs('lock:b')).toBeUndefined();
 });
 
-test('after workMs, close() releases unreleased leases, aborts their signals and warns', async () => {
-  const { client, clock, grant, server, warnings } = makeBench();
-  const lease = await grant('lock:a', { leaseMs: 60_000 });
-  const read = await grant('lock:b', { leaseMs: 60_000 });
+test('after workMs, close() aborts the signals of leases from acquire, and keeps renewing their locks', async () => {
+  const { client, clock, grant, server, warnings, log } = makeBench();
+  const lease = await grant('lock:a', { leaseMs: 3000, watchdog: true });
+  const forgotten = await grant('lock:b', { leaseMs: 60_000 });
   expect(lease.signal.aborted).toBe(false);
   const closed = client.close({ workMs: 5000 });
   await clock.advance(4999);
   expect(lease.isValid()).toBe(true);
-  await clock.advance(1);
+  await clock.advance(1001);
   await closed;
-  for (const { signal } of [lease, read]) expect(signal.reason).toMatchObject({ id: 'client_closed' });
-  expect([lease.isValid(), lease.loss]).toEqual([false, undefined]);
-  expect(server.leftMs('lock:a')).toBeUndefined();
-  expect(warnings.map(({ code }) => code)).toEqual(['closed_with_leases']);
+  for (const { signal } of [lease, forgotten]) expect(signal.reason).toMatchObject({ id: 'client_closed' });
+  expect([lease.isValid(), lease.remainingMs(), lease.loss]).toEqual([false, 0, undefined]);
+  expect(warnings.map(({ code }) => code)).toEqual(['closed_at_work']);
+  await clock.advance(20_000);
+  expect([server.leftMs('lock:a'), server.leftMs('lock:b')]).toEqual([expect.any(Number), 34_000]);
+  expect([await lease.release(), await forgotten.release()]).toEqual(Array(2).fill({ outcome: 'released' }));
+  await clock.settle();
+  expect([log.closedWithin, clock.pendingTimers]).toEqual([1000, 0]);
 });
 
 test.each([{ workMs: -1 }, { timeoutMs: Number.NaN }, 10_000 as never])(

@@ -39,7 +39,8 @@ test('30 clients on one connection share one set of listeners, which the last cl
     expect(redis.listenerCount(name)).toBeLessThanOrEqual(2);
   redis.status = 'ready';
   redis.emit('ready');
-  expect((await Promise.all(calls)).every(({ outcome }) => outcome === 'acquired')).toBe(true);
+  for (const result of await Promise.all(calls))
+    expect(result.outcome === 'acquired' && (await result.lease.release())).toEqual({ outcome: 'released' });
   const [last, ...others] = clients;
   await Promise.all(others.map((client) => client.close({ workMs: 0 })));
   expect(redis.listenerCount('close')).toBe(1);

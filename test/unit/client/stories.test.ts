@@ -199,10 +199,15 @@ test('a tryAcquire whose reply was lost returns unknown, and releases the lock i
   expect(client.stats.cleanUps).toBe(0);
 });
 
-test('close() releases a held lock, emits its release event and closes the emitter', async () => {
-  const { client, grant, log, server, clock } = makeBench();
-  await grant();
-  await client.close({ workMs: 0, timeoutMs: 300 });
+test('close() waits for a holder that releases after its signal, and then closes the emitter without a warning', async () => {
+  const { client, grant, log, server, clock, warnings } = makeBench();
+  const lease = await grant();
+  lease.signal.addEventListener('abort', () => clock.setTimer(() => lease.release(), 100));
+  await Promise.all([
+    client.close({ workMs: 0, timeoutMs: 300 }),
+    clock.settle().then(() => clock.advance(100)),
+  ]);
+  expect(warnings).toEqual([]);
   expect(log.story).toEqual(['acquire acquired', 'release released']);
   expect(log.closedWithin).toBe(300);
   expect(server.leftMs('lock:stock:1')).toBeUndefined();

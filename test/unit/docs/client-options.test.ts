@@ -11,11 +11,13 @@ describe('the reference document of client options', () => {
 
   it('states the defaults that acquire, retries and LockClient use', () => {
     const plan = planAcquire({ leaseMs: 1000 }, {});
-    expect(cell('AcquireOptions', 'leaseMs')).toBe('required');
+    expect(cell('AcquireOptions', 'leaseMs')).toBe(
+      `${planAcquire({}, {}, { isScoped: true }).leaseMs / 1000} s`,
+    );
     expect(cell('AcquireOptions', 'waitMs')).toBe(String(plan.waitMs));
     expect(cell('AcquireOptions', 'watchdog')).toBe(String(plan.watchdog));
     expect(cell('AcquireOptions', 'fence')).toBe(String(plan.fence));
-    expect(cell('AcquireOptions', 'maxHoldMs')).toBe(`${plan.maxHoldMs / plan.leaseMs} × lease`);
+    expect(cell('AcquireOptions', 'maxHoldMs')).toBe(`${plan.maxHoldMs / 3_600_000} h`);
     expect(cell('RetryOptions', 'baseMs')).toBe(String(plan.retryBaseMs));
     expect(cell('RetryOptions', 'capMs')).toBe(String(plan.retryCapMs));
     const limits = checkClientLimits({ redis: fakeConnection() });

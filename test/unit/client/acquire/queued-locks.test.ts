@@ -1,54 +1,10 @@
-// Real clients on the model of Redis, in simulated time. Each client stands for a process.
 import { describe, expect, it } from 'vitest';
 import { QueuePace } from '../../../../client/acquire/queue.js';
-import { LockClient, type LockClientOptions } from '../../../../client/index.js';
-import { seededRandom } from '../../../support/clocks.js';
-import { SimulatedConnection, SimulatedProcess, START_MS, Timeline } from '../forms/simulation.js';
-import { ModelRedis } from '../model/model-redis.js';
-import { type Request, replyTo } from '../model/model-wire.js';
+import type { LockClient } from '../../../../client/index.js';
+import { makeSite, ROUND_TRIP_MS } from './site.js';
 
 const KEY = 'lock:a';
 const OPTIONS = { leaseMs: 60_000, waitMs: 60_000 };
-const ROUND_TRIP_MS = 2;
-
-function makeSite() {
-  const time = new Timeline();
-  const clock = new SimulatedProcess(time);
-  const server = new ModelRedis('model', () => (START_MS + time.nowMs) * 1000);
-  const random = seededRandom(1);
-  const attempts: Request[] = [];
-  const link = { delayMs: ROUND_TRIP_MS / 2 };
-  const serve = (request: Request) => {
-    if (request.name === 'acquire') attempts.push(request);
-    return replyTo(server, request);
-  };
-  const fillRandom = (bytes: Buffer) => {
-    for (let at = 0; at < bytes.length; at += 4) bytes.writeUInt32LE(random() * 2 ** 32, at);
-  };
-  const open = (options: Partial<LockClientOptions> = {}) => {
-    const redis = new SimulatedConnection(clock, serve, () => ({
-      fate: 'answered',
-      delayMs: link.delayMs,
-    }));
-    return new LockClient({ redis, clock, random, fillRandom, onWarning: () => {}, ...options });
-  };
-  /** Lets the time pass until the story has ended. */
-  const play = async <Result>(story: () => Promise<Result>): Promise<Result> => {
-    const result = story();
-    await Promise.all([result, time.run(600_000, () => {})]);
-    return result;
-  };
-  return {
-    server,
-    attempts,
-    link,
-    open,
-    play,
-    now: clock.monoMs,
-    wallMs: () => clock.wallMs(),
-    sleep: (ms: number) => clock.sleep(ms),
-  };
-}
 
 const times = <Item>(length: number, make: () => Item) => Array.from({ length }, make);
 
@@ -272,6 +228,7 @@ describe('a call for a lock that its caller holds', () => {
     ['read', 'write'],
     ['multi', 'multi'],
     ['multi', 'plain'],
+    ['reentrant', 'reentrant'],
   ] as const;
   const TRACKED_PAIRS = PAIRS.filter(([outer]) => outer !== 'plain');
   type LockType = (typeof PAIRS)[number][number];
@@ -312,7 +269,7 @@ describe('a call for a lock that its caller holds', () => {
           (error) => [error.message, now() - startMs],
         ),
       );
-      expect(message).toMatch(/waits? for itself.*wait longer/);
+      expect(message).toMatch(/waits? for itself.*owner: lease.*wait longer/);
       expect(tookMs).toBeGreaterThanOrEqual(5000);
     },
   );
@@ -326,27 +283,56 @@ describe('a call for a lock that its caller holds', () => {
   });
 
   it.each(TRACKED_PAIRS)(
-    'inside %s never gets its %s lock when the outer lease ends, and names the self-deadlock',
+    'inside %s gives up its %s lock while the outer lease is safe',
     async (outer, inner) => {
-      const { open, play } = makeSite();
+      const { open, play, sleep } = makeSite();
       const client = open();
-      const nested = () => under(client, inner, {}, () => expect.unreachable());
-      const error = await play(() =>
-        under(client, outer, { leaseMs: 5000 }, nested).catch((thrown) => thrown),
-      );
-      expect(error).toMatchObject({
-        name: 'LeaseLostError',
-        message: expect.stringContaining('waits for itself'),
+      const work = async () => {
+        const error = await under(client, inner, {}, () => expect.unreachable()).catch((thrown) => thrown);
+        await sleep(900);
+        return error;
+      };
+      expect(await play(() => under(client, outer, { leaseMs: 5000 }, work))).toMatchObject({
+        name: 'AcquireTimeoutError',
+        message: expect.stringContaining('wait for itself'),
       });
     },
   );
 
-  it('is not blamed for a loss that comes after it has given up', async () => {
+  it.each([
+    ['late in a fixed lease', {}, 4200, 300],
+    ['under the watchdog', { watchdog: true }, 0, 20_000],
+  ])('gets the lock if it starts %s, and nobody awaits it', async (_, options, beforeMs, afterMs) => {
     const { open, play, sleep } = makeSite();
     const client = open();
-    const work = () => under(client, 'fair', { waitMs: 100 }, () => {}).catch(() => sleep(6000));
-    const error = await play(() => under(client, 'fair', { leaseMs: 5000 }, work).catch((thrown) => thrown));
-    expect(error).toMatchObject({ name: 'LeaseLostError', message: expect.not.stringContaining('itself') });
+    const work = async () => {
+      await sleep(beforeMs);
+      const listener = under(client, 'fair', {}, () => 'granted');
+      await sleep(afterMs);
+      return { listener };
+    };
+    const story = async () => (await under(client, 'fair', { leaseMs: 5000, ...options }, work)).listener;
+    expect(await play(story)).toBe('granted');
+  });
+
+  it.each([
+    ['reads', 'read', (client: LockClient) => client.write.withLock(KEY, OPTIONS, () => {}), KEY],
+    [
+      'other keys',
+      'fair',
+      (client: LockClient) => client.multi.withLock(['lock:0', KEY], OPTIONS, () => {}),
+      'lock:0',
+    ],
+  ] as const)('does not block the %s of other processes', async (_, outer, nested, key) => {
+    const { open, play, sleep } = makeSite();
+    const [client, other] = [open(), open()];
+    const [, result] = await play(() =>
+      Promise.all([
+        under(client, outer, {}, () => nested(client)).catch(() => {}),
+        sleep(2000).then(() => other.read.withLock(key, { leaseMs: 1000 }, () => 'granted')),
+      ]),
+    );
+    expect(result).toBe('granted');
   });
 
   it('gives back a grant that was in flight when the outer lease ended', async () => {
@@ -367,8 +353,8 @@ it('a commit of a released reentrant entry gets a warning only once the outer en
   const codes: string[] = [];
   const { reentrant } = open({ onWarning: ({ code }) => codes.push(code) });
   const inner = await play(() =>
-    reentrant.withLock(KEY, OPTIONS, async () => {
-      const lease = await reentrant.withLock(KEY, OPTIONS, (held) => held);
+    reentrant.withLock(KEY, OPTIONS, async (owner) => {
+      const lease = await reentrant.withLock(KEY, { ...OPTIONS, owner }, (held) => held);
       lease.committed();
       return lease;
     }),

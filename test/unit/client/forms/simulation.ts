@@ -77,7 +77,7 @@ export class SimulatedConnection extends EventEmitter implements LockConnection 
   constructor(
     readonly owner: SimulatedProcess,
     readonly serve: (request: Request) => string,
-    readonly draw: () => { fate: Fate; delayMs: number },
+    readonly draw: () => { fate: Fate; delayMs: number; blockedUntilMs?: number },
   ) {
     super();
   }
@@ -88,9 +88,13 @@ export class SimulatedConnection extends EventEmitter implements LockConnection 
 
   evalsha(sha: string, keys: number, ...args: ScriptArgument[]): Promise<unknown> {
     const request = readRequest(sha, keys, args);
-    const { fate, delayMs } = this.draw();
+    const { fate, delayMs, blockedUntilMs = 0 } = this.draw();
     const { time } = this.owner;
-    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, time.nowMs + delayMs * (fate === 'slow' ? 60 : 1));
+    this.#lastArrivalMs = Math.max(
+      this.#lastArrivalMs,
+      blockedUntilMs,
+      time.nowMs + delayMs * (fate === 'slow' ? 60 : 1),
+    );
     return new Promise((resolve, reject) =>
       time.at(this.#lastArrivalMs, () => {
         if (fate === 'request lost') return;

@@ -3,6 +3,7 @@ import { FORGET_AFTER_MS } from '../../../../client/hold/hold.js';
 import { makeBench } from '../lock-bench.js';
 
 const KEY = 'lock:stock:1';
+const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 
 describe('the built-in default of maxHoldMs', () => {
   test.each([
@@ -10,9 +11,10 @@ describe('the built-in default of maxHoldMs', () => {
     [true, 'max_hold'],
   ])('does not shorten a lease that renew() has extended (watchdog: %s)', async (watchdog, by) => {
     const { grant, clock } = makeBench();
-    const lease = await grant(KEY, { leaseMs: 100, watchdog });
-    expect(await lease.renew(3000)).toEqual({ outcome: 'renewed', remainingMs: 3000 });
-    await clock.advance(2999);
+    const lease = await grant(KEY, { leaseMs: HOUR_MS, watchdog });
+    await clock.advance(1000);
+    expect(await lease.renew(DAY_MS)).toEqual({ outcome: 'renewed', remainingMs: DAY_MS });
+    await clock.advance(DAY_MS - 1);
     expect(lease.isValid()).toBe(true);
     await clock.advance(1);
     expect(lease.loss?.by).toBe(by);
@@ -28,12 +30,16 @@ describe('the built-in default of maxHoldMs', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('ends leases that the watchdog keeps renewing, and warns only once for all of them', async () => {
-    const { grant, clock, warnings } = makeBench({ defaults: { leaseMs: 100, watchdog: true } });
-    const leases = [await grant(KEY, {}), await grant('lock:stock:2', {})];
-    await clock.advance(1000);
-    expect(leases.map(({ loss }) => loss?.by)).toEqual(['max_hold', 'max_hold']);
-    expect(warnings).toEqual([{ code: 'default_max_hold', message: expect.stringContaining('maxHoldMs') }]);
+  test.each([
+    [HOUR_MS, DAY_MS],
+    [3 * HOUR_MS, 30 * HOUR_MS],
+  ])('ends the renewals of a lease of %i ms after %i ms', async (leaseMs, limitMs) => {
+    const { grant, clock } = makeBench();
+    const lease = await grant(KEY, { leaseMs, watchdog: true });
+    await clock.advance(limitMs - 1);
+    expect(lease.isValid()).toBe(true);
+    await clock.advance(1);
+    expect(lease.loss?.by).toBe('max_hold');
   });
 });
 
@@ -81,11 +87,4 @@ describe('leases that expire without a release', () => {
     await clock.advance(FORGET_AFTER_MS);
     expect([client.stats.held, warnings]).toEqual([1, []]);
   });
-});
-
-test('close() warns when it releases a lease that its caller has not released', async () => {
-  const { grant, client, warnings } = makeBench();
-  await grant();
-  await client.close({ workMs: 0 });
-  expect(warnings.map(({ code }) => code)).toEqual(['closed_with_leases']);
 });
