@@ -44,7 +44,7 @@ function manifest() {
       },
       './package.json': './package.json',
     },
-    // Older versions lack the named export `Redis`.
-    peerDependencies: { ioredis: '^5.2.5 || ^6.0.0' },
+    // With auto-pipelining, older versions resend a command before their SELECT, which grants a lock in database 0.
+    peerDependencies: { ioredis: '^5.3.1 || ^6.0.0' },
   };
 }

@@ -166,7 +166,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   #unanswered(waitedMs: number): RedisFailure {
     return this.#state === 'waiting'
       ? connectionNotReady(waitedMs, this.#context.gate.lastError)
-      : commandTimedOut(waitedMs);
+      : this.#withNodeError(commandTimedOut(waitedMs));
   }
 
   #sendNow(nowMs: number): void {
@@ -185,7 +185,16 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   #explain(error: unknown): RedisFailure {
     const failure = explainFailure(error);
     if (this.#wasEnded) return { ...failure, notDone: true };
-    return this.#context.redisRuns.current === this.#sentOn ? failure : { ...failure, notDone: false };
+    if (this.#context.redisRuns.current === this.#sentOn) return failure;
+    return this.#withNodeError({ ...failure, notDone: false });
+  }
+
+  /** Names a node's certificate as the cause. The application's own Cluster only tries other nodes until it gives up. */
+  #withNodeError(failure: RedisFailure): RedisFailure {
+    const error =
+      this.#sentOn === this.#context.redisRuns.current ? undefined : this.#sentOn?.certificateError;
+    const isVague = failure.reason === 'connection' || failure.reason === 'command_timeout';
+    return error && isVague ? { ...explainFailure(error), notDone: false } : failure;
   }
 
   #failed(failure: RedisFailure, receivedMs: number): Answer<Reply> {

@@ -3,7 +3,7 @@
 import type { Command, Redis } from 'ioredis';
 import type { ScriptConnection } from '../../lua/connection.js';
 import { clearTimeout, setTimeout } from '../scheduling/real-time.js';
-import { databaseOf, isConnected, isMock, type LockConnection } from './lock-connection.js';
+import { databaseOf, isConnected, isInHandoff, isMock, type LockConnection } from './lock-connection.js';
 import { ReconnectPace } from './reconnect-pace.js';
 import { isFailedSelect, replyDiscarded, selectFailed } from './redis-errors.js';
 
@@ -17,7 +17,7 @@ const CHECKS = new WeakMap<object, DatabaseCheck>();
 
 /** True when a command would be written at once, and would run in the database that the connection asks for. */
 export function isReady(connection: LockConnection): boolean {
-  return isConnected(connection) && isInDatabase(connection);
+  return isConnected(connection) && !isInHandoff(connection) && isInDatabase(connection);
 }
 
 /** False while an open socket of the connection may be in another database than the one it asks for. */

@@ -73,6 +73,12 @@ export function isConnected(connection: LockConnection): boolean {
   return stream?.writable !== false;
 }
 
+/** True while ioredis moves the connection to another endpoint for an announced maintenance, and sends nothing. */
+export function isInHandoff(connection: LockConnection): boolean {
+  const { maintenanceManager } = connection as { maintenanceManager?: { isWritePaused?(): boolean } };
+  return maintenanceManager?.isWritePaused?.() === true;
+}
+
 /** Recognises ioredis-mock, which has no status and is always ready. */
 export function isMock(connection: LockConnection): boolean {
   return connection.status === undefined;

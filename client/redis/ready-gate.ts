@@ -1,6 +1,7 @@
 import { withRealTicks } from '../scheduling/real-time.js';
 import { DATABASE_CHECKED, DatabaseCheck, isInDatabase, isReady } from './database-check.js';
 import { isEnded, type LockConnection } from './lock-connection.js';
+import { causeOfClusterError, isRefusedHandshake } from './redis-errors.js';
 
 export interface GateWaiter {
   /** The connection is ready: send now. */
@@ -79,6 +80,7 @@ export class ReadyGate {
     this.#connection.on(DATABASE_CHECKED, this.#onChecked);
     this.#connection.on('end', this.#onEnd);
     this.#connection.on('error', this.#onError);
+    this.#connection.on('node error', this.#onNodeError);
   }
 
   #unlisten(): void {
@@ -86,10 +88,16 @@ export class ReadyGate {
     this.#connection.off(DATABASE_CHECKED, this.#onChecked);
     this.#connection.off('end', this.#onEnd);
     this.#connection.off('error', this.#onError);
+    this.#connection.off('node error', this.#onNodeError);
   }
 
   readonly #onError = (error: Error): void => {
-    this.#lastError = error;
+    this.#lastError = causeOfClusterError(error);
+  };
+
+  /** A Cluster whose ready check meets a refusing node emits no `error`. */
+  readonly #onNodeError = (error: Error): void => {
+    if (isRefusedHandshake(error)) this.#lastError = error;
   };
 
   readonly #onChecked = (): void => {

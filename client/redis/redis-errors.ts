@@ -24,7 +24,7 @@ const PERMANENT_REASONS: ReadonlySet<RedisReason> = new Set<RedisReason>([
 ]);
 
 /** ioredis's own errors that are raised before anything is written or queued. */
-const NEVER_WRITTEN = /enableOfflineQueue options is false|in subscriber mode/;
+const NEVER_WRITTEN = /enableOfflineQueue (options )?is false|in subscriber mode/;
 const CONNECTION_TEXT =
   /connection is closed|connection close|enableOfflineQueue|max retries per request|cluster redirections|slots cache|startup nodes|sentinels|socket|connect|cluster is|disconnect|subscriber mode/i;
 
@@ -81,6 +81,22 @@ export function connectionNotReady(limitMs: number, error?: Error): RedisFailure
     `The connection to Redis was not ready within ${Math.round(limitMs)} ms; nothing was sent`,
   );
   return { reason: 'connection', notDone: true, cause };
+}
+
+/** Whether one side refused the other's certificate, so that Redis has read no command from that socket. */
+export function isCertificateError(error: Error): boolean {
+  return 'code' in error && !('syscall' in error) && /certificate|alert unknown ca/i.test(error.message);
+}
+
+/** Whether a server was reached, but the login or a certificate was refused. */
+export function isRefusedHandshake(error: Error): boolean {
+  return error.name === 'ReplyError' ? reasonOfReply(error.message) === 'no_auth' : isCertificateError(error);
+}
+
+/** The error of Redis or the socket behind a Cluster's "Failed to refresh slots cache", or else the error itself. */
+export function causeOfClusterError(error: Error): Error {
+  const { lastNodeError: cause } = error as { lastNodeError?: Error | null };
+  return cause && (cause.name === 'ReplyError' || 'code' in cause) ? cause : error;
 }
 
 /** Whether an error that a connection emitted is Redis's reply to SELECT. */
@@ -143,6 +159,7 @@ function explainReply(message: string, cause: unknown): RedisFailure {
 function explainTransport(error: Error, cause: unknown): RedisFailure {
   const hidden = replyInside(error.message);
   if (hidden !== undefined) return { reason: hidden, notDone: false, cause };
+  if (isCertificateError(error)) return { reason: 'connection', notDone: true, cause };
   const isSystemError = 'code' in error && typeof error.code === 'string';
   const isConnection =
     isSystemError ||

@@ -1,5 +1,6 @@
 import { isClusterNode } from '../../contract/cluster-mode.js';
 import type { LockConnection } from './lock-connection.js';
+import { isCertificateError } from './redis-errors.js';
 
 /**
  * The period from one connect to the next disconnect, in which the client talks to one Redis process. The server's
@@ -13,6 +14,8 @@ export class RedisRun {
    * replied, for a proxy without a `run_id`, and on a cluster node.
    */
   hasAllKeys = false;
+  /** The certificate error of a Cluster's node, whose removal then ends this run. */
+  certificateError: Error | undefined;
   /** In a Cluster, replies may come from several servers, so their times are never compared. */
   readonly #isCluster: boolean;
 
@@ -41,6 +44,7 @@ export class RedisRuns {
     this.#current = new RedisRun(connection);
     if (connection.isCluster) {
       connection.on('-node', this.#begin);
+      connection.on('node error', this.#onNodeError);
       return;
     }
     connection.on('ready', this.#askForId);
@@ -55,12 +59,17 @@ export class RedisRuns {
   /** Removes the listeners from the connection. */
   stop(): void {
     this.#connection.off('-node', this.#begin);
+    this.#connection.off('node error', this.#onNodeError);
     this.#connection.off('ready', this.#askForId);
     this.#connection.off('close', this.#begin);
   }
 
   readonly #begin = (): void => {
     this.#current = new RedisRun(this.#connection);
+  };
+
+  readonly #onNodeError = (error: Error): void => {
+    if (isCertificateError(error)) this.#current.certificateError = error;
   };
 
   readonly #askForId = (): void => {

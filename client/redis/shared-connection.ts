@@ -1,3 +1,4 @@
+import { keepSlotErrors } from './cluster-errors.js';
 import type { LockConnection } from './lock-connection.js';
 import { ReadyGate } from './ready-gate.js';
 import { RedisRuns } from './redis-run.js';
@@ -5,6 +6,7 @@ import { RedisRuns } from './redis-run.js';
 interface Shared {
   readonly redisRuns: RedisRuns;
   readonly gate: ReadyGate;
+  readonly stopKeepingErrors: () => void;
   clients: number;
 }
 
@@ -15,10 +17,11 @@ const SHARED = new WeakMap<LockConnection, Shared>();
 export function shareConnection(
   redis: LockConnection,
   servers: readonly LockConnection[],
-): Omit<Shared, 'clients'> {
+): Pick<Shared, 'redisRuns' | 'gate'> {
   const shared = SHARED.get(redis) ?? {
     redisRuns: new RedisRuns(redis),
     gate: new ReadyGate(redis, servers),
+    stopKeepingErrors: keepSlotErrors(redis),
     clients: 0,
   };
   SHARED.set(redis, shared);
@@ -34,4 +37,5 @@ export function leaveConnection(redis: LockConnection): void {
   if (shared.clients > 0) return;
   SHARED.delete(redis);
   shared.redisRuns.stop();
+  shared.stopKeepingErrors();
 }

@@ -25,7 +25,7 @@ afterAll(async () => {
   dir.remove();
 });
 
-describe.each(['5.2.5', '5', '6'])('the client’s package beside ioredis %s', (version) => {
+describe.each(['5.3.1', '5', '6'])('the client’s package beside ioredis %s', (version) => {
   let application: string;
   let added: string[];
   const node = (...args: string[]) =>
@@ -56,6 +56,10 @@ describe.each(['5.2.5', '5', '6'])('the client’s package beside ioredis %s', (
 
   it('takes locks, and provides every export through both import and require()', async () => {
     expect((await node('locks.mjs')).split(' ')).toEqual(Object.keys(client).toSorted());
+  });
+
+  it('grants no lock in database 0 when auto-pipelining resends an acquire of another database', async () => {
+    expect(await node('resend.mjs')).toBe('0 keys in database 0');
   });
 
   it('has types that compile in strict mode for both ES modules and CommonJS', async () => {

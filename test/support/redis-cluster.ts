@@ -17,8 +17,8 @@ export interface RedisClusterOptions {
   masters?: number;
   /** Default 0. */
   replicasPerMaster?: number;
-  /** Options of every node. */
-  server?: RedisServerOptions;
+  /** Options of every node, or a function that returns those of the next node. */
+  server?: RedisServerOptions | (() => Promise<RedisServerOptions>);
 }
 
 /** A running Redis cluster of one test. */
@@ -35,7 +35,7 @@ export interface RedisCluster {
 
 /** Starts the nodes, joins them, and waits until every node says `cluster_state:ok` and knows its replicas. */
 export async function startCluster(options: RedisClusterOptions = {}): Promise<RedisCluster> {
-  const { masters = 3, replicasPerMaster = 0 } = options;
+  const { masters = 3, replicasPerMaster = 0, server } = options;
   const nodes: ClusterNode[] = [];
   const clients = new Set<Cluster>();
   const stop = async () => {
@@ -44,7 +44,7 @@ export async function startCluster(options: RedisClusterOptions = {}): Promise<R
   };
   try {
     for (let count = masters * (1 + replicasPerMaster); count > 0; count -= 1)
-      nodes.push(await startNode(options.server));
+      nodes.push(await startNode(typeof server === 'function' ? await server() : server));
     await join(nodes, masters);
   } catch (error) {
     await stop();
