@@ -135,7 +135,7 @@ function watchdogRunaway(): Proof[] {
       stillAt: 90,
       firesAt: 97,
       labels: { ...labels, sign: 'renewals' },
-      says: 'the P99 of renewals per hold is 200; the default maxHoldMs allows 30.',
+      says: 'the P99 of renewals per hold is 200.',
       silent: {
         'every hold was renewed nearly 100 times': histogram('redis_lock_renewals_per_hold', AT_RESOURCE, {
           '50': () => 0,

@@ -197,6 +197,8 @@ export class Uses {
     if (libraryById(library)?.discover?.isLeader) return known('leader');
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
+    // The lock client's watchdog renews hung work for a day, so a key with an id is not excused as a leader's.
+    if (hasClient && !group.isFixed) return learned('mutex');
     return learned(isRenewed && habit.isKept(key) ? 'leader' : 'mutex');
   }
 }
