@@ -5,7 +5,8 @@ import { startSite } from '../../harness/site.js';
 export const scenario: Scenario = {
   title: 'Reentrant: locked code takes its own lock again',
   story: `Work under a lock calls a function that takes the same lock. The plain lock refuses its own holder. The reentrant
-    lock lets it in with the same fencing token, and keeps others out until the outer work has ended.`,
+    lock lets in a call that passes the outer lease, with the same fencing token, and keeps others out until the outer
+    work has ended.`,
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);
@@ -16,7 +17,7 @@ export const scenario: Scenario = {
 
     const key = 'lock:reentrant:1';
     await a.reentrant.withLock(key, PATIENT, async (outer) => {
-      await a.reentrant.withLock(key, { leaseMs: 1 }, (inner) => {
+      await a.reentrant.withLock(key, { leaseMs: 1, owner: outer }, (inner) => {
         lab.expect('reentrant: entries', inner.holders, 2);
         lab.expect('reentrant: both have the same fencing token', inner.fence === outer.fence, true);
       });

@@ -12,17 +12,15 @@ const RUNAWAY_SECONDS = (30 * WATCHED.leaseMs) / 1000;
 export const scenario: Scenario = {
   title: "A watchdog keeps a stuck holder's lock",
   story: `A's work hangs under two locks with a lease of 2 s, and its watchdog goes on renewing. The client gives
-    one lock up at its default limit of ten leases. For the other the limit is raised to months, so B never gets it.`,
+    one lock up at its maxHoldMs of 20 s. The other has the default limit of a day, so it blocks B and gets a ticket.`,
   isLong: true,
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);
     const [a, b] = [await workers.process('A'), await workers.client('B')];
 
-    // Without earlier holds, a renewed lock is taken for a leader's.
-    for (let hold = 0; hold < 3; hold += 1) await (await b.acquire(UNLIMITED, PATIENT)).release();
-    await a.ask('acquire', { key: UNLIMITED, ...WATCHED, maxHoldMs: 1e10 });
-    const stuck = await a.ask('acquire', { key: LIMITED, ...WATCHED });
+    await a.ask('acquire', { key: UNLIMITED, ...WATCHED });
+    const stuck = await a.ask('acquire', { key: LIMITED, ...WATCHED, maxHoldMs: 20_000 });
     const next = await b.acquire(LIMITED, PATIENT);
     await next.release();
     lab.measure('with the limit, B enters after', grantGapMs(stuck.fence, next.fence), 'ms');
