@@ -12,7 +12,7 @@ const { REDIS_URL = 'redis://127.0.0.1:6379', EXPORTER_URL = 'http://127.0.0.1:9
 const redis = createLockConnection({ url: REDIS_URL });
 const locks = new LockClient({ redis, emitter: createHttpEmitter({ app: 'outbox', url: EXPORTER_URL }) });
 
-// A dead leader is replaced after leaseMs. By default renewals end after ten leases, so maxHoldMs is at its maximum.
+// A dead leader is replaced after leaseMs. A leader may work for more than a day, so maxHoldMs is at its maximum.
 const options = { leaseMs: 10_000, watchdog: true, maxHoldMs: 1e10 };
 
 const stopping = new AbortController();

@@ -65,10 +65,9 @@ const server = createServer(async (request, response) => {
   const [, item] = /^\/orders\/(\d+)$/.exec(request.url ?? '') ?? [];
   if (request.method !== 'POST' || item === undefined) return void response.writeHead(404).end();
   const key = String(request.headers['idempotency-key'] || randomUUID());
-  const options = { leaseMs: 10_000, waitMs: 2000 };
   const { status, text } = await locks
     // The lock is named lock:KIND:ID, so all items share the resource "stock" in metrics and alerts.
-    .withLock(`lock:stock:${item}`, options, (lease) => sell(lease, `example:stock:${item}`, key))
+    .withLock(`lock:stock:${item}`, { waitMs: 2000 }, (lease) => sell(lease, `example:stock:${item}`, key))
     .catch((error) => {
       // A lost lock pages, but the answer of finished work stands, because the fence has checked its write.
       if (error instanceof LeaseLostError && error.result) return error.result;

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { ROOT, run } from '../package/install.js';
+import { ROOT } from '../package/install.js';
 import { httpGet } from '../support/http.js';
 import { type ChildHandle, spawnChild } from '../support/processes.js';
 import { signalProcess } from '../support/signal-process.js';
 import { PATIENCE_MS, within } from '../support/wait-for.js';
 import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
-import { installed, type Site, startSite } from './site.js';
+import { compileForNest, installed, type Site, startSite } from './site.js';
 
 const PAGE = readMarkdown(ROOT, 'docs/platforms.md');
 const { platform, arch } = process;
@@ -75,10 +75,7 @@ describe.each(RUNTIMES)('the packed client on $name', ({ name, program, args, en
 describe('the manual’s NestJS provider', () => {
   beforeAll(async () => {
     writeFileSync(join(site.folder, 'lock-service.cts'), codeBlocks(PAGE, 'ts')[0] ?? '');
-    const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-    const options = ['--strict', '--skipLibCheck', '--target', 'es2023', '--module', 'nodenext'];
-    const forNest = ['--types', 'node', '--experimentalDecorators', '--emitDecoratorMetadata'];
-    await run(process.execPath, [tsc, ...options, ...forNest, 'nest.cts'], site.folder);
+    await compileForNest(site, 'nest.cts');
   });
   beforeEach(() => site.redis.del('lock:checkout:1', 'lock:job:1'));
 
@@ -140,4 +137,10 @@ it('the manual’s function has its calls and failures counted, also concurrent 
   const busy = await start(process.execPath, ['invoke.mjs', ...orderIds]);
   expect(await busy.stdout.next(/./)).toBe(orderIds.map((id) => `shipped ${id}`).join());
   await expect.poll(counts).toEqual([2 + orderIds.length, 1]);
+});
+
+it('the manual’s function returns the result of finished work that lost its lock, and fails for work that stopped', async () => {
+  writeFileSync(join(site.folder, 'function.mjs'), codeBlocks(PAGE, 'js').join(''));
+  const instance = await start(process.execPath, ['invoke.mjs', 'lost', 'stopped']);
+  expect(await instance.stdout.next(/./)).toBe('shipped lost,LeaseLostError');
 });

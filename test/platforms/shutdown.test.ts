@@ -3,13 +3,13 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { Agent, get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { ROOT, run } from '../package/install.js';
+import { ROOT } from '../package/install.js';
 import { httpGet } from '../support/http.js';
 import { spawnChild } from '../support/processes.js';
 import { signalProcess } from '../support/signal-process.js';
 import { PATIENCE_MS, within } from '../support/wait-for.js';
 import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
-import { type Site, startSite } from './site.js';
+import { compileForNest, type Site, startSite } from './site.js';
 
 /** One request pauses at each of these points around its lock. */
 const REQUESTS = ['before', 'under', 'after'];
@@ -21,10 +21,7 @@ beforeAll(async () => {
   const [provider = '', jobs = ''] = codeBlocks(readMarkdown(ROOT, 'docs/platforms.md'), 'ts');
   writeFileSync(join(site.folder, 'lock-service.ts'), provider);
   writeFileSync(join(site.folder, 'jobs.ts'), jobs);
-  const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-  const options = ['--strict', '--skipLibCheck', '--target', 'es2023', '--module', 'nodenext'];
-  const forNest = ['--types', 'node', '--experimentalDecorators', '--emitDecoratorMetadata'];
-  await run(process.execPath, [tsc, ...options, ...forNest, 'nest-jobs.ts'], site.folder);
+  await compileForNest(site, 'nest-jobs.ts');
 
   const [, section = ''] = readMarkdown(ROOT, 'docs/client.md').split('## Ending the process');
   const [handler] = codeBlocks(section, 'js');

@@ -46,7 +46,7 @@ function deadLinks(page: string, markdown: string): string[] {
   });
 }
 
-it.each(['README.md', 'README.zh.md', 'SECURITY.md', ...pages])(
+it.each(['README.md', 'README.zh.md', 'CHANGELOG.md', 'SECURITY.md', ...pages])(
   'every relative link in %s points to an existing file and heading',
   (page) => {
     expect(deadLinks(page, read(page))).toEqual([]);
@@ -86,6 +86,7 @@ it('every link and image in the npm package’s docs points to a file or folder 
   const packed = await packedAmong([
     'README.md',
     'README.zh.md',
+    'CHANGELOG.md',
     'SECURITY.md',
     'LICENSE',
     ...pages,
