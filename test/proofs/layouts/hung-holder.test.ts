@@ -10,7 +10,7 @@ import type { Workload } from './workload.js';
 const LENGTH_MS = 22 * MINUTE;
 const END_S = (START_MS + LENGTH_MS) / SECOND - 5;
 /** The lease of a `withLock` without options. */
-const RENEWED = { leaseMs: 30_000, watchdog: true, maxHoldMs: 86_400_000 };
+const RENEWED = { leaseMs: 30_000, watchdog: true };
 const HANG = { ...RENEWED, atMs: 2 * MINUTE, workMs: 2 * LENGTH_MS, pods: 'a' };
 const CALLER = { ...RENEWED, everyMs: 3000, workMs: 20, waitMs: 1000 };
 const LEADER = { ...RENEWED, everyMs: 5000, workMs: 2 * LENGTH_MS, maxHoldMs: 1e10 };
