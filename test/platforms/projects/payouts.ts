@@ -17,7 +17,7 @@ export async function ship(id: string, lease: Lease): Promise<string | undefined
   const firstTry = tried.has(id) ? undefined : id;
   tried.add(id);
   if (firstTry === 'stopped') await lose(lease);
-  if (firstTry === 'nested') await others.withLock('lock:rate:1', lose);
+  if (firstTry === 'nested') await others.withLock('lock:rate:1', {}, lose);
   lease.signal.throwIfAborted();
   payments.push(id);
   if (id === 'slow') {
