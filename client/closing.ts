@@ -30,7 +30,9 @@ export async function closeClient(context: ClientContext, limits: Required<Close
     for (const hold of holds.list()) hold.forgetAtExpiry();
     const allReleased = holds.whenEmpty().then(() => cleanUp.whenDone());
     if (workMs > 0) await withinTime(allReleased, workMs, clock);
-    const ending = holds.list().filter((hold) => hold.isSettled || !isInWithLock(hold, context));
+    const ending = holds
+      .list()
+      .filter((hold) => hold.isSettled || (hold.isHeld && !isInWithLock(hold, context)));
     const reason = new RedisLockError('client_closed', 'The lock client is closing', {
       remedy: 'End the work and release the lease.',
     });

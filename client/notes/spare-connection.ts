@@ -2,6 +2,7 @@ import type { Cluster, Redis } from 'ioredis';
 import { NOTES_KEY } from '../../contract/loss-notes.js';
 import { keySlot } from '../../lua/key-slot.js';
 import { DatabaseCheck, isReady, selectedDatabaseOf } from '../redis/database-check.js';
+import { ignoreErrorsAfterDisconnect } from '../redis/late-socket-errors.js';
 import type { LockConnection } from '../redis/lock-connection.js';
 import { clearTimeout, REAL_CLOCK, setTimeout } from '../scheduling/real-time.js';
 
@@ -105,6 +106,7 @@ export class SpareConnection {
     const redis = original.duplicate({ ...OWN_OPTIONS, db: selectedDatabaseOf(original) });
     // The check needs no stop, because its timer ends with the socket.
     DatabaseCheck.watch(redis);
+    ignoreErrorsAfterDisconnect(redis);
     this.#spare = { original, redis };
     redis.on('error', () => {}).on('connect', () => redis.stream.unref());
     redis.on('end', () => {

@@ -117,7 +117,7 @@ describe('a reentrant lock', () => {
   it('can be re-entered inside its work, with the same fencing token and without shortening the lease', async () => {
     const { reentrant } = locks();
     await reentrant.withLock(KEY, {}, async (outer) => {
-      await reentrant.withLock(KEY, { leaseMs: 10 }, (inner) => {
+      await reentrant.withLock(KEY, { leaseMs: 10, owner: outer }, (inner) => {
         expect([outer.holders, inner.holders, inner.fence]).toEqual([1, 2, outer.fence]);
         expect(inner.remainingMs()).toBeGreaterThan(30_000);
       });

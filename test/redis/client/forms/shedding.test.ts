@@ -16,12 +16,16 @@ it.each(['reentrant', 'read'] as const)(
       redis.disconnect();
       await server.stop();
     });
-    const result = await locks[type].withLock('lock:order:1', OPTIONS, async () => {
+    const result = await locks[type].withLock('lock:order:1', OPTIONS, async (owner) => {
       await locks.withLock('lock:order:2', { leaseMs: 5000 }, () => sleep(600));
       expect(await locks[type].tryAcquire('lock:order:3', { leaseMs: 5000 })).toMatchObject({
         reason: 'shed',
       });
-      return locks[type].withLock('lock:order:1', OPTIONS, () => 'booked');
+      return locks[type].withLock(
+        'lock:order:1',
+        { ...OPTIONS, ...(type === 'reentrant' && { owner }) },
+        () => 'booked',
+      );
     });
     expect(result).toBe('booked');
   },

@@ -43,11 +43,12 @@ describe('work that has lost its lock', () => {
     'detects the loss when it re-enters its %s lock, and reports an overlap only if another client took the key (other client: %s)',
     async (form, other) => {
       const locks = newClient()[form];
-      const work = locks.withLock(KEY, LONG, async () => {
+      const work = locks.withLock(KEY, LONG, async (owner) => {
+        const nested = { ...LONG, ...(form === 'reentrant' && { owner }) };
         await server.client().del(KEY);
         const lease = other === 'nobody' ? undefined : await newClient().write.acquire(KEY, LONG);
         if (other === 'came and went') await lease?.release();
-        await Promise.all([1, 2].map(() => locks.withLock(KEY, LONG, mustNotRun)));
+        await Promise.all([1, 2].map(() => locks.withLock(KEY, nested, mustNotRun)));
       });
       await expect(work).rejects.toMatchObject({ by: 'check', overlapped: other !== 'nobody' });
     },
@@ -77,12 +78,13 @@ test.each([0, 60_000])(
   async (workMs) => {
     const client = newClient();
     const { reentrant } = client;
-    await reentrant.withLock(KEY, LONG, async () => {
-      const kept = await reentrant.acquire(KEY, LONG);
-      const inFlight = reentrant.withLock(KEY, LONG, () => 'debit');
+    await reentrant.withLock(KEY, LONG, async (owner) => {
+      const nested = { ...LONG, owner };
+      const kept = await reentrant.acquire(KEY, nested);
+      const inFlight = reentrant.withLock(KEY, nested, () => 'debit');
       const closing = client.close({ workMs });
       if (workMs === 0) await closing;
-      expect([await inFlight, await reentrant.withLock(KEY, LONG, () => 'credit')]).toEqual([
+      expect([await inFlight, await reentrant.withLock(KEY, nested, () => 'credit')]).toEqual([
         'debit',
         'credit',
       ]);
@@ -121,10 +123,16 @@ test('a retry with the same owner gets the reentrant lock that a hung attempt lo
 test('a long renewal of an inner reentrant lease also extends the default maxHoldMs of the outer lease', async () => {
   const clock = new FakeClock();
   const { client, redis } = realClient(server, { clock, commandTimeoutMs: 600_000 });
-  const options = { leaseMs: 9000, watchdog: true };
+  const hourMs = 3_600_000;
+  const options = { leaseMs: hourMs, watchdog: true };
   await client.reentrant.withLock(KEY, options, async (outer) => {
-    await client.reentrant.withLock(KEY, options, (inner) => inner.renew(200_000));
-    for (let round = 0; round < 35; round += 1) await clock.advance(3000).then(() => redis.info('server'));
+    const pass = async (hours: number) => {
+      for (let step = 0; step < hours * 3; step += 1)
+        await clock.advance(hourMs / 3).then(() => redis.info('server'));
+    };
+    await pass(2);
+    await client.reentrant.withLock(KEY, { ...options, owner: outer }, (inner) => inner.renew(24 * hourMs));
+    await pass(23);
     expect(outer.isValid()).toBe(true);
   });
 });

@@ -161,7 +161,7 @@ export class History {
       async (lease: Lease): Promise<void> => {
         if (depth === 0) return await workAs(owner ?? call)(lease);
         this.#referee.began(lease, owner ?? call);
-        await client.reentrant.withLock(KEY, { leaseMs: 20 }, enter(depth - 1));
+        await client.reentrant.withLock(KEY, { leaseMs: 20, owner: lease }, enter(depth - 1));
       };
     return client.reentrant.withLock(KEY, { ...options, ...(owner && { owner }) }, enter(call.depth));
   }

@@ -139,7 +139,7 @@ export class ModelProcess {
       mayBeRenewed: step.watchdog,
     };
     truth.holds.push(hold);
-    if (this.closing !== undefined) this.#settle(hold);
+    if (this.closing !== undefined) this.release(hold);
     if (step.workMs !== undefined) this.#work(hold, step.workMs);
     onGrant(hold);
   }
@@ -168,10 +168,11 @@ export class ModelProcess {
   }
 
   close(timeoutMs: number): void {
-    for (const hold of this.#parts.truth.holds) if (hold.process === this.#parts.index) this.#settle(hold);
     this.closing ??= this.client.close({ workMs: 0, timeoutMs }).then(() => {
       this.isClosed = true;
     });
+    for (const hold of this.#parts.truth.holds)
+      if (hold.process === this.#parts.index && hold.settled === undefined) this.release(hold);
   }
 
   /** Encodes and hands on what has gathered. */

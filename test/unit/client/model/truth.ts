@@ -33,7 +33,7 @@ export interface TrueHold {
   readonly lease: Lease;
   /** The client told of the grant. */
   readonly acquiredAtMs: number;
-  /** The client's process asked for the release, or closed its client. */
+  /** The client's process asked for the release. */
   settled: { order: number; atMs: number } | undefined;
   releases: number;
   /** A renewal was asked for, by hand or by a watchdog: then its end is not plain. */
