@@ -4,13 +4,13 @@
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import type { GivenUp } from '../model/source-states.js';
 import type { Surroundings } from '../sources/redis-sources.js';
+import { SharedStreams } from '../sources/watch/shared-streams.js';
 import type { Store } from '../store/store.js';
 import type { InferencePlugin } from '../store/stores.js';
 import { DiscoveryManager } from './discovery/discovery-manager.js';
 import { Overload } from './overload/overload.js';
 import { connectInference, type SourceTools } from './sources.js';
 import { StoreInference } from './store-inference.js';
-import { SharedStreams } from './watch/shared-streams.js';
 
 export interface InferenceSurroundings extends Surroundings, Pick<SourceTools, 'startDrain'> {
   /**

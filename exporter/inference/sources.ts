@@ -5,18 +5,18 @@ import { discovers } from '../config/settings.js';
 import type { Observation } from '../model/events.js';
 import { asPart } from '../model/internal-errors.js';
 import type { WatchPort } from '../model/source-states.js';
+import { DeposedMaster } from '../sources/failover/deposed-master.js';
 import type { Followers, SampledRedis } from '../sources/redis-sources.js';
+import type { WatchShedding } from '../sources/watch/follower.js';
+import { makeWatch } from '../sources/watch/setup.js';
+import type { SharedStreams } from '../sources/watch/shared-streams.js';
+import type { LiveWatch } from '../sources/watch/watch.js';
 import { ConnectionWatch } from './connections/connection-watch.js';
 import type { TimingNeed } from './connections/node-connections.js';
-import { DeposedMaster } from './failover/deposed-master.js';
 import type { ShownHolds } from './holds/shown-holds.js';
 import type { StartDrain } from './trace/drain-worker.js';
 import type { KeyUses, TracePort, Tracing } from './trace/events.js';
 import { makeTracing } from './trace/tracing.js';
-import type { WatchShedding } from './watch/follower.js';
-import { makeWatch } from './watch/setup.js';
-import type { SharedStreams } from './watch/shared-streams.js';
-import type { LiveWatch } from './watch/watch.js';
 
 /** Callbacks through which the sources report to their store and query its state. */
 export interface InferencePorts {

@@ -4,6 +4,7 @@ import { needsInference, policiesOf, type Settings, sampledBy, storeOfDatabase }
 import type { Metrics } from '../metrics/metrics.js';
 import type { OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
+import { Quota } from '../model/quota.js';
 import type { ReportPort, StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
 import type { NotedDatabases } from '../sources/notes/note-search.js';
@@ -13,7 +14,7 @@ import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
 import type { RedisEvents } from './events/redis-events.js';
 import type { Inference } from './inference-port.js';
-import { MemoryLimits, Quota } from './limits.js';
+import { MemoryLimits } from './limits.js';
 import { freedByPerson } from './losses/freed-by-person.js';
 import { ServerIncidents } from './losses/incidents.js';
 import type { Server, StoreState } from './state.js';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../contract/clock.js';
-import { ChangeStream } from '../../exporter/inference/watch/change-stream.js';
-import { Quota } from '../../exporter/store/limits.js';
+import { Quota } from '../../exporter/model/quota.js';
+import { ChangeStream } from '../../exporter/sources/watch/change-stream.js';
 
 /** A stream that no other store shares. */
 export function loneStream(clock: Clock): ChangeStream {

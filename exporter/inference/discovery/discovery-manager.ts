@@ -2,8 +2,8 @@ import { serverKey } from '../../config/redis-url.js';
 import { discovers, type Settings } from '../../config/settings.js';
 import { groupBy } from '../../model/basics.js';
 import { createLog } from '../../model/log.js';
+import { accessKey } from '../../sources/watch/shared-streams.js';
 import type { StoreInference } from '../store-inference.js';
-import { accessKey } from '../watch/shared-streams.js';
 import { DiscoveryLoop, type DiscoveryLoopContext, type ScanReport } from './discovery-loop.js';
 
 interface Member {

@@ -12,7 +12,7 @@ import { type LateHolderSigns, lateHolderSigns } from '../../libraries/late-hold
 import { selectedPatterns } from '../../libraries/selection.js';
 import { aclLine, DISCOVER_RIGHTS, type Purpose } from '../../redis/rights.js';
 import type { KeysRead } from '../../redis/scan.js';
-import { choosePrefixes, MAX_PREFIXES } from '../watch/watched-prefixes.js';
+import { choosePrefixes, MAX_PREFIXES } from '../../sources/watch/watched-prefixes.js';
 import type { LockCandidate } from './candidate.js';
 import type { Gap } from './keyspace-scan.js';
 import { isStuck, type Plan } from './plan.js';

@@ -3,7 +3,7 @@
 
 import { LIBRARIES } from '../../libraries/all.js';
 import { MAX_INNER_STARS, matcherOf, prefixOf, readPattern } from '../../libraries/patterns.js';
-import { foundPrefix, joinPrefixes, MAX_PREFIXES } from '../watch/watched-prefixes.js';
+import { foundPrefix, joinPrefixes, MAX_PREFIXES } from '../../sources/watch/watched-prefixes.js';
 import { isDataUnderLockPattern } from './judge.js';
 import { type Choice, MAX_IGNORED_EACH } from './plan.js';
 import type { KeyFamily } from './seen-keys.js';

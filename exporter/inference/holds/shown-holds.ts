@@ -7,9 +7,9 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { ClientEvent, ObservedEvent, ObservedGrant } from '../../model/events.js';
 import type { TracedEvent } from '../../model/traced-events.js';
 import { hasCompanionExpiry, isExclusive, type KnownKey } from '../../sources/keys/known-key.js';
+import type { ReadPolicy, ShownKey, SidecarPort } from '../../sources/watch/postponed.js';
 import type { ResourceRecord } from '../../store/resources/record.js';
 import { mayHaveSidecars } from '../../store/troubles/sampled-store.js';
-import type { ReadPolicy, ShownKey, SidecarPort } from '../watch/postponed.js';
 import type { HoldsContext } from './context.js';
 
 /**

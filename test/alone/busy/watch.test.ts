@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { readPattern } from '../../../exporter/libraries/patterns.js';
 import type { WatchReason } from '../../../exporter/model/source-states.js';
 import { singleServer } from '../../../exporter/redis/deployment.js';
-import { startWatch } from '../../redis/exporter/inference/watch/start-watch.js';
 import { connectNode, type TestSamplerOptions } from '../../redis/exporter/sources/sweep/start-sampler.js';
+import { startWatch } from '../../redis/exporter/sources/watch/start-watch.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
-import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
+import { Quota } from '../../../../exporter/model/quota.js';
+import { MemoryLimits } from '../../../../exporter/store/limits.js';
 import { makeMetrics } from '../../../unit/exporter/metrics/page-reader.js';
 import { makeStore } from '../../../unit/exporter/store/make-store.js';
 

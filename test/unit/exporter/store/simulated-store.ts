@@ -4,10 +4,11 @@ import { type WholeFinding, wholeFinding } from '../../../../exporter/findings/l
 import { answersFrom } from '../../../../exporter/http/answers.js';
 import { createInference } from '../../../../exporter/inference/plugin.js';
 import { createLog } from '../../../../exporter/model/log.js';
+import { Quota } from '../../../../exporter/model/quota.js';
 import { connectSources } from '../../../../exporter/sources/redis-sources.js';
 import { intervalSchedule } from '../../../../exporter/sources/schedule.js';
 import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
-import { MemoryLimits, Quota } from '../../../../exporter/store/limits.js';
+import { MemoryLimits } from '../../../../exporter/store/limits.js';
 import { statusOfStores } from '../../../../exporter/store/queries/status.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { Store } from '../../../../exporter/store/store.js';

@@ -6,11 +6,11 @@ import { savedDiscoverySchema } from '../../../../../exporter/inference/discover
 import { StoreDiscovery } from '../../../../../exporter/inference/discovery/store-discovery.js';
 import { TimeBudget } from '../../../../../exporter/inference/discovery/time-budget.js';
 import type { DeletedHold } from '../../../../../exporter/inference/trace/events.js';
-import { WatchedPrefixes } from '../../../../../exporter/inference/watch/watched-prefixes.js';
 import { LiveSelection } from '../../../../../exporter/libraries/live-selection.js';
 import { prefixPattern } from '../../../../../exporter/libraries/patterns.js';
 import { createLog } from '../../../../../exporter/model/log.js';
 import { asJavaString } from '../../../../../exporter/model/serialized.js';
+import { WatchedPrefixes } from '../../../../../exporter/sources/watch/watched-prefixes.js';
 import { Coverage } from '../../../../../exporter/store/resources/coverage.js';
 import {
   bytes,

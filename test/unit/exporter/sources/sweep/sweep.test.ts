@@ -4,7 +4,7 @@ import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
 import { runSweep } from '../../../../../exporter/sources/sweep/sweep.js';
 import { FakeClock } from '../../../../support/clocks.js';
-import { SimulatedRedis, Wire } from '../../inference/watch/simulated-redis.js';
+import { SimulatedRedis, Wire } from '../watch/simulated-redis.js';
 
 it('a scan records for each lock when the command that read it was sent, not when the next one was', async () => {
   const clock = new FakeClock(0, 0);

@@ -3,8 +3,8 @@
 // give more precise times.
 
 import type { Clock, Timer } from '../../../contract/clock.js';
-import { type Disturbances, STALL_MS } from '../../sources/keys/disturbances.js';
-import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
+import { type Disturbances, STALL_MS } from '../keys/disturbances.js';
+import { msToMultiple, SLOW_TICK_MS } from '../schedule.js';
 
 /**
  * Interval between pings at each pace. It limits how precisely a change can be dated, which matters most around a

@@ -4,8 +4,8 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { KeyReading } from '../../../lua/exporter/sampling-scripts.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
-import type { KeyspaceView } from '../../sources/keys/keyspace.js';
-import { isRunning, type KnownKey, type ReadingTime } from '../../sources/keys/known-key.js';
+import type { KeyspaceView } from '../keys/keyspace.js';
+import { isRunning, type KnownKey, type ReadingTime } from '../keys/known-key.js';
 
 /** Summary of the messages by key name: the number of writes, and whether any may have removed the key. */
 type Changes = ReadonlyMap<string, { readonly writes: number; readonly hasEnd: boolean }>;

@@ -4,7 +4,7 @@ import { READY_MS } from '../../redis/connection.js';
 import { isSameData } from '../../redis/data-set.js';
 import type { ConnectedNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
-import { NodeSweeper } from '../../sources/sweep/node-sweeper.js';
+import { NodeSweeper } from '../sweep/node-sweeper.js';
 import { NodeWatch, type NodeWatchOptions, type OldMaster } from '../watch/node-watch.js';
 import { DeposedHolds, type DeposedHoldsOptions } from './deposed-holds.js';
 

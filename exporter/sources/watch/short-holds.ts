@@ -1,4 +1,4 @@
-import { type ChangeTime, LATE_MS } from '../../sources/keys/expired-or-released.js';
+import { type ChangeTime, LATE_MS } from '../keys/expired-or-released.js';
 
 /**
  * Delay before a short hold is counted. It gives our lock client time to report the hold itself, and the exporter time

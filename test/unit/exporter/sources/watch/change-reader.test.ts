@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ChangeReader } from '../../../../../exporter/inference/watch/change-reader.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
+import { ChangeReader } from '../../../../../exporter/sources/watch/change-reader.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { ObservedEvents } from '../../../../support/observed-events.js';
 import { SimulatedRedis, Wire } from './simulated-redis.js';

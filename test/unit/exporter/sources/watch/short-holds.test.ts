@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ShortHolds } from '../../../../../exporter/inference/watch/short-holds.js';
 import { isLate } from '../../../../../exporter/sources/keys/expired-or-released.js';
+import { ShortHolds } from '../../../../../exporter/sources/watch/short-holds.js';
 import { atOnce } from '../../../../support/observed-events.js';
 
 const heard = (monoMs: number, writes: number) => ({ ...atOnce({ monoMs, serverUs: 0 }), writes });

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { NodeWatch } from '../../../../../exporter/inference/watch/node-watch.js';
 import { ALL_KEYS } from '../../../../../exporter/libraries/patterns.js';
 import type { SampledNode } from '../../../../../exporter/redis/deployment.js';
 import { StepFailure } from '../../../../../exporter/redis/errors.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
+import { NodeWatch } from '../../../../../exporter/sources/watch/node-watch.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { loneStream } from '../../../../support/lone-stream.js';
 

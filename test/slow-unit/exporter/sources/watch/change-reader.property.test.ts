@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ChangeReader } from '../../../../../exporter/inference/watch/change-reader.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
+import { ChangeReader } from '../../../../../exporter/sources/watch/change-reader.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { ObservedEvents } from '../../../../support/observed-events.js';
 import { runs } from '../../../../support/properties.js';
-import { SimulatedRedis, Wire } from '../../../../unit/exporter/inference/watch/simulated-redis.js';
+import { SimulatedRedis, Wire } from '../../../../unit/exporter/sources/watch/simulated-redis.js';
 
 const STORY_MS = 4000;
 const ms = (min: number, max: number) => fc.integer({ min, max });

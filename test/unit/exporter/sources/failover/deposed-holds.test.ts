@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { DeposedHolds } from '../../../../../exporter/inference/failover/deposed-holds.js';
 import type { ObservedEvent } from '../../../../../exporter/model/events.js';
+import { DeposedHolds } from '../../../../../exporter/sources/failover/deposed-holds.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
 import type { LiveKey } from '../../../../../lua/exporter/sampling-scripts.js';

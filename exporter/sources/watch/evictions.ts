@@ -7,7 +7,7 @@ import {
   readNotificationFlags,
   type Subscription,
 } from '../../redis/subscription.js';
-import type { KeyspacePart } from '../../sources/keys/known-key.js';
+import type { KeyspacePart } from '../keys/known-key.js';
 
 /** For this long after Redis has evicted any key, a lock that disappears before its expiry has an unknown outcome. */
 const EVICTING_MS = 5000;

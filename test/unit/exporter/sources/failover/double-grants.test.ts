@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { DoubleGrants, type Master } from '../../../../../exporter/inference/failover/double-grants.js';
 import type { ObservedEvent } from '../../../../../exporter/model/events.js';
+import { DoubleGrants, type Master } from '../../../../../exporter/sources/failover/double-grants.js';
 
 type Step = `${Master} ${'grants' | 'renew' | 'release' | 'expired'} ${string}`;
 

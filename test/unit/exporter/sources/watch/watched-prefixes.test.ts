@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { choosePrefixes, WatchedPrefixes } from '../../../../../exporter/inference/watch/watched-prefixes.js';
 import { readPattern } from '../../../../../exporter/libraries/patterns.js';
+import { choosePrefixes, WatchedPrefixes } from '../../../../../exporter/sources/watch/watched-prefixes.js';
 
 const numbered = (count: number, end: string) => Array.from({ length: count }, (_, at) => `p${at}:${end}`);
 

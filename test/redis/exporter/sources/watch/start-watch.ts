@@ -1,10 +1,10 @@
 import { expect, vi } from 'vitest';
 import { systemClock } from '../../../../../contract/clock.js';
-import { LiveWatch, type LiveWatchOptions } from '../../../../../exporter/inference/watch/watch.js';
 import { lockKeys, prefixPattern, readPattern } from '../../../../../exporter/libraries/patterns.js';
 import type { WatchPort, WatchReason } from '../../../../../exporter/model/source-states.js';
 import type { Deployment } from '../../../../../exporter/redis/deployment.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
+import { LiveWatch, type LiveWatchOptions } from '../../../../../exporter/sources/watch/watch.js';
 import { loneStream } from '../../../../support/lone-stream.js';
 import { ObservedEvents } from '../../../../support/observed-events.js';
 import { waitFor } from '../../../../support/wait-for.js';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../../contract/lock-id.js';
-import { NodeWatch } from '../../../../../exporter/inference/watch/node-watch.js';
 import { UNREAD } from '../../../../../exporter/libraries/lock-reader.js';
 import { ALL_KEYS } from '../../../../../exporter/libraries/patterns.js';
 import type { ObservedEvent } from '../../../../../exporter/model/events.js';
@@ -8,6 +7,7 @@ import type { DataSet } from '../../../../../exporter/redis/data-set.js';
 import type { SampledNode } from '../../../../../exporter/redis/deployment.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
+import { NodeWatch } from '../../../../../exporter/sources/watch/node-watch.js';
 import { FakeClock } from '../../../../support/clocks.js';
 import { loneStream } from '../../../../support/lone-stream.js';
 import { SimulatedRedis } from '../watch/simulated-redis.js';

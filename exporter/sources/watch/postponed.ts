@@ -3,9 +3,9 @@
 // It also delays them for holds that sidecars measure. One read then shows that such a hold is over, instead of two.
 
 import { BoundedMap } from '../../model/bounded-map.js';
-import type { ChangeTime } from '../../sources/keys/expired-or-released.js';
-import { type KeyspaceView, UNREAD_OFFSET } from '../../sources/keys/keyspace.js';
-import type { KeyspacePart, KnownKey, LockReading } from '../../sources/keys/known-key.js';
+import type { ChangeTime } from '../keys/expired-or-released.js';
+import { type KeyspaceView, UNREAD_OFFSET } from '../keys/keyspace.js';
+import type { KeyspacePart, KnownKey, LockReading } from '../keys/known-key.js';
 import { addChange, type Change, type Postponement } from './change.js';
 import { RecurringKeys } from './recurring-keys.js';
 import type { ServerClock } from './server-clock.js';

@@ -9,11 +9,11 @@ import { US_PER_MS } from '../../model/basics.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { KEYS_PER_QUERY, type QueryReply } from '../../redis/queries.js';
-import { ExpiryQueue } from '../../sources/expiry-queue.js';
-import type { Disturbances } from '../../sources/keys/disturbances.js';
-import { type ChangeTime, isLate } from '../../sources/keys/expired-or-released.js';
-import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../../sources/keys/interruption.js';
-import type { KeyspaceView } from '../../sources/keys/keyspace.js';
+import { ExpiryQueue } from '../expiry-queue.js';
+import type { Disturbances } from '../keys/disturbances.js';
+import { type ChangeTime, isLate } from '../keys/expired-or-released.js';
+import { INTERRUPTED_MS, type InterruptedHold, type Interruption } from '../keys/interruption.js';
+import type { KeyspaceView } from '../keys/keyspace.js';
 import {
   expiryMonoMs,
   hasCompanionExpiry,
@@ -21,7 +21,7 @@ import {
   KeyspacePart,
   type KnownKey,
   type ReadingTime,
-} from '../../sources/keys/known-key.js';
+} from '../keys/known-key.js';
 import { addChange, type Change, joinChanges } from './change.js';
 import { judgeFlush } from './flush.js';
 import { PingPace } from './ping-pace.js';

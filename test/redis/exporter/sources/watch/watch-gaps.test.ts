@@ -5,7 +5,7 @@ import { singleServer } from '../../../../../exporter/redis/deployment.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
 import { type RedisServer, startRedis } from '../../../../support/redis-server.js';
 import { waitFor } from '../../../../support/wait-for.js';
-import { connectNode } from '../../sources/sweep/start-sampler.js';
+import { connectNode } from '../sweep/start-sampler.js';
 import { type Seen, startWatch, type TestWatchOptions } from './start-watch.js';
 
 const LONG_MS = 600_000;

@@ -12,7 +12,7 @@ import { startCluster } from '../../../../support/redis-cluster.js';
 import { startSentinel } from '../../../../support/redis-sentinel.js';
 import { startRedis } from '../../../../support/redis-server.js';
 import { waitFor } from '../../../../support/wait-for.js';
-import { connectNode } from '../../sources/sweep/start-sampler.js';
+import { connectNode } from '../sweep/start-sampler.js';
 import { startWatch } from './start-watch.js';
 
 let ended: (() => unknown)[] = [];

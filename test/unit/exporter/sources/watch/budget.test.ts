@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ChangeRate, WatchAccount, WatchBudget } from '../../../../../exporter/inference/watch/budget.js';
+import { ChangeRate, WatchAccount, WatchBudget } from '../../../../../exporter/sources/watch/budget.js';
 
 const CALM = { setAside: [], returned: [] };
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { serverKey } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
-import { Quota } from '../../store/limits.js';
+import { Quota } from '../../model/quota.js';
 import { ChangeStream } from './change-stream.js';
 import type { NodeWatchOptions } from './node-watch.js';
 

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../contract/clock.js';
 import { libraryById } from '../../libraries/all.js';
 import type { DroppedEvent, ExpiredEvent, Observation, ObservedEvent } from '../../model/events.js';
-import type { DropCause, EmitEvent } from '../../sources/keys/hold-follower.js';
-import type { KeyspaceView } from '../../sources/keys/keyspace.js';
-import { isExclusive } from '../../sources/keys/known-key.js';
+import type { DropCause, EmitEvent } from '../keys/hold-follower.js';
+import type { KeyspaceView } from '../keys/keyspace.js';
+import { isExclusive } from '../keys/known-key.js';
 import type { UnreadGrant } from '../watch/change-reader.js';
 import { DoubleGrants, type Master } from './double-grants.js';
 
