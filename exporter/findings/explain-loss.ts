@@ -1,10 +1,8 @@
 // Derives the cause and the damage of a loss of our lock client, for every view. The sources only record facts. The
 // client knows what happened to itself, and the exporter what happened to the key and to Redis.
 
-import { isUnanswered } from '../../contract/loss-advice.js';
 import {
   causeOfLoss,
-  hasReachedMaxHold,
   isFoundByTimer,
   type LossFacts,
   lastLeaseFromMs,
@@ -12,10 +10,10 @@ import {
 } from '../../contract/loss-cause.js';
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
 import { US_PER_MS } from '../model/basics.js';
-import type { IncidentKind, Stall, TimeSpan } from '../model/events.js';
 import { type Cause, wasSeenRemoved } from './causes.js';
 import { protectionAt, timeAt } from './damage.js';
 import type { CauseFacts } from './finding.js';
+import { FAILOVER_ERRORS, ofIncident } from './incident-cause.js';
 import type { RecordedFinding, SeenAround, SeenOfLoss, ShownFinding } from './shown-finding.js';
 import type { TimelineEntry } from './timeline.js';
 
@@ -24,23 +22,8 @@ import type { TimelineEntry } from './timeline.js';
  * request, so by Redis's clock even the release that follows a deadline can come before the end of the lease.
  */
 export const EARLY_REMOVAL_MS = 500;
-/** The watch reads a key at the end of its lease. If that read gets no reply, it has timed out this much later. */
-export const OVERDUE_READ_MS = 3000;
-/** Error of an incident's time, because INFO is read about every second, and gives the uptime in whole seconds. */
-const ERROR_MS = 1500;
-/** After a stall, Redis may answer the work this long before the exporter notices its own reply. */
-const NOTICE_MS = 500;
-/** A client may move to the new master this long before the exporter leaves the old one. */
-const SWITCH_MS = 5000;
 /** An old master may go on granting locks for this long after a failover, until the Sentinels demote it. */
 const TWO_MASTERS_MS = 30_000;
-/** Errors with which Redis refuses renewals during a failover, and also while it starts or moves a slot. */
-const FAILOVER_ERRORS = ['readonly', 'cluster_down', 'master_down'];
-const INCIDENT_ERRORS = [...FAILOVER_ERRORS, 'loading', 'moved'];
-
-type Explanation = Partial<
-  Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
->;
 
 /**
  * Returns the finding as it is shown. One without `seen` keeps its cause and its suspect time, because an earlier run has
@@ -90,58 +73,8 @@ function ofKey(finding: ShownFinding, seen: SeenOfLoss): Partial<ShownFinding> {
     ? timeAt(finding, Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)))
     : undefined;
   const isSooner = freedUs !== undefined && freedUs < (suspectFromUs ?? Infinity);
-  // Release 0.4 would page for a saved finding without `publishedAs`.
+  // The next run would page for a saved finding without `publishedAs`.
   return { cause: 'deleted', publishedAs, ...(isSooner && { suspectFromUs: freedUs }) };
-}
-
-/** An incident of Redis replaces the cause only if it explains what the client measured. Times are monotonic. */
-function ofIncident({ cause, work }: ShownFinding, loss: LossFacts, around: SeenAround): Explanation {
-  const { stall, failover, incidents } = around;
-  // Only slow work needs so exact a time. A new master whose clock is ahead also looks like a long transit, and must
-  // not move a loss out of its failover.
-  const lostMs = around.lostMs - (cause === 'slow_work' ? around.transitMs : 0);
-  const grantMs = lostMs - loss.sinceGrantMs;
-  const fromMs = grantMs + lastLeaseFromMs(loss);
-  const untilMs = Math.min(lostMs, fromMs + loss.leaseMs);
-  const began = (kind: IncidentKind, afterMs: number, beforeMs: number) =>
-    incidents.some((one) => one.kind === kind && one.atMs >= afterMs && one.atMs <= beforeMs);
-  const hasFailover = failover && fromMs <= failover.untilMs && untilMs >= failover.fromMs - SWITCH_MS;
-  // The new process of a restart may have started only after the lease.
-  const stalled = (by?: Stall): Explanation => ({
-    cause: 'stall',
-    ...(by && { stallMs: lengthOf(by), ...(by.node && { stalledNode: by.node }) }),
-    ...(began('restart', fromMs, Math.max(untilMs, by?.untilMs ?? 0) + ERROR_MS) && { hasRestarted: true }),
-  });
-  if (cause === 'deleted' || cause === 'server_changed') {
-    if (hasFailover) return { cause: 'failover', failover: 'missing' };
-    if (began('restart', fromMs - ERROR_MS, untilMs + ERROR_MS)) return { cause: 'restart' };
-    return began('flush', fromMs, untilMs + ERROR_MS) ? { cause: 'flush' } : {};
-  }
-  const { renewalError = 'connection', isConnectionClosed } = loss;
-  if (isConnectionClosed) return {};
-  if (cause === 'renewal_failed' && (isUnanswered(renewalError) || INCIDENT_ERRORS.includes(renewalError))) {
-    if (hasFailover) return { cause: 'failover', failover: 'expired' };
-    if (!stall || stall.untilMs < fromMs)
-      return began('outage', fromMs, untilMs) || began('restart', fromMs, untilMs) ? stalled() : {};
-    // A Redis that pauses only writes still answers pings, so the exporter notices it later than the client.
-    const [sentMs, endMs] = [fromMs - around.transitMs, untilMs - around.transitMs];
-    if (stall.fromMs > endMs && stall.fromMs <= endMs + OVERDUE_READ_MS)
-      return stalled({ ...stall, fromMs: sentMs });
-    // A watchdog outlasts a shorter stall.
-    const silentMs = Math.min(stall.untilMs, untilMs) - Math.max(stall.fromMs, fromMs);
-    return silentMs >= (untilMs - fromMs) / 2 ? stalled(stall) : {};
-  }
-  if (cause !== 'slow_work' || hasReachedMaxHold(loss) || !stall) return {};
-  if (stall.fromMs > untilMs || stall.untilMs < untilMs) return {};
-  // The work is taken to have waited for Redis if its lease ended in the stall, and it ended right after that stall.
-  const lateMs = work ? grantMs + work.endMs - stall.untilMs : -Infinity;
-  // This work would have outlasted its lease without the stall too.
-  if (lateMs > untilMs - stall.fromMs) return {};
-  return lateMs >= -NOTICE_MS && lateMs <= ERROR_MS ? stalled(stall) : { stallMs: lengthOf(stall) };
-}
-
-function lengthOf({ fromMs, untilMs }: TimeSpan): number {
-  return Math.round(untilMs - fromMs);
 }
 
 /** The hold's ages at which its lease ended and its key was seen gone, and whether that was well before. */
