@@ -19,7 +19,9 @@ export const FAILOVER_ERRORS = ['readonly', 'cluster_down', 'master_down'];
 /** Redis also refuses renewals while it starts or moves a slot. */
 const INCIDENT_ERRORS = [...FAILOVER_ERRORS, 'loading', 'moved'];
 
-type Explanation = Partial<Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>>;
+type Explanation = Partial<
+  Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
+>;
 
 /** What the client saw: its key was gone within the lease, Redis did not renew it, or the work took too long. */
 type Symptom = 'key_gone' | 'not_renewed' | 'slow_work';
@@ -34,7 +36,10 @@ interface Facts extends Pick<SeenAround, 'stall' | 'failover' | 'incidents' | 't
 /** The explanations of each symptom. The first row that gives one decides. */
 const EXPLANATIONS: readonly (readonly [Symptom, (facts: Facts) => Explanation | false | undefined])[] = [
   ['key_gone', (facts) => hasFailover(facts) && { cause: 'failover', failover: 'missing' }],
-  ['key_gone', (facts) => began(facts, 'restart', { beforeMs: ERROR_MS, afterMs: ERROR_MS }) && { cause: 'restart' }],
+  [
+    'key_gone',
+    (facts) => began(facts, 'restart', { beforeMs: ERROR_MS, afterMs: ERROR_MS }) && { cause: 'restart' },
+  ],
   ['key_gone', (facts) => began(facts, 'flush', { afterMs: ERROR_MS }) && { cause: 'flush' }],
   ['not_renewed', (facts) => hasFailover(facts) && { cause: 'failover', failover: 'expired' }],
   ['not_renewed', (facts) => wasDown(facts) && stalled(facts)],
@@ -120,7 +125,13 @@ function mention(stall: Stall | undefined): Explanation | undefined {
 }
 
 function blame(facts: Facts, stall: Stall | undefined): Explanation | undefined {
-  return stall && { ...stalled(facts, stall.untilMs), ...mention(stall), ...(stall.node && { stalledNode: stall.node }) };
+  return (
+    stall && {
+      ...stalled(facts, stall.untilMs),
+      ...mention(stall),
+      ...(stall.node && { stalledNode: stall.node }),
+    }
+  );
 }
 
 /** The new process of a restart may have started only after the lease, so a restart until `endMs` counts. */

@@ -330,3 +330,9 @@ it('any order of the same evidence gives one finding and one outcome, and counts
     { numRuns: 400 },
   );
 });
+
+it('counts a loss once when a failover is noticed after its proof, and a report follows', async () => {
+  expect(await judge(['only sender', 'lapse', 'missing', 'report'], 'always')).toMatchObject([
+    { kind: 'lost' },
+  ]);
+});
