@@ -1,5 +1,5 @@
 import { isQueued, tokenSuffix } from '../../contract/forms.js';
-import { MINIMUM_HOLD_MARK } from '../../contract/token-mark.js';
+import { FINITE_WORK_MARK, MINIMUM_HOLD_MARK } from '../../contract/token-mark.js';
 import type { AcquireArgs } from '../../lua/arguments.js';
 import { helperKeys } from '../../lua/forms/helper-keys.js';
 import type { ClientContext } from '../client-context.js';
@@ -22,7 +22,7 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
   const args: AcquireArgs = {
     key: name.key,
     fenceKey: plan.fence ? name.fenceKey : null,
-    token: context.tokens.next(plan.holdAtLeastMs > 0 ? MINIMUM_HOLD_MARK : ''),
+    token: context.tokens.next(markOf(plan)),
     leaseMs: plan.leaseMs,
     fenceTtlMs,
     fenceLife:
@@ -41,4 +41,9 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
     maxWaiters: queue.maxWaiters,
   };
   return args;
+}
+
+function markOf({ holdAtLeastMs, watchdog, isMaxHoldSet }: AcquirePlan): string {
+  if (holdAtLeastMs > 0) return MINIMUM_HOLD_MARK;
+  return watchdog && !isMaxHoldSet ? FINITE_WORK_MARK : '';
 }

@@ -1,5 +1,5 @@
 import { ownerDigest } from '../../contract/lock-id.js';
-import { hasMinimumHold } from '../../contract/token-mark.js';
+import { hasMinimumHold, isFiniteWork } from '../../contract/token-mark.js';
 import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { OwnerInfo } from '../model/events.js';
 import type { Holder } from './holders.js';
@@ -23,6 +23,8 @@ export interface LockFacts {
   readonly reports: RecognisedLock['reports'];
   /** Our lock client acquired the lock with `holdAtLeastMs`, so its key may stay after the release. Default false. */
   readonly hasMinimumHold?: boolean;
+  /** Our lock client renews the lock for work that is meant to end, and not for a leader. Default false. */
+  readonly isFiniteWork?: boolean;
   readonly companions: readonly Companion[];
   /** No holder was found, and the content was too large to read in full. See {@link RecognisedLock}. */
   readonly isTooLarge: boolean;
@@ -102,6 +104,7 @@ export class LockReader {
         isTooLarge: false,
         ...(isExclusiveHash && { isExclusiveHash }),
         ...(holders.some(({ token }) => hasMinimumHold(token)) && { hasMinimumHold: true }),
+        ...(holders.some(({ token }) => isFiniteWork(token)) && { isFiniteWork: true }),
       }),
       ...end,
     };
@@ -120,7 +123,7 @@ export class LockReader {
   #intern(facts: LockFacts): LockFacts {
     const { library, holders, owner, reports } = facts;
     if (owner !== undefined || holders !== 1) return facts;
-    const name = `${library} ${reports} ${facts.hasMinimumHold}`;
+    const name = `${library} ${reports} ${facts.hasMinimumHold} ${facts.isFiniteWork}`;
     const shared = this.#plainFacts.get(name);
     if (shared === undefined) this.#plainFacts.set(name, facts);
     return shared ?? facts;

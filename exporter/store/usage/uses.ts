@@ -34,6 +34,7 @@ interface UsedKey {
   readonly key: string | undefined;
   readonly library?: string | undefined;
   readonly isRenewed: boolean;
+  readonly isFiniteWork?: boolean | undefined;
 }
 
 type KeyEvent = Pick<ObservedEnd, 'resource' | 'key'> & Partial<ObservedEnd> & { readonly kind: string };
@@ -67,7 +68,8 @@ export class Uses {
     const { resource, name: key, facts, isRenewed, leftMs } = known;
     const group = this.#groups.get(known) ?? groupOf(key, { hasLease: leftMs !== null });
     this.#groups.set(known, group);
-    const use = this.#decide({ resource, key, library: facts.library, isRenewed }, group);
+    const { library, isFiniteWork } = facts;
+    const use = this.#decide({ resource, key, library, isRenewed, isFiniteWork }, group);
     if (!group.isFixed) return use;
     // A sidecar has no groups, because it sees no releases in Redis.
     const { habits } = this.#context.coverage.of(resource);
@@ -180,7 +182,7 @@ export class Uses {
     return isKnown || hasShown(use, group, habit) ? use : undefined;
   }
 
-  #decide({ resource, key, library, isRenewed }: UsedKey, group: KeyGroup): KeyUse {
+  #decide({ resource, key, library, isRenewed, isFiniteWork }: UsedKey, group: KeyGroup): KeyUse {
     const { clock, coverage, ownPolicyOf } = this.#context;
     const { kind, holdLimitMs } = ownPolicyOf(resource);
     const { habits, hasClient } = coverage.of(resource);
@@ -197,8 +199,8 @@ export class Uses {
     if (libraryById(library)?.discover?.isLeader) return known('leader');
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
-    // The lock client's watchdog renews hung work for a day, so a key with an id is not excused as a leader's.
-    if (hasClient && !group.isFixed) return learned('mutex');
+    // A key without an id keeps the benefit of the doubt, because the first run of a nightly job looks like a hang.
+    if (isFiniteWork && !group.isFixed) return learned('mutex');
     return learned(isRenewed && habit.isKept(key) ? 'leader' : 'mutex');
   }
 }

@@ -22,7 +22,7 @@ const WORKLOAD: Workload = {
     { ...CALLER, key: 'busy:1' },
     { ...CALLER, key: 'first:1', pods: 'b', during: { fromMs: 3 * MINUTE, untilMs: Infinity } },
     { ...LEADER, key: 'scheduler:all' },
-    { ...LEADER, key: 'shard:leader:1' },
+    { ...LEADER, key: 'shard:3' },
   ],
   incidents: [
     { ...HANG, key: 'busy:1', waitMs: 1000 },
