@@ -15,15 +15,19 @@ const PLUGINS: Readonly<Record<string, string>> = {
   table: 'Table',
 };
 
-/** Every generated file: its path below `dashboards/`, and its text. The same sources always give the same texts. */
+/** The dashboards for provisioning: each file's name, and its text. The same sources always give the same texts. */
 export function dashboardFiles(): Map<string, string> {
+  return filesOf((dashboard) => dashboard);
+}
+
+/** The files that the command `dashboards` writes. */
+export function importFiles(): Map<string, string> {
+  return filesOf(forImport);
+}
+
+function filesOf(variant: (dashboard: ClassicDashboard) => object): Map<string, string> {
   const dashboards = dashboardSources().map(buildDashboard);
-  return new Map([
-    ...dashboards.map((dashboard) => [`generated/${dashboard.uid}.json`, jsonText(dashboard)] as const),
-    ...dashboards.map(
-      (dashboard) => [`import/${dashboard.uid}.json`, jsonText(forImport(dashboard))] as const,
-    ),
-  ]);
+  return new Map(dashboards.map((dashboard) => [`${dashboard.uid}.json`, jsonText(variant(dashboard))]));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { type Command, CommandError, UsageError } from './command.js';
 import { anyText, flagsHelp, readCommandLine, valueFlag } from './command-line.js';
 import { WEB_UI_FLAG } from './rules.js';
@@ -33,10 +33,9 @@ ${flagsHelp(FLAGS)}
     if (flags.out === '') problems.push('--out must name a folder');
     if (problems.length > 0) throw new UsageError(problems);
     // Loaded on demand, so that a running exporter does not keep the panels in memory.
-    const { dashboardFiles } = await import('../../dashboards/source/outputs.js');
-    for (const [name, text] of dashboardFiles()) {
-      if (!name.startsWith('import/')) continue;
-      const path = join(flags.out, basename(name));
+    const { importFiles } = await import('../../dashboards/source/outputs.js');
+    for (const [name, text] of importFiles()) {
+      const path = join(flags.out, name);
       const dashboard = flags.exporter ? withWebUi(text, flags.exporter) : text;
       try {
         writeFile(path, dashboard);

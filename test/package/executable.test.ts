@@ -86,7 +86,8 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
     expect(await runToEnd('dashboards', '--out', out)).toMatchObject({ code: 0, error: '' });
     const overview = (path: string) =>
       JSON.parse(readFileSync(join(path, 'redis-lock-overview.json'), 'utf8'));
-    expect(overview(out)).toEqual(overview(join(ROOT, 'dashboards', 'import')));
+    const shipped = overview(join(ROOT, 'dashboards', 'generated'));
+    expect(overview(out)).toMatchObject({ ...shipped, editable: true });
   });
 
   it('discovers a lock', async () => {

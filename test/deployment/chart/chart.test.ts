@@ -190,10 +190,7 @@ it('the chart’s rules and dashboards match the generated ones (fix: npm run al
       ]),
     );
   expect(read('rules')).toEqual(chartFiles());
-  const made = [...dashboardFiles()].filter(([path]) => path.startsWith('generated/'));
-  expect(read('dashboards')).toEqual(
-    new Map(made.map(([path, text]) => [path.replace('generated/', ''), text])),
-  );
+  expect(read('dashboards')).toEqual(dashboardFiles());
 });
 
 it('the Kubernetes schema check reports a wrong type, a missing field and an unknown field', () => {

@@ -1,5 +1,5 @@
 import { cpSync, lstatSync, readdirSync, rmSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { dashboardFiles } from '../../../dashboards/source/outputs.js';
@@ -9,8 +9,7 @@ import { makeTempDir } from '../../support/temp-dir.js';
 import { CHART } from './helm.js';
 
 const CHART_PATH = relative(ROOT, CHART);
-const DASHBOARDS = [...dashboardFiles()].filter(([path]) => path.startsWith('generated/'));
-const EXPECTED = Object.fromEntries(DASHBOARDS.map(([path, text]) => [basename(path), JSON.parse(text)]));
+const EXPECTED = Object.fromEntries([...dashboardFiles()].map(([name, text]) => [name, JSON.parse(text)]));
 
 function makeFolder(): string {
   const dir = makeTempDir('chart');

@@ -3,62 +3,33 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { jsonText } from '../../../dashboards/source/json-text.js';
-import { dashboardFiles } from '../../../dashboards/source/outputs.js';
+import { dashboardFiles, importFiles } from '../../../dashboards/source/outputs.js';
 import { listQueries } from '../../support/panel-queries.js';
 
-const DASHBOARDS = fileURLToPath(new URL('../../../dashboards', import.meta.url));
-const FOLDERS = ['generated', 'import'];
-
-function filesOnDisk(): Map<string, string> {
-  const names = FOLDERS.flatMap((folder) =>
-    readdirSync(join(DASHBOARDS, folder)).map((name) => `${folder}/${name}`),
-  );
-  return new Map(names.map((name) => [name, readFileSync(join(DASHBOARDS, name), 'utf8')]));
-}
-
-/** Files that differ from what the sources give now. */
-function differences(made: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): string[] {
-  return [...new Set([...made.keys(), ...found.keys()])].filter((name) => made.get(name) !== found.get(name));
-}
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 describe('the generated dashboards', () => {
-  it('are up to date with their sources (if not, run npm run dashboards)', () => {
-    expect(differences(dashboardFiles(), filesOnDisk())).toEqual([]);
-  });
-
-  it('are the same in the Helm chart, as real files (if not, run npm run dashboards)', () => {
-    const folder = join(DASHBOARDS, '../deploy/helm/redis-lock-exporter/dashboards');
-    const entries = readdirSync(folder, { withFileTypes: true });
-    expect([lstatSync(folder), ...entries].filter((entry) => entry.isSymbolicLink())).toEqual([]);
-    const found = new Map(
-      entries.map(({ name }) => [`generated/${name}`, readFileSync(join(folder, name), 'utf8')]),
-    );
-    const made = new Map([...dashboardFiles()].filter(([name]) => name.startsWith('generated/')));
-    expect(differences(made, found)).toEqual([]);
-  });
+  it.each(['dashboards/generated', 'deploy/helm/redis-lock-exporter/dashboards'])(
+    'are up to date in %s, as real files (if not, run npm run dashboards)',
+    (path) => {
+      const [folder, made] = [join(ROOT, path), dashboardFiles()];
+      const entries = readdirSync(folder, { withFileTypes: true });
+      expect([lstatSync(folder), ...entries].filter((entry) => entry.isSymbolicLink())).toEqual([]);
+      expect(entries.map(({ name }) => name).sort()).toEqual([...made.keys()].sort());
+      const stale = [...made].filter(([name, text]) => readFileSync(join(folder, name), 'utf8') !== text);
+      expect(stale.map(([name]) => name)).toEqual([]);
+    },
+  );
 
   it('are identical each time they are generated', () => {
     expect(dashboardFiles()).toEqual(dashboardFiles());
   });
 
-  it('are compared by a check that detects stale, missing and leftover files', () => {
-    const made = new Map([
-      ['a', 'new'],
-      ['b', 'b'],
-    ]);
-    const found = new Map([
-      ['a', 'old'],
-      ['c', 'c'],
-    ]);
-    expect(differences(made, found)).toEqual(['a', 'b', 'c']);
-  });
-
   it('have import variants that differ only in id, __requires and editable, and contain no placeholders', () => {
     const made = dashboardFiles();
-    for (const [name, text] of made) {
-      if (!name.startsWith('import/')) continue;
+    for (const [name, text] of importFiles()) {
       const { __requires: requires, id, ...imported } = JSON.parse(text) as Record<string, unknown>;
-      const provisioned = JSON.parse(made.get(name.replace('import/', 'generated/')) ?? '{}') as object;
+      const provisioned = JSON.parse(made.get(name) ?? '{}') as object;
       expect(imported).toEqual({ ...provisioned, editable: true });
       expect(id).toBeNull();
       expect(requires).toContainEqual(expect.objectContaining({ type: 'datasource', id: 'prometheus' }));

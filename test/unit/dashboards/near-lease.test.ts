@@ -11,7 +11,7 @@ async function dashboardsWith(nearLease: number): Promise<string[]> {
     return { ...real, TROUBLE_LIMITS: { ...real.TROUBLE_LIMITS, nearLease } };
   });
   const { dashboardFiles } = await import('../../../dashboards/source/outputs.js');
-  return [...dashboardFiles()].flatMap(([path, text]) => (path.startsWith('generated/') ? [text] : []));
+  return [...dashboardFiles().values()];
 }
 
 afterEach(() => {

@@ -33,7 +33,7 @@ it('.gitattributes marks exactly the generated rules and dashboards as linguist-
     ...inFolder('alerts', [...ruleFiles().keys(), 'starter-rules.yml']),
     'deploy/compose/alert-rules.yml',
     ...inFolder(`${CHART}/rules`, chartFiles().keys()),
-    ...inFolder('dashboards', dashboardFiles().keys()),
+    ...inFolder('dashboards/generated', dashboardFiles().keys()),
     ...inFolder(`${CHART}/dashboards`, readdirSync(new URL('dashboards/generated', ROOT))),
   ];
   expect(new Set(marked.filter((path) => !/^(docs|test)\//.test(path)))).toEqual(new Set(generated));

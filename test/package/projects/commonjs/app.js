@@ -3,8 +3,10 @@ const {
   createLockConnection,
   LockClient,
   LockContendedError,
+  lockId,
+  RedisLockError,
 } = require('redis-lock-exporter/client');
-const { lockId, RedisLockError } = require('redis-lock-exporter/contract');
+const { shardOf } = require('redis-lock-exporter/contract');
 
 const redis = createLockConnection({ url: process.env.REDIS_URL });
 const locks = new LockClient({ redis });
@@ -20,6 +22,7 @@ async function main() {
     if (!classes.every((errorClass) => error instanceof errorClass)) throw error;
     return `work done under ${lockId('default', 'lock:a:1')}`;
   });
+  if (shardOf(lockId('default', 'lock:a:1'), 1) !== 0) throw new Error('One exporter has only shard 0');
   console.log(line);
   await others.close();
   await locks.close();

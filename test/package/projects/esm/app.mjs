@@ -1,6 +1,7 @@
-import { createLockConnection, LockClient } from 'redis-lock-exporter/client';
-import { lockId } from 'redis-lock-exporter/contract';
+import { createLockConnection, LockClient, lockId } from 'redis-lock-exporter/client';
+import { shardOf } from 'redis-lock-exporter/contract';
 
+if (shardOf(lockId('default', 'lock:a:1'), 1) !== 0) throw new Error('One exporter has only shard 0');
 const redis = createLockConnection({ url: process.env.REDIS_URL });
 const locks = new LockClient({ redis });
 const work = async () => `work done under ${lockId('default', 'lock:a:1')}`;

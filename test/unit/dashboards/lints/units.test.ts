@@ -45,7 +45,8 @@ function judge(measured: () => Measure, unit: string): string[] {
 
 function fits(measured: Measure, unit: string): boolean {
   if (measured === 'time') return unit.startsWith('time:');
-  if (measured === 'number') return false;
+  // A constant, such as a level that stands for a word, has no unit.
+  if (measured === 'number') return unit === 'none';
   const { s, bytes, things } = measured;
   const powers = `s${s} bytes${bytes} things${things}`;
   switch (unit) {

@@ -1,10 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { importFiles } from '../../../../dashboards/source/outputs.js';
 import { withWebUi } from '../../../../exporter/cli/dashboards.js';
 import { runCli } from './run-cli.js';
 
-const SHIPPED = new URL('../../../../dashboards/import/', import.meta.url);
 const ADDRESS = 'https://locks.example.net/$&';
 
 it.each([
@@ -23,8 +22,7 @@ it.each([
     });
     expect([status, written.size]).toEqual([0, 4]);
     expect(out.trimEnd().split('\n')).toEqual([...written.keys()]);
-    for (const name of readdirSync(SHIPPED))
-      expect(written.get(join(folder, name))).toBe(change(readFileSync(new URL(name, SHIPPED), 'utf8')));
+    for (const [name, text] of importFiles()) expect(written.get(join(folder, name))).toBe(change(text));
   },
 );
 

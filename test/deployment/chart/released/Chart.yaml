@@ -1,9 +1,0 @@
-# The first released chart, without rules and dashboards. cluster.test.ts upgrades from it. Do not change it.
-apiVersion: v2
-name: redis-lock-exporter
-description: Makes lost Redis locks visible. An exporter for Prometheus, with alerts and dashboards.
-type: application
-version: 0.1.0
-appVersion: 0.1.0
-# A sidecar is an init container that keeps running.
-kubeVersion: '>=1.29.0-0'
