@@ -108,9 +108,9 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
   const epoch = randomUUID();
   const connectionName = `${CONNECTION_NAME}:${epoch.slice(0, 8)}`;
   const shared = { ...context, onInternalError, connectionName, latestInfos: new LatestInfos() };
-  const loadInference = async () => {
+  const loadInference = async (isPaused: () => boolean) => {
     const { createInference } = await import('./inference/plugin.js');
-    return createInference({ ...shared, onInternalError: stores.onSharedSourceError });
+    return createInference({ ...shared, onInternalError: stores.onSharedSourceError }, isPaused);
   };
   const stores: Stores = new Stores({ ...shared, metrics, loadInference });
   const ingest = new Ingest({

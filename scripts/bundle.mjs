@@ -31,7 +31,7 @@ for (const [name, entryPoints] of Object.entries(IMAGES)) {
     outdir,
     entryNames: '[name]',
     bundle: true,
-    // Commands and the inference stay in files of their own, which a sidecar never loads.
+    // Commands, the watch and the inference stay in files of their own, which a sidecar never loads.
     splitting: true,
     platform: 'node',
     format: 'esm',

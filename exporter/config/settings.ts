@@ -100,10 +100,12 @@ export function storeOfDatabase(db: number): string {
   return `db${db}`;
 }
 
-/**
- * Whether a store uses change notifications (sample mode `watch`), MONITOR or discovery. MONITOR needs no check of its
- * own, because it requires the mode `watch`.
- */
-export function needsInference(settings: Settings): boolean {
+/** Whether a store needs `store/watch/`, which also judges the scans of an exporter with `--discover`. */
+export function needsWatch(settings: Settings): boolean {
   return settings.sampleMode === 'watch' || discovers(settings);
+}
+
+/** Whether a store uses the trace, discovery or open connections. */
+export function needsInference(settings: Settings): boolean {
+  return needsWatch(settings) && (settings.trace !== 'off' || settings.discover || settings.watchConnections);
 }

@@ -1,55 +1,36 @@
-// Entry point of the inference: the part of the exporter that works out what happens to locks from Redis's change
-// notifications, MONITOR and CLIENT LIST. `main.ts` loads it only when the settings need it.
+// Entry point of the inference: the trace (MONITOR), discovery, and the check of open connections (CLIENT LIST).
+// `main.ts` loads it only when the settings ask for one of them.
 
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
-import type { GivenUp } from '../model/source-states.js';
 import type { Surroundings } from '../sources/redis-sources.js';
-import { SharedStreams } from '../sources/watch/shared-streams.js';
 import type { Store } from '../store/store.js';
 import type { InferencePlugin } from '../store/stores.js';
 import { DiscoveryManager } from './discovery/discovery-manager.js';
-import { Overload } from './overload/overload.js';
-import { connectInference, type SourceTools } from './sources.js';
+import { connectInference } from './sources.js';
 import { StoreInference } from './store-inference.js';
+import type { StartDrain } from './trace/drain-worker.js';
 
-export interface InferenceSurroundings extends Surroundings, Pick<SourceTools, 'startDrain'> {
-  /**
-   * Returns the total time for which the event loop has been busy, which is used to detect overload. Default 0, so that
-   * the exporter never sheds load.
-   */
-  readonly busyMs?: () => number;
+export interface InferenceSurroundings extends Surroundings {
+  /** Opens the MONITOR socket and reads from it. By default this runs in a worker thread. */
+  readonly startDrain?: StartDrain | undefined;
 }
 
+/** @param isPaused whether the search for locks is suspended, because the exporter is short of CPU */
 export function createInference(
   context: InferenceSurroundings & { readonly onInternalError: OnInternalError },
+  isPaused: () => boolean,
 ): InferencePlugin {
-  const tools = { streams: new SharedStreams(), startDrain: context.startDrain };
-  let running: readonly StoreInference[] = [];
-  const overload = new Overload({
-    clock: asPart('watch', context).clock,
-    busyMs: context.busyMs ?? (() => 0),
-    loads: () => running.map(({ load }) => load),
-    onChange: () => {
-      for (const { shedding } of running) shedding.update();
-    },
-  });
-  const givesUp = (work: GivenUp) => overload.givesUp(work);
-  const isPaused = () => givesUp('search');
   const discovery = new DiscoveryManager({ ...asPart('discovery', context), isPaused });
   return {
-    attach: (state, events, onDiscoveryReport) =>
-      new StoreInference(state, events, {
-        connect: (redis, ports) => connectInference(redis, ports, tools),
+    attach: (watch, onDiscoveryReport) =>
+      new StoreInference(watch, {
+        connect: (redis, ports) => connectInference(redis, ports, context.startDrain),
         onDiscoveryReport,
-        givesUp,
       }),
     setStores: (all, added) => {
       const addedDiscoveries = added.flatMap((store) => inferenceOf(store)?.discovery ?? []);
       const members = all.map((store) => ({ state: store.state, inference: inferenceOf(store) }));
       for (const { inference } of members) if (inference) inference.discovery.added = addedDiscoveries;
-      running = members.flatMap(({ inference }) => inference ?? []);
-      if (running.length > 0) overload.start();
-      else overload.stop();
       return discovery.apply(members);
     },
   };

@@ -20,6 +20,7 @@ import type { SamplePort } from './sweep/sample.js';
 import type { Sampler } from './sweep/sampler.js';
 import { makeSweep, type Sweeping } from './sweep/setup.js';
 import { UnusedKeys } from './sweep/unused-keys.js';
+import type { LiveWatch } from './watch/watch.js';
 
 // Builds and connects the sources of one store. A store is the exporter's state for one monitored Redis database, and a
 // source is a component that reads from that database, such as the periodic SCAN (`sweep` in identifiers).
@@ -56,10 +57,9 @@ export interface SampledRedis
 
 /** The sources that track locks between two scans, through change notifications and MONITOR. */
 export interface Followers {
+  readonly watch: LiveWatch;
   /** Gets each change of the known keys, and passes it on to the store. */
   readonly emit: EmitEvent;
-  swept(): void;
-  selectionChanged(): void;
   start(): void;
   stop(): Promise<void>;
 }
@@ -68,6 +68,8 @@ export interface Followers {
 export interface Surroundings extends ConnectionContext {
   /** Schedules the periodic SCAN. Default {@link cronSchedule}, which reads the machine's clock. */
   readonly scheduleSweeps?: typeof cronSchedule;
+  /** Returns the total time for which the event loop has been busy. Default 0, so that no work is ever given up. */
+  readonly busyMs?: () => number;
 }
 
 interface SourcesContext extends Surroundings, SourcePorts {
@@ -81,6 +83,8 @@ interface SourcesContext extends Surroundings, SourcePorts {
 export interface RedisSources {
   readonly sampler: Pick<Sampler, 'state' | 'sweptKeys' | 'find' | 'findKeys'>;
   readonly blocks: Pick<BlockWatch, 'refusals' | 'deadQueues' | 'granted'>;
+  /** Knows the watched keys, and the stalls and failovers of their masters. Undefined in a sidecar. */
+  readonly watch: LiveWatch | undefined;
   readonly names: HolderNames;
   /**
    * Reads the Redis stream in which lock clients record lost locks. Undefined with `--sample-mode held`, which sidecars
@@ -151,7 +155,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     maxKeys: () => keys.limit(),
     isFound: settings.discover ? (name) => !selection.isGiven(name) : undefined,
     lastError,
-    onSwept: () => followers?.swept(),
+    onSwept: () => followers?.watch.swept(),
     onChange: () => {
       // Report a command timeout as an incident here, because a server that hangs causes no connection error.
       if (sweep.sampler.state().reason === 'command_timeout') context.onIncident?.('outage');
@@ -193,6 +197,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   const running = [sweep, followers, blocks, noteSearch];
   return {
     sampler: sweep.sampler,
+    watch: followers?.watch,
     blocks,
     notes,
     noteSearch,
@@ -223,7 +228,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       const selected = [...view.all()].filter(({ name }) => lockKeys.matches(name));
       selection.setFound(found);
       for (const { name } of selected) if (!lockKeys.matches(name)) view.vanish(name);
-      followers?.selectionChanged();
+      followers?.watch.setFound(selection.foundToWatch);
       if (sweep.sampler.state().status === 'ok') sweep.sampler.sampleSoon();
     },
     start: () => {

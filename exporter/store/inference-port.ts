@@ -1,36 +1,27 @@
-// The interface between the exporter's core and the inference. The inference is the optional part that detects lost
-// locks of other libraries, from Redis's change notifications (the "watch") and from MONITOR (the "trace"). A store
-// (one monitored Redis database) has no inference unless its settings need one, so to understand the core alone, read
-// each `inference?.` as undefined.
+// The interface between the exporter's core and the inference: the trace (MONITOR), discovery, and the check of open
+// connections. A store (one monitored Redis database) has no inference unless its settings ask for one of the three, so
+// to understand the core alone, read each `inference?.` as undefined.
 
 import type { ResourcePolicy } from '../config/policy.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
-import type { ClientEvent, ExpiredEvent, ObservedEvent, Source, Stall, TimeSpan } from '../model/events.js';
-import type { GivenUp, TraceCost, TracedParties, TraceState } from '../model/source-states.js';
+import type {
+  ConnectionEvidence,
+  ExpiredEvent,
+  Observation,
+  ObservedEvent,
+  Source,
+} from '../model/events.js';
+import type { TraceCost, TracedParties, TraceState } from '../model/source-states.js';
+import type { TraceAnswer, TracedEvent } from '../model/traced-events.js';
 import type { OtherExporters } from '../sources/other-exporters.js';
-import type { Followers, SampledRedis } from '../sources/redis-sources.js';
+import type { SampledRedis } from '../sources/redis-sources.js';
 import type { DiscoveryView, RefusingKey } from './queries/discovery-view.js';
-import type { LateHolderEvidence } from './resources/paging.js';
+import type { InferredEvidence } from './watch/late-holders.js';
 
 /** The inference of one store. */
 export interface Inference {
-  /**
-   * Sets up change notifications and MONITOR, using the connections of the periodic scan. Called again when the store
-   * reconnects.
-   */
-  connect(redis: SampledRedis): Followers;
-  /**
-   * Passes an event that was read from Redis to the inference. Returns the functions with which the core then has the
-   * event counted.
-   */
-  follow(event: ObservedEvent): FollowedEvent;
-  /**
-   * Notifies the inference of an event that a lock client has reported, so that the same hold need not be read from
-   * Redis.
-   * @param ageMs age of the event when its batch was sent
-   */
-  reported(event: ClientEvent, ageMs: number): void;
-  freedByPerson(owner: string): void;
+  /** Sets up the trace and the check of connections. Called again when the store reconnects. */
+  connect(redis: SampledRedis): { start(): void; stop(): Promise<unknown> };
   settingsChanged(): void;
   /** Called every second. */
   tick(nowMs: number): void;
@@ -38,13 +29,18 @@ export interface Inference {
   save(): object;
   /** Restores the fields that {@link save} returned. Returns false if they are damaged. */
   restore(saved: object): boolean;
+  /** Whether MONITOR is open, or could be opened now to wait for the holder of an expired lock. */
+  canTrace(): boolean;
+  /** The ways in which the trace monitors a resource. */
+  sourcesOf(resource: string, key: { readonly isWatched: boolean }): readonly Source[];
+  evidenceOf(resource: string): InferredEvidence;
 
+  /** Undefined while the store does not read Redis. */
+  readonly tracing: TraceSource | undefined;
+  /** Undefined without `--watch-connections`. */
+  readonly connections: OpenConnections | undefined;
+  readonly traced: { apply(event: TracedEvent): void };
   readonly reach: InferenceReach;
-  /**
-   * Load shedding: the kinds of work that are skipped now for lack of CPU, and the monotonic time at which any work was
-   * last skipped.
-   */
-  readonly shedding: { readonly givenUp: readonly GivenUp[]; readonly lastMs: number };
   readonly discovery: Discovery;
   /** Holds that stayed until they expired, because their release had the wrong token. Times are monotonic. */
   readonly wrongTokens: {
@@ -54,49 +50,49 @@ export interface Inference {
   };
 }
 
-export interface FollowedEvent {
-  /** Counts the event. The core may wait for a client's report first, and then not call this. */
-  apply(event: ObservedEvent): void;
+/** The reader of MONITOR. */
+export interface TraceSource {
+  state(): TraceState;
+  /** Returns the cost of a stream on the master where it is highest; undefined while that is not known. */
+  cost(): TraceCost | undefined;
+  /** Returns the backlog of the stream that is furthest behind. */
+  backlog(): { readonly lagMs: number; readonly bytes: number };
   /**
-   * Counts an expiry only if its holder turns out to be alive.
-   * @param isUnexplained checked at that moment; returns false if a lock client has reported the end of the hold
-   *   meanwhile
+   * Takes each event from the watch or a key scan, unless a lock client reports that hold itself. Events that result
+   * from the call are returned, and not emitted.
    */
-  applyIfAlive?(expiry: ExpiredEvent, isUnexplained: () => boolean): void;
-  /** Applies the MONITOR events that were held back until this event confirmed them. */
-  done?(): void;
+  observed(event: ObservedEvent): TraceAnswer;
+  /** Looks for the holder of a lock whose expiry the watch has not seen. */
+  awaitHolder(expiry: ExpiredEvent): void;
+  /**
+   * Looks on the new master for the holder of a lock that only the old master has after a failover. The search stops
+   * when {@link observed} gets the end of that hold.
+   */
+  awaitStranded(hold: Observation): void;
+  /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
+  tracedSinceUs(key: string): number | undefined;
+  /** Returns the holders and the waiters of a lock; undefined unless all commands for the key are traced. */
+  partiesOf(key: string): TracedParties | undefined;
 }
 
-/** How much the watch and the trace can see now. */
+/** The reader of CLIENT LIST. `ConnectionWatch` explains the members. */
+export interface OpenConnections {
+  readonly state: string;
+  readonly countsClosely: boolean;
+  readonly others: OtherExporters | undefined;
+  ask(lastWrite: ExpiredEvent['lastWrite'], answer: (evidence: ConnectionEvidence) => void): void;
+}
+
+/** What the trace can see of each resource now. `TraceReach` explains the members. */
 export interface InferenceReach {
-  status(): {
-    readonly watchesAll: boolean;
-    readonly trace: TraceState & { readonly cost?: TraceCost };
-    /** Which other exporters use the same Redis. Undefined if that is not known. */
-    readonly otherExporters: OtherExporters | undefined;
-  };
-  /** Whether the trace would have shown it if somebody else had recently deleted one of the resource's locks. */
-  seesForcedUnlocks(resource: string): boolean;
-  /** The ways in which the inference monitors a resource, such as `watch`. They are determined from one example key. */
-  sourcesOf(resource: string, key: string): readonly Source[];
-  watches(key: string): boolean;
-  /** Monotonic time since which every change of the key is read. Undefined unless the user's own settings select it. */
-  watchedSinceMs(key: string): number | undefined;
-  /** The last failover of this key's master, in monotonic time. Its end may lie ahead. */
-  lastFailoverOf(key: string): TimeSpan | undefined;
-  /** The last period, in monotonic time, in which this key's master did not answer. */
-  lastStallOf(key: string): Stall | undefined;
-  partiesOf(key: string): TracedParties | undefined;
-  /** Whether MONITOR shows the acquire calls of this resource that failed because the lock was held. */
+  covers(event: ObservedEvent, sinceUs: number | undefined): boolean;
+  granted(resource: string, how: { readonly isCounted: boolean }): void;
+  showsHolds(resource: string): boolean;
+  knowsTokens(lock: Pick<ObservedEvent, 'resource' | 'library'>): boolean;
   knowsCalls(resource: string): boolean;
-  /** Whether MONITOR shows single failed attempts to acquire a lock, even if it cannot group the retries into calls. */
   knowsAttempts(resource: string): boolean;
-  /**
-   * Whether a lock of this resource recently expired while MONITOR could not be kept open to see if its holder sends
-   * another command.
-   */
   hasUnfollowed(resource: string): boolean;
-  lateHolders(resource: string): LateHolderEvidence;
+  seesForcedUnlocks(resource: string): boolean;
 }
 
 /** The results of `--discover`. They are empty without it. */

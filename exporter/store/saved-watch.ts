@@ -48,7 +48,7 @@ type Content = z.infer<typeof savedWatchSchema>;
 
 /**
  * Saves and restores the state that the exporter needs to continue after a restart. It consists of the usage statistics
- * of each resource, and the fields of the inference (the optional part that detects lost locks of other libraries).
+ * of each resource, the open holds of the watch, and the fields of the inference.
  */
 export class SavedWatch implements SavedWatchPort {
   readonly #state: StoreState;
@@ -71,6 +71,7 @@ export class SavedWatch implements SavedWatchPort {
       omittedHolds: 0,
       ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()].slice(-MAX_SAVED_FREED) }),
       largeValue: this.#largeValue,
+      ...state.watched?.save(),
       ...state.inference?.save(),
     };
   }

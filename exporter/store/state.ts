@@ -32,6 +32,7 @@ import { usualHoldMs } from './troubles/hold-limits.js';
 import { RefusedCallers } from './usage/refused-callers.js';
 import { ReportedNames } from './usage/reported-names.js';
 import { Uses } from './usage/uses.js';
+import type { Watched } from './watch/watched.js';
 
 const MAX_CACHED_LOCKS = 2048;
 
@@ -98,7 +99,8 @@ export class StoreState {
 
   /** The parts that read locks from Redis. Undefined with `--sample-mode off`. */
   sampling: RedisSources | undefined;
-  /** The part that detects lost locks of other libraries. Undefined until the settings need it. */
+  /** Judges what the watch reads. Undefined until the settings need it, like the inference. */
+  watched: Watched | undefined;
   inference: Inference | undefined;
   /** Monotonic time at which an internal error last interrupted the reading or processing of this store's events. */
   internalErrorMs = Number.NEGATIVE_INFINITY;
@@ -199,14 +201,14 @@ export class StoreState {
    */
   seenInRedis(lock: string): SeenInRedis {
     const key = this.keyOf(lock) ?? '';
-    const reaches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.inference?.reach ?? []);
+    const watches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.sampling?.watch ?? []);
     const { sampleMode, redisUrl } = this.settings;
-    const stall = reaches.map((reach) => reach.lastStallOf(key)).find(Boolean);
+    const stall = watches.map((watch) => watch.lastStallOf(key)).find(Boolean);
     return {
       // A sidecar that cannot reach Redis may be cut off with its pod, so its outages are no facts about Redis.
       incidents: this.incidents.all.filter(({ kind }) => kind !== 'outage' || sampleMode !== 'held'),
       stall: stall && redisUrl.address.kind !== 'cluster' ? { ...stall, node: undefined } : stall,
-      failover: reaches.map((reach) => reach.lastFailoverOf(key)).find(Boolean),
+      failover: watches.map((watch) => watch.lastFailoverOf(key)).find(Boolean),
     };
   }
 

@@ -1,8 +1,15 @@
 import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { serverKey } from '../config/redis-url.js';
-import { needsInference, policiesOf, type Settings, sampledBy, storeOfDatabase } from '../config/settings.js';
+import {
+  needsInference,
+  needsWatch,
+  policiesOf,
+  type Settings,
+  sampledBy,
+  storeOfDatabase,
+} from '../config/settings.js';
 import type { Metrics } from '../metrics/metrics.js';
-import type { OnInternalError } from '../model/internal-errors.js';
+import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
 import { Quota } from '../model/quota.js';
 import type { ReportPort, StorePort } from '../sources/client/ingest.js';
@@ -12,13 +19,14 @@ import { connectNotes } from '../sources/notes/notes-only.js';
 import { connectSources, type Surroundings } from '../sources/redis-sources.js';
 import { SharedServers } from '../sources/shared-servers.js';
 import { ClientReports } from './events/client-reports.js';
-import type { RedisEvents } from './events/redis-events.js';
 import type { Inference } from './inference-port.js';
 import { MemoryLimits } from './limits.js';
 import { freedByPerson } from './losses/freed-by-person.js';
 import { ServerIncidents } from './losses/incidents.js';
-import type { Server, StoreState } from './state.js';
+import type { Server } from './state.js';
 import { Store } from './store.js';
+import type { StoreWatch } from './watch/store-watch.js';
+import type { Watches } from './watch/watches.js';
 
 /**
  * Number of databases of a Redis with default settings. A lock client's report can add a store only for a database
@@ -29,23 +37,20 @@ const DATABASES = 16;
 const NOTES_ONLY = { isNotesOnly: true, sampleMode: 'off', trace: 'off' } as const;
 const FOUND_NOTES = 'another database has loss notes, which are read from now on';
 
-/**
- * Entry point of the inference, the optional part that detects lost locks of other libraries. One instance serves all
- * stores.
- */
+/** Entry point of the inference. One instance serves all stores. */
 export interface InferencePlugin {
   /**
    * Creates the inference of one store.
    * @param onDiscoveryReport called after each search for locks, which may have found another database
    */
-  attach(state: StoreState, events: RedisEvents, onDiscoveryReport: () => void): Inference;
+  attach(watch: StoreWatch, onDiscoveryReport: () => void): Inference;
   /** Searches for locks on the servers of these stores, and on no others. Never rejects. */
   setStores(all: readonly Store[], added: readonly Store[]): Promise<void>;
 }
 
 interface StoresContext extends Surroundings {
   /** Loads the code of the inference. Called at most once, when the settings first need it. */
-  readonly loadInference: () => Promise<InferencePlugin>;
+  readonly loadInference: (isSearchPaused: () => boolean) => Promise<InferencePlugin>;
   readonly metrics: Metrics;
   readonly onInternalError: OnInternalError;
 }
@@ -60,6 +65,7 @@ export class Stores {
   readonly #byName = new Map<string, Store>();
   /** By `serverKey`. An entry lasts as long as any store has that server, whatever the store's name. */
   readonly #incidents = new Map<string, ServerIncidents>();
+  #watches: Watches | undefined;
   #inference: InferencePlugin | undefined;
   /** Settings of the stores that the user configured. */
   #given: readonly Settings[] = [];
@@ -97,7 +103,12 @@ export class Stores {
 
   /** Loads the code that these stores need, and starts nothing. */
   async load(list: readonly Settings[]): Promise<void> {
-    if (list.some(needsInference)) this.#inference ??= await this.#context.loadInference();
+    if (!list.some(needsWatch)) return;
+    const { clock } = asPart('watch', { ...this.#context, onInternalError: this.onSharedSourceError });
+    this.#watches ??= new (await import('./watch/watches.js')).Watches(clock, this.#context.busyMs);
+    const { overload } = this.#watches;
+    if (list.some(needsInference))
+      this.#inference ??= await this.#context.loadInference(() => overload.givesUp('search'));
   }
 
   /**
@@ -236,11 +247,14 @@ export class Stores {
     const servers = new Set(list.map(({ redisUrl }) => serverKey(redisUrl)));
     for (const server of this.#incidents.keys()) if (!servers.has(server)) this.#incidents.delete(server);
     const sampled = this.all().filter(({ settings }) => !settings.isNotesOnly);
-    await this.#inference?.setStores(
-      sampled,
-      sampled.filter((store) => this.isAdded(store)),
-    );
+    await this.#setRunning(sampled);
     if (!keepsSettings) metrics.settingsApplied(list.map(sampledBy));
+  }
+
+  async #setRunning(stores: readonly Store[]): Promise<void> {
+    const added = stores.filter((store) => this.isAdded(store));
+    this.#watches?.setRunning(stores.flatMap(({ watch }) => watch ?? []));
+    await this.#inference?.setStores(stores, added);
   }
 
   /**
@@ -255,7 +269,7 @@ export class Stores {
   /** Stops all discovery loops. Never rejects. */
   async stopDiscovery(): Promise<void> {
     this.#isDiscovering = false;
-    await this.#enqueue(async () => await this.#inference?.setStores([], []));
+    await this.#enqueue(() => this.#setRunning([]));
   }
 
   /**
@@ -285,8 +299,8 @@ export class Stores {
       startedMs: this.#startedMs,
       reports: this.#reports,
       serverOf: (current) => this.#serverOf(current),
-      attachInference: (state, events) =>
-        this.#inference?.attach(state, events, () => this.#addFoundStoresSoon()),
+      attachWatch: (state, events) => this.#watches?.attach(state, events),
+      attachInference: (watch) => this.#inference?.attach(watch, () => this.#addFoundStoresSoon()),
       metrics: context.metrics.addStore(settings.store, policiesOf(settings)),
       connect: (current, ports) =>
         connectSources(current, { ...context, ...ports, servers: this.#servers, databases: this.#noted }),

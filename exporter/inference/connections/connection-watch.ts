@@ -9,8 +9,9 @@ import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { COMMANDS } from '../../redis/rights.js';
 import { OTHER_EXPORTERS, type OtherExporters, TWIN } from '../../sources/other-exporters.js';
 import { msToMultiple } from '../../sources/schedule.js';
+import { CLOSING_MS, type TimingNeed } from '../../store/watch/late-holders.js';
 import type { Connection, ConnectionLog } from './connection-log.js';
-import { type ConnectionsState, NodeConnections, type TimingNeed } from './node-connections.js';
+import { type ConnectionsState, NodeConnections } from './node-connections.js';
 
 export interface ConnectionWatchOptions {
   readonly deployment: Pick<Deployment, 'knownNodes'>;
@@ -43,11 +44,6 @@ interface PendingExpiry {
   silentHosts: (readonly Connection[])[] | undefined;
 }
 
-/**
- * Delay between a lock's expiry and checking whether its holder is still connected. A process killed just before the
- * expiry may need this long to close its connections.
- */
-export const CLOSING_MS = 1000;
 /**
  * How long after a lock's expiry to wait for the hosts on which its holder may run to send a command, which proves them
  * alive. Later commands are not used as evidence.

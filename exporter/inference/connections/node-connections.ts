@@ -7,6 +7,7 @@ import { Info } from '../../redis/info.js';
 import { type InfoReading, SAME_TICK_MS } from '../../redis/info-reader.js';
 import { findOtherExporters, type OtherExporters } from '../../sources/other-exporters.js';
 import { msToMultiple } from '../../sources/schedule.js';
+import type { TimingNeed } from '../../store/watch/late-holders.js';
 import { ConnectionLog } from './connection-log.js';
 
 /**
@@ -23,15 +24,6 @@ export type ConnectionsState =
   | 'too_many_clients'
   | 'replica'
   | 'incomplete_list';
-
-/**
- * How much the alerts depend on knowing exactly when locks were granted and connections closed:
- * - `none`: no lock is known.
- * - `fallback`: continuous MONITOR would prove each loss by the holder's token, so the times matter only if MONITOR
- *   stops during a hold.
- * - `decisive`: these times may be the only evidence for a page.
- */
-export type TimingNeed = 'none' | 'fallback' | 'decisive';
 
 export interface NodeConnectionsOptions {
   readonly connectionName?: string | undefined;

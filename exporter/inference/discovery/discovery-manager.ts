@@ -68,7 +68,7 @@ export class DiscoveryManager {
     const traced = () =>
       this.#members.filter(
         (one) =>
-          one.inference?.sources?.tracing.state().mode === 'always' &&
+          one.inference?.tracing?.state().mode === 'always' &&
           serverKey(one.state.settings.redisUrl) === server,
       );
     const traceOf = (db: number) =>

@@ -1,23 +1,17 @@
-import { libraryById } from '../../libraries/all.js';
-import { lateHolderSigns } from '../../libraries/late-holder.js';
 import { shortTime } from '../../model/durations.js';
-import {
-  type Evidence,
-  FEW_RELEASES,
-  type LateHolderEvidence,
-  no,
-  yes,
-} from '../../store/resources/paging.js';
+import { type Evidence, FEW_RELEASES, no, yes } from '../../store/resources/paging.js';
 import type { ResourceRecord } from '../../store/resources/record.js';
-import { CLOSING_MS, CONNECTION_HINTS, type ConnectionWatch } from '../connections/connection-watch.js';
-import type { TimingNeed } from '../connections/node-connections.js';
+import { CLOSING_MS, type InferredEvidence, sendsToken } from '../../store/watch/late-holders.js';
+import { CONNECTION_HINTS, type ConnectionWatch } from '../connections/connection-watch.js';
 import type { WindowReach } from '../trace/events.js';
-import { sendsToken } from './trace-reach.js';
+
+type Connections = Pick<
+  ConnectionWatch,
+  'state' | 'stableShare' | 'idleTimeoutMs' | 'hasOneAddress' | 'hasSilentHost'
+>;
 
 /** Settings and Redis state that decide how the exporter can notice a holder that outlives its lock. */
 export interface StoreFacts {
-  /** `--trace` is already set, so the advice must not suggest it. */
-  readonly isTraceAsked: boolean;
   readonly hasUnfollowed: boolean;
   readonly isReplica: boolean;
   /** Whether the holders of any of the resource's keys normally release them. */
@@ -30,9 +24,7 @@ export interface StoreFacts {
   /** How far back to look when measuring how often Redis's client connections close. */
   readonly periodMs: number;
   /** State of Redis's client connections, from CLIENT LIST. Undefined without `--watch-connections`. */
-  readonly connections:
-    | Pick<ConnectionWatch, 'state' | 'stableShare' | 'idleTimeoutMs' | 'hasOneAddress' | 'hasSilentHost'>
-    | undefined;
+  readonly connections: Connections | undefined;
 }
 
 /**
@@ -41,9 +33,13 @@ export interface StoreFacts {
  */
 const MIN_STABLE_SHARE = 0.9;
 
-export function lateHolderEvidence(record: ResourceRecord, facts: StoreFacts): LateHolderEvidence {
-  const byCommand = tokenEvidence(record, facts);
-  return { byCommand, bySignOfLife: () => livenessEvidence(record, facts, byCommand) };
+export function inferredEvidence(record: ResourceRecord, facts: StoreFacts): InferredEvidence {
+  const { connections } = facts;
+  return {
+    byCommand: tokenEvidence(record, facts),
+    byConnections:
+      connections && ((canTrace) => connectionEvidence(record, { ...facts, connections }, canTrace)),
+  };
 }
 
 /**
@@ -71,55 +67,13 @@ function tokenEvidence(
   return { ...no('unfollowed', text), pages: 'at_times' };
 }
 
-/**
- * Whether the exporter would see that the holder of an expired lock is still alive: because its process uses another
- * lock, or because its connections stay open.
- */
-function livenessEvidence(
-  record: ResourceRecord,
-  facts: StoreFacts,
-  byCommand: Evidence | undefined,
-): Evidence {
-  const signs = lateHolderSigns(libraryById(record.library));
-  const canTrace = signs.token && !facts.isTraceAsked;
-  // Open connections are not accepted as proof of life if MONITOR is expected to identify the holder by its token.
-  const isAwaited = byCommand?.reason === 'unfollowed' && !record.trace?.isKnownByConnection;
-  const byConnections =
-    signs.connections && !isAwaited ? connectionEvidence(record, facts, canTrace) : undefined;
-  if (signs.process) {
-    const or = byConnections?.pages === 'yes' ? ', or if all connections stay open' : '';
-    return yes(`after an expiry, when its process uses a lock again${or}`);
-  }
-  if (byConnections) return byConnections;
-  if (canTrace) return no('needs_trace', 'add --trace auto');
-  return signs.token && !record.sources?.includes('trace_always')
-    ? no('needs_trace', 'only the trace can show its late holders, and it cannot now')
-    : no('no_evidence', 'its library shows no late holder; count losses in the application');
-}
-
-/**
- * Decides how much the paging alerts of these resources depend on knowing exactly when locks were granted and
- * connections closed. They depend on it less if continuous MONITOR would prove every loss.
- */
-export function timingNeedOf(records: Iterable<ResourceRecord>): TimingNeed {
-  const watched = [...records].filter(({ key, sources }) => key !== undefined && sources?.includes('watch'));
-  if (watched.length === 0) return 'none';
-  return watched.every(isProvenByToken) ? 'fallback' : 'decisive';
-}
-
-function isProvenByToken({ sources = [], library, trace }: ResourceRecord): boolean {
-  const isTraced = sources.includes('trace_always') && sources.includes('trace');
-  return isTraced && !trace?.isKnownByConnection && sendsToken({ library, trace });
-}
-
 function connectionEvidence(
   { leaseMs = 0 }: ResourceRecord,
-  { connections, periodMs, isNormallyReleased }: StoreFacts,
+  { connections, periodMs, isNormallyReleased }: StoreFacts & { readonly connections: Connections },
   canTrace: boolean,
 ): Evidence {
   const orTrace = canTrace ? ', or add --trace auto' : '';
   const addTrace = canTrace ? '; add --trace auto' : '';
-  if (connections === undefined) return no('needs_trace', `add --watch-connections${orTrace}`);
   const { state, idleTimeoutMs = Number.POSITIVE_INFINITY } = connections;
   if (state !== 'ok') return no(state, CONNECTION_HINTS[state]);
   // A holder that lets its lock expire sends nothing for the whole lease. With a short idle `timeout`, Redis then

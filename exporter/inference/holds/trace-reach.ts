@@ -1,12 +1,13 @@
 import { libraryById } from '../../libraries/all.js';
-import { lateHolderSigns } from '../../libraries/late-holder.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ObservedEvent, Source, TraceMode } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { PAGE_OPEN_MS } from '../../model/paging.js';
+import type { InferenceReach } from '../../store/inference-port.js';
 import type { Coverage } from '../../store/resources/coverage.js';
-import type { ResourceRecord, TraceRecord } from '../../store/resources/record.js';
+import type { TraceRecord } from '../../store/resources/record.js';
+import { sendsToken } from '../../store/watch/late-holders.js';
 
 /**
  * If change notifications show this many acquisitions of a resource's locks in a row and MONITOR shows none, we
@@ -42,18 +43,10 @@ interface TracedRelease {
 }
 
 /**
- * Whether a resource's holders send their lock token when they release. Releases seen in MONITOR decide; until there is
- * one, the known behaviour of the lock library does.
- */
-export function sendsToken({ library, trace }: Pick<ResourceRecord, 'library' | 'trace'>): boolean {
-  return trace?.releasesByToken ?? lateHolderSigns(libraryById(library)).token;
-}
-
-/**
  * Tracks for each resource whether MONITOR reveals its acquire calls, its holds and its lost locks. Removes the series
  * for those that it does not reveal, so that they do not show a false 0.
  */
-export class TraceReach {
+export class TraceReach implements InferenceReach {
   readonly #context: TraceReachContext;
   /** Redis server time of the last event from continuous MONITOR, by server id. */
   readonly #tracedUntilUs = new BoundedMap<string | undefined, number>(MAX_SERVERS);
@@ -75,6 +68,13 @@ export class TraceReach {
    */
   get isPartial(): boolean {
     return this.#isPartial;
+  }
+
+  /** Records that the locks were watched without MONITOR until now, when a reload has switched the inference on. */
+  wasOff(): void {
+    this.#offSinceMs = Number.NEGATIVE_INFINITY;
+    for (const record of this.#context.coverage.all.values()) if (record.key !== undefined) record.traced();
+    this.modeIs('off');
   }
 
   /** Removes the series that MONITOR cannot measure in this mode. Call it when the mode changes, and every second. */
@@ -211,11 +211,13 @@ export class TraceReach {
     return monoMs() - (coverage.all.get(resource)?.trace?.unfollowedMs ?? -Infinity) < RECENT_MS;
   }
 
+  /** Whether MONITOR shows the acquire calls of this resource that failed because the lock was held. */
   knowsCalls(resource: string): boolean {
     const trace = this.#of(resource);
     return !this.#isPartial && this.#context.monoMs() >= trace.callsUnknownUntilMs && !this.#isMissed(trace);
   }
 
+  /** Whether MONITOR shows single failed attempts to acquire a lock, even if it cannot group the retries into calls. */
   knowsAttempts(resource: string): boolean {
     const isHidden = libraryById(this.#context.coverage.of(resource).library)?.trace?.hidesCalls;
     return !this.#isPartial && !isHidden && !this.#isMissed(this.#of(resource));

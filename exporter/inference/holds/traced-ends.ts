@@ -9,7 +9,7 @@ import { cameBack, type HoldFacts, isDropped, isProvenByCommand } from '../../st
 import type { UnreleasedHold } from '../../store/losses/unreleased-hold.js';
 import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
 import type { StoreState } from '../../store/state.js';
-import { TRACE_LAG_MS } from './unknown-ends.js';
+import { TRACE_LAG_MS } from '../../store/watch/unknown-ends.js';
 
 interface TracedEndsContext {
   readonly state: StoreState;

@@ -8,8 +8,20 @@ import type {
   UnmatchedRelease,
   UnreleasedEvent,
 } from '../../model/traced-events.js';
-import type { HoldsContext } from './context.js';
+import type { HoldsContext } from '../../store/watch/watched-holds.js';
+import type { TraceReach } from './trace-reach.js';
 import { TracedEnds } from './traced-ends.js';
+import type { WrongTokens } from './wrong-tokens.js';
+
+interface TracedContext extends HoldsContext {
+  readonly reach: TraceReach;
+  readonly wrongTokens: WrongTokens;
+  /**
+   * Whether `--discover` cannot distinguish the resource's keys from ordinary data: they are not named like locks, and
+   * are deleted without a check of their value.
+   */
+  readonly isDeletedLikeData: (resource: string) => boolean;
+}
 
 /**
  * Records the lock events seen in MONITOR in the metrics and state of one monitored database. It skips events that our
@@ -17,16 +29,16 @@ import { TracedEnds } from './traced-ends.js';
  * wait for the holder of an expiring lock.
  */
 export class TracedHolds {
-  readonly #context: HoldsContext;
+  readonly #context: TracedContext;
   readonly ends: TracedEnds;
 
-  constructor(context: HoldsContext) {
+  constructor(context: TracedContext) {
     this.#context = context;
     this.ends = new TracedEnds({
       state: context.state,
       unreleased: context.events.unreleased,
       isMutex: (end) => this.#isMutex(end),
-      lastStallOf: context.lastStallOf,
+      lastStallOf: (key) => context.state.sampling?.watch?.lastStallOf(key),
       onProven: (resource) => context.reach.lost(resource),
     });
   }

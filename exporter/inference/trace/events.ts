@@ -8,10 +8,10 @@
 // - store: one monitored Redis deployment.
 
 import type { KeyRecognizer } from '../../libraries/recognizer.js';
-import type { ExpiredEvent, Observation, ObservedEvent, OwnerInfo } from '../../model/events.js';
-import type { TraceCost, TracedParties, TraceState, TraceStop } from '../../model/source-states.js';
-import type { TraceAnswer, TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
-import type { Backlog } from './chunk-queue.js';
+import type { OwnerInfo } from '../../model/events.js';
+import type { TracedParties, TraceState, TraceStop } from '../../model/source-states.js';
+import type { TracedEvent, UnmatchedCause } from '../../model/traced-events.js';
+import type { TraceSource } from '../../store/inference-port.js';
 import type { LargeValues } from './large-values.js';
 
 /** A command as MONITOR shows it. Texts are unescaped, and have one character for each byte. */
@@ -385,28 +385,7 @@ export interface TracePort {
 }
 
 /** Traces one store, on each of its masters. */
-export interface Tracing {
-  state(): TraceState;
-  /** Returns the cost of a stream on the master where it is highest; undefined while that is not known. */
-  cost(): TraceCost | undefined;
-  /** Returns the backlog of the stream that is furthest behind. */
-  backlog(): Backlog;
+export interface Tracing extends TraceSource {
   /** Returns how long a holder could be awaited on the master that has the least budget left. */
   reach(): WindowReach;
-  /**
-   * Takes each event from the watch or a key scan, unless a lock client reports that hold itself. Events that result
-   * from the call are returned, and not emitted.
-   */
-  observed(event: ObservedEvent): TraceAnswer;
-  /** Looks for the holder of a lock whose expiry the watch has not seen. */
-  awaitHolder(expiry: ExpiredEvent): void;
-  /**
-   * Looks on the new master for the holder of a lock that only the old master has after a failover. The search stops
-   * when {@link observed} gets the end of that hold.
-   */
-  awaitStranded(hold: Observation): void;
-  /** Redis's clock since which all commands for the key are traced without a gap; undefined if they are not. */
-  tracedSinceUs(key: string): number | undefined;
-  /** Returns the holders and the waiters of a lock; undefined unless all commands for the key are traced. */
-  partiesOf(key: string): TracedParties | undefined;
 }

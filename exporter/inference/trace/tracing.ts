@@ -3,8 +3,8 @@
 // monitored Redis deployment, and `port` leads to the exporter's state for it.
 
 import type { Timer } from '../../../contract/clock.js';
-import type { Settings } from '../../config/settings.js';
-import type { KeyPattern, LockKeys } from '../../libraries/patterns.js';
+import { discovers } from '../../config/settings.js';
+import type { KeyPattern } from '../../libraries/patterns.js';
 import {
   asExpiry,
   type ExpiredEvent,
@@ -12,7 +12,7 @@ import {
   type ObservedEvent,
   TRACE_MODES,
 } from '../../model/events.js';
-import type { Log } from '../../model/log.js';
+import { asPart } from '../../model/internal-errors.js';
 import type { TraceCost, TracedParties, TraceState } from '../../model/source-states.js';
 import { NOT_TRACED, type TraceAnswer, type TracedEvent } from '../../model/traced-events.js';
 import type { Deployment } from '../../redis/deployment.js';
@@ -20,6 +20,7 @@ import { readFailure } from '../../redis/errors.js';
 import { MASTERS_REFRESH_MS, PerMaster } from '../../redis/per-master.js';
 import { mayBeKept } from '../../sources/keys/expired-or-released.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
+import type { SampledRedis } from '../../sources/redis-sources.js';
 import { FAST_TICK_MS, msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
 import { type Backlog, NO_BACKLOG } from './chunk-queue.js';
 import type { StartDrain } from './drain-worker.js';
@@ -277,48 +278,21 @@ function unseenExpiryOf(event: ObservedEvent): ExpiredEvent | undefined {
   return event.failover || event.cause === 'eviction' ? asExpiry(event) : undefined;
 }
 
-type SharedOption =
-  | 'givesUp'
-  | 'deployment'
-  | 'view'
-  | 'recognizer'
-  | 'watches'
-  | 'port'
-  | 'clock'
-  | 'onInternalError';
-
-export interface TracingContext extends Pick<StoreTracingOptions, SharedOption> {
-  readonly lockKeys: LockKeys;
-  readonly uses?: KeyUses | undefined;
-  /** The patterns of all selected keys; the same list as long as they stay the same. */
-  readonly patterns: () => readonly KeyPattern[];
-  readonly log: Log;
-  readonly startDrain?: StartDrain | undefined;
+export interface TracingPorts extends Pick<StoreTracingOptions, 'givesUp' | 'watches' | 'port'> {
+  /** Is notified of how clients use keys, as seen in MONITOR, so that `--discover` can learn which keys are locks. */
+  readonly uses?: KeyUses;
 }
 
-/** Builds the tracing for `--trace`. Sends nothing to Redis before `start()`. */
+/** Builds the tracing, unless `--trace` is off. Sends nothing to Redis before `start()`. */
 export function makeTracing(
-  settings: Settings,
-  context: TracingContext,
-): Tracing & Pick<StoreTracing, 'start' | 'stop'> {
+  redis: SampledRedis,
+  ports: TracingPorts,
+  startDrain?: StartDrain,
+): StoreTracing | undefined {
+  const { settings, selection, view, lockKeys } = redis;
   const { trace: mode, locksOf, redisUrl } = settings;
-  const { view, lockKeys, startDrain } = context;
-  if (mode === 'off') {
-    const state = { mode, reason: 'ok' } as const;
-    return {
-      state: () => state,
-      cost: () => undefined,
-      backlog: () => NO_BACKLOG,
-      reach: () => 'whole',
-      observed: () => NOT_TRACED,
-      awaitHolder: () => {},
-      awaitStranded: () => {},
-      tracedSinceUs: () => undefined,
-      partiesOf: () => undefined,
-      start: () => {},
-      stop: async () => {},
-    };
-  }
+  if (mode === 'off') return undefined;
+  const context = { ...asPart('trace', redis), ...ports, recognizer: selection.recognizer };
   return new StoreTracing({
     ...context,
     mode,
@@ -327,11 +301,11 @@ export function makeTracing(
     needsServerLimit: !settings.traceAcceptRisk,
     windowMs: settings.traceWindowMs,
     share: mode !== 'auto' || settings.isTraceShareSet ? settings.traceShare : undefined,
-    mustContain: longestParts(context.patterns),
+    mustContain: longestParts(() => selection.allPatterns),
     selection: {
       locksOf,
       recognizer: context.recognizer,
-      uses: context.uses,
+      uses: discovers(settings) ? ports.uses : undefined,
       resourceOf: (db, key) =>
         db === redisUrl.db && lockKeys.matches(key) ? view.resourceOf(view.mainKeyOf(key)) : undefined,
     },
@@ -348,7 +322,7 @@ export function makeTracing(
  * Returns a function that gives the longest literal part of each key pattern. Every lock key contains one of those
  * parts, so they serve as a quick filter for the stream.
  */
-function longestParts(patternsNow: TracingContext['patterns']): () => readonly string[] {
+function longestParts(patternsNow: () => readonly KeyPattern[]): () => readonly string[] {
   let patterns: readonly KeyPattern[] | undefined;
   let parts: readonly string[] = [];
   return () => {

@@ -1,38 +1,33 @@
-import type { Settings } from '../../config/settings.js';
+import type { Observation } from '../../model/events.js';
+import { asPart } from '../../model/internal-errors.js';
 import type { Log } from '../../model/log.js';
 import type { WatchPort, WatchReason } from '../../model/source-states.js';
 import type { OnRefused } from '../../redis/subscription.js';
+import { DeposedMaster } from '../failover/deposed-master.js';
+import type { Followers, SampledRedis } from '../redis-sources.js';
+import type { SharedStreams } from './shared-streams.js';
 import { LiveWatch, type LiveWatchOptions } from './watch.js';
 import { MAX_PREFIXES } from './watched-prefixes.js';
 
-type SharedOption =
-  | 'deployment'
-  | 'view'
-  | 'patterns'
-  | 'lockKeys'
-  | 'streamOf'
-  | 'sweepSoon'
-  | 'onDeposed'
-  | 'port'
-  | 'clock'
-  | 'needsCloseTiming'
-  | 'readPolicy'
-  | 'shedding'
-  | 'onInternalError';
-
-interface WatchContext extends Pick<LiveWatchOptions, SharedOption> {
-  readonly log: Log;
+/** Callbacks through which the watch reports to its store and queries it. */
+export interface WatchPorts
+  extends Pick<LiveWatchOptions, 'port' | 'readPolicy' | 'shedding' | 'needsCloseTiming'> {
+  /** Called for a hold that only the old master has after a failover. */
+  readonly onStranded: (hold: Observation) => void;
 }
 
-/**
- * Builds the reader of Redis's change notifications for `--sample-mode watch`, with its logging. Sends nothing to Redis
- * before `start()`.
- */
-export function makeWatch(settings: Settings, context: WatchContext): LiveWatch {
+/** Creates the watch of one store, which also follows a deposed master. It sends nothing to Redis before `start()`. */
+export function connectWatch(redis: SampledRedis, ports: WatchPorts, streams: SharedStreams): Followers {
+  const { settings, emit, ...shared } = redis;
   const { keyPatterns } = settings;
-  const { log } = context;
-  return new LiveWatch({
-    ...context,
+  const { log, clock } = shared;
+  const { onStranded } = ports;
+  const isWatching = settings.sampleMode === 'watch';
+  let deposed: DeposedMaster | undefined;
+  const watch = new LiveWatch({
+    ...asPart('watch', shared),
+    ...ports,
+    port: logWatching(ports.port, redis),
     limit: settings.watchLimit,
     mayBeUnused: keyPatterns.length > 0 && !keyPatterns.some((one) => one.startsWith('*')),
     mayWatchAllKeys: settings.watchAllKeys,
@@ -45,8 +40,24 @@ export function makeWatch(settings: Settings, context: WatchContext): LiveWatch 
         hint: 'give --redis-url the address of the master or of its Sentinels, not of a load balancer',
       }),
     onRefused: logRefusals(log),
-    port: logWatching(context),
+    streamOf: streams.of(settings, clock),
+    onDeposed: ({ address, ...old }, options) => {
+      const node = shared.deployment.connectTo?.(address);
+      deposed?.close();
+      deposed = node && new DeposedMaster({ ...options, ...old, node, log, emit, onStranded });
+    },
   });
+  return {
+    watch,
+    emit: (event) => (deposed ? deposed.holds.fromNew(event) : emit(event)),
+    start: () => {
+      if (isWatching) watch.start();
+    },
+    stop: async () => {
+      deposed?.close();
+      if (isWatching) await watch.stop();
+    },
+  };
 }
 
 const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
@@ -60,7 +71,7 @@ const WATCH_HINTS: Readonly<Partial<Record<WatchReason, string>>> = {
 /** Minimum interval between log lines about lag, because on a busy machine the lag comes and goes all the time. */
 const LAG_LOG_MS = 600_000;
 
-function logWatching({ log, port, clock }: WatchContext): WatchPort {
+function logWatching(port: WatchPort, { log, clock }: SampledRedis): WatchPort {
   let logged: WatchReason | undefined;
   let lagLoggedMs = Number.NEGATIVE_INFINITY;
   return {

@@ -21,7 +21,7 @@ export class ObservedHolds {
   }
 
   /**
-   * Applies an event when only the periodic scan runs. With change notifications or MONITOR, the code in `inference/`
+   * Applies an event when only the periodic scan runs. With change notifications or MONITOR, the code in `store/watch/`
    * calls the single steps below instead.
    */
   apply(event: ObservedEvent): void {

@@ -6,9 +6,9 @@ import type { StoreState } from '../state.js';
  * reports to this exporter.
  */
 export function freedByPerson(state: StoreState, owner: string): FreedHold | undefined {
-  const { clock, coverage, ledger, inference, reports } = state;
+  const { clock, coverage, ledger, watched, reports } = state;
   reports.freed.set(owner, { atMs: clock.wallMs() });
-  inference?.freedByPerson(owner);
+  watched?.freedByPerson(owner);
   for (const { habits } of coverage.all.values()) for (const habit of habits.all) habit.freedByPerson(owner);
   const freed = ledger.freedByPerson(owner, clock.monoMs());
   if (freed === undefined) return undefined;

@@ -122,7 +122,7 @@ export function createAnswers(
       const sampled = sampledStore(state);
       const hot = { locks: state.hotKeys.publish().locks, keyOf: (lock: string) => state.keyOf(lock) };
       const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
-      const shedding = state.inference?.shedding;
+      const shedding = state.watched?.shedding;
       const isTraced = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;
       const judged = judgeStore({
         status,

@@ -15,7 +15,7 @@ export interface KeyExplanation {
  * @param key the key as a latin1 string
  */
 export function explainKey(store: StoreState, key: string): KeyExplanation {
-  const isWatched = store.sampling?.selects(key) === true && store.inference?.reach.watches(key) === true;
+  const isWatched = store.sampling?.selects(key) === true && store.sampling.watch?.watches(key) === true;
   const text = isWatched
     ? 'A lock with this key is monitored.'
     : `This key is not monitored, because ${whyNot(store, key)}`;

@@ -34,7 +34,7 @@ function describeResource({ state, reportedLosses }: Store, figures: CountedFigu
   // Locks that expired because their release had the wrong token are added to `expired` here. They are kept out of the
   // Prometheus counters, because the alerts could page for them.
   const unfreed = inference?.wrongTokens.recent(clock.monoMs()) ?? [];
-  const reason = inference?.reach.status().trace.reason ?? 'ok';
+  const reason = inference?.tracing?.state().reason ?? 'ok';
   const record = state.coverage.of(resource);
   const { library } = record;
   const longest = state.leaseUse.longest(resource, clock.wallMs());

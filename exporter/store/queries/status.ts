@@ -1,5 +1,5 @@
 import { sampledBy } from '../../config/settings.js';
-import type { TraceCost, TraceState } from '../../model/source-states.js';
+import type { TraceState } from '../../model/source-states.js';
 import type { LedgerSize } from '../../sources/client/ledger.js';
 import type { Store } from '../store.js';
 
@@ -38,13 +38,14 @@ export function statusOfStores(chosen: readonly Store[], producers: ReadonlyMap<
 
 function statusOf({ state }: Store, producers: ReadonlyMap<string, number>) {
   const { settings, sampling, ledger } = state;
-  const inferred = state.inference?.reach.status();
-  const trace: TraceState & { readonly cost?: TraceCost } = inferred?.trace ?? { mode: 'off', reason: 'ok' };
+  const tracing = state.inference?.tracing;
+  const cost = tracing?.cost();
+  const trace: TraceState = tracing?.state() ?? { mode: 'off', reason: 'ok' };
   return {
     store: settings.store,
     sampler: { mode: sampledBy(settings), ...sampling?.sampler.state() },
-    watchesAll: inferred?.watchesAll ?? false,
-    trace: { setting: settings.trace, ...trace },
+    watchesAll: sampling?.watch?.isComplete ?? false,
+    trace: { setting: settings.trace, ...trace, ...(cost && { cost }) },
     producers: producers.get(settings.store) ?? 0,
     ledger: ledger.size(),
   };

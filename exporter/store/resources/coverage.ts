@@ -1,7 +1,7 @@
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import type { Observation, Reports, Source } from '../../model/events.js';
 import { followsHolds, RECENT_MS } from '../../model/figures.js';
-import type { InferenceReach } from '../inference-port.js';
+import type { Watched } from '../watch/watched.js';
 import { ResourceRecord } from './record.js';
 
 /** Maximum number of resources with a record. It is far above the cardinality limit of the metrics. */
@@ -23,7 +23,7 @@ export interface Reading {
   /** Whether this key, which was seen earlier, still matches the key patterns to monitor. */
   selects(key: string): boolean;
   /** The coverage by change notifications and MONITOR. Undefined if the settings use neither. */
-  readonly inferred: Pick<InferenceReach, 'sourcesOf' | 'watchedSinceMs'> | undefined;
+  readonly watched: Pick<Watched, 'sourcesOf' | 'watchedSinceMs'> | undefined;
 }
 
 /** Keys that are certainly locks, but are not monitored because no key pattern can select them. */
@@ -182,7 +182,7 @@ export class Coverage implements Reports {
       byName.set(name, sources);
       if (hasClient) sources.add('client');
       if (key === undefined || !reading.selects(key)) continue;
-      for (const source of reading.inferred?.sourcesOf(resource, key) ?? []) sources.add(source);
+      for (const source of reading.watched?.sourcesOf(resource, key) ?? []) sources.add(source);
       if (reading.isSweeping) sources.add('sweep');
     }
     return byName;
@@ -216,6 +216,5 @@ function updateWatchedSince(record: ResourceRecord, nowMs: number, reading: Read
   else if (wasUnwatched) record.watchedSinceMs ??= nowMs;
   else if (sources.includes('client')) record.watchedSinceMs ??= Number.NEGATIVE_INFINITY;
   else
-    record.watchedSinceMs ??=
-      (key === undefined ? undefined : reading.inferred?.watchedSinceMs(key)) ?? nowMs;
+    record.watchedSinceMs ??= (key === undefined ? undefined : reading.watched?.watchedSinceMs(key)) ?? nowMs;
 }

@@ -14,7 +14,7 @@ const PUBLISH_MS = 5000;
 
 /** Whether a lost lock of this resource would page now. */
 export function pagingOf(state: StoreState, resource: string): Evidence {
-  const { settings, coverage, policies, clock, inference, sampling } = state;
+  const { settings, coverage, policies, clock, watched, sampling } = state;
   const record = coverage.of(resource);
   return judgePaging(record, {
     ...policies.factsOf(resource),
@@ -24,7 +24,7 @@ export function pagingOf(state: StoreState, resource: string): Evidence {
     notes: sampling?.notes?.state,
     mayHaveSidecars: record.reportsElsewhere && mayHaveSidecars(state),
     hasClientElsewhere: state.clientDatabases.others.length > 0,
-    lateHolders: inference?.reach.lateHolders(resource),
+    lateHolders: watched?.lateHolders(resource),
   });
 }
 

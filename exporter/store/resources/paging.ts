@@ -1,6 +1,6 @@
 // Predicts whether the shipped alert rules would page for a lost lock, and explains why not. A loss is known either
-// from our lock client, which reports it over HTTP or writes a "note" to Redis, or from the inference, which observes
-// Redis by change notifications and MONITOR (the "trace"). A finding is one detected incident.
+// from our lock client, which reports it over HTTP or writes a "note" to Redis, or from observing Redis by
+// change notifications and MONITOR (the "trace"). A finding is one detected incident.
 
 import type { ResourcePolicy } from '../../config/policy.js';
 import { isGivenUp } from '../../findings/kinds.js';
@@ -41,7 +41,7 @@ export interface Evidence extends Paging {
 }
 
 /**
- * The two ways in which the inference notices a holder that outlives its lock: by a command for the lost lock, or by a
+ * The two ways in which the exporter notices a holder that outlives its lock: by a command for the lost lock, or by a
  * sign that the holder's process is alive.
  */
 export interface LateHolderEvidence {
@@ -63,7 +63,7 @@ interface PagingFacts extends PolicyFacts {
   readonly mayHaveSidecars?: boolean;
   /** Some lock client of this store locks in another database, where the store does not read its notes. */
   readonly hasClientElsewhere?: boolean;
-  /** Whether the inference would notice a holder that outlives its lock. Undefined if the inference is off. */
+  /** Whether the exporter would notice a holder that outlives its lock. Undefined without the watch. */
   readonly lateHolders: LateHolderEvidence | undefined;
 }
 

@@ -2,7 +2,7 @@ import type { OwnerInfo } from '../../model/events.js';
 import type { TracedParties, TracedWaiter } from '../../model/source-states.js';
 import { type KnownKey, storedWaiters } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
-import type { InferenceReach } from '../inference-port.js';
+import type { TraceSource } from '../inference-port.js';
 
 /** Maximum number of waiters listed for one lock in an API response. Further ones are only counted. */
 const MAX_NAMED = 10;
@@ -21,7 +21,7 @@ export interface LockParties {
 }
 
 export interface PartySources extends Pick<RedisSources, 'names'> {
-  readonly tracing: Pick<InferenceReach, 'partiesOf'> | undefined;
+  readonly tracing: Pick<TraceSource, 'partiesOf'> | undefined;
 }
 
 /**

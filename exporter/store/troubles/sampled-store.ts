@@ -27,15 +27,14 @@ export function sampledStore(state: SampledState): SampledStore | undefined {
 }
 
 export function mayHaveSidecars({ inference, sampling }: SampledState): boolean {
-  return (inference?.reach.status().otherExporters ?? sampling?.names.otherExporters ?? 'none') !== 'none';
+  return (inference?.connections?.others ?? sampling?.names.otherExporters ?? 'none') !== 'none';
 }
 
 export function locksOfSources(state: SampledState, { view, names, blocks }: RedisSources): SampledStore {
   const { inference, policies, ledger } = state;
-  const status = inference?.reach.status();
   return {
     store: state.settings.store,
-    sources: { view, names, blocks, tracing: inference?.reach },
+    sources: { view, names, blocks, tracing: inference?.tracing },
     records: state.coverage.all,
     policyOf: (resource) => policies.of(resource),
     uses: state.uses,
@@ -43,8 +42,8 @@ export function locksOfSources(state: SampledState, { view, names, blocks }: Red
     wrongTokens: inference?.wrongTokens ?? { recent: () => [] },
     refusingKeys: () => inference?.discovery.refusingKeys() ?? [],
     knowsCalls: (resource) =>
-      status?.trace.mode === 'always' && inference?.reach.knowsCalls(resource) === true,
-    hasTwin: status?.otherExporters === 'twin',
+      inference?.tracing?.state().mode === 'always' && inference.reach.knowsCalls(resource),
+    hasTwin: inference?.connections?.others === 'twin',
     mayHaveSidecars: mayHaveSidecars(state),
     hasReturned: (owner) => ledger.hasReturned(owner),
     monoMs: state.clock.monoMs(),

@@ -41,32 +41,36 @@ it.each<[string, (url: string) => string[]]>([
   ['a sidecar', (url) => [url, '--sample-mode=held']],
   ['an exporter that sweeps', (url) => [`--redis-url=${url}`, '--sample-mode=sweep']],
   ['an exporter that does not sample', () => ['--sample-mode=off']],
-])('%s counts a loss without loading the inference, CLI command or YAML modules', async (_, flagsOf) => {
-  const { server, exporter, loaded } = await start(flagsOf);
-  const redis = server.client();
-  await redis.ping();
-  const locks = new LockClient({
-    redis,
-    emitter: createHttpEmitter({ app: 'shop', url: exporter.localUrl }),
-    onWarning() {},
-  });
-  await expect(
-    locks.withLock('lock:stock:1', { leaseMs: 60_000 }, () => redis.del('lock:stock:1')),
-  ).rejects.toThrow();
-  await locks.close();
-  await waitFor(() => exporter.value('redis_lock_lost_total'), { what: 'the loss' });
-  expect(await (await fetch(exporter.localUrl)).text()).toContain('stock');
+])(
+  '%s counts a loss without loading the watch, inference, CLI command or YAML modules',
+  async (_, flagsOf) => {
+    const { server, exporter, loaded } = await start(flagsOf);
+    const redis = server.client();
+    await redis.ping();
+    const locks = new LockClient({
+      redis,
+      emitter: createHttpEmitter({ app: 'shop', url: exporter.localUrl }),
+      onWarning() {},
+    });
+    await expect(
+      locks.withLock('lock:stock:1', { leaseMs: 60_000 }, () => redis.del('lock:stock:1')),
+    ).rejects.toThrow();
+    await locks.close();
+    await waitFor(() => exporter.value('redis_lock_lost_total'), { what: 'the loss' });
+    expect(await (await fetch(exporter.localUrl)).text()).toContain('stock');
 
-  expect(loaded(/exporter\/store\/store\.js/)).toHaveLength(1);
-  expect(loaded(/exporter\/(inference\/|cli\/commands)|node_modules\/yaml\//)).toEqual([]);
-});
+    expect(loaded(/exporter\/store\/store\.js/)).toHaveLength(1);
+    expect(
+      loaded(/exporter\/(inference\/|\w+\/(watch|failover)\/|cli\/commands)|node_modules\/yaml\//),
+    ).toEqual([]);
+  },
+);
 
-it('the exporter loads the inference modules only when a reload switches sample-mode to watch', async () => {
+it('the exporter loads the watch, and then the inference, only when a reload asks for each', async () => {
   const { server, exporter, dir, loaded } = await start((url, dir) => {
     writeFileSync(join(dir, 'locks.yml'), 'sample-mode: sweep');
     return [`--redis-url=${url}`, '--config', join(dir, 'locks.yml')];
   });
-  expect(loaded(/exporter\/inference\//)).toEqual([]);
 
   writeFileSync(join(dir, 'locks.yml'), 'sample-mode: watch');
   signalProcess(exporter.process.pid, 'SIGHUP');
@@ -74,6 +78,13 @@ it('the exporter loads the inference modules only when a reload switches sample-
   await server.client().set('lock:stock:1', 'a'.repeat(32), 'PX', 600_000);
   await waitFor(() => exporter.value('redis_lock_resource_source_info', { source: 'watch' }), {
     what: 'a watched lock',
+  });
+  expect(loaded(/exporter\/inference\//)).toEqual([]);
+
+  writeFileSync(join(dir, 'locks.yml'), 'trace: after-expiry');
+  signalProcess(exporter.process.pid, 'SIGHUP');
+  await waitFor(() => exporter.value('redis_lock_resource_source_info', { source: 'trace' }), {
+    what: 'the trace of the lock that was watched before',
   });
   expect(loaded(/exporter\/inference\/plugin/)).toHaveLength(1);
 });

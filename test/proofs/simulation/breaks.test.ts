@@ -3,10 +3,10 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ConnectionWatch } from '../../../exporter/inference/connections/connection-watch.js';
 import * as discovery from '../../../exporter/inference/discovery/judge.js';
-import { LiveRuns } from '../../../exporter/inference/holds/live-runs.js';
 import { TracedEnds } from '../../../exporter/inference/holds/traced-ends.js';
 import { NodeTracing } from '../../../exporter/inference/trace/node-tracing.js';
 import * as troubles from '../../../exporter/store/troubles/troubles.js';
+import { LiveRuns } from '../../../exporter/store/watch/live-runs.js';
 import { alertsOf, STARTER_RULES } from '../../simulation/alerts.js';
 import { MINUTE } from '../../simulation/clock.js';
 import { drawWorld } from '../../simulation/drawn-world.js';

@@ -1,7 +1,7 @@
 import { build, stop } from 'esbuild';
 import { expect, it, onTestFinished } from 'vitest';
 
-it('the program’s entry point does not statically import inference, commands, settings file readers or bcrypt', async () => {
+it('the program’s entry point does not statically import the watch, the inference, commands, settings file readers or bcrypt', async () => {
   onTestFinished(stop);
   const entry = 'exporter/cli/bin.ts';
   const { metafile } = await build({
@@ -19,6 +19,6 @@ it('the program’s entry point does not statically import inference, commands, 
       if (kind !== 'dynamic-import') loaded.add(path);
   expect(loaded).toContain('exporter/config/resolve.ts');
   const onDemand =
-    /^(bcryptjs|yaml)$|inference\/|cli\/(\w+\/|ask|clients|commands|command-line)|config\/(file|web|yaml)/;
+    /^(bcryptjs|yaml)$|(inference|watch|failover)\/|cli\/(\w+\/|ask|clients|commands|command-line)|config\/(file|web|yaml)/;
   expect([...loaded].filter((path) => onDemand.test(path))).toEqual([]);
 });

@@ -2,16 +2,16 @@ import type { Redis } from 'ioredis';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { loadConfig } from '../../../../exporter/config/load.js';
-import { connectInference } from '../../../../exporter/inference/sources.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import { Quota } from '../../../../exporter/model/quota.js';
 import { Ledger } from '../../../../exporter/sources/client/ledger.js';
 import { connectSources } from '../../../../exporter/sources/redis-sources.js';
 import { SharedServers } from '../../../../exporter/sources/shared-servers.js';
+import { connectWatch } from '../../../../exporter/sources/watch/setup.js';
 import { SharedStreams } from '../../../../exporter/sources/watch/shared-streams.js';
 import { seededRandom } from '../../../support/ids.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
-import { NO_SHEDDING, recordTrace } from '../../../support/trace-port.js';
+import { NO_SHEDDING } from '../../../support/trace-port.js';
 import { waitFor } from '../../../support/wait-for.js';
 import { RecordedSamples } from './sweep/recorded-samples.js';
 import { Seen } from './watch/start-watch.js';
@@ -70,16 +70,15 @@ async function open(db: number, { flags = ['--key-prefix=lock:'], until = 'ok' }
     onInternalError: (fault) => void faults.push(fault),
     emit: seen.events.emit,
     connectFollowers: (redis) =>
-      connectInference(
+      connectWatch(
         redis,
         {
-          watch: { watchWasBlind() {}, watchChanged: (reason) => seen.watchChanged(reason) },
-          trace: recordTrace().port,
+          port: { watchWasBlind() {}, watchChanged: (reason) => seen.watchChanged(reason) },
           shedding: NO_SHEDDING,
-          timingNeed: () => 'decisive',
-          countUnchecked() {},
+          needsCloseTiming: () => true,
+          onStranded() {},
         },
-        { streams },
+        streams,
       ),
     heldKeys: new Ledger({}, 'test').heldKeys,
     heldPort: { heldKeysRead() {}, heldSampleEnded() {}, endingLocks: () => [], leaseEndsRead() {} },

@@ -300,7 +300,7 @@ async function judge(order: readonly string[], mode: StreamMode) {
   await clock.advance(1500);
   for (const step of order.flatMap((name) => EVIDENCE[name] ?? []))
     if (step === 'report') store.reportedLosses.add({ ...LOCK, holder: 'web-7', holdMs: 1500 });
-    else if (step === 'tick') store.state.inference?.tick(clock.monoMs() + 5000);
+    else if (step === 'tick') store.watch?.tick(clock.monoMs() + 5000);
     else if ('source' in step) applySeen(store, step);
     else conclude(step, mode);
   const series = Object.fromEntries(await readSeries(metrics));

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ConnectionWatch } from '../../../../exporter/inference/connections/connection-watch.js';
-import type { TimingNeed } from '../../../../exporter/inference/connections/node-connections.js';
 import type { ConnectionEvidence } from '../../../../exporter/model/events.js';
 import type { SampledNode } from '../../../../exporter/redis/deployment.js';
 import { InfoReader } from '../../../../exporter/redis/info-reader.js';
+import type { TimingNeed } from '../../../../exporter/store/watch/late-holders.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { runs } from '../../../support/properties.js';
 

@@ -41,7 +41,7 @@ function createBench() {
     coverage.tick(nowMs, {
       isSweeping: true,
       selects: () => true,
-      inferred: {
+      watched: {
         sourcesOf: () => (source === 'watch' ? ['watch'] : []),
         watchedSinceMs: () => sinceMs ?? undefined,
       },

@@ -4,7 +4,7 @@ import type { ClientEvent } from '../../../../exporter/model/events.js';
 import type { NoteStream, StreamEntry } from '../../../../exporter/sources/notes/note-stream.js';
 import { readSeries } from '../metrics/page-reader.js';
 import { acquired, BATCH, lost } from '../sources/client/events.js';
-import { inferenceOf, makeStore, type TestStoreOptions } from './make-store.js';
+import { makeStore, type TestStoreOptions } from './make-store.js';
 import { at, HOLD, KEY, LATE, TOKEN } from './marked-hold.js';
 
 const LOSS = lost({ ...HOLD, by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000 });
@@ -22,7 +22,7 @@ export async function bench(options: TestStoreOptions = {}) {
   const made = makeStore({ ...options, notes });
   const { store, clock, watch, conclude, metrics, answers } = made;
   const connections = { others: 'some', state: 'starting', ask() {} };
-  Object.assign(inferenceOf(store).sources ?? {}, { connections });
+  made.sources.connections = connections;
   watch(KEY, { state: 'there', type: 'string', leftMs: 1000, owner: HOLD.owner, reply: Buffer.from(TOKEN) });
   await clock.advance(1050);
   const post = (event: ClientEvent) => store.clientEvents.applyEvents([event], BATCH);

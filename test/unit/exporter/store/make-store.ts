@@ -11,11 +11,17 @@ import type { StreamMode, TracedEvent } from '../../../../exporter/model/traced-
 import type { SweptKey } from '../../../../exporter/sources/client/held-keys.js';
 import { KeyspaceView } from '../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../exporter/sources/keys/known-key.js';
-import type { RedisSources, SampledRedis, SourcePorts } from '../../../../exporter/sources/redis-sources.js';
+import type {
+  Followers,
+  RedisSources,
+  SampledRedis,
+  SourcePorts,
+} from '../../../../exporter/sources/redis-sources.js';
 import { MemoryLimits } from '../../../../exporter/store/limits.js';
 import { createAnswers } from '../../../../exporter/store/queries/answers.js';
 import type { Server } from '../../../../exporter/store/state.js';
 import { Store } from '../../../../exporter/store/store.js';
+import { StoreWatch } from '../../../../exporter/store/watch/store-watch.js';
 import type { LiveKey } from '../../../../lua/exporter/sampling-scripts.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { atOnce } from '../../../support/observed-events.js';
@@ -82,21 +88,18 @@ export function makeStore(options: TestStoreOptions = {}) {
     partiesOf: () => undefined,
     observed: () => ({ tracedSinceUs: trace.sinceUs, isFollowed: trace.follows, confirmed: [] }),
   };
-  const sources = {
-    watch: {
-      isComplete: true,
-      watches: () => redis.isWatched,
-      openHolds: () => [],
-      lastStallOf: () => redis.stall,
-      lastFailoverOf: () =>
-        redis.failoverMs === undefined
-          ? undefined
-          : { fromMs: redis.failoverMs - 30_000, untilMs: redis.failoverMs },
-    },
-    tracing,
+  const liveWatch = {
+    isComplete: true,
+    watches: () => redis.isWatched,
+    openHolds: () => [],
+    lastStallOf: () => redis.stall,
+    lastFailoverOf: () =>
+      redis.failoverMs === undefined
+        ? undefined
+        : { fromMs: redis.failoverMs - 30_000, untilMs: redis.failoverMs },
     watchedSinceMs: () => 0,
-    start() {},
-  } as unknown as InferenceSources;
+  };
+  const sources = { tracing, connections: undefined as object | undefined, start() {} };
   let ports: SourcePorts | undefined;
   const store = new Store(reading.config.settings, {
     clock,
@@ -110,15 +113,27 @@ export function makeStore(options: TestStoreOptions = {}) {
       }),
     memory: options.memory ?? new MemoryLimits(),
     ...(server && { serverOf: () => server }),
-    attachInference: (state, events) =>
-      new StoreInference(state, events, { connect: () => sources, onDiscoveryReport() {} }),
+    // The test plays the trace too, so the inference is there whatever the settings say.
+    attachWatch: (state, events) => {
+      const connect = () => ({ watch: liveWatch, start() {} }) as unknown as Followers;
+      const watch = new StoreWatch(state, events, { connect, givesUp: () => false });
+      state.inference = new StoreInference(watch, {
+        connect: () => sources as unknown as InferenceSources,
+        onDiscoveryReport() {},
+      });
+      return watch;
+    },
+    attachInference: () => undefined,
     connect: (_, given) => {
       ports = given;
       const sampler = { state: () => redis, sweptKeys: sampledKeys };
-      const followers = given.connectFollowers({} as SampledRedis);
+      const followers = given.connectFollowers({
+        selection: { isGiven: () => true },
+      } as unknown as SampledRedis);
       const names = { named: (event: unknown) => event, ofProcess: () => undefined };
       return {
         sampler,
+        watch: followers?.watch,
         names,
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         resourceOf: (name: string) => name.split(':')[0],
@@ -154,6 +169,7 @@ export function makeStore(options: TestStoreOptions = {}) {
     lines,
     redis,
     trace,
+    sources,
     view,
     watch,
     answers: createAnswers(store, clock),

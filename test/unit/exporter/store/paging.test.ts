@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
-import { lateHolderEvidence, type StoreFacts } from '../../../../exporter/inference/holds/evidence.js';
+import { inferredEvidence, type StoreFacts } from '../../../../exporter/inference/holds/evidence.js';
 import { judgeFindingPaging, judgePaging } from '../../../../exporter/store/resources/paging.js';
 import { ResourceRecord } from '../../../../exporter/store/resources/record.js';
+import { lateHolderEvidence } from '../../../../exporter/store/watch/late-holders.js';
 
 type Facts = Omit<Parameters<typeof judgePaging>[1], 'lateHolders'> & StoreFacts;
 type Connections = NonNullable<Facts['connections']>;
@@ -30,7 +31,10 @@ const AS_DISCOVERED: Facts = {
   isNormallyReleased: true,
 };
 const judge = (record: ResourceRecord, facts: Facts) =>
-  judgePaging(record, { ...facts, lateHolders: lateHolderEvidence(record, facts) });
+  judgePaging(record, {
+    ...facts,
+    lateHolders: lateHolderEvidence(record, { ...facts, ...inferredEvidence(record, facts) }),
+  });
 const recordOf = (own: Partial<ResourceRecord> = {}) =>
   Object.assign(new ResourceRecord(), { sources: ['watch'], library: 'redis-py', leaseMs: 6000 }, own);
 const connected = (own: Partial<Connections>): Case => ({ connections: { ...CALM, ...own } });

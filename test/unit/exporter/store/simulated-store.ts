@@ -13,6 +13,7 @@ import { statusOfStores } from '../../../../exporter/store/queries/status.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { Store } from '../../../../exporter/store/store.js';
 import type { Stores } from '../../../../exporter/store/stores.js';
+import { Watches } from '../../../../exporter/store/watch/watches.js';
 import { connectorOf } from '../../../simulation/redis/connector.js';
 import { FakeClock, seededRandom } from '../../../support/clocks.js';
 import { ObservedEvents } from '../../../support/observed-events.js';
@@ -60,7 +61,8 @@ export function simulatedStore(config = '{}', earlier?: EarlierRun) {
     ...context,
     metrics,
     memory: new MemoryLimits(),
-    attachInference: (state, redisEvents) => createInference(context).attach(state, redisEvents, () => {}),
+    attachWatch: (state, redisEvents) => new Watches(clock).attach(state, redisEvents),
+    attachInference: (watch) => createInference(context, () => false).attach(watch, () => {}),
     connect: (current, ports) => {
       const emit: typeof ports.emit = (event) => {
         events.emit(event);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { UnknownEnds } from '../../../../exporter/inference/holds/unknown-ends.js';
 import type { Observation } from '../../../../exporter/model/events.js';
+import { UnknownEnds } from '../../../../exporter/store/watch/unknown-ends.js';
 
 const hold = (owner: string, serverUs: number) =>
   ({ resource: 'stock', key: 'stock:1', owner, serverUs }) as Observation;

@@ -8,9 +8,11 @@ import type { ObservedEvent } from '../../../../../exporter/model/events.js';
 import { createLog } from '../../../../../exporter/model/log.js';
 import { Quota } from '../../../../../exporter/model/quota.js';
 import type { TraceAnswer } from '../../../../../exporter/model/traced-events.js';
+import { NOT_TRACED } from '../../../../../exporter/model/traced-events.js';
 import { Ledger } from '../../../../../exporter/sources/client/ledger.js';
 import { connectSources, type RedisSources } from '../../../../../exporter/sources/redis-sources.js';
 import { SharedServers } from '../../../../../exporter/sources/shared-servers.js';
+import { connectWatch } from '../../../../../exporter/sources/watch/setup.js';
 import { SharedStreams } from '../../../../../exporter/sources/watch/shared-streams.js';
 import { seededRandom } from '../../../../support/ids.js';
 import { startRedis } from '../../../../support/redis-server.js';
@@ -43,7 +45,7 @@ export async function trace(url: string, ...flags: string[]) {
   const watched: ObservedEvent[] = [];
   const answers = new Map<ObservedEvent, TraceAnswer>();
   const warnings: string[] = [];
-  let inferred: InferenceSources;
+  let inferred!: InferenceSources;
   const sampling: RedisSources = connectSources(reading.config.settings, {
     clock,
     servers: new SharedServers(new Quota()),
@@ -55,19 +57,30 @@ export async function trace(url: string, ...flags: string[]) {
     log: createLog('warn', (line) => void (line.includes('trac') && warnings.push(line)), clock),
     onInternalError: (fault) => void faults.push(fault),
     emit: (event) => {
-      const answer = inferred.tracing.observed(event);
+      const answer = inferred.tracing?.observed(event) ?? NOT_TRACED;
       answers.set(event, answer);
       seen.events.push(...answer.confirmed);
       watched.push(event);
     },
     connectFollowers: (redis) => {
-      const watch = { watchChanged() {}, watchWasBlind() {} };
-      inferred = connectInference(
+      const followers = connectWatch(
         redis,
-        { watch, trace: port, shedding: NO_SHEDDING, timingNeed: () => 'decisive', countUnchecked() {} },
-        { streams: new SharedStreams() },
+        {
+          port: { watchChanged() {}, watchWasBlind() {} },
+          shedding: NO_SHEDDING,
+          needsCloseTiming: () => true,
+          onStranded: (hold) => inferred.tracing?.awaitStranded(hold),
+        },
+        new SharedStreams(),
       );
-      return inferred;
+      inferred = connectInference(redis, {
+        port,
+        watches: (key) => followers.watch.watches(key),
+        givesUp: () => false,
+        timingNeed: () => 'decisive',
+        countUnchecked() {},
+      });
+      return followers;
     },
     heldKeys: new Ledger({}, 'test').heldKeys,
     heldPort: { heldKeysRead() {}, heldSampleEnded() {}, endingLocks: () => [], leaseEndsRead() {} },
@@ -78,9 +91,12 @@ export async function trace(url: string, ...flags: string[]) {
       sampleSkipped() {},
     },
   });
-  const { stop } = stopLater({ stop: () => sampling.stop().then(sampling.close) });
+  const { stop } = stopLater({
+    stop: () => Promise.all([sampling.stop(), inferred.stop()]).then(sampling.close),
+  });
   sampling.start();
-  await waitFor(() => inferred.watch.isComplete, { what: 'the watch' });
+  inferred.start();
+  await waitFor(() => sampling.watch?.isComplete, { what: 'the watch' });
   const until = (mode: string, reason = 'ok') =>
     waitFor(() => seen.states.at(-1)?.mode === mode && seen.states.at(-1)?.reason === reason, {
       what: `the state ${mode} ${reason}`,

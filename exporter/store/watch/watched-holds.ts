@@ -10,9 +10,17 @@ import {
   type PossibleExpiry,
 } from '../../model/events.js';
 import type { TraceAnswer } from '../../model/traced-events.js';
-import type { ConnectionWatch } from '../connections/connection-watch.js';
-import type { HoldsContext } from './context.js';
+import type { RedisEvents } from '../events/redis-events.js';
+import type { OpenConnections } from '../inference-port.js';
+import type { StoreState } from '../state.js';
 import { LiveHolders } from './live-holders.js';
+import type { UnknownEnds } from './unknown-ends.js';
+
+export interface HoldsContext {
+  readonly state: StoreState;
+  readonly events: RedisEvents;
+  readonly unknownEnds: UnknownEnds;
+}
 
 /**
  * Records the lock changes that the exporter found by reading keys, after a change notification or in the periodic
@@ -29,14 +37,14 @@ export class WatchedHolds {
   }
 
   apply(event: ObservedEvent, trace: TraceAnswer): void {
-    const { state, events, reach, unknownEnds, wrongTokens } = this.#context;
-    const { clock, metrics, coverage } = state;
+    const { state, events, unknownEnds } = this.#context;
+    const { clock, metrics, coverage, inference } = state;
     const { resource } = event;
     // For a key that was either released or evicted, check whether MONITOR covered the time of the possible release.
     // The event itself has the time of the key's last read, which may be before MONITOR started.
     const change = (event.kind === 'unwatched' && event.early?.release) || event;
-    const isTraced = reach.covers(change, trace.tracedSinceUs);
-    const hadWrongToken = event.kind === 'expired' && wrongTokens.expired(event, clock.monoMs());
+    const isTraced = inference?.reach.covers(change, trace.tracedSinceUs) ?? false;
+    const hadWrongToken = event.kind === 'expired' && inference?.wrongTokens.expired(event, clock.monoMs());
     if (!hadWrongToken) events.observed.learn(event);
     this.liveHolders.changeRead(event);
     const connections = this.#connectionsFor(event);
@@ -81,7 +89,7 @@ export class WatchedHolds {
    * Wraps the connection check so that its result waits for any loss report that our lock client has written to Redis
    * (a "note"). Otherwise one loss could raise two alerts.
    */
-  #afterNote(expiry: ExpiredEvent, connections: ConnectionWatch): Pick<ConnectionWatch, 'ask'> {
+  #afterNote(expiry: ExpiredEvent, connections: OpenConnections): Pick<OpenConnections, 'ask'> {
     const { state, events } = this.#context;
     if (expiry.reports !== 'yes' || state.sampling?.notes?.state !== 'ok') return connections;
     return {
@@ -92,14 +100,16 @@ export class WatchedHolds {
     };
   }
 
-  #expired(expiry: ExpiredEvent, trace: TraceAnswer, connections?: Pick<ConnectionWatch, 'ask'>): void {
+  #expired(expiry: ExpiredEvent, trace: TraceAnswer, connections?: Pick<OpenConnections, 'ask'>): void {
     const unfollowed = trace.isUnfollowed ? 'unfollowed' : undefined;
-    const { events, reach, canTrace } = this.#context;
+    const { events, state } = this.#context;
     const hold = events.unreleased.addExpiry(expiry, trace.isFollowed ? 'awaited' : unfollowed);
     const { resource, library } = expiry;
-    const isAwaited = trace.isFollowed && canTrace();
+    const isAwaited = trace.isFollowed && state.inference?.canTrace() === true;
     const awaitsToken = () =>
-      isAwaited && !hold.facts.wasTraceOff && reach.knowsTokens({ resource, library });
+      isAwaited &&
+      !hold.facts.wasTraceOff &&
+      state.inference?.reach.knowsTokens({ resource, library }) === true;
     this.liveHolders.check(hold, expiry, { connections, awaitsToken });
   }
 
@@ -119,11 +129,11 @@ export class WatchedHolds {
   }
 
   #dropped(drop: DroppedEvent, { isFollowed }: TraceAnswer): void {
-    const { state, events, reach } = this.#context;
+    const { state, events } = this.#context;
     const { resource, cause, failover, rival, holdMs = 0, outageMs } = drop;
     events.observed.endBusyTime(drop);
     const isJudgedHere = !events.marked.isJudgedByHolder(drop);
-    const awaitsToken = isJudgedHere && isFollowed && reach.knowsTokens(drop);
+    const awaitsToken = isJudgedHere && isFollowed && state.inference?.reach.knowsTokens(drop) === true;
     const hadHolder =
       isJudgedHere &&
       state.uses.hadHolder(drop) &&
@@ -159,9 +169,9 @@ export class WatchedHolds {
    * Redis's connections, if they can show that this lock's holder is alive. They cannot if the key may be meant to
    * expire, or if the library's connections do not close when the holder exits.
    */
-  #connectionsFor(event: ObservedEvent): ConnectionWatch | undefined {
-    const { policies, uses } = this.#context.state;
-    const connections = this.#context.connections();
+  #connectionsFor(event: ObservedEvent): OpenConnections | undefined {
+    const { policies, uses, inference } = this.#context.state;
+    const connections = inference?.connections;
     if (connections === undefined || policies.of(event.resource).kind !== 'mutex') return undefined;
     const isJudged = uses.isNormallyReleased(event);
     return isJudged && lateHolderSigns(libraryById(event.library)).connections ? connections : undefined;

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../contract/clock.js';
 import { MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
-import { msToMultiple, SLOW_TICK_MS } from '../../sources/schedule.js';
+import { msToMultiple, SLOW_TICK_MS } from '../schedule.js';
 
 /** The load that one monitored database puts on the exporter. */
 export interface Load {

@@ -2,8 +2,8 @@ import { discovers } from '../../config/settings.js';
 import { MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
 import type { WatchShedding } from '../../sources/watch/follower.js';
-import { MAX_RESOURCES } from '../../store/resources/coverage.js';
-import type { StoreState } from '../../store/state.js';
+import { MAX_RESOURCES } from '../resources/coverage.js';
+import type { StoreState } from '../state.js';
 
 /**
  * A resource counts as busy if it has at least `leastRate` changes per second, and at least `meanShare` of the mean

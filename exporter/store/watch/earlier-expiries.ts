@@ -2,24 +2,22 @@ import type { ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
-import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
-import type { StoreState } from '../../store/state.js';
-import type { Tracing } from '../trace/events.js';
+import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
+import type { StoreState } from '../state.js';
 
 /**
  * After the exporter restarts, resumes looking in MONITOR for the holders of recently expired locks, in case they come
  * back. Works only for saved findings that include the lock's key.
  */
 export function awaitEarlierHolders(
-  { findings, sampling, clock }: StoreState,
+  { findings, sampling, clock, inference }: StoreState,
   unreleased: UnreleasedHolds,
-  tracing: Tracing,
 ): void {
   for (const finding of findings.shown()) {
     const expiry = clock.wallMs() - finding.foundAtMs < RECENT_MS ? expiryOf(finding) : undefined;
     if (expiry === undefined || !sampling?.selects(expiry.key)) continue;
     unreleased.restore(finding, expiry);
-    tracing.awaitHolder(expiry);
+    inference?.tracing?.awaitHolder(expiry);
   }
 }
 

@@ -1,11 +1,12 @@
 import { US_PER_MS } from '../../model/basics.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ExpiredEvent, ObservedEvent } from '../../model/events.js';
-import { isDropped } from '../../store/losses/outcome.js';
-import type { UnreleasedHold } from '../../store/losses/unreleased-hold.js';
-import type { UnreleasedHolds } from '../../store/losses/unreleased-holds.js';
-import type { StoreState } from '../../store/state.js';
-import { CLOSING_MS, type ConnectionWatch } from '../connections/connection-watch.js';
+import type { OpenConnections } from '../inference-port.js';
+import { isDropped } from '../losses/outcome.js';
+import type { UnreleasedHold } from '../losses/unreleased-hold.js';
+import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
+import type { StoreState } from '../state.js';
+import { CLOSING_MS } from './late-holders.js';
 import { LiveRuns, type RunLimits, runOf } from './live-runs.js';
 
 /**
@@ -21,7 +22,7 @@ interface Sources {
    * Checks whether the holder is still connected to Redis. Undefined if connections can prove nothing about this
    * holder.
    */
-  readonly connections?: Pick<ConnectionWatch, 'ask'> | undefined;
+  readonly connections?: Pick<OpenConnections, 'ask'> | undefined;
   /**
    * Whether the exporter is looking in MONITOR for a late command of this holder, and would recognise it by its lock
    * token.

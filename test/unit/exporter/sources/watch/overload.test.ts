@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Overload } from '../../../../../exporter/inference/overload/overload.js';
 import { GIVEN_UP, type GivenUp } from '../../../../../exporter/model/source-states.js';
+import { Overload } from '../../../../../exporter/sources/watch/overload.js';
 import { FakeClock } from '../../../../support/clocks.js';
 
 const STEP_MS = 500;

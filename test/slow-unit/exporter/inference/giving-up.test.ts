@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { MINUTE, SECOND } from '../../../../simulation/clock.js';
-import { busyShop, LEASE_MS } from '../../../../unit/exporter/inference/busy-shop.js';
+import { MINUTE, SECOND } from '../../../simulation/clock.js';
+import { busyShop, LEASE_MS } from '../../../unit/exporter/inference/busy-shop.js';
 
 /** A shop whose exporter has lagged for this time, and still has no CPU to spare. */
 async function overloaded(lagMs: number) {
