@@ -5,3 +5,12 @@ export const CONTROL_CHARACTERS = '\\u0000-\\u001f\\u007f-\\u009f\\u2028\\u2029'
 export function plainTextPattern(): RegExp {
   return new RegExp(`^[^${CONTROL_CHARACTERS}]+$`);
 }
+
+/** Returns undefined for text that is not JSON. The parser's error is dropped, because it quotes the text. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

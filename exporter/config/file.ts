@@ -90,8 +90,7 @@ function readText(path: string, readFile: ReadFile): string {
     throw new InvalidValue(`${path} cannot be read (${codeOf(error)})`);
   }
   if (text.length > MAX_LENGTH) throw new InvalidValue(`${path} is larger than ${MAX_LENGTH} characters`);
-  if (/[\0\ufffd]/.test(text))
-    throw new InvalidValue(`${path} is not saved as UTF-8 or UTF-16: save it as UTF-8`);
+  if (text.includes('\ufffd')) throw new InvalidValue(`${path} is not saved as UTF-8 or UTF-16: save it as UTF-8`);
   // The parser does not end a line at a bare CR, so the first comment would swallow the rest of the file.
   return text.replace(/\r\n?/g, '\n');
 }

@@ -2,7 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { decodeText } from '../model/read-file.js';
+import { getBOMEncoding, normalizeEncoding } from '@exodus/bytes/encoding-lite.js';
+import { parseJson } from '../../contract/text.js';
 import { RequestRefused } from './refusals.js';
 import type { Slots, Turn } from './slots.js';
 
@@ -19,7 +20,7 @@ export interface BodyReading {
 interface Charsets {
   readonly contentType: RegExp;
   /** @throws RequestRefused */
-  decode(bytes: Buffer): string;
+  decode(bytes: Buffer, contentType: string): string;
 }
 
 const ONLY_UTF8: Charsets = {
@@ -31,13 +32,21 @@ const ONLY_UTF8: Charsets = {
 };
 
 /**
- * Lenient decoding for hand-written requests. Accepts UTF-8 or UTF-16, with or without a byte order mark, and otherwise
- * Latin-1, the default of some Java clients. The charset is detected from the bytes, because the declared one is often
- * wrong.
+ * Decodes a hand-written request by its byte order mark, else by its declared charset, else as UTF-8. Invalid bytes are
+ * replaced and not refused, because a loss report with a damaged letter must still page. Node's decoder is used because
+ * it knows charsets such as GBK, whose tables the library would load into every sidecar.
  */
 export const ANY_CHARSET: Charsets = {
   contentType: /^application\/json *(;|$)/i,
-  decode: (bytes) => (isUtf8(bytes) || bytes.includes(0) ? decodeText(bytes) : bytes.toString('latin1')),
+  decode(bytes, contentType) {
+    const [, declared = ''] = /; *charset *= *"?([^";]*)/i.exec(contentType) ?? [];
+    const charset = getBOMEncoding(bytes) ?? normalizeEncoding(declared) ?? 'utf-8';
+    try {
+      return new TextDecoder(charset).decode(bytes);
+    } catch {
+      throw new RequestRefused('unsupported_media_type', 'The charset is not supported: send UTF-8');
+    }
+  },
 };
 
 /**
@@ -62,7 +71,8 @@ async function readBody(
   try {
     const raw = await collect(request, buffer, { maxBytes, turn });
     if (raw === undefined) return undefined;
-    return parseJson(charsets.decode(encodingOf(request) === 'gzip' ? await inflate(raw, maxBytes) : raw));
+    const bytes = encodingOf(request) === 'gzip' ? await inflate(raw, maxBytes) : raw;
+    return parseBody(charsets.decode(bytes, request.headers['content-type'] ?? ''));
   } finally {
     buffers.giveBack(buffer);
   }
@@ -117,14 +127,12 @@ async function inflate(raw: Buffer, maxBytes: number): Promise<Buffer> {
   }
 }
 
-function parseJson(text: string): unknown {
+function parseBody(text: string): unknown {
   if (text === '') throw new RequestRefused('bad_json', 'The body is empty: it must be JSON');
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The parser's error message is not passed on, because it quotes the body.
-    throw new RequestRefused('bad_json', 'The body is not JSON');
-  }
+  const value = parseJson(text);
+  if (value !== undefined) return value;
+  const hint = text.includes('\0') ? ': it has zero bytes, so send UTF-8, or declare its charset' : '';
+  throw new RequestRefused('bad_json', `The body is not JSON${hint}`);
 }
 
 function tooLarge(maxBytes: number): RequestRefused {

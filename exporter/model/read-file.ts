@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 export type ReadFile = (path: string) => string;
 
@@ -6,23 +7,20 @@ const MAX_BYTES = 1_048_576;
 
 /**
  * Reads a regular file as text, and rejects anything else. A pipe would not work: token and password files are read
- * more than once, and a pipe without a writer would block the whole process.
+ * more than once, and a pipe without a writer would block the whole process. The text is UTF-8, unless a byte order mark
+ * says UTF-16, as in files from Windows PowerShell.
  *
  * @throws Error whose `code` describes the problem in words, or Node's own error
  */
 export function readRegularFile(path: string): string {
   const stat = statSync(path);
-  if (!stat.isFile()) throw Object.assign(new Error('not a regular file'), { code: 'it is no regular file' });
-  if (stat.size > MAX_BYTES) throw Object.assign(new Error('too large'), { code: 'it is larger than 1 MiB' });
-  return decodeText(readFileSync(path));
+  if (!stat.isFile()) throw unreadable('it is no regular file');
+  if (stat.size > MAX_BYTES) throw unreadable('it is larger than 1 MiB');
+  const text = legacyHookDecode(readFileSync(path));
+  if (text.includes('\0')) throw unreadable('it has zero bytes: save it as text in UTF-8');
+  return text;
 }
 
-/** UTF-8, or UTF-16 as Windows PowerShell writes it. A byte order mark is dropped. */
-export function decodeText(bytes: Buffer): string {
-  const [first, second] = bytes;
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  const isWide = (isLittle || isBig) && bytes.length % 2 === 0;
-  const text = isWide ? (isBig ? bytes.swap16() : bytes).toString('utf16le') : bytes.toString();
-  return text.replace(/^\ufeff/, '');
+function unreadable(code: string): Error {
+  return Object.assign(new Error(code), { code });
 }

@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { type AuditOptions, type AuditResult, auditTracer, INTERRUPTED, nothingRead } from './audit.js';
 import { SavedLines } from './saved-lines.js';
 
@@ -28,6 +29,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, cause: string])[] = [
   [/ERR unknown command/, 'has only Redis’s refusal: this server does not offer MONITOR'],
   [/^(?:PK|BZh|\xfd7zXZ|\(\xb5\/\xfd)/, 'is packed, and not with gzip: unpack it, or pipe it into --file -'],
   [/^(?:REDIS\d{4}|VALKEY\d{3}|\*\d+\r\n\$)/, `is an RDB or AOF file, not the output of MONITOR; ${HOW}`],
+  [/\0/, 'has zero bytes: if it is text, save it as UTF-8'],
 ];
 
 const CAUSES: Readonly<Record<string, string>> = {
@@ -104,7 +106,7 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
   }
   let head = '';
   const onHead = (first: Buffer) => {
-    head = first.toString('latin1').replace(/^\xef\xbb\xbf/, '');
+    head = first.toString('latin1');
   };
   try {
     for await (const chunk of plainBytes(counted(), onHead)) {
@@ -129,7 +131,7 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
   return { problem: cause ?? `has no complete line of MONITOR’s output; ${HOW}` };
 }
 
-/** Unpacks gzip, and turns UTF-16 into UTF-8. @param onHead receives the first bytes of the result */
+/** Unpacks gzip, and follows a byte order mark. @param onHead receives the first bytes of the result, which is UTF-8 */
 async function* plainBytes(
   chunks: AsyncIterable<Buffer>,
   onHead: (head: Buffer) => void,
@@ -138,8 +140,8 @@ async function* plainBytes(
   const isGzip = packed.head[0] === 0x1f && packed.head[1] === 0x8b;
   // The callback can ignore errors, because `pipeline` also raises them on the gunzip stream, which is read here.
   const text = isGzip ? await peek(pipeline(Readable.from(packed.all), createGunzip(), () => {})) : packed;
-  const encoding = wideEncoding(text.head);
-  const plain = encoding === undefined ? text : await peek(narrowed(text.all, encoding));
+  const encoding = getBOMEncoding(text.head);
+  const plain = encoding === null ? text : await peek(asUtf8(text.all, encoding));
   onHead(plain.head.subarray(0, HEAD_BYTES));
   yield* plain.all;
 }
@@ -159,14 +161,7 @@ async function peek(chunks: AsyncIterable<Buffer>): Promise<{ head: Buffer; all:
   return { head, all: all() };
 }
 
-/** Detects UTF-16 by its byte order mark, or else by a zero byte, which works because MONITOR writes only ASCII. */
-function wideEncoding([first, second]: Buffer): string | undefined {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return undefined;
-}
-
-async function* narrowed(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
+async function* asUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
   const decoder = new TextDecoder(encoding);
   for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, { stream: true }));
 }

@@ -16,7 +16,7 @@ interface Rule {
 
 /** The folders of exporter/ with their packages. Each may import only those above it. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
-  model: [],
+  model: ['@exodus/bytes'],
   libraries: [],
   config: ['fastest-levenshtein', 'node-cron', 'yaml'],
   redis: ['ioredis'],
@@ -25,10 +25,10 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   sources: ['node-cron', 'zod'],
   metrics: ['prom-client'],
   store: ['zod'],
-  http: ['bcryptjs', 'express'],
+  http: ['@exodus/bytes', 'bcryptjs', 'express'],
   web: ['express'],
   inference: ['yaml', 'zod'],
-  cli: ['yaml'],
+  cli: ['@exodus/bytes', 'yaml'],
 };
 
 const LAYER_RULES: readonly Rule[] = Object.entries(LAYERS).map(([name, packages], index) => ({

@@ -29,7 +29,6 @@ const TEXT = 'key-prefix:\r\n  - "锁:"\r\n';
 it.each([
   ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
   ['big-endian UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
 ])('loads a settings file encoded as %s', (_, bytes) => {
   const dir = makeTempDir('settings');

@@ -18,6 +18,11 @@ it('readRegularFile returns the content of a regular file', () => {
   expect(readRegularFile(join(dir.path, 'token'))).toBe('secret\n');
 });
 
+it('readRegularFile refuses UTF-16 without a byte order mark, and says how to save it', () => {
+  writeFileSync(join(dir.path, 'token'), 'secret\n', 'utf16le');
+  expect(() => readRegularFile(join(dir.path, 'token'))).toThrow('zero bytes: save it as text in UTF-8');
+});
+
 it('readRegularFile rejects a named pipe without blocking, and rejects a folder', () => {
   execFileSync('mkfifo', [join(dir.path, 'pipe')]);
   mkdirSync(join(dir.path, 'folder'));
