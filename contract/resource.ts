@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { RedisLockError } from './errors.js';
 import { isHashOrUuid } from './key-ids.js';
-import { CONTROL_CHARACTERS } from './text.js';
+import { CONTROL_CHARACTERS, escapeRegex } from './text.js';
 
 /** Name of the resource when no rule and no segment gives one. */
 export const DEFAULT_RESOURCE = 'default';
@@ -200,10 +200,6 @@ function segmentAfterPrefix(
   }
   const rest = key.slice(prefix.length);
   return listed.has(rest) ? rest : DEFAULT_RESOURCE;
-}
-
-function escapeRegex(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 }
 
 function ruleError(rule: string, fault: string): RedisLockError {

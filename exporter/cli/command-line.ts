@@ -1,11 +1,11 @@
 import { type CommandSyntax, readArguments } from '../config/flags.js';
 import { type Given, orProblem } from '../config/given.js';
-import { wrap } from '../config/help.js';
 import { type ConfigSources, loadWithFlags } from '../config/load.js';
 import type { Count, FlagSpec, FlagValue } from '../config/options.js';
 import { type Settings, storesOf } from '../config/settings.js';
 import { NO_VALUE, suggest, type ValueType } from '../config/values.js';
 import { CommandError, UsageError } from './command.js';
+import { helpLines } from './help.js';
 
 /** One of a command's own flags. Unlike an option of the exporter, it has no variable and no key in the settings file. */
 export interface CommandFlag<T = unknown, C extends Count = Count> extends FlagSpec<T, C> {
@@ -106,7 +106,7 @@ export function flagsHelp(rows: CommandFlags): string {
 /** An entry in the layout of {@link flagsHelp}, for an option of the exporter that a command gives a meaning of its own. */
 export function helpEntry(head: string, meaning: string): string {
   const start = `  ${head} `;
-  const text = wrap(meaning, ' '.repeat(MEANING_AT)).join('\n');
+  const text = helpLines(meaning, ' '.repeat(MEANING_AT)).join('\n');
   return start.length > MEANING_AT ? `  ${head}\n${text}` : start + text.slice(start.length);
 }
 

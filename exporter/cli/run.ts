@@ -1,6 +1,5 @@
 import { RedisLockError } from '../../contract/errors.js';
 import { ADDRESS } from '../config/flags.js';
-import { helpText, shortHelpText } from '../config/help.js';
 import { printConfig } from '../config/print-config.js';
 import { isAddress } from '../config/redis-url.js';
 import { Reloads } from '../config/reloads.js';
@@ -62,6 +61,7 @@ export async function run(tools: CliTools, loadClients: () => Promise<CommandCli
   const action = readAction(argv);
   if (action === 'help') {
     const { COMMANDS } = await import('./commands.js');
+    const { helpText, shortHelpText } = await import('./help.js');
     writeOut((argv.includes('--help') ? helpText : shortHelpText)(COMMANDS));
   }
   if (action === 'version') writeOut(`redis-lock-exporter ${tools.version}\n`);

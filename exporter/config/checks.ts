@@ -1,6 +1,7 @@
 import { createSecureContext } from 'node:tls';
 import { writeListenAddress } from '../../contract/listen-address.js';
 import { parseTokens } from '../../contract/token-file.js';
+import { codeOf } from '../model/basics.js';
 import type { ReadFile } from '../model/read-file.js';
 import { orProblem, readOptionFile, type Sources } from './given.js';
 import { isLocalOnly, isSamePort } from './listen-address.js';
@@ -135,7 +136,7 @@ function checkCertificates(
     try {
       createSecureContext({ cert, key });
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
+      if (codeOf(error) === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
         addProblem(keyOption, `is not the private key of ${sources[certOption].subject}`);
       else
         addProblem(

@@ -1,7 +1,8 @@
 import { type Document, isAlias, isMap, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
 import { cleanResourceName, DEFAULT_RESOURCE_CAP, OTHER_RESOURCE } from '../../contract/resource.js';
+import { codeOf } from '../model/basics.js';
 import type { ReadFile } from '../model/read-file.js';
-import { codeOf, type Diagnostics, type Given, orProblem } from './given.js';
+import { type Diagnostics, type Given, orProblem } from './given.js';
 import { DATABASE_KEY, OPTION_ROWS, STORE_OPTIONS, STORES_KEY } from './options.js';
 import { ALL_RESOURCES, DEFAULT_POLICY, POLICIES_KEY, POLICY_FIELDS, type ResourcePolicy } from './policy.js';
 import { MAX_DB } from './redis-url.js';
@@ -90,7 +91,8 @@ function readText(path: string, readFile: ReadFile): string {
     throw new InvalidValue(`${path} cannot be read (${codeOf(error)})`);
   }
   if (text.length > MAX_LENGTH) throw new InvalidValue(`${path} is larger than ${MAX_LENGTH} characters`);
-  if (text.includes('\ufffd')) throw new InvalidValue(`${path} is not saved as UTF-8 or UTF-16: save it as UTF-8`);
+  if (text.includes('\ufffd'))
+    throw new InvalidValue(`${path} is not saved as UTF-8 or UTF-16: save it as UTF-8`);
   // The parser does not end a line at a bare CR, so the first comment would swallow the rest of the file.
   return text.replace(/\r\n?/g, '\n');
 }

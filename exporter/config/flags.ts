@@ -51,8 +51,7 @@ const FLAG = /^(--?[^=]+)(?:=(.*))?$/s;
  * that a wrapper's flags can be overridden. A command's arguments after `--` are positional. Error messages never
  * quote a value, because it may be a misplaced secret.
  *
- * We do not use Node's `parseArgs`, because it reads the second flag in `--store --redis-url x` as a value, and does not
- * report which words belong to no flag.
+ * We do not use Node's `parseArgs`, because its errors quote the arguments.
  */
 export function readArguments(
   argv: readonly string[],

@@ -1,3 +1,4 @@
+import { codeOf } from '../model/basics.js';
 import type { ReadFile } from '../model/read-file.js';
 import type { ACTIONS, OptionName } from './options.js';
 import { InvalidValue, quote } from './values.js';
@@ -56,9 +57,4 @@ export function readOptionFile(path: string, readFile: ReadFile): string {
   }
   if (text.trim() === '') throw new InvalidValue(`${quote(path)} is empty`);
   return text;
-}
-
-/** The error code, such as `ENOENT`. The message is not used, because it could quote the file. */
-export function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }

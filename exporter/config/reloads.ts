@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { sleep } from '../model/sleep.js';
 import { type ConfigReading, type ConfigSources, type LoadConfig, settingsPath } from './resolve.js';
 
 /** Debounce time: a reload starts once there has been no new signal and no change to the file for this long. */
@@ -42,7 +43,7 @@ export class Reloads {
     let [text, isChanging] = [this.#read(), false];
     for (let waits = 0; waits < MAX_WAITS && (this.#isAsked || isChanging); waits += 1) {
       this.#isAsked = false;
-      await new Promise<void>((resolve) => void clock.setTimer(resolve, QUIET_MS));
+      await sleep(clock, QUIET_MS);
       const before = text;
       text = this.#read();
       isChanging = text !== before;

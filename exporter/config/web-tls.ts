@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext, getCiphers, type SecureVersion } from 'node:tls';
+import { codeOf } from '../model/basics.js';
 import type { ReadFile } from '../model/read-file.js';
-import { codeOf } from './given.js';
 import { InvalidValue, quote } from './values.js';
 import { choiceOf, collect, type Fields, listOf, textOf } from './web-fields.js';
 

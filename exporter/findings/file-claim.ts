@@ -3,7 +3,8 @@ import { constants } from 'node:fs';
 import { mkdir, open, rm, utimes, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Clock } from '../../contract/clock.js';
-import { codeOf } from './state-format.js';
+import { codeOf } from '../model/basics.js';
+import { sleep } from '../model/sleep.js';
 
 /** Identifies this process in the claim file. It is random, because containers reuse pids and host names. */
 const PROCESS_ID = randomUUID();
@@ -52,7 +53,7 @@ export class FileClaim {
   async take(): Promise<boolean> {
     const first = await this.#read();
     for (let waitedMs = 0; first && first.id !== PROCESS_ID && waitedMs < SILENCE_MS; waitedMs += POLL_MS) {
-      await new Promise<void>((resolve) => void this.#clock.setTimer(resolve, POLL_MS));
+      await sleep(this.#clock, POLL_MS);
       const now = await this.#read();
       if (now === undefined) break;
       if (now.touchedMs !== first.touchedMs) return false;

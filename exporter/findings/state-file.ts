@@ -6,13 +6,14 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../contract/clock.js';
-import type { Log } from '../model/log.js';
+import { codeOf } from '../model/basics.js';
+import { type Log, logThrottle } from '../model/log.js';
 import { FileClaim } from './file-claim.js';
 import type { Findings } from './findings.js';
 import { kindRow, SEVERITIES } from './kinds.js';
 import { type KeptFinding, wholeFinding } from './list.js';
 import type { ShownFinding } from './shown-finding.js';
-import { codeOf, HEADER, readFindings, replaceFile, writeDurably, writeFinding } from './state-format.js';
+import { HEADER, readFindings, replaceFile, writeDurably, writeFinding } from './state-format.js';
 import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 /** `ok`, or why findings are not saved. */
@@ -75,7 +76,6 @@ const WATCH_MS = 2000;
  * exporters run side by side.
  */
 const SAME_FINDING_MS = 10_000;
-const UNSAVED_LOG_MS = 60_000;
 const FINDINGS_PER_TURN = 20;
 
 /** The version of a finding that the file has. */
@@ -115,7 +115,7 @@ export class StateFile {
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #saving: Promise<void> | undefined;
   #unsaved = 0;
-  #unsavedLoggedMs = Number.NEGATIVE_INFINITY;
+  #mayLogUnsaved = logThrottle();
 
   constructor(options: StateFileOptions) {
     this.#options = options;
@@ -154,7 +154,7 @@ export class StateFile {
     if (this.#state === undefined) return;
     await this.#saving;
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
-    this.#unsavedLoggedMs = Number.NEGATIVE_INFINITY;
+    this.#mayLogUnsaved = logThrottle();
     this.#watch.dueMs = Number.NEGATIVE_INFINITY;
     await this.#write(Number.POSITIVE_INFINITY);
     if (this.#state !== 'in_use') await this.#claim.release();
@@ -197,7 +197,7 @@ export class StateFile {
     } catch (error) {
       // A missing file is no error, because there is no content that could be overwritten. The first write shows
       // whether the folder is usable.
-      const isMissing = ['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '');
+      const isMissing = ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
       if (!isMissing) this.#setState('not_readable', error);
       return isMissing;
     }
@@ -251,7 +251,7 @@ export class StateFile {
       this.#bytes = undefined;
       this.#pausedUntilMs = nowMs + PAUSE_MS;
       this.#setState(
-        ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(codeOf(error) ?? '') ? 'disk_full' : 'not_writable',
+        ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(codeOf(error)) ? 'disk_full' : 'not_writable',
         error,
       );
     }
@@ -340,10 +340,9 @@ export class StateFile {
   }
 
   #logUnsaved(nowMs: number): void {
-    if (this.#unsaved === 0 || nowMs - this.#unsavedLoggedMs < UNSAVED_LOG_MS) return;
+    if (this.#unsaved === 0 || !this.#mayLogUnsaved(nowMs)) return;
     this.#options.log.warn('findings were evicted before they could be saved', { findings: this.#unsaved });
     this.#unsaved = 0;
-    this.#unsavedLoggedMs = nowMs;
   }
 
   #setState(state: SavingState, error?: unknown): void {
@@ -353,7 +352,7 @@ export class StateFile {
       log.warn('findings are not saved', {
         reason: state,
         file: this.#path,
-        error: codeOf(error),
+        error: error === undefined ? undefined : codeOf(error),
         hint: HINTS[state],
       });
     else if (this.#state !== undefined) log.info('findings are saved again', { file: this.#path });

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { parseJson } from '../../contract/text.js';
 import { workEndSchema } from '../../contract/wire/event.js';
 import { withoutNames } from '../model/revealed.js';
 import type { WholeFinding } from './list.js';
@@ -134,16 +135,4 @@ export function writeFinding(
   { revealKeys }: { readonly revealKeys: boolean },
 ): string {
   return `${JSON.stringify(revealKeys ? finding : withoutNames(finding))}\n`;
-}
-
-export function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
-}
-
-export function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }

@@ -3,11 +3,12 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import type { Clock, Timer } from '../../contract/clock.js';
 import type { Settings } from '../config/settings.js';
+import { codeOf } from '../model/basics.js';
 import type { Log } from '../model/log.js';
 import { FileClaim } from './file-claim.js';
 import type { WholeFinding } from './list.js';
 import { DEFAULT_STATE_LIMITS } from './state-file.js';
-import { codeOf, readFindings, replaceFile, writeFinding } from './state-format.js';
+import { readFindings, replaceFile, writeFinding } from './state-format.js';
 import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs' | 'revealKeys'>;

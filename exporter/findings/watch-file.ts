@@ -2,7 +2,9 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { codeOf, parseJson, replaceFile } from './state-format.js';
+import { parseJson } from '../../contract/text.js';
+import { codeOf } from '../model/basics.js';
+import { replaceFile } from './state-format.js';
 
 /**
  * Version of the format of `watch-*.jsonl` in `--state-dir`. The file has a header line, and one JSON line with the
@@ -44,7 +46,7 @@ export async function readWatchFile(path: string): Promise<WatchFileReading> {
       await file.close();
     }
   } catch (error) {
-    return { kind: ['ENOENT', 'ENOTDIR'].includes(codeOf(error) ?? '') ? 'missing' : 'foreign' };
+    return { kind: ['ENOENT', 'ENOTDIR'].includes(codeOf(error)) ? 'missing' : 'foreign' };
   }
 }
 

@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { getBOMEncoding, normalizeEncoding } from '@exodus/bytes/encoding-lite.js';
 import { parseJson } from '../../contract/text.js';
+import { codeOf } from '../model/basics.js';
 import { RequestRefused } from './refusals.js';
 import type { Slots, Turn } from './slots.js';
 
@@ -121,8 +122,7 @@ async function inflate(raw: Buffer, maxBytes: number): Promise<Buffer> {
   try {
     return await promisify(gunzip)(raw, { maxOutputLength: maxBytes });
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE')
-      throw tooLarge(maxBytes);
+    if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(maxBytes);
     throw new RequestRefused('bad_json', 'The body is not whole gzip data');
   }
 }

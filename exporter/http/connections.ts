@@ -1,10 +1,9 @@
 import type { Clock } from '../../contract/clock.js';
-import type { Log } from '../model/log.js';
+import { type Log, logThrottle } from '../model/log.js';
 import type { ReadFile } from '../model/read-file.js';
 
 export type ListenerName = 'metrics' | 'local';
 
-const LOG_EVERY_MS = 60_000;
 /** File descriptors reserved for everything but HTTP connections: Redis connections, the log and the process itself. */
 const OTHER_FILES = 100;
 /**
@@ -28,7 +27,7 @@ export class Connections {
   readonly #context: ConnectionsContext;
   readonly #wanted: number;
   readonly #maxFiles: number;
-  #loggedMs = Number.NEGATIVE_INFINITY;
+  readonly #mayLog = logThrottle();
   #refused = 0;
 
   /** @param maxConnections the wanted limit of each listener; lowered if the limit of open files requires it */
@@ -48,8 +47,7 @@ export class Connections {
   refused(listener: ListenerName): void {
     const { clock, log } = this.#context;
     this.#refused += 1;
-    const nowMs = clock.monoMs();
-    if (nowMs - this.#loggedMs < LOG_EVERY_MS) return;
+    if (!this.#mayLog(clock.monoMs())) return;
     const limit = this.limits[listener];
     const isCut = limit < this.#wanted;
     log.warn('too many connections: further ones are closed at once, and their clients are not heard', {
@@ -59,7 +57,6 @@ export class Connections {
       maxFiles: isCut ? this.#maxFiles : undefined,
       raise: isCut ? 'the limit of open files (ulimit -n, LimitNOFILE)' : '--max-connections',
     });
-    this.#loggedMs = nowMs;
     this.#refused = 0;
   }
 }

@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { compare } from 'bcryptjs';
 import type { Clock } from '../../contract/clock.js';
+import { sleep } from '../model/sleep.js';
 import { RequestRefused } from './refusals.js';
 
 /**
@@ -72,7 +73,7 @@ export class Logins {
   async #check(id: string, matches: () => Promise<boolean>): Promise<boolean> {
     const clock = this.#clock;
     const restMs = this.#restUntilMs - clock.monoMs();
-    if (restMs > 0) await new Promise<void>((resolve) => void clock.setTimer(resolve, restMs));
+    if (restMs > 0) await sleep(clock, restMs);
     const startMs = clock.monoMs();
     const isValid = await matches();
     if (isValid) this.#remember(id);

@@ -1,7 +1,7 @@
 // Handles `POST /v1/losses`, by which an application in any language reports that it has lost a lock. Parsing is
 // lenient, because a refused report raises no alert. A store is one monitored Redis database.
 
-import { parseJson } from '../findings/state-format.js';
+import { parseJson } from '../../contract/text.js';
 import { matcherOf } from '../libraries/patterns.js';
 import { MAX_KEPT_KEY_BYTES } from '../model/revealed.js';
 import type { LossReport } from '../store/losses/reported-losses.js';

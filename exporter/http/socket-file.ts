@@ -2,6 +2,7 @@ import { lstat, rm, stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import type { Clock } from '../../contract/clock.js';
+import { codeOf } from '../model/basics.js';
 
 const MAX_PATH_BYTES = 107;
 /** Timeout for probing an existing socket. A server that neither accepts nor refuses in this time counts as alive. */
@@ -53,10 +54,6 @@ function isDead(path: string, clock: Clock): Promise<boolean> {
     };
     const timer = clock.setTimer(() => answer(false), PROBE_MS);
     probe.once('connect', () => answer(false));
-    probe.once('error', (error) => answer(isCode(error, 'ECONNREFUSED') || isCode(error, 'ENOENT')));
+    probe.once('error', (error) => answer(['ECONNREFUSED', 'ENOENT'].includes(codeOf(error))));
   });
-}
-
-function isCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
 }

@@ -3,7 +3,7 @@ import { isIPv6, type Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Clock } from '../../contract/clock.js';
 import type { ServerTls } from '../config/web-tls.js';
-import type { Log } from '../model/log.js';
+import { type Log, logThrottle } from '../model/log.js';
 
 interface TlsGateOptions {
   readonly clock: Clock;
@@ -16,8 +16,6 @@ interface TlsGateOptions {
 }
 
 const HANDSHAKE_RECORD = 0x16;
-/** Each reason to refuse a certificate is logged at most this often. */
-const LOG_EVERY_MS = 60_000;
 
 /**
  * Does the TLS handshake before an HTTP server gets a connection. A connection that does not begin with a handshake is
@@ -31,7 +29,7 @@ export class TlsGate {
    * expose its TCP socket.
    */
   readonly #pending = new Map<string, { readonly socket: Socket; readonly settle: () => void }>();
-  readonly #loggedMs = new Map<string, number>();
+  readonly #mayLog = logThrottle();
   #current: { readonly tls: ServerTls; readonly server: Server } | undefined;
 
   constructor(http: HttpServer, options: TlsGateOptions) {
@@ -110,9 +108,7 @@ export class TlsGate {
 
   #logRefusal(reason: string, { remoteAddress: from }: TLSSocket): void {
     const { clock, log } = this.#options;
-    if (clock.monoMs() - (this.#loggedMs.get(reason) ?? -Infinity) < LOG_EVERY_MS) return;
-    this.#loggedMs.set(reason, clock.monoMs());
-    log?.warn('a client certificate was refused', { reason, from });
+    if (this.#mayLog(clock.monoMs(), reason)) log?.warn('a client certificate was refused', { reason, from });
   }
 }
 

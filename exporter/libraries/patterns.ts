@@ -1,3 +1,4 @@
+import { escapeRegex } from '../../contract/text.js';
 import { FENCE_MARKER } from '../../lua/fence-key.js';
 
 /**
@@ -26,7 +27,7 @@ export function prefixOf([prefix = '']: KeyPattern): string {
 
 /** A regular expression that matches the whole name. */
 export function toRegExp(pattern: KeyPattern): RegExp {
-  const escaped = pattern.map((text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
+  const escaped = pattern.map(escapeRegex);
   return new RegExp(`^${escaped.join('.*')}$`, 's');
 }
 

@@ -21,3 +21,8 @@ export function sum(numbers: readonly number[]): number {
 export function sumBy<T>(items: readonly T[], of: (item: T) => number): number {
   return items.reduce((total, item) => total + of(item), 0);
 }
+
+/** The error code, such as `ENOENT`. Messages use it instead of the error's own text, which could quote a secret. */
+export function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+}

@@ -1,6 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
-import { BoundedMap } from './bounded-map.js';
-import type { Log } from './log.js';
+import { type Log, logThrottle } from './log.js';
 
 /** The parts of the exporter by which internal errors are counted. `core` is everything not named before it. */
 export const PARTS = [
@@ -18,24 +17,18 @@ export type Part = (typeof PARTS)[number];
 /** Takes an error that is a bug of the exporter. @param part default `core` */
 export type OnInternalError = (error: unknown, part?: Part) => void;
 
-/** An error that repeats is logged this often, and counted each time. */
-const REPEAT_LOG_MS = 60_000;
-const MAX_STACKS = 100;
-
-/** Counts each internal error, and logs it with its stack. */
+/** Counts each internal error, and logs it with its stack. An error that repeats is logged once a minute. */
 export function internalErrorReporter(
   { log, clock }: { readonly log: Log; readonly clock: Pick<Clock, 'monoMs'> },
   count: (part: Part) => void,
 ): OnInternalError {
-  const loggedMs = new BoundedMap<string, number>(MAX_STACKS);
+  const mayLog = logThrottle();
   return (error, part = 'core') => {
     count(part);
     const name = error instanceof Error ? error.name : typeof error;
     const stack = error instanceof Error ? framesOf(error) : undefined;
-    const id = `${part} ${name} ${stack}`;
-    if (clock.monoMs() - (loggedMs.get(id) ?? -Infinity) < REPEAT_LOG_MS) return;
-    loggedMs.set(id, clock.monoMs());
-    log.error('a fault of this program', { part, name, stack });
+    if (mayLog(clock.monoMs(), `${part} ${name} ${stack}`))
+      log.error('a fault of this program', { part, name, stack });
   };
 }
 

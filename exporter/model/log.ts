@@ -1,4 +1,5 @@
 import type { Clock } from '../../contract/clock.js';
+import { BoundedMap } from './bounded-map.js';
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
@@ -43,4 +44,16 @@ export function withFields(log: Log, common: LogFields): Log {
   const writer = (level: LogLevel) => (msg: string, fields?: LogFields) =>
     log[level](msg, { ...fields, ...common });
   return { debug: writer('debug'), info: writer('info'), warn: writer('warn'), error: writer('error') };
+}
+
+const MAX_SUBJECTS = 100;
+
+/** Returns a function that allows one log line about each subject in `everyMs`, and counts a true result as that line. */
+export function logThrottle(everyMs = 60_000): (nowMs: number, subject?: string) => boolean {
+  const loggedMs = new BoundedMap<string, number>(MAX_SUBJECTS);
+  return (nowMs, subject = '') => {
+    if (nowMs - (loggedMs.get(subject) ?? -Infinity) < everyMs) return false;
+    loggedMs.set(subject, nowMs);
+    return true;
+  };
 }

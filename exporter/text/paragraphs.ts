@@ -5,8 +5,17 @@ export function fits(line: string, width: number): boolean {
   return stringWidth(line) <= width;
 }
 
-/** Breaks a text at spaces. Further lines of an indented text are indented more. @param width undefined: one line */
-export function paragraph(text: string, width = Infinity, indent = ''): string[] {
+/**
+ * Breaks a text at spaces.
+ * @param width undefined: one line
+ * @param hanging begins the further lines, which by default are indented more if the first is indented
+ */
+export function paragraph(
+  text: string,
+  width = Infinity,
+  indent = '',
+  hanging = indent && `${indent}  `,
+): string[] {
   const [first = '', ...words] = text.split(' ');
   const lines: string[] = [];
   let line = indent + first;
@@ -14,7 +23,7 @@ export function paragraph(text: string, width = Infinity, indent = ''): string[]
     if (fits(`${line} ${word}`, width)) line += ` ${word}`;
     else {
       lines.push(line);
-      line = `${indent && `${indent}  `}${word}`;
+      line = hanging + word;
     }
   }
   return [...lines, line];

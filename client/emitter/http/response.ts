@@ -1,4 +1,4 @@
-import { CONTROL_CHARACTERS } from '../../../contract/text.js';
+import { CONTROL_CHARACTERS, parseJson } from '../../../contract/text.js';
 import { isAnswer, isRefusal } from '../../../contract/wire/answer-checks.js';
 import type { Answer } from '../../../contract/wire/batch.js';
 
@@ -57,12 +57,4 @@ function quoteRefusal(text: string): string {
  */
 function parseRetryAfter(header: string | undefined): number {
   return header !== undefined && /^\d{1,6}$/.test(header) ? Number(header) * 1000 : 0;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

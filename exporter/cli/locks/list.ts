@@ -1,6 +1,7 @@
 import { count, duration } from '../../config/values.js';
 import { sumBy } from '../../model/basics.js';
 import { shortTime } from '../../model/durations.js';
+import { sleep } from '../../model/sleep.js';
 import { countText, plainText } from '../../text/plain.js';
 import { type Command, CommandError, type CommandTools, ProgressBar } from '../command.js';
 import {
@@ -175,7 +176,7 @@ async function watch(
       clear = '';
     };
     gaps = await list(stores, options, { ...tools, writeOut });
-    const pause = new Promise<void>((resolve) => void tools.clock.setTimer(resolve, WATCH_EVERY_MS));
+    const pause = sleep(tools.clock, WATCH_EVERY_MS);
     await Promise.race([asked, pause]);
   }
   return gaps;

@@ -2,6 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { duration } from '../../config/values.js';
 import { UnlockRefused } from '../../libraries/unlock.js';
 import { shortTime } from '../../model/durations.js';
+import { sleep } from '../../model/sleep.js';
 import { plainText } from '../../text/plain.js';
 import { type Command, CommandError, type CommandTools } from '../command.js';
 import { anyText, flagsHelp, helpEntry, readCommandLine, switchFlag, valueFlag } from '../command-line.js';
@@ -215,7 +216,7 @@ async function observeHolder(
 ): Promise<Observed> {
   const endMs = clock.monoMs() + observeMs;
   while (clock.monoMs() < endMs) {
-    await new Promise<void>((resolve) => void clock.setTimer(resolve, POLL_EVERY_MS));
+    await sleep(clock, POLL_EVERY_MS);
     const now = await inspection.inspector.find(lock.name);
     if (now === undefined || (now.holders.length === 0 && !now.isTooLarge)) return 'gone';
     if (!now.holders.some(({ owner }) => owner === holder.owner)) return 'other';

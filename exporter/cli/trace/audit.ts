@@ -5,6 +5,7 @@ import { openMonitor } from '../../inference/trace/monitor.js';
 import { createTracer } from '../../inference/trace/rules/tracer.js';
 import type { Stopped } from '../../inference/trace/stopped.js';
 import { US_PER_MS } from '../../model/basics.js';
+import { sleep } from '../../model/sleep.js';
 import type { SampledNode } from '../../redis/deployment.js';
 import type { Omission } from './omissions.js';
 
@@ -127,8 +128,7 @@ export async function auditServers(
   const refusal = opened.find((one) => 'reason' in one);
   if (refusal === undefined) {
     startMs = clock.monoMs();
-    const after = (ms: number) =>
-      new Promise<undefined>((resolve) => clock.setTimer(() => resolve(undefined), ms));
+    const after = (ms: number) => sleep(clock, ms).then(() => undefined);
     const stopped = Promise.race(streams.map(({ ended }) => ended));
     coverage.stopped = await Promise.race([
       stopped,

@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { codeOf } from '../../model/basics.js';
 import { type AuditOptions, type AuditResult, auditTracer, INTERRUPTED, nothingRead } from './audit.js';
 import { SavedLines } from './saved-lines.js';
 
@@ -58,7 +59,7 @@ export async function openCapture(path: string): Promise<Capture | { readonly pr
     const chunks = file.createReadStream();
     return { chunks, size: stat.isFile() ? stat.size : undefined, close: () => void chunks.destroy() };
   } catch (error) {
-    return { problem: openProblem(String((error as NodeJS.ErrnoException).code)) };
+    return { problem: openProblem(codeOf(error)) };
   }
 }
 
@@ -114,8 +115,8 @@ export async function auditCapture(capture: Capture, options: AuditOptions): Pro
       options.onProgress(capture.size ? bytes / capture.size : undefined, coverage.commands);
     }
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : undefined;
-    if (code === undefined) throw error;
+    if (!(error instanceof Error && 'code' in error)) throw error;
+    const code = codeOf(error);
     const cause = code.startsWith('Z_')
       ? 'is a gzip file that is cut or damaged'
       : `cannot be read (${code})`;

@@ -1,4 +1,5 @@
 import type { ShownKey } from '../../model/revealed.js';
+import { namesText, paragraph } from '../../text/paragraphs.js';
 import { plainText } from '../../text/plain.js';
 import { shownKey } from '../locks/rows.js';
 
@@ -9,7 +10,7 @@ const MAX_NAMES = 5;
 
 /** Joins sections, with an empty line between them. */
 export function sectionsText(sections: readonly (readonly Line[])[], columns: number): string {
-  const lineText = (line: Line) => (typeof line === 'string' ? wrap(line, columns) : line.text);
+  const lineText = (line: Line) => (typeof line === 'string' ? escapedLines(line, columns) : line.text);
   return `${sections.map((lines) => lines.map(lineText).join('\n')).join('\n\n')}\n`;
 }
 
@@ -28,20 +29,11 @@ export function whoText({
 }
 
 export function listText(names: readonly string[]): string {
-  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return names.slice(0, MAX_NAMES).join(', ') + more;
+  return namesText(names, MAX_NAMES);
 }
 
 /** Escapes a line, and breaks it at spaces. Further lines begin below the text that follows a label. */
-function wrap(line: string, width: number): string {
-  const indent = ' '.repeat(/^ +\S+ {2,}/.exec(line)?.[0].length ?? line.search(/\S/) + 2);
-  const lines: string[] = [];
-  let rest = plainText(line);
-  while (rest.length > width) {
-    const at = rest.lastIndexOf(' ', width);
-    if (at <= indent.length) break;
-    lines.push(rest.slice(0, at));
-    rest = indent + rest.slice(at + 1);
-  }
-  return [...lines, rest].join('\n');
+function escapedLines(line: string, width: number): string {
+  const hanging = ' '.repeat(/^ +\S+ {2,}/.exec(line)?.[0].length ?? line.search(/\S/) + 2);
+  return paragraph(plainText(line), width, '', hanging).join('\n');
 }

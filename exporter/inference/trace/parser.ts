@@ -1,3 +1,4 @@
+import { escapeRegex } from '../../../contract/text.js';
 import type { ClientCommand, Command } from './events.js';
 import { OWN_CALLS, OWN_READ } from './own-scripts.js';
 
@@ -197,7 +198,7 @@ function isOwnCall({ text, commandAt }: MonitorLine): boolean {
 }
 
 function needlesOf(parts: readonly string[]): RegExp | undefined {
-  const literals = parts.map((part) => escaped(part).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const literals = parts.map((part) => escapeRegex(escaped(part)));
   return parts.length === 0 ? undefined : new RegExp(literals.join('|'));
 }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { Settings } from '../../config/settings.js';
 import { LIBRARIES } from '../../libraries/all.js';
-import { type Log, MESSAGES } from '../../model/log.js';
+import { type Log, logThrottle, MESSAGES } from '../../model/log.js';
 import type { NodeState } from './node-tracing.js';
 
 /** A state that comes and goes is logged at most this often. */
@@ -16,7 +16,7 @@ export function logTracing(
   { watchConnections }: Pick<Settings, 'watchConnections'>,
   { log, clock }: { readonly log: Log; readonly clock: Clock },
 ): (state: NodeState) => void {
-  const loggedMs = new Map<string, number>();
+  const mayLog = logThrottle(REPEAT_LOG_MS);
   const unless = watchConnections ? ', or no connection to Redis closes during its hold' : '';
   const lost = `Until then, a holder that outlives its lock does not page, unless its library names its process (${WITH_RUN_ID.join(', ')})${unless}.`;
   let workingMode: NodeState['mode'] | undefined;
@@ -28,9 +28,7 @@ export function logTracing(
       workingMode = mode;
       return;
     }
-    const name = `${mode} ${reason}`;
-    if (clock.monoMs() - (loggedMs.get(name) ?? -Infinity) < REPEAT_LOG_MS) return;
-    loggedMs.set(name, clock.monoMs());
+    if (!mayLog(clock.monoMs(), `${mode} ${reason}`)) return;
     workingMode = undefined;
     const text = mode === 'off' ? 'locks are watched, but not traced' : 'tracing falls back to after-expiry';
     const hint = mode === 'off' ? `${message?.replace(/\.?$/, '.')} ${lost}` : message;

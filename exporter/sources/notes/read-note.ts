@@ -1,7 +1,7 @@
 import { MAX_NOTE_BYTES } from '../../../contract/loss-notes.js';
+import { parseJson } from '../../../contract/text.js';
 import { type Note, noteSchema } from '../../../contract/wire/note.js';
 import type { RejectReason } from '../../../contract/wire/refusals.js';
-import { parseJson } from '../../findings/state-format.js';
 import { createReader } from '../client/read-batch.js';
 
 /** The validator for notes. It is compiled only when the first note arrives, because most exporters never see one. */

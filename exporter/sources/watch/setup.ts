@@ -1,6 +1,6 @@
 import type { Observation } from '../../model/events.js';
 import { asPart } from '../../model/internal-errors.js';
-import type { Log } from '../../model/log.js';
+import { type Log, logThrottle } from '../../model/log.js';
 import type { WatchPort, WatchReason } from '../../model/source-states.js';
 import type { OnRefused } from '../../redis/subscription.js';
 import { DeposedMaster } from '../failover/deposed-master.js';
@@ -73,22 +73,21 @@ const LAG_LOG_MS = 600_000;
 
 function logWatching(port: WatchPort, { log, clock }: SampledRedis): WatchPort {
   let logged: WatchReason | undefined;
-  let lagLoggedMs = Number.NEGATIVE_INFINITY;
+  const mayLogLag = logThrottle(LAG_LOG_MS);
   return {
     watchWasBlind: port.watchWasBlind,
     watchChanged: (reason, sinceMs) => {
       port.watchChanged(reason, sinceMs);
-      if (reason === logged || (reason === 'lagging' && clock.monoMs() - lagLoggedMs < LAG_LOG_MS)) return;
+      if (reason === logged || (reason === 'lagging' && !mayLogLag(clock.monoMs()))) return;
       logged = reason;
       if (reason === 'ok') log.info('every change of a lock is seen');
       else if (reason === 'partly' || reason === 'learned')
         log.info('every change of the watched locks is seen');
-      else if (reason === 'lagging') {
-        lagLoggedMs = clock.monoMs();
+      else if (reason === 'lagging')
         log.info('changes of locks are read late, so some ends are unknown', {
           hint: 'give the exporter more CPU',
         });
-      } else if (reason !== 'starting' && reason !== 'overloaded')
+      else if (reason !== 'starting' && reason !== 'overloaded')
         log.warn('locks are scanned only', { reason, hint: WATCH_HINTS[reason] });
     },
   };

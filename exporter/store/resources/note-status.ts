@@ -1,7 +1,7 @@
 import type { Clock } from '../../../contract/clock.js';
 import { NOTES_KEY } from '../../../contract/loss-notes.js';
 import { RECENT_MS } from '../../model/figures.js';
-import type { Log } from '../../model/log.js';
+import { type Log, logThrottle } from '../../model/log.js';
 import { NOTE_RIGHTS } from '../../redis/rights.js';
 import type { NoteProblem } from '../../sources/notes/note-stream.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
@@ -42,7 +42,8 @@ interface StatusState {
 export class NoteStatus {
   readonly #state: StatusState;
   #logged: { readonly problem: Notice | undefined; readonly level: string } | undefined;
-  readonly #skipped = { unlogged: 0, loggedMs: -Infinity, unselectedMs: -Infinity };
+  readonly #skipped = { unlogged: 0, unselectedMs: -Infinity };
+  readonly #mayLogSkipped = logThrottle(RECENT_MS);
 
   constructor(state: StatusState) {
     this.#state = state;
@@ -69,9 +70,9 @@ export class NoteStatus {
       if (problem) log[level](problem.statement, { hint: problem.advice });
       this.#logged = { problem, level };
     }
-    if (skipped.unlogged === 0 || clock.monoMs() - skipped.loggedMs < RECENT_MS) return;
+    if (skipped.unlogged === 0 || !this.#mayLogSkipped(clock.monoMs())) return;
     log.info(SKIPPED.statement, { notes: skipped.unlogged, hint: SKIPPED.advice });
-    Object.assign(skipped, { unlogged: 0, loggedMs: clock.monoMs() });
+    skipped.unlogged = 0;
   }
 
   #problem(): Notice | undefined {

@@ -54,7 +54,11 @@ it.each([
   ['big-endian UTF-16', ';charset=UTF-16BE', Buffer.from(TEXT, 'utf16le').swap16()],
   ['Latin-1', '; charset=ISO-8859-1', Buffer.from(TEXT, 'latin1')],
   ['undeclared UTF-16 after a byte order mark', '', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['GB18030', '; charset="GB18030"', Buffer.from('{"key":"lock:gr\x81\x30\x8b\x32\x81\x30\x89\x38e:1"}', 'latin1')],
+  [
+    'GB18030',
+    '; charset="GB18030"',
+    Buffer.from('{"key":"lock:gr\x81\x30\x8b\x32\x81\x30\x89\x38e:1"}', 'latin1'),
+  ],
   ['a misspelled charset', '; charset=utf_8', Buffer.from(TEXT)],
 ])('POST /v1/losses decodes a body with %s correctly', async (_, charset, body) => {
   const { url, bodies, lines } = await serveLogged();
@@ -66,9 +70,14 @@ it.each([
 it('POST /v1/losses takes a body without a charset as UTF-8, and names the cause if it cannot be read', async () => {
   const { url, bodies } = await serveLogged();
   const post = (encoding: BufferEncoding, charset = '') =>
-    httpPost(`${url}/v1/losses`, Buffer.from(TEXT, encoding), { headers: { 'content-type': `application/json${charset}` } });
+    httpPost(`${url}/v1/losses`, Buffer.from(TEXT, encoding), {
+      headers: { 'content-type': `application/json${charset}` },
+    });
   expect((await post('latin1')).status).toBe(202);
-  expect(await post('utf16le')).toMatchObject({ status: 400, body: expect.stringContaining('declare its charset') });
+  expect(await post('utf16le')).toMatchObject({
+    status: 400,
+    body: expect.stringContaining('declare its charset'),
+  });
   expect((await post('utf8', '; charset=iso-2022-kr')).status).toBe(415);
   expect(bodies).toEqual([{ key: 'lock:gr\ufffd\ufffde:1' }]);
 });

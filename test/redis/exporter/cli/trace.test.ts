@@ -59,7 +59,9 @@ it.each([
 });
 
 it('trace --file refuses UTF-16 without a byte order mark, and says how to save it', async () => {
-  expect((await traceFile(Buffer.from(CAPTURE, 'utf16le'))).error).toContain('zero bytes: if it is text, save it as UTF-8');
+  expect((await traceFile(Buffer.from(CAPTURE, 'utf16le'))).error).toContain(
+    'zero bytes: if it is text, save it as UTF-8',
+  );
 });
 
 it('trace --file reports a lost lock without printing tokens, values or terminal escapes', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
-import { helpText } from '../../../../exporter/config/help.js';
+import { helpText } from '../../../../exporter/cli/help.js';
 import { loadConfig } from '../../../../exporter/config/load.js';
 import { ACTIONS, OPTIONS, type OptionSpec } from '../../../../exporter/config/options.js';
 import { printConfig } from '../../../../exporter/config/print-config.js';

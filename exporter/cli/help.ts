@@ -8,10 +8,11 @@ import {
   REDIS_OPTIONS,
   SAMPLING_OPTIONS,
   TRACE_OPTIONS,
-} from './options.js';
+} from '../config/options.js';
+import { paragraph } from '../text/paragraphs.js';
 
-/** Lines of up to 94 characters that end before a space; a longer word has a line of its own. */
-const LINES = /\S.{0,93}(?= |$)|\S+/g;
+/** Columns of a description, without its indentation. */
+const WIDTH = 94;
 
 /** A command's entry in `--help`. */
 export interface CommandHelp {
@@ -75,7 +76,7 @@ export function helpText(commands: readonly CommandHelp[]): string {
     ...Object.entries(SECTIONS).map(([heading, table]) =>
       section(heading, Object.values(table).flatMap(entry)),
     ),
-    section('Libraries for --locks-of', wrap(OPTIONS.locksOf.type.range, '  ')),
+    section('Libraries for --locks-of', helpLines(OPTIONS.locksOf.type.range, '  ')),
   ].join('\n');
 }
 
@@ -104,9 +105,9 @@ function entry(row: OptionSpec): string[] {
     flag !== null && env.length > 0 && `Variable: ${env.join(', ')}.`,
   ];
   const head = flag === null ? `(variable only) ${env.join(', ')}` : `${flag}${value}`;
-  return [`  ${head}`, ...wrap(meaning.filter(Boolean).join(' '), '      ')];
+  return [`  ${head}`, ...helpLines(meaning.filter(Boolean).join(' '), '      ')];
 }
 
-export function wrap(text: string, indent: string): string[] {
-  return (text.match(LINES) ?? []).map((line) => indent + line);
+export function helpLines(text: string, indent: string): string[] {
+  return paragraph(text, indent.length + WIDTH, indent, indent);
 }
