@@ -46,7 +46,7 @@ export interface HttpAnswer {
 const TIMEOUT_MS = 5000;
 
 /** The URL origin (scheme, host and port) for requests to the exporter at this address. */
-export function originOf(address: string): string {
+function originOf(address: string): string {
   if (address.startsWith('unix:')) return 'http://localhost';
   return /^https?:\/\//i.test(address) ? address : `http://${address}`;
 }

@@ -4,8 +4,8 @@ import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
-import type { UnpublishedSample } from '../metrics/unpublished.js';
 import type { ResourceFigures } from '../model/figures.js';
+import type { CountedSample } from '../model/report-series.js';
 import {
   createAnswers,
   type FindingAnswer,
@@ -44,7 +44,8 @@ export interface Answers {
   /** The health summary of all locks, or of one resource. @param only selects the findings that it may name */
   verdict(resource?: string, only?: (finding: ShownFinding) => boolean): Verdict;
   hot(limit: number): HotAnswer;
-  unpublished(): { readonly samples: readonly UnpublishedSample[] };
+  /** The series for `report`: those of `/metrics`, and the holds that sidecars publish instead. */
+  counts(): { readonly counts: readonly CountedSample[] };
   timeline(lock: string): ShownTimeline;
   /**
    * The history of a lock, looked up by its full Redis key.
@@ -146,7 +147,7 @@ export function answersFrom(
           (one) => one.hot(limit),
           (all) => mergeHot(all, limit),
         ),
-      unpublished: () => ({ samples: each.flatMap((one) => one.unpublished()) }),
+      counts: () => ({ counts: each.flatMap((one) => one.counts()) }),
       // A lock id includes the name of its store, so at most one store has it.
       timeline: (lock) =>
         ask(

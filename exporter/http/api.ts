@@ -32,7 +32,7 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
     '/api/v1/finds': (answers) => answers.finds(),
     '/api/v1/verdict': (answers, query) => answers.verdict(readResource(query)),
     '/api/v1/hot': (answers, query) => answers.hot(readHotLimit(query)),
-    '/api/v1/unpublished': (answers) => answers.unpublished(),
+    '/api/v1/unpublished': (answers) => answers.counts(),
     '/api/v1/timeline': (answers, query) => answers.timeline(readLockId(query)),
   };
   const posts: Readonly<Record<string, (answers: Answers, body: Query) => unknown>> = {
@@ -66,6 +66,8 @@ export function readStore(store: unknown): string | undefined {
 
 /** Copies a response body, with its numbers rounded for people to read. */
 export function roundNumbers(value: unknown, name = ''): unknown {
+  // `report` divides these, and the sum of a few short holds would be rounded to 0.
+  if (name === 'counts' && Array.isArray(value)) return value;
   if (typeof value === 'number') return Number.isInteger(value) ? value : round(value, name);
   if (Array.isArray(value)) return value.map((item) => roundNumbers(item, name));
   if (typeof value !== 'object' || value === null) return value;

@@ -1,18 +1,18 @@
 import { MS_PER_SECOND } from '../model/basics.js';
 import { LEASE_USE } from '../model/counts.js';
 import type { ObservedEvent } from '../model/events.js';
+import { type CountedSample, REPORT_FAMILIES } from '../model/report-series.js';
 import { EVENT_FAMILIES } from './catalogue/events.js';
-import { createFamilies, type FamiliesOf, type FamilySettings, type ResourceNames } from './families.js';
+import { METRIC_PREFIX } from './catalogue/spec.js';
+import {
+  createFamilies,
+  type FamiliesOf,
+  type Family,
+  type FamilySettings,
+  type ResourceNames,
+} from './families.js';
 import { ResourceMetrics } from './resource-metrics.js';
-import type { Labels } from './series.js';
 import type { HoldTotals } from './totals.js';
-
-/** One line of the Prometheus text format. */
-export interface UnpublishedSample {
-  readonly name: string;
-  readonly labels: Labels;
-  readonly value: number;
-}
 
 /**
  * Counts the holds seen in Redis whose lock clients report to another exporter. The counts are only for the web UI and
@@ -57,16 +57,20 @@ export class UnpublishedMetrics {
     );
   }
 
-  samples(): UnpublishedSample[] {
-    return Object.values(this.#families).flatMap((family) =>
-      family
-        .all()
-        .flatMap((series) => series.collect(Infinity))
-        .map(({ metricName = family.spec.name, sharedLabels, labels, value }) => ({
-          name: metricName,
-          labels: { ...sharedLabels, ...labels },
-          value,
-        })),
-    );
+  counts(): CountedSample[] {
+    return reportCounts(Object.values(this.#families));
   }
+}
+
+/** The series that `report` reads, with increments that no scrape has shown yet. */
+export function reportCounts(families: readonly Family[]): CountedSample[] {
+  return families.flatMap((family) =>
+    family
+      .all()
+      .flatMap((series) => series.collect(Infinity))
+      .flatMap(({ metricName = family.spec.name, sharedLabels, labels, value }) => {
+        const name = metricName.slice(METRIC_PREFIX.length);
+        return name in REPORT_FAMILIES ? { name, labels: { ...sharedLabels, ...labels }, value } : [];
+      }),
+  );
 }

@@ -2,6 +2,14 @@
 
 import { AT_EXPORTER, HOT_BUSY_RULE, RECORDED, type Select } from './across-exporters.js';
 
+/** Increase of one series over a period. */
+export interface CountedSample {
+  /** Metric name without `redis_lock_`, and with any histogram suffix, such as `hold_seconds_bucket`. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
 /** Metric families that a report reads, with the labels it needs besides those of the row. */
 export const REPORT_FAMILIES: Readonly<Record<string, readonly string[]>> = {
   resource_source_info: ['source'],

@@ -1,6 +1,7 @@
 import querystring from 'node:querystring';
+import { escapeRegex, parseJson } from '../../../contract/text.js';
 import { parseTokens } from '../../../contract/token-file.js';
-import { orProblem } from '../../config/given.js';
+import { orProblem, readOptionFile } from '../../config/given.js';
 import { InvalidValue } from '../../config/values.js';
 import { groupBy } from '../../model/basics.js';
 import type { ReadFile } from '../../model/read-file.js';
@@ -122,7 +123,7 @@ export class Prometheus {
 
   async #results(parameters: Labels): Promise<readonly Result[]> {
     const answer = await this.#ask(parameters);
-    const body = parseBody(answer.text);
+    const body = (parseJson(answer.text) ?? undefined) as Body | undefined;
     for (const kind of ['warnings', 'infos'] as const)
       for (const remark of [body?.[kind] ?? []].flat()) this.#remarks[kind].add(this.#quote(remark));
     const result = body?.data?.result;
@@ -131,6 +132,10 @@ export class Prometheus {
     return result;
   }
 
+  /**
+   * Asks by GET, because read-only proxies refuse POST. It follows redirects itself, because `fetch` would send the
+   * tenant's header on to any host.
+   */
   async #ask(parameters: Labels): Promise<HttpAnswer> {
     let url = new URL(this.#url);
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
@@ -180,7 +185,7 @@ export class Prometheus {
   #quote(said: unknown): string {
     let text = typeof said === 'string' ? said : JSON.stringify(said);
     for (const secret of this.#secrets) {
-      const literal = secret.replace(/[^\w]/g, '\\$&');
+      const literal = escapeRegex(secret);
       text = text.replace(new RegExp(secret.length < 8 ? `(?<!\\w)${literal}(?!\\w)` : literal, 'g'), '***');
     }
     text = text.trim();
@@ -238,14 +243,6 @@ function parseUrl(text: string): URL {
   );
 }
 
-function parseBody(text: string): Body | undefined {
-  try {
-    return (JSON.parse(text) as Body | null) ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 export const LOGIN_FLAGS = {
   tokenFile: valueFlag('--prometheus-token-file FILE', anyText('path'), {
     description: 'a file with a bearer token',
@@ -257,12 +254,7 @@ export const LOGIN_FLAGS = {
 
 type Header = readonly [name: string, value: string];
 
-const VARIABLE = /^(export\s+)?[A-Z_]*(TOKEN|TENANT|ORG)[A-Z_]*=(?=[^=])/;
-
-/**
- * Builds the token and tenant headers from the files that the flags name. Problems quote neither path nor content,
- * because either may be the secret.
- */
+/** Builds the token and tenant headers from the files that the flags name. Problems never quote a file's content. */
 export function loginHeaders(
   flags: CommandLine<typeof LOGIN_FLAGS>['flags'],
   readFile: ReadFile,
@@ -280,8 +272,7 @@ export function loginHeaders(
 }
 
 function tokenHeader(line: string): Header {
-  const token = line.replace(/^authorization:\s*/i, '').replace(/^bearer\s+/i, '');
-  return ['authorization', `Bearer ${headerValue(token)}`];
+  return ['authorization', `Bearer ${headerValue(line)}`];
 }
 
 function tenantHeader(line: string): Header {
@@ -290,26 +281,13 @@ function tenantHeader(line: string): Header {
   return [name.toLowerCase(), headerValue(value)];
 }
 
-function headerValue(text: string): string {
-  const value = unquoted(text);
-  if (/^[!-~]+$/.test(value)) return value;
-  throw new InvalidValue('names a file whose value is empty, or has a space or a character outside ASCII');
+function headerValue(value: string): string {
+  if (/^[!-~]+$/.test(value) && !/["']/.test(value)) return value;
+  throw new InvalidValue('names a file that must hold only the value, in ASCII without spaces or quotes');
 }
 
 function onlyLine(path: string, readFile: ReadFile): string {
-  let text: string;
-  try {
-    text = readFile(path);
-  } catch (error) {
-    throw new InvalidValue(`names a file that cannot be read (${(error as NodeJS.ErrnoException).code})`);
-  }
-  const [line, ...more] = parseTokens(text);
-  if (line === undefined) throw new InvalidValue('names an empty file');
-  if (more.length > 0)
-    throw new InvalidValue('names a file with several lines; it must have one value on one line');
-  return unquoted(line.replace(VARIABLE, ''));
-}
-
-function unquoted(text: string): string {
-  return text.replace(/^(["'])(.*)\1$/, '$2');
+  const [line, ...more] = parseTokens(readOptionFile(path, readFile));
+  if (line !== undefined && more.length === 0) return line;
+  throw new InvalidValue('names a file that must have one value on one line');
 }

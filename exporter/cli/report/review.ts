@@ -1,12 +1,12 @@
 import { groupBy } from '../../model/basics.js';
 import { leaseTime } from '../../model/durations.js';
+import type { CountedSample } from '../../model/report-series.js';
 import { countText } from '../../text/plain.js';
 import { MEASURING, numbersOf, REPORT_SOURCES, type ReportSource, type ResourceNumbers } from './figures.js';
 import { growthByRow } from './growth.js';
 import { type AdviceSummary, type LeaseAdvice, leaseAdvice } from './lease-advice.js';
 import { longestText } from './quantiles.js';
 import {
-  type CountedSample,
   CountedSeries,
   markApplications,
   provesClient,

@@ -5,6 +5,7 @@
 import { groupBy, sumBy } from '../../model/basics.js';
 import { COUNTS, type Count, type CountName, isCounted } from '../../model/counts.js';
 import type { Advice } from '../../model/hot-advice.js';
+import type { CountedSample } from '../../model/report-series.js';
 import type { ShownKey } from '../../model/revealed.js';
 import type { FixedNames } from '../../text/fixed-names.js';
 
@@ -14,14 +15,6 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Span {
   readonly firstAgeS: number;
   readonly lastAgeS: number;
-}
-
-/** Increase of one series over a period. */
-export interface CountedSample {
-  /** Metric name without `redis_lock_`, and with any histogram suffix, such as `hold_seconds_bucket`. */
-  readonly name: string;
-  readonly labels: Labels;
-  readonly value: number;
 }
 
 /** Labels that tell installations apart, as in the alerts. */

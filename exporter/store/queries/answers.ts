@@ -5,6 +5,7 @@ import { kindRow } from '../../findings/kinds.js';
 import { type KeptFinding, wholeFinding } from '../../findings/list.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import type { Timeline } from '../../findings/timeline.js';
+import { reportCounts } from '../../metrics/unpublished.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import { keepKey, type ShownKey, withMasks, withoutNames } from '../../model/revealed.js';
@@ -162,10 +163,12 @@ export function createAnswers(
         locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),
       });
     },
-    unpublished: () =>
-      state.metrics.unpublished
-        .samples()
+    counts: () => [
+      ...reportCounts(state.metrics.families),
+      ...state.metrics.unpublished
+        .counts()
         .filter(({ labels }) => state.coverage.all.get(labels.resource ?? '')?.showsUnpublished),
+    ],
     locks,
     heldLocksMatching: (matches: Matcher, limit: number) => {
       const { keys, matching } = heldKeysMatching(state, matches, limit);

@@ -74,9 +74,8 @@ it('report --prometheus shows Prometheus’s warnings once in text, CSV and JSON
 
 it.each([
   [`${TOKEN}\r\n`, 'shop\n', 'x-scope-orgid'],
-  [`# for reports\nBearer ${TOKEN}\n\n`, 'X-Scope-OrgID: shop', 'x-scope-orgid'],
-  [`Authorization: Bearer ${TOKEN}`, 'THANOS-TENANT: shop', 'thanos-tenant'],
-  [`export TOKEN="${TOKEN}"`, '"shop"', 'x-scope-orgid'],
+  [`# for reports\n${TOKEN}\n\n`, 'X-Scope-OrgID: shop', 'x-scope-orgid'],
+  [TOKEN, 'THANOS-TENANT: shop', 'thanos-tenant'],
 ])(
   'report --prometheus sends the right headers for the token file %j and the tenant file %j',
   async (token, tenant, header) => {
@@ -90,7 +89,7 @@ it.each([
   },
 );
 
-it.each(['', 's3cret\ns3cret', 's3cret ü'])(
+it.each(['', 's3cret\ns3cret', 's3cretü', 'Bearer s3cret', 'TOKEN="s3cret"'])(
   'report --prometheus rejects the token file %j without printing it',
   async (token) => {
     const { status, error } = await report(await serve(calls), LOGIN, token);

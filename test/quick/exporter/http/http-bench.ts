@@ -64,7 +64,7 @@ export function serveLocal(
     resources: () => ({ resources: [] }),
     timelineOfKey: (key) => ({ key: key.toString('latin1') }),
     hot: (limit) => ({ limit }),
-    unpublished: () => ({ samples: [] }),
+    counts: () => ({ counts: [] }),
     discoveries: () => new Map(),
     settingsFiles: () => [],
     finds: () => ({ stores: [] }),

@@ -37,9 +37,9 @@ describe.each([[[]], [['--trace', 'auto']]])(
         stock: { holds: truth.released - 1, renewals: 0, leaseUseP99: { atMost: 0.125 }, calls: null },
         export: { holds: 1, renewals: expect.toSatisfy((count) => count >= 11 && count <= 12) },
       });
-      expect(answers().unpublished().samples).toContainEqual({
-        name: 'redis_lock_hold_seconds_count',
-        labels: { store: 'default', resource: 'stock' },
+      expect(answers().counts().counts).toContainEqual({
+        name: 'hold_seconds_bucket',
+        labels: { store: 'default', resource: 'stock', le: '+Inf' },
         value: truth.released - 1,
       });
       expect(await exporter.scrape()).not.toMatch(/^redis_lock_(hot_|hold_|renewals_|lease_|release_total)/m);
@@ -83,7 +83,11 @@ it('does not count a hold twice when its client reports it to this exporter unde
   const take = pod('a', 'heard');
   every(1000, () => take('lock:stock:1', 100, { resource: 'warehouse' }));
   await pass(2 * MINUTE);
-  expect(exporter.answers().unpublished().samples).toEqual([]);
+  const timed = exporter
+    .answers()
+    .counts()
+    .counts.filter(({ name, value }) => name === 'hold_seconds_sum' && value > 0);
+  expect(timed).toMatchObject([{ labels: { resource: 'warehouse' } }]);
   expect(exporter.answers().hot(10).locks).toMatchObject([{ resource: 'warehouse', holds: 60 }]);
 });
 
@@ -119,7 +123,11 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     await pass(2 * MINUTE);
     expect(order()).toMatchObject({ holds: null, leaseUseP99: null, renewals: null });
     expect(order()?.longestHold ?? { isRunning: true }).toMatchObject({ isRunning: true });
-    expect(answers().unpublished().samples).toEqual([]);
+    expect(
+      answers()
+        .counts()
+        .counts.filter(({ name }) => /^(hold|lease|release|renewals)_(?!not_owned)/.test(name)),
+    ).toEqual([]);
     expect(
       answers()
         .hot(10)

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { resourceReports } from '../../../../../exporter/cli/report/review.js';
-import { type CountedSample, type ReportNumbers, rowKey } from '../../../../../exporter/cli/report/series.js';
+import { type ReportNumbers, rowKey } from '../../../../../exporter/cli/report/series.js';
 import { HOLD_SECONDS, LEASE_RATIO, PEAK_USE_RATIO } from '../../../../../exporter/metrics/catalogue/spec.js';
+import type { CountedSample } from '../../../../../exporter/model/report-series.js';
 
 const DAY_MS = 86_400_000;
 const AT = { store: 's', resource: 'order' };

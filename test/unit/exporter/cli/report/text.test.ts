@@ -1,8 +1,9 @@
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import { resourceReports } from '../../../../../exporter/cli/report/review.js';
-import type { CountedSample, ReportedHotLock } from '../../../../../exporter/cli/report/series.js';
+import type { ReportedHotLock } from '../../../../../exporter/cli/report/series.js';
 import { reportText } from '../../../../../exporter/cli/report/text.js';
+import type { CountedSample } from '../../../../../exporter/model/report-series.js';
 
 function used(resource: string, calls: number, expired = 0): CountedSample[] {
   const labels = { store: 's', resource };
