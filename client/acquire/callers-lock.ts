@@ -6,8 +6,8 @@ import type { HeldLock } from '../hold/held-lock.js';
 import type { AcquirePlan } from '../options/options.js';
 import { enclosingHolds, validFirst } from './enclosing-holds.js';
 
-/** A call gives up when its caller has this share of its lease left, which is where the ticket for slow holds begins. */
-const RESERVE_SHARE = 0.2;
+/** A call gives up when its caller has this share of its lease left. More would fail the listeners of healthy work. */
+const RESERVE_SHARE = 0.1;
 
 /**
  * The holds that the caller of an acquire already has on the same lock. They may be lost, but their work still runs.

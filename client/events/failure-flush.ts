@@ -1,7 +1,7 @@
 import type { ClientContext } from '../client-context.js';
 import { type AcquireFailure, countedAs } from '../results.js';
 
-const LONGEST_WAIT_MS = 250;
+const LONGEST_WAIT_MS = 100;
 /** A wait takes at most this share of the time that any held lock has left, because that lock's work may be the caller. */
 const HELD_LEASE_SHARE = 0.1;
 const WAITS_PER_PERIOD = 20;

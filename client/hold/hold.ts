@@ -28,6 +28,9 @@ const RETRY_CHECK_MS = 500;
 /** How long after the end of its lease the client waits for the release of a lost hold outside `withLock`, in ms. */
 export const FORGET_AFTER_MS = 10_000;
 
+/** A grant whose reply has used up this share of the lease is renewed at once, as the watchdog would do. */
+const SLOW_GRANT_SHARE = 1 / 3;
+
 type HoldState = 'held' | 'lost' | 'settling' | 'ended';
 
 /**
@@ -90,6 +93,13 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#renewals?.planNext();
     // The machine may have slept while the grant was in flight.
     if (this.isInDoubt) void this.resolveDoubt();
+  }
+
+  /** Redis may have made a slow grant only just now, but the client has to count from its request. A renewal settles that. */
+  renewIfGrantWasSlow(): void {
+    const { plan, time, sentMs } = this.grant;
+    if (!plan.watchdog && time.receivedMs - sentMs >= plan.leaseMs * SLOW_GRANT_SHARE)
+      void this.renew(plan.leaseMs);
   }
 
   get identity(): HoldIdentity {

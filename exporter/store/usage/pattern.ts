@@ -82,6 +82,8 @@ export interface EndedHold {
  */
 export class Habit {
   readonly saved: SavedHabit;
+  /** One of the keys was held for work that is meant to end. Not saved, because every such hold shows it again. */
+  hasFiniteWork = false;
   /**
    * The last release of a renewed hold. It is kept until the next acquisition shows whether the lock stayed free
    * (finished work) or was taken over at once (a change of leader).

@@ -26,6 +26,8 @@ export interface KeyUse {
   readonly holdLimitMs?: number | undefined;
   /** The key has a fixed name, and `habit` has only the hold times of other keys, which say nothing about its work. */
   readonly isUntimed?: true;
+  /** The key has a fixed name, and too few of its holds have ended to tell a long job from work that hangs. */
+  readonly mayBeLongJob?: boolean;
 }
 
 /** The properties of a hold that decide the use of its key. */
@@ -70,6 +72,7 @@ export class Uses {
     this.#groups.set(known, group);
     const { library, isFiniteWork } = facts;
     const use = this.#decide({ resource, key, library, isRenewed, isFiniteWork }, group);
+    use.habit.hasFiniteWork ||= isFiniteWork === true;
     if (!group.isFixed) return use;
     // A sidecar has no groups, because it sees no releases in Redis.
     const { habits } = this.#context.coverage.of(resource);
@@ -177,7 +180,8 @@ export class Uses {
 
   #shownBy(resource: string, group: KeyGroup & { readonly habit: Habit }): Use | undefined {
     const { library } = this.#context.coverage.of(resource);
-    const held = { resource, key: undefined, library, isRenewed: group.habit.counts.renewals > 0 };
+    const { counts, hasFiniteWork: isFiniteWork } = group.habit;
+    const held = { resource, key: undefined, library, isRenewed: counts.renewals > 0, isFiniteWork };
     const { use, isKnown, habit } = this.#decide(held, group);
     return isKnown || hasShown(use, group, habit) ? use : undefined;
   }
@@ -199,9 +203,9 @@ export class Uses {
     if (libraryById(library)?.discover?.isLeader) return known('leader');
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
-    // A key without an id keeps the benefit of the doubt, because the first run of a nightly job looks like a hang.
-    if (isFiniteWork && !group.isFixed) return learned('mutex');
-    return learned(isRenewed && habit.isKept(key) ? 'leader' : 'mutex');
+    if (!isRenewed || !habit.isKept(key)) return learned('mutex');
+    if (!isFiniteWork || group.isApart) return learned('leader');
+    return { ...learned('mutex'), mayBeLongJob: group.isFixed };
   }
 }
 
@@ -209,8 +213,8 @@ export class Uses {
  * Whether enough was observed to show an inferred use to users. For `leader`, a few renewals of a key with an id are
  * not enough, because they could belong to a first long job.
  */
-function hasShown(use: Use, { isFixed }: KeyGroup, { counts }: Habit): boolean {
-  if (use !== 'leader') return use !== 'mutex' || counts.released > 0;
+function hasShown(use: Use, { isFixed }: KeyGroup, { counts, hasFiniteWork }: Habit): boolean {
+  if (use !== 'leader') return use !== 'mutex' || counts.released > 0 || hasFiniteWork;
   return (
     isFixed || counts.terms > 0 || counts.renewals > TROUBLE_LIMITS.stuckLeases * Math.max(1, counts.granted)
   );

@@ -21,6 +21,7 @@ const WORKLOAD: Workload = {
   routines: [
     { ...CALLER, key: 'busy:1' },
     { ...CALLER, key: 'first:1', pods: 'b', during: { fromMs: 3 * MINUTE, untilMs: Infinity } },
+    { ...CALLER, key: 'report:all', pods: 'b', during: { fromMs: 3 * MINUTE, untilMs: Infinity } },
     { ...LEADER, key: 'scheduler:all' },
     { ...LEADER, key: 'shard:3' },
   ],
@@ -29,13 +30,14 @@ const WORKLOAD: Workload = {
     { ...HANG, key: 'first:1' },
     { ...HANG, key: 'alone:1' },
     { ...HANG, key: 'short:1', leaseMs: 3000 },
+    { ...HANG, key: 'report:all', leaseMs: 3000 },
     { ...HANG, key: 'nightly:all', workMs: 19 * MINUTE },
   ],
   outage: { fromMs: Infinity, untilMs: Infinity },
 };
 
 describe.each([
-  { layout: 'one exporter', reportsTo: 'central', central: [] },
+  { layout: 'one exporter', reportsTo: 'central', central: ['--discover'] },
   { layout: 'sidecars alone', reportsTo: 'sidecar' },
 ] as const)('a watchdog with its default limit, with $layout', (layout) => {
   let fired: Awaited<ReturnType<typeof defaultAlerts>>;
@@ -54,11 +56,11 @@ describe.each([
     [...new Set(fired.filter(({ name }) => name === alert).map(({ resource }) => resource))].sort();
 
   it('gets a ticket when its work hangs, even in the first hold of a resource', () => {
-    expect(resourcesOf('WatchdogRunaway')).toEqual(['alone', 'busy', 'first', 'short']);
+    expect(resourcesOf('WatchdogRunaway')).toEqual(['alone', 'busy', 'first', 'report', 'short']);
   });
 
   it('pages for the callers that a hung holder makes fail, and not for a loss', () => {
-    expect(resourcesOf('AcquireFailing')).toEqual(['busy', 'first']);
+    expect(resourcesOf('AcquireFailing')).toEqual(['busy', 'first', 'report']);
     expect(resourcesOf('Lost')).toEqual([]);
   });
 

@@ -111,11 +111,11 @@ test('tryAcquire fails with slow_reply and releases the key when the reply takes
 
 test('a lease counts from when the acquire was sent, not from its reply', async () => {
   const { client, clock, server } = makeBench();
-  server.fates.push({ kind: 'answer', replyMs: 400 });
+  server.fates.push({ kind: 'answer', replyMs: 300 });
   const attempt = client.tryAcquire('lock:a', { leaseMs: 1000 });
-  await clock.advance(400);
+  await clock.advance(300);
   const result = await attempt;
-  expect(result.outcome === 'acquired' && result.lease.remainingMs()).toBe(600);
+  expect(result.outcome === 'acquired' && result.lease.remainingMs()).toBe(700);
 });
 
 test('a lock granted too late for the work to finish before the deadline is released, and the call times out', async () => {

@@ -13,7 +13,10 @@ let server: Awaited<ReturnType<typeof startRedis>>;
 beforeAll(async () => {
   server = await startRedis();
 });
-afterEach(closeClients);
+afterEach(async () => {
+  await closeClients();
+  await server.client().flushall();
+});
 afterAll(() => server.stop());
 
 /** Blocks the event loop right after the call, by default beyond the limit of the socket. Timers are the first to run then. */

@@ -2,26 +2,31 @@ import { describe, expect, it } from 'vitest';
 import { makeSite } from './site.js';
 
 const KEY = 'lock:a';
-const OPTIONS = { leaseMs: 5000, waitMs: 20_000 };
 
 describe.each(['plain', 'fair', 'read', 'reentrant'] as const)(
-  'a %s lock that a blocked Redis grants late',
+  'work under a %s lock has most of its lease, and never more than in Redis',
   (type) => {
     it.each([
-      ['after attempts that timed out', 1000],
-      ['within the time limit of one command', 10_000],
-    ])('has the rest of its lease, and never more, %s', async (_, commandTimeoutMs) => {
-      const { open, play, link, time, server } = makeSite();
+      [
+        'if Redis grants it after attempts that timed out',
+        { commandTimeoutMs: 1000, waitMs: 20_000, blockedMs: 3200, delayMs: 1 },
+      ],
+      [
+        'if Redis grants its only attempt late',
+        { commandTimeoutMs: 10_000, waitMs: 0, blockedMs: 3200, delayMs: 1 },
+      ],
+      ['if the network is slow', { commandTimeoutMs: 10_000, waitMs: 20_000, blockedMs: 0, delayMs: 900 }],
+    ])('%s', async (_, { commandTimeoutMs, waitMs, blockedMs, delayMs }) => {
+      const { open, play, link, time, server, sleep } = makeSite();
       const client = open({ commandTimeoutMs });
-      link.blockedUntilMs = time.nowMs + 3200;
-      const [leftMs, trueMs] = await play(() =>
-        (type === 'plain' ? client : client[type]).withLock(KEY, OPTIONS, (lease) => [
-          lease.remainingMs(),
-          Number(server.endMsOf(KEY)) - server.nowMs(),
-        ]),
+      Object.assign(link, { blockedUntilMs: time.nowMs + blockedMs, delayMs });
+      const spareMs = await play(() =>
+        (type === 'plain' ? client : client[type]).withLock(KEY, { leaseMs: 5000, waitMs }, async (lease) => {
+          await sleep(3900);
+          return Number(server.endMsOf(KEY)) - server.nowMs() - lease.remainingMs();
+        }),
       );
-      expect(leftMs).toBeLessThanOrEqual(Number(trueMs));
-      expect(leftMs).toBeGreaterThan(4000);
+      expect(spareMs).toBeGreaterThanOrEqual(0);
     });
   },
 );

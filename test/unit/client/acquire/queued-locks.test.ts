@@ -289,7 +289,7 @@ describe('a call for a lock that its caller holds', () => {
       const client = open();
       const work = async () => {
         const error = await under(client, inner, {}, () => expect.unreachable()).catch((thrown) => thrown);
-        await sleep(900);
+        await sleep(400);
         return error;
       };
       expect(await play(() => under(client, outer, { leaseMs: 5000 }, work))).toMatchObject({

@@ -50,7 +50,7 @@ describe('a failed call', () => {
 
   it('waits for a slow exporter only once', async () => {
     const { delayMs } = benchWithExporter(60_000);
-    expect([await delayMs(), await delayMs()]).toEqual([250, 0]);
+    expect([await delayMs(), await delayMs()]).toEqual([100, 0]);
   });
 
   it('waits for at most a tenth of a lease that its client holds', async () => {

@@ -136,7 +136,8 @@ export class ModelProcess {
       acquiredAtMs: world.monoMs(),
       settled: undefined,
       releases: 0,
-      mayBeRenewed: step.watchdog,
+      // The client renews a slow grant by itself.
+      mayBeRenewed: step.watchdog || lease.remainingMs() <= (step.leaseMs * 2) / 3,
     };
     truth.holds.push(hold);
     if (this.closing !== undefined) this.release(hold);
