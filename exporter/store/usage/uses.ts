@@ -70,12 +70,14 @@ export class Uses {
     const { resource, name: key, facts, isRenewed, leftMs } = known;
     const group = this.#groups.get(known) ?? groupOf(key, { hasLease: leftMs !== null });
     this.#groups.set(known, group);
-    const { library, isFiniteWork } = facts;
-    const use = this.#decide({ resource, key, library, isRenewed, isFiniteWork }, group);
-    use.habit.hasFiniteWork ||= isFiniteWork === true;
-    if (!group.isFixed) return use;
+    // A name that says "leader" outranks the token's mark.
+    const isFiniteWork = facts.isFiniteWork && !group.isApart;
+    const use = this.#decide({ resource, key, library: facts.library, isRenewed, isFiniteWork }, group);
     // A sidecar has no groups, because it sees no releases in Redis.
     const { habits } = this.#context.coverage.of(resource);
+    const own = isFiniteWork && habits.find(group);
+    if (own) own.habit.hasFiniteWork = true;
+    if (!group.isFixed) return use;
     const isUntimed = use.habit === habits.whole && habits.isUsualOfOthers(this.#context.lockOf(key));
     return isUntimed ? { ...use, isUntimed } : use;
   }
@@ -183,7 +185,7 @@ export class Uses {
     const { counts, hasFiniteWork: isFiniteWork } = group.habit;
     const held = { resource, key: undefined, library, isRenewed: counts.renewals > 0, isFiniteWork };
     const { use, isKnown, habit } = this.#decide(held, group);
-    return isKnown || hasShown(use, group, habit) ? use : undefined;
+    return isKnown || isFiniteWork || hasShown(use, group, habit) ? use : undefined;
   }
 
   #decide({ resource, key, library, isRenewed, isFiniteWork }: UsedKey, group: KeyGroup): KeyUse {
@@ -204,8 +206,7 @@ export class Uses {
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
     if (!isRenewed || !habit.isKept(key)) return learned('mutex');
-    if (!isFiniteWork || group.isApart) return learned('leader');
-    return { ...learned('mutex'), mayBeLongJob: group.isFixed };
+    return isFiniteWork ? { ...learned('mutex'), mayBeLongJob: group.isFixed } : learned('leader');
   }
 }
 
@@ -213,8 +214,8 @@ export class Uses {
  * Whether enough was observed to show an inferred use to users. For `leader`, a few renewals of a key with an id are
  * not enough, because they could belong to a first long job.
  */
-function hasShown(use: Use, { isFixed }: KeyGroup, { counts, hasFiniteWork }: Habit): boolean {
-  if (use !== 'leader') return use !== 'mutex' || counts.released > 0 || hasFiniteWork;
+function hasShown(use: Use, { isFixed }: KeyGroup, { counts }: Habit): boolean {
+  if (use !== 'leader') return use !== 'mutex' || counts.released > 0;
   return (
     isFixed || counts.terms > 0 || counts.renewals > TROUBLE_LIMITS.stuckLeases * Math.max(1, counts.granted)
   );

@@ -24,6 +24,7 @@ const WORKLOAD: Workload = {
     { ...CALLER, key: 'report:all', pods: 'b', during: { fromMs: 3 * MINUTE, untilMs: Infinity } },
     { ...LEADER, key: 'scheduler:all' },
     { ...LEADER, key: 'shard:3' },
+    { ...RENEWED, leaseMs: 3000, everyMs: 5000, workMs: 2 * LENGTH_MS, key: 'shard:leader' },
   ],
   incidents: [
     { ...HANG, key: 'busy:1', waitMs: 1000 },
