@@ -44,6 +44,8 @@ export interface Observation {
   readonly library: string | undefined;
   /** Whether the token is that of a client that reports events, to this exporter or another. */
   readonly reports: 'yes' | 'no' | 'unknown';
+  /** Our lock client renews the lock for work that is meant to end, and not for a leader. */
+  readonly isFiniteWork?: boolean | undefined;
   /** Time of the change, by Redis's clock. For a scan, the time at which the key was read. */
   readonly serverUs: number;
   /** The earliest time, by Redis's clock, at which the change can have happened. Only the watch sets it. */

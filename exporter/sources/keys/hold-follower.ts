@@ -352,6 +352,7 @@ function observe(
     ownerInfo: facts.owner,
     library: facts.library,
     reports: facts.reports,
+    isFiniteWork: facts.isFiniteWork,
     serverUs,
     serverId: lastSeen.serverId,
     leaseMs: leaseOf(key),

@@ -70,14 +70,11 @@ export class Uses {
     const { resource, name: key, facts, isRenewed, leftMs } = known;
     const group = this.#groups.get(known) ?? groupOf(key, { hasLease: leftMs !== null });
     this.#groups.set(known, group);
-    // A name that says "leader" outranks the token's mark.
-    const isFiniteWork = facts.isFiniteWork && !group.isApart;
+    const isFiniteWork = showsFiniteWork(facts, group);
     const use = this.#decide({ resource, key, library: facts.library, isRenewed, isFiniteWork }, group);
+    if (!group.isFixed) return use;
     // A sidecar has no groups, because it sees no releases in Redis.
     const { habits } = this.#context.coverage.of(resource);
-    const own = isFiniteWork && habits.find(group);
-    if (own) own.habit.hasFiniteWork = true;
-    if (!group.isFixed) return use;
     const isUntimed = use.habit === habits.whole && habits.isUsualOfOthers(this.#context.lockOf(key));
     return isUntimed ? { ...use, isUntimed } : use;
   }
@@ -161,6 +158,7 @@ export class Uses {
     const own = habits.open(event.resource, group, nowMs);
     habits.noteKey(group, event.key);
     if (own) learn(own, event, nowMs);
+    if (own && showsFiniteWork(event, group)) own.hasFiniteWork = true;
     if (!isReported && group.use !== 'expiring') learn(habits.whole, event, nowMs);
   }
 
@@ -208,6 +206,11 @@ export class Uses {
     if (!isRenewed || !habit.isKept(key)) return learned('mutex');
     return isFiniteWork ? { ...learned('mutex'), mayBeLongJob: group.isFixed } : learned('leader');
   }
+}
+
+/** A name that says "leader" outranks the token's mark. */
+function showsFiniteWork({ isFiniteWork }: Pick<ObservedEvent, 'isFiniteWork'>, group: KeyGroup): boolean {
+  return isFiniteWork === true && !group.isApart;
 }
 
 /**
