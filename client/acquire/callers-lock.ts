@@ -9,6 +9,11 @@ import { enclosingHolds, validFirst } from './enclosing-holds.js';
 /** A call gives up when its caller has this share of its lease left. More would fail the listeners of healthy work. */
 const RESERVE_SHARE = 0.1;
 
+export interface NestedPlan extends AcquirePlan {
+  /** The owner's entry of a reentrant lock, in which this call is nested. */
+  readonly outer?: HeldLock;
+}
+
 /**
  * The holds that the caller of an acquire already has on the same lock. They may be lost, but their work still runs.
  *
@@ -22,7 +27,7 @@ export class CallersLock {
   /** The time that each hold must have left when the call gives up. */
   readonly #reservesMs: readonly number[];
 
-  static find(context: ClientContext, { lock }: LockName, plan: AcquirePlan): CallersLock | undefined {
+  static find(context: ClientContext, { lock }: LockName, plan: NestedPlan): CallersLock | undefined {
     const entry = plan.outer ?? entryOfOwner(context, lock, plan);
     if (entry !== undefined) return new CallersLock([entry]);
     const enclosing = enclosingHolds();

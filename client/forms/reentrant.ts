@@ -1,4 +1,5 @@
 import { ownerDigest } from '../../contract/lock-id.js';
+import type { NestedPlan } from '../acquire/callers-lock.js';
 import { enclosingEntry, validFirst } from '../acquire/enclosing-holds.js';
 import type { ClientCore } from '../client-core.js';
 import type { LockName } from '../events/lock-name.js';
@@ -25,7 +26,7 @@ export interface ReentrantOptions extends AcquireOptions {
 export function reentrantForm(core: ClientCore): Form<LockKey, Lease, ReentrantOptions> {
   return {
     ...scriptedForm(core, 'reentrant'),
-    plan(key, options, { isScoped }) {
+    plan(key, options, { isScoped }): NestedPlan {
       const plan = core.plan(options, { form: 'reentrant', isScoped });
       const owner = options?.owner;
       const name = core.nameOf(key);

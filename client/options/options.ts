@@ -14,7 +14,6 @@ import { DEFAULT_RETRY_BASE_MS, DEFAULT_RETRY_CAP_MS, type RetryOptions } from '
 import type { FillRandom } from '../acquire/tokens.js';
 import type { Emitter } from '../emitter/emitter.js';
 import type { SubjectObserver } from '../events/client-event.js';
-import type { HeldLock } from '../hold/held-lock.js';
 import type { LockConnection } from '../redis/lock-connection.js';
 import type { LockTracer } from '../tracing/tracer.js';
 import type { OnWarning } from '../warnings.js';
@@ -202,8 +201,6 @@ export interface AcquirePlan {
   readonly form: LockForm | undefined;
   /** Names the owner of a reentrant lock. */
   readonly ownerDigest?: string | undefined;
-  /** The owner's entry of a reentrant lock, in which this call is nested. */
-  readonly outer?: HeldLock;
   /**
    * True for a key of a `multi` lock if a later key has the same resource. Its grant then does not count as a call in
    * the metrics.
