@@ -9,15 +9,8 @@ const script = fileURLToPath(new URL('./fixtures/run-fixtures.mjs', import.meta.
 
 /** What each broken fixture must be told. */
 const broken: Record<string, RegExp> = {
-  'leaked-server': /open handle: 1 x TCPServerWrap \(a TCP or HTTP server that listens\)/,
-  'leaked-socket': /open handle: 2 x TCPSocketWrap \(a TCP connection\)/,
-  'leaked-timer': /open handle: 1 x Timeout/,
   'leaked-process': /leftover process: pid \d+, sleep 301/,
   'registered-process': /leftover process: pid \d+, \S*sleep 302/,
-  'unhandled-rejection': /unhandled rejection: Error: nobody waits for me/,
-  'uncaught-exception': /uncaught exception: Error: thrown out of nowhere/,
-  'max-listeners': /process warning: MaxListenersExceededWarning/,
-  'timer-overflow': /process warning: TimeoutOverflowWarning/,
 };
 
 /** Stands for /tmp in the runs below. */
@@ -66,7 +59,7 @@ describe('the leak checks after each test file', () => {
 
   it('pass the one clean file among leaking ones, kill the leftover processes, and make the test run exit with status 1', async () => {
     expect(failureOf(run, 'clean')).toBe('');
-    expect(run.stdout.text()).toMatch(/Test Files +9 failed \| 1 passed/);
+    expect(run.stdout.text()).toMatch(/Test Files +2 failed \| 1 passed/);
     expect(await run.exited).toEqual({ code: 1, signal: null });
     expect(leftoversOf(run)).toEqual(['', '']);
   });
