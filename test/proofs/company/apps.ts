@@ -1,7 +1,7 @@
 // The company's applications, and what a use of locks is.
 import type { Chance } from '../../simulation/chance.js';
 import { HOUR } from '../../simulation/clock.js';
-import type { Pod } from './pod.js';
+import type { Pod } from '../pod.js';
 
 /** Long enough for the second run of a nightly job, and for the end of a ticket whose job was cured in the second hour. */
 export const LENGTH_MS = 27 * HOUR;

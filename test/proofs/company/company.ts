@@ -6,9 +6,9 @@ import { SimulatedExporter } from '../../simulation/exporter.js';
 import { Network } from '../../simulation/redis/network.js';
 import { ModelRedis } from '../../simulation/redis/server.js';
 import { SCRIPTS } from '../layouts/calls.js';
+import { type Outcome, Pod } from '../pod.js';
 import { APPS, type App, LENGTH_MS, type Use } from './apps.js';
 import { Deployment, type StartedPod } from './deployment.js';
-import { type Outcome, Pod } from './pod.js';
 import { Target } from './target.js';
 
 export type Layout = 'sidecars' | 'one exporter';

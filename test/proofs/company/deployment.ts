@@ -1,8 +1,8 @@
 import { sleep } from '../../../exporter/model/sleep.js';
 import type { Chance } from '../../simulation/chance.js';
 import { SECOND, type VirtualClock } from '../../simulation/clock.js';
+import type { Pod } from '../pod.js';
 import type { App, Traffic } from './apps.js';
-import type { Pod } from './pod.js';
 
 /** A pod, and the way to stop it together with its sidecar. */
 export interface StartedPod {

@@ -2,8 +2,8 @@
 import type { Lease } from '../../../client/index.js';
 import { HOUR, MINUTE, SECOND } from '../../simulation/clock.js';
 import type { Job } from '../layouts/workload.js';
+import type { Pod } from '../pod.js';
 import type { Traffic, Use } from './apps.js';
-import type { Pod } from './pod.js';
 
 const WATCHED = { leaseMs: 3000, watchdog: true };
 

@@ -1,6 +1,6 @@
 import { MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
 import { MINUTES, type Place, type Shown } from './overview.js';
-import type { Call } from './pod.js';
+import type { Call } from './shop.js';
 import { trueRanks } from './true-status.js';
 import { LAG_MS, leaseUsed, losses, type Range, rate, renewals, share, total, zeroUnlocks } from './truth.js';
 import { isWithin, WORKLOAD } from './workload.js';

@@ -6,8 +6,9 @@ import { Network } from '../../simulation/redis/network.js';
 import { ModelRedis } from '../../simulation/redis/server.js';
 import { labelsOf, SCRAPE_MS } from '../../simulation/scrapes.js';
 import type { WrittenSeries } from '../../support/remote-write.js';
+import type { Pod } from '../pod.js';
 import { SCRIPTS } from './calls.js';
-import { type Call, Pod } from './pod.js';
+import { type Call, Shop } from './shop.js';
 import type { Workload } from './workload.js';
 
 export interface Layout {
@@ -64,7 +65,7 @@ class Target {
       this.#state = 'removed';
       return ['up 0'];
     }
-    if (this.pod?.hasEnded) this.#state = 'down';
+    if (this.pod?.process.hasEnded) this.#state = 'down';
     this.exporter.publishVerdict();
     return [
       'up 1',
@@ -117,9 +118,9 @@ export async function play(
     for (const { name, untilMs, isKilled } of workload.pods.filter(({ fromMs }) => fromMs === atMs)) {
       const sidecar = reportsTo === 'sidecar' ? await start(`shop-${name}`, HELD) : undefined;
       const reports = (sidecar ? [sidecar] : shared).map(({ exporter }) => exporter.receive);
-      const pod = new Pod(name, { workload, server, reports, log });
+      const { pod } = new Shop(name, { workload, server, reports, log });
       if (sidecar && !isKilled) sidecar.pod = pod;
-      clock.setTimer(() => void (isKilled ? pod.kill() : pod.stop()), untilMs - atMs);
+      clock.setTimer(() => void (isKilled ? pod.process.end() : pod.stop()), untilMs - atMs);
     }
     if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS)
       for (const target of targets) await target.scrape(clock.wallMs());

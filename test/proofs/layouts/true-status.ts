@@ -1,7 +1,7 @@
 import { sumBy } from '../../../exporter/model/basics.js';
 import { PROMETHEUS_REASONS, REASONS } from '../../../exporter/model/reasons.js';
 import { MINUTE } from '../../simulation/clock.js';
-import type { Call } from './pod.js';
+import type { Call } from './shop.js';
 import { endsInOutage, granted, LAG_MS, leaseUsed, losses, rate, share, WINDOW_MS } from './truth.js';
 import { isWithin, WORKLOAD } from './workload.js';
 

@@ -3,7 +3,7 @@
 import { PEAK_USE_RATIO } from '../../../exporter/metrics/catalogue/spec.js';
 import { MINUTE } from '../../simulation/clock.js';
 import { SCRAPE_MS } from '../../simulation/scrapes.js';
-import type { Call } from './pod.js';
+import type { Call } from './shop.js';
 import { isWithin, WORKLOAD } from './workload.js';
 
 export type Range = readonly [least: number, most: number];

@@ -8,8 +8,8 @@ import { lockConnection } from '../../simulation/site/client-connection.js';
 import { redisOfExporter } from '../../simulation/site/exporter-connections.js';
 import { Site } from '../../simulation/site/site.js';
 import { type Layout, SIDECAR } from '../company/company.js';
-import { Pod } from '../company/pod.js';
 import { Target } from '../company/target.js';
+import { Pod } from '../pod.js';
 import { OUTAGES, type Outage, PODS } from './outages.js';
 import { SETTINGS, Traffic, type Truth } from './traffic.js';
 
@@ -115,12 +115,10 @@ export class Night {
     return new Pod({
       name,
       server: site.first,
-      db: 0,
-      redis: lockConnection(site, name),
+      connect: () => lockConnection(site, name),
       chance: this.#plan.chance.of(`pod ${name}`),
       report:
         sidecar?.receive ?? ((body) => (site.reachesMonitoring(name) ? central.receive(body) : undefined)),
-      onOutcome() {},
     });
   }
 

@@ -3,7 +3,7 @@ import { sleep } from '../../../exporter/model/sleep.js';
 import type { Chance } from '../../simulation/chance.js';
 import { MINUTE, SECOND } from '../../simulation/clock.js';
 import type { Site } from '../../simulation/site/site.js';
-import type { Pod } from '../company/pod.js';
+import type { Pod } from '../pod.js';
 
 interface Use {
   readonly team: string;

@@ -1,10 +1,11 @@
 import type { PostPort } from '../../../client/emitter/http/batch-sender.js';
-import { HttpChannel } from '../../../client/emitter/http/http-channel.js';
+import { HttpChannel, type HttpChannelParts } from '../../../client/emitter/http/http-channel.js';
 import { judgeAnswer, retry } from '../../../client/emitter/http/response.js';
 import {
   AcquireTimeoutError,
   type HttpEmitter,
   LockClient,
+  type LockClientOptions,
   type LockConnection,
 } from '../../../client/index.js';
 import { Warnings } from '../../../client/warnings.js';
@@ -22,18 +23,20 @@ const NO_HOLD_LIMIT_MS = 1e10;
 /** As in fence-life.lua. */
 const [LONG_MS, SHORT_MS] = [3_600_000, 20_000];
 
-/** The twins cover locks with a fence of the default life, on a clock that never goes back. */
+/** The twins cover locks without a fence, and with a fence of the default life. */
 const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
   const [token = '', leaseMs = ''] = args;
   const nowUs = callTime(call);
   const holder = call('GET', key);
-  if (holder === token) return `own ${nowUs} ${call('GET', fence)} ${call('PTTL', key)}`;
+  if (holder === token) return `own ${nowUs} ${call('GET', fence) ?? '- -'} ${call('PTTL', key)}`;
   if (holder !== null) return `held ${nowUs} ${call('PTTL', key)}`;
-  const leftMs = call('GET', fence) === null ? 0 : Number(call('PTTL', fence));
+  const latest = call('GET', fence);
+  const leftMs = latest === null ? 0 : Number(call('PTTL', fence));
+  const granted = Math.max(nowUs, Number.parseInt(String(latest ?? 0), 10) + 1);
   const inheritedMs = leftMs > SHORT_MS ? Math.min(leftMs, LONG_MS) : 0;
-  call('SET', fence, `${nowUs} ${nowUs}`, 'PX', String(Number(leaseMs) + LONG_MS + inheritedMs));
+  if (fence) call('SET', fence, `${granted} ${nowUs}`, 'PX', String(Number(leaseMs) + LONG_MS + inheritedMs));
   call('SET', key, token, 'PX', leaseMs);
-  return `granted ${nowUs} ${nowUs}`;
+  return `granted ${nowUs} ${fence ? granted : '-'}`;
 });
 
 interface OwnLock {
@@ -127,6 +130,7 @@ export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {
 export function emitterOf(
   caller: Pick<Caller, 'process' | 'chance' | 'report'>,
   state: EmitterState,
+  parts: Partial<HttpChannelParts> = {},
 ): HttpEmitter {
   const { process: clock, chance } = caller;
   const port: PostPort = {
@@ -156,21 +160,31 @@ export function emitterOf(
         warnings: new Warnings(() => {}, clock),
         address: 'exporter',
         onClosed() {},
+        ...parts,
       }),
   };
 }
 
-function open(caller: Caller, state: EmitterState): Locker {
-  const { process: clock, chance } = caller;
-  const client = new LockClient({
-    redis: connectionOf(caller),
-    ...(state !== 'none' && { emitter: emitterOf(caller, state) }),
-    clock,
+/** The real lock client, with the clock of its process and with seeded tokens. */
+export function clientOf(
+  { process, chance }: Pick<Caller, 'process' | 'chance'>,
+  options: LockClientOptions,
+): LockClient {
+  return new LockClient({
+    clock: process,
     random: chance.of('client').random,
     fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
-    // A caller has one call at a time, so there is nothing to join.
+    // The model of Redis has no twin of the script that joins commands.
     jointCommands: false,
     onWarning() {},
+    ...options,
+  });
+}
+
+function open(caller: Caller, state: EmitterState): Locker {
+  const client = clientOf(caller, {
+    redis: connectionOf(caller),
+    ...(state !== 'none' && { emitter: emitterOf(caller, state) }),
   });
   return {
     acquire: async ({ key, leaseMs, waitMs, isLeftToExpire }) => {

@@ -1,18 +1,20 @@
 import type { LockConnection } from '../../../client/index.js';
 import { DEAD_SOCKET_TIMEOUTS } from '../../../client/redis/connection-limits.js';
 import { ReconnectPace } from '../../../client/redis/reconnect-pace.js';
+import type { Clock } from '../../../contract/clock.js';
 import { DEFAULT_COMMAND_TIMEOUT_MS } from '../../../contract/wire/constants.js';
 import { connectionOf } from '../apps/our-client.js';
 import type { Words } from '../redis/protocol.js';
 import { Connection } from './connection.js';
 import type { Site } from './site.js';
 
-/** Stands in for `createLockConnection` with its defaults. */
-export function lockConnection(site: Site, host: string): LockConnection {
+/** Stands in for `createLockConnection` with its defaults. @param clock delays its replies and timers while its process is paused */
+export function lockConnection(site: Site, host: string, clock: Clock = site.clock): LockConnection {
   const pace = new ReconnectPace();
   const connection = new Connection({
     site,
     host,
+    clock,
     findServer: () => site.masterFor(host),
     commandTimeoutMs: DEFAULT_COMMAND_TIMEOUT_MS,
     pauseMs: pace.pauseMs,
@@ -23,7 +25,7 @@ export function lockConnection(site: Site, host: string): LockConnection {
   const closeIfSilent = () => {
     const { socket } = connection;
     const replies = socket?.replies;
-    site.clock.setTimer(
+    clock.setTimer(
       () => {
         if (connection.socket === socket && socket?.replies === replies)
           connection.reconnect(new Error('Socket timeout: Redis sends no data'));

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import type { Timer } from '../../../contract/clock.js';
+import type { Clock, Timer } from '../../../contract/clock.js';
 import type { Pushes } from '../redis/client.js';
 import type { Reply, Words } from '../redis/protocol.js';
 import type { Server } from './server.js';
@@ -11,6 +11,7 @@ const CONNECT_TIMEOUT_MS = 2000;
 interface ConnectionOptions {
   readonly site: Site;
   readonly host: string;
+  readonly clock: Clock;
   /** Called at each connect. */
   readonly findServer: () => Server;
   readonly commandTimeoutMs: number;
@@ -55,9 +56,9 @@ export class Connection extends EventEmitter {
     if (this.status === 'end') return Promise.resolve(new Error('Connection is closed.'));
     if (this.status !== 'ready')
       return Promise.resolve(new Error("Stream isn't writeable and enableOfflineQueue options is false"));
-    const { site, commandTimeoutMs } = this.#options;
+    const { clock, commandTimeoutMs } = this.#options;
     return new Promise((resolve) => {
-      const timer = site.clock.setTimer(() => resolve(new Error('Command timed out')), commandTimeoutMs);
+      const timer = clock.setTimer(() => resolve(new Error('Command timed out')), commandTimeoutMs);
       this.#write({
         words,
         settle: (reply) => {
@@ -100,7 +101,7 @@ export class Connection extends EventEmitter {
     else if (server.state === 'down') this.#close(systemError('ECONNREFUSED'));
     else {
       this.status = 'connect';
-      this.socket = new Socket(site, host, server, { invalidate, closed: () => this.#close() });
+      this.socket = new Socket(this.#options, server, { invalidate, closed: () => this.#close() });
       if (isReadyAfter === undefined) return void this.#becomeReady();
       this.#after(commandTimeoutMs, () => this.#close(new Error('Command timed out')));
       this.socket.send(['INFO', 'server'], (reply) => {
@@ -138,6 +139,6 @@ export class Connection extends EventEmitter {
 
   #after(delayMs: number, act: () => void): void {
     this.#timer?.cancel();
-    this.#timer = this.#options.site.clock.setTimer(act, delayMs);
+    this.#timer = this.#options.clock.setTimer(act, delayMs);
   }
 }

@@ -41,7 +41,7 @@ function optionsOf(
   { address, commandTimeoutMs = COMMAND_TIMEOUT_MS }: ConnectionSettings,
 ) {
   const findServer = () => (address.kind === 'tcp' ? site.serverAt(address) : site.masterFor(host));
-  return { site, host, findServer, commandTimeoutMs };
+  return { site, host, clock: site.clock, findServer, commandTimeoutMs };
 }
 
 /** As `SampleRedis`. */

@@ -11,6 +11,8 @@ export class Site {
   readonly second: Server;
   /** The server that most Sentinels name as the master. */
   master: Server;
+  /** Draws the time that a reply takes. It never overtakes an earlier reply. */
+  replyMs = () => 1;
   /** Gaps in the model, and internal errors of exporters. */
   readonly errors: unknown[] = [];
   /** By host, the listener for the Sentinels' announcement of a new master. */

@@ -1,22 +1,30 @@
+import type { Clock } from '../../../contract/clock.js';
 import type { Client, Pushes } from '../redis/client.js';
 import type { Reply, Words } from '../redis/protocol.js';
 import type { Server } from './server.js';
 import type { Site } from './site.js';
 
-/** One TCP connection. Requests and pushes wait while the server is frozen or the host is cut off. A reply takes 1 ms. */
+/** One TCP connection. Requests and pushes wait while the server is frozen or the host is cut off. */
 export class Socket {
   /** Replies so far. */
   replies = 0;
   readonly #site: Site;
   readonly #host: string;
+  readonly #clock: Clock;
   readonly #server: Server;
   readonly #client: Client;
   readonly #waiting: (() => void)[] = [];
   #isClosed = false;
+  #lastArrivalMs = 0;
 
-  constructor(site: Site, host: string, server: Server, pushes: Pushes) {
+  constructor(
+    { site, host, clock }: { site: Site; host: string; clock: Clock },
+    server: Server,
+    pushes: Pushes,
+  ) {
     this.#site = site;
     this.#host = host;
+    this.#clock = clock;
     this.#server = server;
     this.#client = server.connect(host, {
       invalidate: (names) => this.#pass(() => this.#deliver(() => pushes.invalidate?.(names))),
@@ -58,6 +66,8 @@ export class Socket {
   };
 
   #deliver(arrive: () => void): void {
-    this.#site.clock.setTimer(() => this.#isClosed || arrive(), 1);
+    const nowMs = this.#clock.monoMs();
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, nowMs + this.#site.replyMs());
+    this.#clock.setTimer(() => this.#isClosed || arrive(), this.#lastArrivalMs - nowMs);
   }
 }

@@ -7,7 +7,7 @@ import { lockConnection } from '../../../simulation/site/client-connection.js';
 import { redisOfExporter } from '../../../simulation/site/exporter-connections.js';
 import { Site } from '../../../simulation/site/site.js';
 import { SIDECAR } from '../../company/company.js';
-import { type Outcome, Pod } from '../../company/pod.js';
+import { type Outcome, Pod } from '../../pod.js';
 import type { Failover, Story } from './story.js';
 import { KEY, Truth } from './truth.js';
 
@@ -130,11 +130,9 @@ function startPod(site: Site, name: string, exporter: SimulatedExporter, { hasSi
   return new Pod({
     name,
     server: site.first,
-    db: 0,
-    ...(site.hasSentinels && { redis: lockConnection(site, name) }),
+    ...(site.hasSentinels && { connect: () => lockConnection(site, name) }),
     chance: new Chance(name),
     report: (body) => (hasSidecars || site.reachesMonitoring(name) ? exporter.receive(body) : undefined),
-    onOutcome() {},
   });
 }
 

@@ -1,6 +1,5 @@
 import { expect, onTestFinished, vi } from 'vitest';
-import { LockClient } from '../../../../client/index.js';
-import { connectionOf, emitterOf, ourClient } from '../../../simulation/apps/our-client.js';
+import { clientOf, connectionOf, emitterOf, ourClient } from '../../../simulation/apps/our-client.js';
 import { AppProcess } from '../../../simulation/apps/process.js';
 import { RELEASE, RENEW } from '../../../simulation/apps/string-recipes.js';
 import { Chance } from '../../../simulation/chance.js';
@@ -60,16 +59,15 @@ export async function busyShop(...flags: string[]) {
   const pod = (name: string, state: EmitterState, to = exporter, { lossNotes = true } = {}) => {
     const process = new AppProcess(server, `10.2.0.${name.charCodeAt(0)}`, chance.uuid());
     const own = process.connect();
-    const client = new LockClient({
-      lossNotes,
-      redis: connectionOf({ send: (...words) => process.sleep(1).then(() => server.execute(own, words)) }),
-      emitter: emitterOf({ process, report: to.receive, chance: chance.of(name) }, state),
-      clock: process,
-      random: chance.of(`${name} client`).random,
-      fillRandom: (bytes) => void bytes.write(chance.hex(2 * bytes.length), 'hex'),
-      jointCommands: false,
-      onWarning() {},
-    });
+    const client = clientOf(
+      { process, chance },
+      {
+        lossNotes,
+        redis: connectionOf({ send: (...words) => process.sleep(1).then(() => server.execute(own, words)) }),
+        emitter: emitterOf({ process, report: to.receive, chance: chance.of(name) }, state),
+        random: chance.of(`${name} client`).random,
+      },
+    );
     return (key: string, holdMs: number, options = {}, commitsMs: readonly number[] = []) =>
       void client
         .withLock(key, { leaseMs: LEASE_MS, watchdog: false, ...options }, (lease) => {

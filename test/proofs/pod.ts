@@ -1,17 +1,18 @@
 import {
   AcquireError,
+  type HttpEmitter,
   type Lease,
   LeaseLostError,
-  LockClient,
+  type LockClient,
   type LockConnection,
-} from '../../../client/index.js';
-import { connectionOf, emitterOf } from '../../simulation/apps/our-client.js';
-import { AppProcess } from '../../simulation/apps/process.js';
-import type { Caller } from '../../simulation/apps/recipe.js';
-import type { Chance } from '../../simulation/chance.js';
-import type { ModelRedis } from '../../simulation/redis/server.js';
-import { holdSemaphore, runLocked } from '../layouts/calls.js';
-import type { Job } from '../layouts/workload.js';
+} from '../../client/index.js';
+import { clientOf, connectionOf, emitterOf } from '../simulation/apps/our-client.js';
+import { AppProcess } from '../simulation/apps/process.js';
+import type { Caller } from '../simulation/apps/recipe.js';
+import type { Chance } from '../simulation/chance.js';
+import type { ModelRedis } from '../simulation/redis/server.js';
+import { holdSemaphore, runLocked } from './layouts/calls.js';
+import type { Job } from './layouts/workload.js';
 
 /** How a call ended: `done`, `lost`, or the outcome of an acquire that got no lock. */
 export type Outcome = 'done' | 'lost' | AcquireError['outcome'];
@@ -19,37 +20,37 @@ export type Outcome = 'done' | 'lost' | AcquireError['outcome'];
 interface PodOptions {
   readonly name: string;
   readonly server: ModelRedis;
-  readonly db: number;
-  /** Default: a connection to `server` that never fails. */
-  readonly redis?: LockConnection;
   readonly chance: Chance;
-  readonly report: Caller['report'];
+  readonly db?: number;
+  /** Default: a connection to `server` that never fails. */
+  readonly connect?: ((process: AppProcess) => LockConnection) | undefined;
+  /** Receives its batches of events, unless it has another `emitter`. */
+  readonly report?: Caller['report'];
+  readonly emitter?: (process: AppProcess) => HttpEmitter;
   /** Gets the key of each call, without `lock:`. */
-  readonly onOutcome: (key: string, outcome: Outcome) => void;
+  readonly onOutcome?: (key: string, outcome: Outcome) => void;
 }
 
-/** A process with the real lock client. The uses decide which calls it makes. */
+/** A process with the real lock client, in virtual time. The test decides which calls it makes. */
 export class Pod {
   readonly process: AppProcess;
+  readonly client: LockClient;
   readonly #options: PodOptions;
-  readonly #client: LockClient;
   readonly #running = new Set<Promise<unknown>>();
 
   constructor(options: PodOptions) {
-    const { name, server, db, chance, report } = options;
+    const { name, server, db = 0, chance, connect, emitter, report = () => undefined } = options;
     const process = new AppProcess(server, name, chance.uuid());
-    const tokens = chance.of('tokens');
     this.process = process;
     this.#options = options;
-    this.#client = new LockClient({
-      redis: options.redis ?? steadyConnection(process, server, db),
-      emitter: emitterOf({ process, chance, report }, 'heard'),
-      clock: process,
-      random: chance.of('client').random,
-      fillRandom: (bytes) => bytes.set(Buffer.from(tokens.hex(2 * bytes.length), 'hex')),
-      jointCommands: false,
-      onWarning() {},
-    });
+    this.client = clientOf(
+      { process, chance: chance.of('tokens') },
+      {
+        redis: connect?.(process) ?? steadyConnection(process, server, db),
+        emitter: emitter?.(process) ?? emitterOf({ process, chance, report }, 'heard'),
+        random: chance.of('client').random,
+      },
+    );
   }
 
   /** Takes the job's lock for its work, which by default only waits for `workMs`. */
@@ -64,11 +65,11 @@ export class Pod {
 
   /** Runs any call of the client, and counts its outcome under this key. */
   async call(key: string, use: (client: LockClient) => Promise<void>): Promise<Outcome> {
-    const running = use(this.#client).then((): Outcome => 'done', outcomeOf);
+    const running = use(this.client).then((): Outcome => 'done', outcomeOf);
     this.#running.add(running);
     const outcome = await running;
     this.#running.delete(running);
-    this.#options.onOutcome(key, outcome);
+    this.#options.onOutcome?.(key, outcome);
     return outcome;
   }
 
@@ -76,7 +77,7 @@ export class Pod {
   async stop(): Promise<void> {
     this.process.isStopping = true;
     await Promise.all(this.#running);
-    await this.#client.close({ workMs: 10_000 });
+    await this.client.close({ workMs: 10_000 });
     this.process.end();
   }
 }
