@@ -49,8 +49,6 @@ export interface PromqlTree {
   functions(): string[];
   aggregations(): PromqlAggregation[];
   binaries(): PromqlBinary[];
-  /** Subqueries, as written: `[10m:1m]` is what makes an expression one. */
-  subqueries(): string[];
   /** True when the result is filtered by a comparison: `a > b`, the left of `and`/`unless`, both sides of `or`. */
   topIsComparison(): boolean;
   /** Where the text is no PromQL, as `position: text`; empty for a good query. */
@@ -77,7 +75,6 @@ export function parsePromql(text: string): PromqlTree {
     functions: () => all('FunctionIdentifier').map(slice),
     aggregations: () => all('AggregateExpr').map((node) => toAggregation(node, slice)),
     binaries: () => all('BinaryExpr').map((node) => toBinary(node, slice)),
-    subqueries: () => all('SubqueryExpr').map(slice),
     topIsComparison: () => isComparison(root.firstChild, slice),
     errors: () => errorsOf(root, text),
   };

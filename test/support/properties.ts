@@ -12,15 +12,10 @@ export function runs(count: number): number {
   return Math.round(count * runsFactor());
 }
 
-/** Gives all property tests of a process the same seed, and an end to their shrinking. */
+/** Gives all property tests of a process the same seed and number of runs, and an end to their shrinking. */
 export function configureProperties(): void {
   // A worker may serve several test files.
   if (fc.readConfigureGlobal().seed === undefined) fc.installGlobalPlugin(boundShrinking(SHRINK_MS));
-  seedProperties();
-}
-
-/** Gives all property tests of a process the seed and the number of runs that the environment asks for. */
-export function seedProperties(): void {
   fc.configureGlobal({ seed: readSeed(), numRuns: runs(DEFAULT_RUNS) });
 }
 
@@ -33,7 +28,7 @@ export function propertySeed(): number | undefined {
  * Ends the shrinking of a counterexample after so long. fast-check's own limit counts from the first run, by the wall
  * clock: it would end a long hunt that has found nothing, too.
  */
-export function boundShrinking(ms: number): fc.UniversalPlugin {
+function boundShrinking(ms: number): fc.UniversalPlugin {
   return () => {
     let endMs = Number.POSITIVE_INFINITY;
     const note = (result: Result) => {

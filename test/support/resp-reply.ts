@@ -1,8 +1,6 @@
 /** Bytes of a reply, exactly as they go over the wire. */
 export interface WireReply {
   wire: Buffer;
-  /** Close the connection after these bytes. */
-  close: boolean;
 }
 
 /** What a stub may answer: text and Buffers become bulk strings, numbers integers, null a nil. */
@@ -20,17 +18,7 @@ export function errorReply(text: string): WireReply {
 
 /** These bytes and nothing else, also when they are no RESP at all. */
 export function raw(bytes: string | Buffer): WireReply {
-  return { wire: Buffer.from(bytes as string), close: false };
-}
-
-/** No answer, ever: the client waits. */
-export function silence(): WireReply {
-  return raw('');
-}
-
-/** Closes the connection, after the bytes of `reply` if there is one. */
-export function hangUp(reply: WireReply = silence()): WireReply {
-  return { wire: reply.wire, close: true };
+  return { wire: Buffer.from(bytes as string) };
 }
 
 /** The bytes of a reply. */
@@ -47,34 +35,13 @@ function bulk(data: Buffer): WireReply {
   return raw(Buffer.concat([Buffer.from(`$${data.length}\r\n`), data, Buffer.from('\r\n')]));
 }
 
-/** Integer replies of PTTL with a meaning of their own. */
-export const PTTL_NO_KEY = -2;
-/** See {@link PTTL_NO_KEY}. */
-export const PTTL_NO_EXPIRY = -1;
-
 /** Error replies in the words of Redis 7.0. */
 export const redisErrors = {
   loading: () => errorReply('LOADING Redis is loading the dataset in memory'),
   moved: (slot: number, host: string, port: number) => errorReply(`MOVED ${slot} ${host}:${port}`),
-  ask: (slot: number, host: string, port: number) => errorReply(`ASK ${slot} ${host}:${port}`),
   clusterDown: () => errorReply('CLUSTERDOWN The cluster is down'),
-  crossSlot: () => errorReply("CROSSSLOT Keys in request don't hash to the same slot"),
-  tryAgain: () => errorReply('TRYAGAIN Multiple keys request during rehashing of slot'),
   noPerm: (command: string) =>
     errorReply(`NOPERM this user has no permissions to run the '${command}' command`),
-  noAuth: () => errorReply('NOAUTH Authentication required.'),
-  wrongPass: () => errorReply('WRONGPASS invalid username-password pair or user is disabled.'),
-  readOnly: () => errorReply("READONLY You can't write against a read only replica."),
-  misconf: () =>
-    errorReply(
-      'MISCONF Redis is configured to save RDB snapshots, but it is currently unable to persist to disk. ' +
-        'Commands that may modify the data set are disabled.',
-    ),
-  oom: () => errorReply("OOM command not allowed when used memory > 'maxmemory'."),
   busy: () =>
     errorReply('BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.'),
-  noScript: () => errorReply('NOSCRIPT No matching script. Please use EVAL.'),
-  wrongType: () => errorReply('WRONGTYPE Operation against a key holding the wrong kind of value'),
-  /** Redis says this to a new connection and closes it: use it as the `greeting` of a stub. */
-  maxClients: () => hangUp(errorReply('ERR max number of clients reached')),
 } as const;

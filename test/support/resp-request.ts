@@ -28,11 +28,6 @@ export class RespRequestParser {
       this.#rest = this.#rest.subarray(request.bytes.length);
     }
   }
-
-  /** Bytes of a request that is not complete yet. */
-  get pendingBytes(): number {
-    return this.#rest.length;
-  }
 }
 
 function parseRequest(buffer: Buffer): RespRequest | undefined {

@@ -24,8 +24,6 @@ export interface StubContext {
 /** How a stub is started. */
 export interface RespStubOptions {
   handler?: StubHandler;
-  /** Sent to each new connection before anything is read, such as `redisErrors.maxClients()`. */
-  greeting?: WireReply;
   /** Default: a free one. */
   port?: number;
 }
@@ -37,11 +35,10 @@ export async function startRespStub(options: RespStubOptions = {}): Promise<Resp
   return stub;
 }
 
-/** A Redis that lies on demand. `handler` and `greeting` may be replaced at any time. */
+/** A Redis that lies on demand. `handler` may be replaced at any time. */
 export class RespStub {
   readonly host = '127.0.0.1';
   handler: StubHandler;
-  greeting: WireReply | undefined;
   /** Every request so far as text, command in upper case: `['GET', 'lock:a']`. */
   readonly requests: string[][] = [];
   readonly #sockets = new Set<Socket>();
@@ -51,7 +48,6 @@ export class RespStub {
 
   constructor(options: RespStubOptions) {
     this.handler = options.handler ?? (() => undefined);
-    this.greeting = options.greeting;
     this.#server = createServer((socket) => this.#serve(socket));
   }
 
@@ -94,7 +90,6 @@ export class RespStub {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
     socket.on('error', () => socket.destroy());
-    if (this.greeting !== undefined) send(socket, this.greeting);
     const parser = new RespRequestParser();
     // Replies keep the order of the requests, also when a handler takes its time.
     let turn = Promise.resolve();
@@ -117,8 +112,7 @@ export class RespStub {
 
 function send(socket: Socket, reply: WireReply): void {
   if (socket.destroyed) return;
-  if (reply.close) socket.end(reply.wire);
-  else if (reply.wire.length > 0) socket.write(reply.wire);
+  if (reply.wire.length > 0) socket.write(reply.wire);
 }
 
 function defaultAnswer(command: string, args: Buffer[]): RespReply {
