@@ -15,12 +15,12 @@ export interface Series {
 export class Scrapes {
   /** For each scrape, whether the exporter answered. */
   readonly up: boolean[] = [];
-  readonly #metrics: ReadonlySet<string>;
+  readonly #metrics: ReadonlySet<string> | undefined;
   readonly #series = new Map<string, Series>();
 
-  /** @param metrics the names to keep */
-  constructor(metrics: Iterable<string>) {
-    this.#metrics = new Set(metrics);
+  /** @param metrics the names to keep. Default: all */
+  constructor(metrics?: Iterable<string>) {
+    this.#metrics = metrics && new Set(metrics);
   }
 
   all(): Series[] {
@@ -33,7 +33,7 @@ export class Scrapes {
     this.up.push(page !== undefined);
     for (const line of page?.split('\n') ?? []) {
       const metric = /^\w+/.exec(line)?.[0];
-      if (metric === undefined || !this.#metrics.has(metric)) continue;
+      if (metric === undefined || this.#metrics?.has(metric) === false) continue;
       const space = line.lastIndexOf(' ');
       const { values } = this.#seriesOf(line.slice(0, space), metric);
       while (values.length < at) values.push(Number.NaN);

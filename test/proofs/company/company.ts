@@ -7,9 +7,9 @@ import { Network } from '../../simulation/redis/network.js';
 import { ModelRedis } from '../../simulation/redis/server.js';
 import { SCRIPTS } from '../layouts/calls.js';
 import { type Outcome, Pod } from '../pod.js';
+import { Target } from '../target.js';
 import { APPS, type App, LENGTH_MS, type Use } from './apps.js';
 import { Deployment, type StartedPod } from './deployment.js';
-import { Target } from './target.js';
 
 export type Layout = 'sidecars' | 'one exporter';
 
@@ -105,7 +105,7 @@ export class Company {
       name,
       exporter,
       startMs: this.#clock.wallMs(),
-      chance,
+      phase: chance,
       config: { ...SCRAPES, metrics },
     });
     await exporter.start();

@@ -4,9 +4,10 @@ import { SECOND, VirtualClock } from '../../simulation/clock.js';
 import { SimulatedExporter } from '../../simulation/exporter.js';
 import { Network } from '../../simulation/redis/network.js';
 import { ModelRedis } from '../../simulation/redis/server.js';
-import { labelsOf, SCRAPE_MS } from '../../simulation/scrapes.js';
+import { SCRAPE_MS } from '../../simulation/scrapes.js';
 import type { WrittenSeries } from '../../support/remote-write.js';
 import type { Pod } from '../pod.js';
+import { Target } from '../target.js';
 import { SCRIPTS } from './calls.js';
 import { type Call, Shop } from './shop.js';
 import type { Workload } from './workload.js';
@@ -21,59 +22,7 @@ const HELD = ['--sample-mode', 'held'];
 const SHARDS = ['shard-0', 'shard-1', 'shard-2'];
 /** All targets are scraped at once, so that layouts can be compared closely. `verdict-queries.test.ts` has scrapes in turn. */
 const SCRAPE_PHASE_MS = 7 * SECOND;
-
-/** An exporter, and the samples that Prometheus would have stored of it. */
-class Target {
-  readonly exporter: SimulatedExporter;
-  /** A sidecar ends with the first scrape after its pod. One scrape then fails, before the target is removed. */
-  pod: Pod | undefined;
-  #state: 'up' | 'down' | 'removed' = 'up';
-  readonly #name: string;
-  readonly #startS: number;
-  readonly #samples = new Map<string, [number, number | 'stale'][]>();
-
-  constructor(name: string, exporter: SimulatedExporter, startMs: number) {
-    this.#startS = startMs / SECOND;
-    this.#name = name;
-    this.exporter = exporter;
-  }
-
-  async scrape(atMs: number): Promise<void> {
-    for (const line of await this.#read()) {
-      const space = line.lastIndexOf(' ');
-      const samples = this.#samples.get(line.slice(0, space)) ?? [];
-      if (samples.length === 0) this.#samples.set(line.slice(0, space), samples);
-      samples.push([atMs, Number(line.slice(space + 1))]);
-    }
-    for (const samples of this.#samples.values()) {
-      const [lastMs, value] = samples.at(-1) ?? [];
-      if (lastMs !== atMs && value !== 'stale') samples.push([atMs, 'stale']);
-    }
-  }
-
-  series(): WrittenSeries[] {
-    const target = { job: 'redis-lock', namespace: 'shop', instance: `${this.#name}:9722`, pod: this.#name };
-    return [...this.#samples].map(([text, samples]) => ({
-      labels: { __name__: text.replace(/\{.*/, ''), ...labelsOf(text), ...target },
-      samples,
-    }));
-  }
-
-  async #read(): Promise<string[]> {
-    if (this.#state === 'removed') return [];
-    if (this.#state === 'down') {
-      this.#state = 'removed';
-      return ['up 0'];
-    }
-    if (this.pod?.process.hasEnded) this.#state = 'down';
-    this.exporter.publishVerdict();
-    return [
-      'up 1',
-      `process_start_time_seconds ${this.#startS}`,
-      ...((await this.exporter.scrape()).match(/^redis_lock_.*/gm) ?? []),
-    ];
-  }
-}
+const CONFIG = { namespace: 'shop', intervalMs: SCRAPE_MS, tickMs: SECOND, hasVerdict: true };
 
 /**
  * Plays the workload in virtual time, with the real client and exporters on the simulation's Redis.
@@ -89,6 +38,8 @@ export async function play(
   const network = new Network(server);
   const errors = network.modelErrors;
   const [targets, log]: [Target[], Call[]] = [[], []];
+  // A sidecar ends with the first scrape after its pod.
+  const sidecars = new Map<Target, Pod>();
   const exporters = new Map<string, SimulatedExporter>();
   const start = async (name: string, own: readonly string[]) => {
     const reporters = { onLog() {}, onInternalError: (error: unknown) => errors.push(error) };
@@ -102,7 +53,9 @@ export async function play(
       chance: new Chance(name),
       ...reporters,
     });
-    const target = new Target(name, exporter, clock.wallMs());
+    const startMs = clock.wallMs();
+    const phase = startMs + ((SCRAPE_MS + SCRAPE_PHASE_MS - (clock.monoMs() % SCRAPE_MS)) % SCRAPE_MS);
+    const target = new Target({ name, exporter, startMs, phase, config: CONFIG });
     targets.push(target);
     exporters.set(name, exporter);
     await exporter.start();
@@ -119,12 +72,14 @@ export async function play(
       const sidecar = reportsTo === 'sidecar' ? await start(`shop-${name}`, HELD) : undefined;
       const reports = (sidecar ? [sidecar] : shared).map(({ exporter }) => exporter.receive);
       const { pod } = new Shop(name, { workload, server, reports, log });
-      if (sidecar && !isKilled) sidecar.pod = pod;
+      if (sidecar && !isKilled) sidecars.set(sidecar, pod);
       clock.setTimer(() => void (isKilled ? pod.process.end() : pod.stop()), untilMs - atMs);
     }
-    if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS)
-      for (const target of targets) await target.scrape(clock.wallMs());
-    if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS) await onScrape?.(exporters, clock.wallMs());
+    if (atMs % SCRAPE_MS === SCRAPE_PHASE_MS) {
+      for (const target of targets) await target.scrapeIfDue(clock.wallMs());
+      for (const [sidecar, pod] of sidecars) if (pod.process.hasEnded) sidecar.end();
+      await onScrape?.(exporters, clock.wallMs());
+    }
     for (const error of errors) throw error;
   }
   return { series: targets.flatMap((target) => target.series()), log };

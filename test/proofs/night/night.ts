@@ -8,8 +8,8 @@ import { lockConnection } from '../../simulation/site/client-connection.js';
 import { redisOfExporter } from '../../simulation/site/exporter-connections.js';
 import { Site } from '../../simulation/site/site.js';
 import { type Layout, SIDECAR } from '../company/company.js';
-import { Target } from '../company/target.js';
 import { Pod } from '../pod.js';
+import { Target } from '../target.js';
 import { OUTAGES, type Outage, PODS } from './outages.js';
 import { SETTINGS, Traffic, type Truth } from './traffic.js';
 
@@ -152,7 +152,7 @@ export class Night {
         name,
         exporter,
         startMs: clock.wallMs(),
-        chance: chance.of('target'),
+        phase: chance.of('target'),
         config,
         isReachable,
       }),

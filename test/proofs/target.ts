@@ -1,9 +1,9 @@
-import type { Chance } from '../../simulation/chance.js';
-import { SECOND } from '../../simulation/clock.js';
-import type { SimulatedExporter } from '../../simulation/exporter.js';
-import { Scrapes } from '../../simulation/scrapes.js';
-import { samplesOf } from '../../support/history.js';
-import type { WrittenSeries } from '../../support/remote-write.js';
+import type { Chance } from '../simulation/chance.js';
+import { SECOND } from '../simulation/clock.js';
+import type { SimulatedExporter } from '../simulation/exporter.js';
+import { Scrapes } from '../simulation/scrapes.js';
+import { samplesOf } from '../support/history.js';
+import type { WrittenSeries } from '../support/remote-write.js';
 
 /** How Prometheus scrapes its targets. */
 export interface ScrapeConfig {
@@ -11,8 +11,8 @@ export interface ScrapeConfig {
   readonly intervalMs: number;
   /** Scrapes fall on multiples of this time, which is in whole seconds. */
   readonly tickMs: number;
-  /** The metrics to keep. */
-  readonly metrics: readonly string[];
+  /** The metrics to keep. Default: all. */
+  readonly metrics?: readonly string[];
   /** Whether the scrapes need the verdict, which only dashboards read. */
   readonly hasVerdict: boolean;
 }
@@ -22,7 +22,8 @@ interface TargetOptions {
   readonly exporter: SimulatedExporter;
   /** Wall time. */
   readonly startMs: number;
-  readonly chance: Chance;
+  /** The wall time of the first scrape, or the chance that draws it. */
+  readonly phase: Chance | number;
   readonly config: ScrapeConfig;
   /** Whether Prometheus can reach it now. Default: always. */
   readonly isReachable?: () => boolean;
@@ -40,20 +41,27 @@ export class Target {
   /** After the exporter has ended, one scrape fails before the target is removed. */
   #state: 'up' | 'down' | 'removed' = 'up';
 
-  constructor({ name, exporter, startMs, chance, config, isReachable = () => true }: TargetOptions) {
+  constructor({ name, exporter, startMs, phase, config, isReachable = () => true }: TargetOptions) {
     const { intervalMs, tickMs, metrics } = config;
     this.exporter = exporter;
     this.#name = name;
     this.#config = config;
     this.#isReachable = isReachable;
     this.#startS = startMs / SECOND;
-    this.#firstScrapeMs = (Math.ceil(startMs / tickMs) + chance.between(1, intervalMs / tickMs)) * tickMs;
-    this.#scrapes = new Scrapes(['up', ...metrics]);
+    this.#firstScrapeMs =
+      typeof phase === 'number'
+        ? phase
+        : (Math.ceil(startMs / tickMs) + phase.between(1, intervalMs / tickMs)) * tickMs;
+    this.#scrapes = new Scrapes(metrics && ['up', ...metrics]);
   }
 
   async terminate(): Promise<void> {
     await this.exporter.terminate();
-    this.#state = 'down';
+    this.end();
+  }
+
+  end(): void {
+    if (this.#state === 'up') this.#state = 'down';
   }
 
   async scrapeIfDue(wallMs: number): Promise<void> {
