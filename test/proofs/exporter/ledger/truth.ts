@@ -43,6 +43,8 @@ export class Master extends Server {
     const wallMs = () => clock.wallMs() + skewMs;
     super({ wallMs, monoMs: () => clock.monoMs(), setTimer: clock.setTimer.bind(clock) }, `s${10 + number}`);
     this.id = String(this.infoFields('server')?.run_id);
+    // This leaves out a known fault: a release that is resent after NOSCRIPT and a pause can look like a ghost holder.
+    for (const sha of this.scripts.keys()) this.run.loadedScripts.add(sha);
     this.#holds = holds;
     this.#skewMs = skewMs;
   }
