@@ -2,7 +2,7 @@
 
 import type { LostEvent } from './wire/event.js';
 
-/** The measurements in a `lost` event. Older clients send only the required ones. */
+/** The measurements in a `lost` event. Clients in other languages and saved findings may lack the optional ones. */
 export const LOSS_FIELDS = [
   'by',
   'sinceGrantMs',
@@ -35,7 +35,7 @@ export function causeOfLoss(facts: LossFacts): LossCause {
   if (wasPaused(facts)) return 'pause';
   if (facts.renewalError !== undefined) return 'renewal_failed';
   if (!facts.watchdog) return 'slow_work';
-  // An older client does not say whether a renewal failed.
+  // A report without the optional measurements does not say whether a renewal failed.
   return facts.pauseMs === undefined ? 'renewal_failed' : 'unknown';
 }
 
@@ -74,14 +74,14 @@ function wasPaused({
 const ROUNDING_MS = 1;
 
 /**
- * Time from the grant to the sending of the last renewal that Redis confirmed. Zero if there was none, or if an older
- * client does not say.
+ * Time from the grant to the sending of the last renewal that Redis confirmed. Zero if there was none, or if the report
+ * does not say.
  */
 export function renewedAtMs({ sinceGrantMs, leaseAgeMs = sinceGrantMs }: LossFacts): number {
   return sinceGrantMs - leaseAgeMs > ROUNDING_MS ? sinceGrantMs - leaseAgeMs : 0;
 }
 
-/** Time from the grant to the start of the hold's last lease. It is estimated for an older client. */
+/** Time from the grant to the start of the hold's last lease. It is estimated if the report lacks `leaseAgeMs`. */
 export function lastLeaseFromMs({
   sinceGrantMs,
   leaseMs,

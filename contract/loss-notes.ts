@@ -14,8 +14,8 @@ export const MAX_NOTE_BYTES = 3000;
 /** The stream expires this long after its last note. */
 export const NOTES_TTL_MS = 86_400_000;
 /**
- * When lost work ends, the client repeats its note with the field `work` and this `delayMs`. Older exporters skip such
- * an "end" as too old. With the true delay, one that had missed the note would count the loss again. After the reply to
- * its release, the client repeats the end as an "answer", whose `work` says whether anybody else had the lock.
+ * When lost work ends, the client repeats its note with the field `work` and this `delayMs`, which is too long for the
+ * note to count as a new loss. After the reply to its release, the client repeats this "end" as an "answer", whose
+ * `work` says whether anybody else had the lock.
  */
 export const END_DELAY_MS = 2 * NOTES_TTL_MS;

@@ -1,7 +1,7 @@
 // Limits and defaults of the protocol in which lock clients post batches of events to the exporter. They are kept apart
 // from the schemas, so that the client can use them without loading zod.
 
-/** Version of the contract. It grows only when an old exporter could misread a new batch. */
+/** Version of the contract. It grows only when a reader of the current version could misread a batch. */
 export const CONTRACT_VERSION = 1;
 /**
  * Shortest heartbeat interval. A client that holds locks must send a batch at least every max(`MIN_HEARTBEAT_MS`,

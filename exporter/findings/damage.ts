@@ -10,7 +10,7 @@ export type Protection = 'under_lock' | 'unconfirmed' | 'without_lock';
 
 /** The phases of a lost hold, in ms since its grant. Between `confirmedMs` and `goneMs`, nobody knows whether it had the lock. */
 export interface Damage {
-  /** Whether anybody else had the lock during the work. An older exporter does not say. */
+  /** Whether anybody else had the lock during the work. A saved finding may lack it. */
   readonly otherHolder?: 'seen' | 'none_seen' | 'unknown';
   /** Redis may have changed its master, and a replaced master goes on confirming locks. */
   readonly isMasterInDoubt?: true;

@@ -90,7 +90,7 @@ function adviseOnSlowWork(
   loss: LossFacts,
   { work, usualHoldMs, provenBy, stallMs }: ReportedFacts,
 ): LossAdvice {
-  // An older client does not say whether it used `withLock`. Suspect its release only if that would be reported here.
+  // `isScoped` is optional in a report. Without it, suspect the release only if that would be reported here.
   const isUnusual = usualHoldMs && usualHoldMs <= FAR_BELOW_LEASE * loss.leaseMs;
   const { isScoped = !isUnusual || provenBy === 'note' } = loss;
   const { why, change } = adviseOnLoss('slow_work', { ...loss, isScoped }, { time, workMs: work?.endMs });

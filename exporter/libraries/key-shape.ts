@@ -123,8 +123,8 @@ export function withoutRandomIds(resource: string): string {
  * Derives resource names from a key. They differ in how they treat an id with a prefix, such as `org_ID`:
  * - `own` is the name to use. It drops a leading prefixed id as a tenant if more follows: `org_ID:invoice` gives
  *   `invoice`.
- * - `plain` keeps the prefixes of all ids, and `wider` drops them all. Older exporters used these two names, so a
- *   user's settings may still refer to them.
+ * - `plain` keeps the prefixes of all ids, and `wider` drops them all. Each is used if the settings list it, so that
+ *   its policy and its team apply to the key.
  */
 export function namesOfKey(
   name: string,
@@ -140,8 +140,8 @@ export function namesOfKey(
 }
 
 /**
- * The names of a key if the letters before a number count as a word: `shop:order` for `shop:order17`. Older exporters
- * used these names, so a user's settings may still refer to them.
+ * The names of a key if the letters before a number count as a word: `shop:order` for `shop:order17`. Such a name is
+ * used if the settings list it, so that its policy and its team apply to the key.
  */
 export function namesWithStem(name: string): string[] {
   const { plain, own } = namesOfKey(name, nameBeforeId);

@@ -8,8 +8,8 @@ export interface ResourceFigures extends CountedFigures {
   readonly isLibraryGuessed?: true;
   readonly library: string | null;
   readonly paging: Paging;
-  /** The usage patterns of its keys; empty until one is recognised. Absent in the responses of older exporters. */
-  readonly uses?: readonly Use[];
+  /** The usage patterns of its keys; empty until one is recognised. */
+  readonly uses: readonly Use[];
   readonly longestHold: LongestHold | null;
   readonly oldestHoldMs?: number;
   /** The resource's keys that contain no id. Absent if there are none. */
@@ -61,10 +61,7 @@ export interface CountedFigures {
   readonly periodMs: number;
   readonly followedMs: number;
   readonly calls: number | null;
-  readonly failedCalls: number | null;
-  readonly refusedCalls: number | null;
-  readonly gaveUpCalls: number | null;
-  /** The calls that got no lock, by outcome. Absent if calls are not counted, and from older exporters. */
+  /** The calls that got no lock, by outcome. Absent if calls are not counted. */
   readonly outcomes?: CallOutcomes;
   readonly holds: number | null;
   /** Holds that were seen to finish, also those too short to measure. */

@@ -48,7 +48,7 @@ export function needsChange(advice: Advice | undefined): boolean {
   return advice !== undefined && ADVICE[advice].level >= ADVICE.nearly_full.level;
 }
 
-/** One lock's figures for a minute. Other libraries and older exporters lack the optional ones. */
+/** One lock's figures for a minute. Other libraries lack the optional ones. */
 export interface MinuteFigures {
   readonly busyRatio: number;
   readonly holds?: number | null | undefined;

@@ -19,10 +19,15 @@ const resourceSchema = z.object({
   library: z.string().optional(),
   leaseMs: count.optional(),
   isMarked: z.boolean(),
-  ends: z.object({ released: count, expired: count, cameBack: z.boolean(), longestMs: count }),
+  ends: z.object({
+    released: count,
+    expired: count,
+    cameBack: z.boolean().optional(),
+    longestMs: count.default(0),
+  }),
   /**
    * Statistics of how the resource's keys are used. They supersede `ends.cameBack` and `ends.longestMs`, which are
-   * still written because older exporters read them.
+   * still written because 0.5 would call the file damaged after a rollback.
    */
   habits: savedHabitsSchema.optional(),
   /** Wall time of the last increase of each counter that decides whether the resource is shown as safe. */

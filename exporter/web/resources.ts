@@ -104,7 +104,7 @@ function needsReports({ paging, sources, reportsElsewhere }: ResourceFigures): b
   return paging.pages !== 'yes' && sources.every((source) => source === 'watch' || source === 'sweep');
 }
 
-function usesText({ uses = [], lost }: ResourceFigures): string | false {
+function usesText({ uses, lost }: ResourceFigures): string | false {
   // In a storm of losses most keys expire, although their holders release them.
   const notes = uses.flatMap((use) =>
     use === 'mutex' || (use === 'expiring' && lost) ? [] : USE_NOTES[use],

@@ -33,7 +33,7 @@ export function leadingAnswer({ answer, troubles }: Scene['verdict']): Scene['ve
 
 /** The verdict as a statement, with the next step, the counts, and the other reasons. */
 export function verdictSection(scene: Scene, unmonitored: Part): Html {
-  const { answer, reasons, troubles, warnings, blindSpots = [], sinceAtMs } = scene.verdict;
+  const { answer, reasons, troubles, warnings, blindSpots, sinceAtMs } = scene.verdict;
   const ofAnswer = (wanted: Reason['answer']) => reasons.filter((one) => one.answer === wanted);
   const troubled = troubles.map(
     ({ resource, ...trouble }): Line => ({ ...trouble, ...(resource && { resource }) }),

@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import type { Rule, RuleGroup } from '../../alerts/source/rule.js';
 
+/** Grafana's value of `hide` for a variable that users do not see. */
+const HIDDEN = 2;
+
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
@@ -34,6 +37,19 @@ export function publicNames(root: string): string[] {
     ...fieldsOf(JSON.parse(read('deploy/helm/redis-lock-exporter/values.schema.json')), 'chart '),
   ];
   return [...new Set(names)].sort();
+}
+
+/** Leaves out the recording rules that no page of the manual names, because they are not promised. */
+export function promisedNames(root: string): string[] {
+  const pages = ['docs', 'alerts'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.md'))
+      .map((path) => readFileSync(join(root, folder, path), 'utf8')),
+  );
+  const shown = new Set(pages.join('\n').match(/\w+:redis_lock_\w+:\w+/g));
+  return publicNames(root).filter(
+    (name) => !name.startsWith('record ') || shown.has(name.slice('record '.length)),
+  );
 }
 
 /** For each cell of each table row, the words in backticks. */
@@ -100,8 +116,11 @@ function ruleNames(rule: Rule): string[] {
 }
 
 function dashboardNames(file: string): string[] {
-  const { uid, templating } = JSON.parse(file) as { uid: string; templating: { list: { name: string }[] } };
-  return templating.list.map(({ name }) => `dashboard ${uid} ${name}`);
+  const { uid, templating } = JSON.parse(file) as {
+    uid: string;
+    templating: { list: { name: string; hide?: number }[] };
+  };
+  return templating.list.filter(({ hide }) => hide !== HIDDEN).map(({ name }) => `dashboard ${uid} ${name}`);
 }
 
 function fieldsOf({ properties = {}, items, anyOf = [], oneOf = [] }: Schema, path: string): string[] {

@@ -99,6 +99,14 @@ const FOLDERS: readonly Folder[] = [
       await expect.poll(() => exporter.value('redis_lock_tracing', { reason: 'low_memory' })).toBe(0);
     },
   },
+  {
+    name: 'written-by-0.5.0',
+    settings: {},
+    check: (exporter) =>
+      expect
+        .poll(async () => (await ask(exporter, 'resources')).resources)
+        .toContainEqual(expect.objectContaining({ resource: 'stock', uses: ['mutex'] })),
+  },
 ];
 
 it('every state directory saved by an earlier release has a compatibility test', () => {

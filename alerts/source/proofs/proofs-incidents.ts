@@ -13,7 +13,7 @@ const counted = (detected_by: string, minute = ONSET, more = {}): Line =>
 
 const IN_INCIDENT = {
   'a restart': inIncident(),
-  'an older exporter has the time of a failover': [eventTime('failover')],
+  'only the time of a failover is known': [eventTime('failover')],
   'the pod is gone after one scrape': inIncident().map(scrapedOnce),
   'its count comes two minutes later, and stays in the window for longer': [
     ...inIncident(),
@@ -37,7 +37,7 @@ const ON_ITS_OWN = {
     ...inIncident(ONSET - 50),
     counted('release', ONSET, APPLICATION),
   ],
-  'an older exporter has only counted a failover': [counted('failover')],
+  'a failover is counted without its time': [counted('failover')],
 };
 
 /**

@@ -44,12 +44,11 @@ export async function storesToRead(
 }
 
 /**
- * Fetches what an exporter has discovered. Returns an empty list on failure, because older versions lack this endpoint,
- * and any other failure is reported by a later request.
+ * Fetches what an exporter has discovered. Returns an empty list on failure, because a later request reports it.
  */
 export async function askForFinds(exporter: Pick<ExporterClient, 'ask'>): Promise<FindsAnswer['stores']> {
   const answer = await exporter.ask('/api/v1/finds').catch((error: unknown) => {
     if (!(error instanceof CommandError)) throw error;
   });
-  return (answer as Partial<FindsAnswer> | undefined)?.stores ?? [];
+  return (answer as FindsAnswer | undefined)?.stores ?? [];
 }

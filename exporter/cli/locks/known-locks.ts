@@ -70,8 +70,8 @@ export async function askForLocks(
 }
 
 /**
- * Fetches the current problems, such as deadlocks, from an exporter. Returns an empty list on failure, because older
- * versions lack this endpoint, and any other failure is reported by a later request.
+ * Fetches the current problems, such as deadlocks, from an exporter. Returns an empty list on failure, because a later
+ * request reports it.
  */
 export async function askTroubles(exporter: ExporterClient): Promise<readonly Trouble[]> {
   const verdict = await exporter.ask('/api/v1/verdict').catch((error: unknown) => {

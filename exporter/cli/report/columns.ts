@@ -18,9 +18,9 @@ export const RESOURCE: Column<{ readonly resource: string }> = {
 };
 const CALLS = number('CALLS', ({ calls }) => calls);
 const FAILURE_RATE = percent('FAILURE\nRATE', ({ failureRate }) => failureRate);
-const REFUSED = percent('REFUSED', ({ outcomes }) => outcomes?.refused ?? null);
+const REFUSED = percent('REFUSED', ({ refusedRate }) => refusedRate);
 /** Most resources have none of these calls, so 0 is a dash, which lets the table leave the column out. */
-const ABORTED = percent('ABORTED', ({ outcomes }) => outcomes?.aborted || null);
+const ABORTED = percent('ABORTED', ({ abortedRate }) => abortedRate || null);
 const STANDBY = percent('STANDBY', ({ outcomes }) => outcomes?.standby || null);
 const WAIT = orBound(
   time('WAIT\nP99', ({ waitP99Ms }) => waitP99Ms, '>1m'),

@@ -27,12 +27,10 @@ export interface ResourceNumbers extends Quantiles {
   readonly outcomes: CallOutcomes | null;
   /** Share of the calls that timed out or had an error, without standbys. */
   readonly failureRate: number | null;
-  /** Like {@link failureRate}, but with the time-outs of standbys. */
-  readonly failedRatio: number | null;
-  /** Share of the calls that were refused at once. `gaveUpRatio` is the share that got no lock for any other reason. */
-  readonly refusedRatio: number | null;
-  readonly gaveUpRatio: number | null;
-  /** For a leader or a cron job: the share of the calls that found the lock held. It is part of the two shares above. */
+  /** Shares of the calls that were refused at once, without standbys, and of those that their caller aborted. */
+  readonly refusedRate: number | null;
+  readonly abortedRate: number | null;
+  /** For a leader or a cron job: the share of the calls that found the lock held. */
   readonly standbyRatio: number | null;
   readonly holds: number | null;
   readonly holdsBeyondLease: number | null;
@@ -135,9 +133,8 @@ function callNumbers(counted: CountedSeries, sources: readonly ReportSource[]) {
     calls: countIf(isKnown('acquire_total'), calls),
     outcomes,
     failureRate: outcomes?.failed ?? null,
-    failedRatio: share('failedCalls'),
-    refusedRatio: share('refusedCalls'),
-    gaveUpRatio: share('gaveUpCalls'),
+    refusedRate: outcomes?.refused ?? null,
+    abortedRate: outcomes?.aborted ?? null,
     standbyRatio: STANDBYS.kinds.some(isKind) && calls > 0 ? Math.min(1, standbys / calls) : null,
   };
 }

@@ -155,8 +155,8 @@ function minutesOf(
 }
 
 /**
- * The advice for a lock's worst minute. Older rules recorded no levels. So if no level explains a high peak, the maxima of
- * the period are judged as if they were of one minute.
+ * The advice for a lock's worst minute. That minute may have no level, because it was not recorded or judged. So if no
+ * level explains a high peak, the maxima of the period are judged as if they were of one minute.
  */
 function worstMinute(level: number, maxima: MinuteFigures): Advice | undefined {
   const ofMaxima = level >= ADVICE.long_hold.level ? undefined : adviceOfMinute(maxima);

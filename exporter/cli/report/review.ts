@@ -75,12 +75,11 @@ function resourceReport(
     unmatchedReleases,
     renewalsPerMinute,
     standbyRatio,
-    failureRate,
     sources,
     periodMs: _,
     ...rest
   } = numbers;
-  const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, refusedRatio, gaveUpRatio, ...first } =
+  const { waitP99AtMostMs, holdP99AtMostMs, leaseUseP99AtMost, leases, refusedRate, abortedRate, ...first } =
     rest;
   return {
     store: labels.store ?? '',
@@ -98,12 +97,11 @@ function resourceReport(
     holdP99AtMostMs,
     leaseUseP99AtMost,
     leases,
-    refusedRatio,
-    gaveUpRatio,
+    refusedRate,
+    abortedRate,
     unmatchedReleases,
     renewalsPerMinute,
     standbyRatio,
-    failureRate,
     review: reviewAnswers(counted, { ...numbers, ...advice }),
   };
 }

@@ -64,7 +64,7 @@ export const SAMPLE_FAMILIES = {
   foreign_keys: {
     ...RESOURCE_GAUGE,
     created: 'lazy',
-    help: 'Lock keys at the last sample that do not use our lock client. Keys of older lock clients that report to another exporter also count.',
+    help: 'Lock keys at the last sample that do not use our lock client.',
     value: { standings: ({ unreported }) => unreported },
   },
   reporting_keys_without_expiry: {

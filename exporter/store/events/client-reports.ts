@@ -32,8 +32,8 @@ export interface LossRecord {
 
 /**
  * Records what lock clients have reported about each hold, by owner (the digest of the hold's token). It covers the
- * ledgers (tables of reported holds) of all monitored databases, because an older client may report its holds under the
- * wrong database.
+ * ledgers (tables of reported holds) of all monitored databases, because a client may report its holds under the
+ * wrong store.
  */
 export class ClientReports {
   readonly ledgers = new Set<Ledger>();

@@ -147,7 +147,7 @@ export function createAnswers(
         nowMs,
         resource,
       });
-      const verdict = { ...judged, blindSpots: sampled ? blindSpotsOf(judged, sampled, isTraced) : [] };
+      const verdict = sampled ? { ...judged, blindSpots: blindSpotsOf(judged, sampled, isTraced) } : judged;
       return revealKeys ? masked(verdict) : withoutNames(verdict);
     },
     hot: (limit: number) => {

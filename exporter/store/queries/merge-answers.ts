@@ -91,7 +91,7 @@ function addHot(a: ShownHotLock, b: ShownHotLock): ShownHotLock {
   };
 }
 
-/** Joins two figures. The result is unknown if an older exporter lacks its part. */
+/** Joins two figures. The result is unknown if one part is, as for the locks of other libraries. */
 function ifBoth(
   a: number | undefined,
   b: number | undefined,

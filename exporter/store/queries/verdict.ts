@@ -30,11 +30,8 @@ export interface Verdict {
   readonly reasons: readonly Reason[];
   readonly troubles: readonly Trouble[];
   readonly warnings: readonly Warning[];
-  /**
-   * Kinds of failure that the exporter could not have detected for the `safe` resources. Absent in the response of an
-   * older exporter.
-   */
-  readonly blindSpots?: readonly Warning[];
+  /** Kinds of failure that the exporter could not have detected for the `safe` resources. */
+  readonly blindSpots: readonly Warning[];
   readonly resources: readonly {
     readonly store: string;
     readonly resource: string;
@@ -177,6 +174,7 @@ export function judgeStore(all: VerdictInput): Verdict {
       ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one })),
     ],
     resources: answers,
+    blindSpots: [],
   };
 }
 
@@ -195,7 +193,7 @@ export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): 
     reasons: all.flatMap(({ reasons }) => reasons).sort(byGravityOfReason),
     troubles: all.flatMap(({ troubles }) => troubles).sort(byUrgency),
     warnings: all.flatMap(({ warnings }) => warnings),
-    blindSpots: all.flatMap(({ blindSpots = [] }) => blindSpots),
+    blindSpots: all.flatMap(({ blindSpots }) => blindSpots),
     resources: all.flatMap(({ resources }) => resources),
   };
 }

@@ -33,7 +33,7 @@ export class ClientDatabases {
     return [...this.#reportedMs].filter(([, atMs]) => atMs > sinceMs).map(([db]) => db);
   }
 
-  /** Records the database of a batch, and logs each other database once. Older clients report none. */
+  /** Records the database of a batch, and logs each other database once. The field is optional in a batch. */
   reported({ db, app }: Pick<BatchFacts, 'db' | 'app'>): void {
     const { settings, clock, log } = this.#state;
     if (db === undefined || db === settings.redisUrl.db) return;

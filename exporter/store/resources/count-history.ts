@@ -245,9 +245,6 @@ function knownCounts(steps: readonly ResourceTotals[], sources: readonly Source[
   const none = followsHolds(sources) ? 0 : null;
   return {
     calls,
-    failedCalls: count('failedCalls', calls !== null),
-    refusedCalls: calls === null ? null : sumOf(steps, 'refusedCalls'),
-    gaveUpCalls: calls === null ? null : sumOf(steps, 'gaveUpCalls'),
     ...(calls !== null && {
       outcomes: callOutcomes(
         (name) => sumOf(steps, name),

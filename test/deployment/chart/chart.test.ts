@@ -193,6 +193,11 @@ it('the chart’s rules and dashboards match the generated ones (fix: npm run al
   expect(read('dashboards')).toEqual(dashboardFiles());
 });
 
+it('the chart renders if the values leave its optional sections empty', async () => {
+  const objects = await render({ redis: { url: 'redis://x' }, state: null, ui: null, networkPolicy: null });
+  expect(objects.map(({ kind }) => kind)).toContain('Deployment');
+});
+
 it('the Kubernetes schema check reports a wrong type, a missing field and an unknown field', () => {
   const metadata = { name: 'x' };
   const port = { port: 'a', targetport: 1 };

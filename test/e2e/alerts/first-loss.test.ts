@@ -6,7 +6,7 @@ import { EXAMPLE_EVENTS, exampleBatch } from '../../unit/contract/examples.js';
 
 const HOLD_MS = 60_000;
 const LOSSES = 'redis_lock_lost_total{resource="mail"}';
-/** The lines that an older exporter lacks. */
+/** The times of events, which an application's own counters lack. */
 const TIMES = /^redis_lock_last_event_.*\n/gm;
 const PAGE = '/page firing RedisLockLost orders mail';
 

@@ -79,7 +79,7 @@ it.each([
   },
 );
 
-it('a sidecar reports no ghost holder for a lock that an older client holds in another database', async () => {
+it('a sidecar reports no ghost holder for a lock in another database, if the client’s batches name no database', async () => {
   const exporter = await startSidecar();
   const emitter = emitterTo(exporter);
   const opening = (db?: number): Emitter => ({

@@ -274,7 +274,7 @@ test('tryAcquire uses the original bytes of a Buffer key that the caller modifie
   expect(server.commands).toEqual(['acquire lock:0', 'acquire lock:1', 'acquire lock:2']);
 });
 
-test('a lock token encodes whether holdAtLeastMs is set, in a format that older exporters accept', async () => {
+test('a lock token encodes whether holdAtLeastMs is set, without growing longer', async () => {
   const tokens: string[] = [];
   const { grant } = makeBench({ wrapScripts: notingTokens(tokens) });
   await grant('lock:a', { leaseMs: 1000 });

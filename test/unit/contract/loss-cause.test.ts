@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { causeOfLoss, type LossFacts } from '../../../contract/loss-cause.js';
 
-const OLD = { by: 'deadline', sinceGrantMs: 5000, leaseMs: 5000, loopDelayMs: 0 } as const;
-const NEW = { ...OLD, leaseAgeMs: 5000, pauseMs: 0 };
+const MINIMAL = { by: 'deadline', sinceGrantMs: 5000, leaseMs: 5000, loopDelayMs: 0 } as const;
+const NEW = { ...MINIMAL, leaseAgeMs: 5000, pauseMs: 0 };
 const RENEWED = { ...NEW, sinceGrantMs: 60_000, watchdog: true };
 
 it.each<[string, string, LossFacts]>([
@@ -26,8 +26,8 @@ it.each<[string, string, LossFacts]>([
   ],
   ['a watchdog without a failure or a pause', 'unknown', RENEWED],
   ['a pause after maxHoldMs', 'slow_work', { ...RENEWED, isAfterMaxHold: true, pauseMs: 4000 }],
-  ['an older client’s pause', 'pause', { ...OLD, loopDelayMs: 2500 }],
-  ['an older client’s watchdog', 'renewal_failed', { ...OLD, watchdog: true }],
+  ['a pause with only the required fields', 'pause', { ...MINIMAL, loopDelayMs: 2500 }],
+  ['a watchdog with only the required fields', 'renewal_failed', { ...MINIMAL, watchdog: true }],
 ])('a loss with %s has the cause %s', (_, cause, facts) => {
   expect(causeOfLoss(facts)).toBe(cause);
 });

@@ -1,4 +1,4 @@
-{{/* Templates read newer values as (.Values.web).tls, because `helm upgrade --reuse-values` leaves out their defaults. */}}
+{{/* Templates read values as (.Values.web).tls, because Helm removes a section that the user's file leaves empty. */}}
 
 {{- define "rle.name" -}}
 {{- if contains .Chart.Name .Release.Name -}}

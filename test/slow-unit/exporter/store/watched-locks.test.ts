@@ -181,7 +181,7 @@ describe('the finding for an expired lock of another library', () => {
 describe('a hold seen by both a lock client and the watch counts once', () => {
   it.each([
     ['its token marks a reporting client', `${REPORTING_MARK}abc`, false],
-    ['its owner was reported', 'an older client', true],
+    ['its owner was reported', 'an unmarked token', true],
   ])('the watch leaves an expired hold to the client’s reports if %s', async (_, text, isReported) => {
     const bench = makeStore();
     if (isReported) bench.store.clientEvents.applyEvents([acquired({ owner: ownerDigest(text) })], BATCH);

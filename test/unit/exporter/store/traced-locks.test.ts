@@ -257,7 +257,8 @@ describe('with --trace always', () => {
     // Another master of a cluster is still traced all the time.
     see(granted, released);
     expect(await totals()).toEqual([undefined, undefined, 2]);
-    expect(store.state.history.figures(0)).toMatchObject([{ calls: null, failedCalls: null }]);
+    const figures = store.state.history.figures(0);
+    expect(figures.map(({ calls, outcomes }) => [calls, outcomes])).toEqual([[null, undefined]]);
     trace.mode = 'always';
     await sources();
     see(granted, released);

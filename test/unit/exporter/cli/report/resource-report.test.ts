@@ -271,14 +271,14 @@ describe('the report’s figures from several sources', () => {
     [
       'leave calls unknown when a continuous trace counted none',
       [...WATCHED, ...from('trace_always')],
-      { calls: null, failedRatio: null },
+      { calls: null, failureRate: null },
     ],
     [
       'take calls, holds and losses from an application’s own counters, and leave concurrency and overlaps unknown',
       APPLICATION,
       {
         calls: 200,
-        failedRatio: 0.1,
+        failureRate: 0.1,
         holds: 180,
         lost: 3,
         heldAtOnce: null,
@@ -289,7 +289,7 @@ describe('the report’s figures from several sources', () => {
     [
       'leave losses and holds unknown when an application counts only calls',
       APPLICATION.slice(0, 2),
-      { lost: null, holds: null, failedRatio: null },
+      { lost: null, holds: null, failureRate: null },
     ],
     [
       'do not add an application’s holds and losses to those that the watch saw',
