@@ -1,6 +1,7 @@
 // Entry point of the inference: the trace (MONITOR), discovery, and the check of open connections (CLIENT LIST).
 // `main.ts` loads it only when the settings ask for one of them.
 
+import { serverKey } from '../config/redis-url.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import type { Surroundings } from '../sources/redis-sources.js';
 import type { Store } from '../store/store.js';
@@ -30,7 +31,16 @@ export function createInference(
     setStores: (all, added) => {
       const addedDiscoveries = added.flatMap((store) => inferenceOf(store)?.discovery ?? []);
       const members = all.map((store) => ({ state: store.state, inference: inferenceOf(store) }));
-      for (const { inference } of members) if (inference) inference.discovery.added = addedDiscoveries;
+      for (const { state, inference } of members) {
+        if (!inference) continue;
+        const server = serverKey(state.settings.redisUrl);
+        const others = all.filter(
+          (one) => one.state !== state && serverKey(one.settings.redisUrl) === server,
+        );
+        inference.discovery.added = addedDiscoveries;
+        inference.discovery.isMonitoredElsewhere = (key) =>
+          others.some((one) => one.state.sampling?.selects(key));
+      }
       return discovery.apply(members);
     },
   };

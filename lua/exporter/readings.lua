@@ -36,12 +36,13 @@ local function now_us()
 end
 
 -- Converts Redis's error for one key into the code MOVED or UNREADABLE. Returns nil if the error would affect every key:
--- the command is forbidden or unknown, or the whole cluster is down.
+-- the command is forbidden or unknown, the whole cluster is down, or a script may use only declared keys, as on Dragonfly.
 local function left_of_refusal(refusal)
   local function says(text) return find(refusal.err, text, 1, true) end
   -- While a Cluster slot migrates, SCAN can return keys that this node refuses to read.
   if says('non local key') then return MOVED end
   if says('run th') or says('nknown') or says('not allowed') or says('cluster is down') then return nil end
+  if says('undeclared key') then return nil end
   return UNREADABLE
 end
 

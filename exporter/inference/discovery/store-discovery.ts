@@ -86,6 +86,8 @@ export class StoreDiscovery implements Discovery {
    * The discoveries of the stores that the exporter has added by itself, for other databases in which it found locks.
    */
   added: readonly StoreDiscovery[] = [];
+  /** Whether a store of another database on the same server monitors this key. */
+  isMonitoredElsewhere: (key: string) => boolean = () => false;
   readonly #context: StoreDiscoveryContext;
   readonly #others = new Map<number, DiscoveredLocks>();
   readonly #logged = new BoundedMap<string, true>(MAX_LOGGED);
@@ -286,10 +288,19 @@ export class StoreDiscovery implements Discovery {
         const policy = this.policies.get(resource.name);
         return policy ? [{ ...resource, policy }] : [];
       }),
-      guesses: this.#discovered.unmonitored.map((guess) => ({ ...guess, seen: keysText([guess]) })),
+      guesses: this.#discovered.unmonitored
+        .filter(({ family }) => !this.#isOfOtherDatabase(family))
+        .map((guess) => ({ ...guess, seen: keysText([guess]) })),
       otherDatabases,
       problems: (this.#report?.gaps ?? []).flatMap((gap) => BLIND_SPOTS[gap] ?? []),
     };
+  }
+
+  /** Redis announces the keys of all databases to each store, where those of the others look too brief to be read. */
+  #isOfOtherDatabase({ category, keys }: KeyFamily): boolean {
+    return (
+      category === 'brief' && keys.length > 0 && keys.every(({ name }) => this.isMonitoredElsewhere(name))
+    );
   }
 
   settingsText(): string {

@@ -62,6 +62,8 @@ export const MAX_UNREAD_MS = 15_000;
 const RATE_S = 1.6;
 /** MONITOR makes compressed data about this many times as large. */
 const USUAL_EXPANSION = 3;
+/** Printing a request of this size for MONITOR blocks Redis for about 300 ms. */
+const BLOCKING_BYTES = 2 * MB;
 /** A large request is remembered for this many checks, because it inflates Redis's traffic rate for that long. */
 const RECENT_CHECKS = 5;
 
@@ -104,7 +106,7 @@ export class Guards {
   #isQuiet = false;
   #wasBehind = false;
   /**
-   * The last check has stopped the stream for lack of memory. It would have noticed a large value, so {@link afterEnd}
+   * The last check has stopped the stream for a large value, or for lack of memory. It would have noticed a large value, so {@link afterEnd}
    * does not infer one from the growth of the input.
    */
   #hasStopped = false;
@@ -128,7 +130,7 @@ export class Guards {
     if ('reason' in reading) return reading;
     const { budgetBytesPerS, isLastWindow } = this.#options;
     const { bytesPerS } = reading;
-    const stop = this.#judge(reading, 0);
+    const stop = this.#judge(reading, 0) ?? this.#judgeBlocking(reading, 0);
     if (stop || isLastWindow || bytesPerS <= budgetBytesPerS) return stop;
     return tooMuchTraffic(`its traffic of about ${sizeText(bytesPerS)} a second is above`, budgetBytesPerS);
   }
@@ -143,8 +145,10 @@ export class Guards {
     const reading = await this.#read(this.#canListClients ? clientId : undefined);
     if ('reason' in reading) return reading;
     const { ownOutputBytes, largestOutputBytes } = reading;
+    const lineBytes = takeLargest();
+    const blocking = this.#judgeBlocking(reading, lineBytes);
     // Add the output that still waits in Redis, because it may be the rest of a large value that was read only in part.
-    const stop = this.#judge(reading, takeLargest() + (ownOutputBytes ?? 0) / USUAL_EXPANSION);
+    const stop = this.#judge(reading, lineBytes + (ownOutputBytes ?? 0) / USUAL_EXPANSION) ?? blocking;
     this.#hasStopped = stop !== undefined;
     const waitingBytes = ownOutputBytes ?? largestOutputBytes;
     const mayCatchUp = this.#options.protection === 'lease' && !this.#wasBehind;
@@ -167,6 +171,7 @@ export class Guards {
   async afterEnd(shownBytes: number): Promise<Stopped | undefined> {
     const now = await this.#read();
     if ('reason' in now) return now;
+    this.#judgeBlocking(now, shownBytes);
     const earlier = this.#readings.slice(0, -1);
     const before = earlier.at(-2) ?? earlier.at(-1);
     if (before?.serverId !== now.serverId || now.atMs - before.atMs > MAX_UNREAD_MS) return undefined;
@@ -242,6 +247,25 @@ export class Guards {
       ...(protection === 'lease' && { leaseBytes: (steadyBytesPerS * LEASE_MS) / MS_PER_SECOND }),
       ...(protection === 'server_limit' && { limits }),
     });
+  }
+
+  /**
+   * Notices and remembers a value that blocks Redis for too long. Only the size of one request counts, and no estimate
+   * from the traffic, because a burst of small commands must not turn the trace off for hours.
+   * @param lineBytes the longest line since the last check. It is longer than a binary value, so Redis's input limits it
+   */
+  #judgeBlocking({ noticedBytes, inputBytes, bytesPerS }: Reading, lineBytes: number): Stopped | undefined {
+    const { largeValues, isLastWindow } = this.#options;
+    const before = this.#readings.at(-3) ?? this.#readings[0];
+    const shownBytes = Math.min(lineBytes, (inputBytes ?? Infinity) - (before?.inputBytes ?? 0));
+    const knownBytes = largeValues?.blockingBytes ?? 0;
+    const bytes = Math.max(shownBytes, noticedBytes, bytesPerS * RATE_S >= knownBytes ? knownBytes : 0);
+    if (bytes > BLOCKING_BYTES) largeValues?.seen(0, bytes);
+    const judgedBytes = isLastWindow ? shownBytes : Math.max(bytes, knownBytes);
+    if (judgedBytes <= BLOCKING_BYTES) return undefined;
+    return overBudget(
+      `it got a value of at least ${sizeText(judgedBytes)}, and printing that for MONITOR blocks all its clients. The trace stays off while such values recur. Keep each value below ${sizeText(BLOCKING_BYTES)}`,
+    );
   }
 
   /**

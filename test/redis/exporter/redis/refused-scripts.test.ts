@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 /** A real Redis behind a door that answers scripts without keys itself. */
-async function startDoor(refuse: () => WireReply | undefined): Promise<{ door: RespStub }> {
+async function startDoor(refuse: () => WireReply | undefined, prelude = ''): Promise<{ door: RespStub }> {
   const redis = await startRedis();
   const client = redis.client();
   const pass = ([name, ...args]: Buffer[]) =>
@@ -23,6 +23,7 @@ async function startDoor(refuse: () => WireReply | undefined): Promise<{ door: R
   const door = await startRespStub({
     handler: (args, { command }) => {
       const isKeyless = command.startsWith('EVAL') && String(args[2]) === '0';
+      if (prelude && command === 'EVAL') return pass(args.with(1, Buffer.from(prelude + args[1])));
       return (isKeyless ? refuse() : undefined) ?? pass(args);
     },
   });
@@ -43,10 +44,6 @@ function make(port: number, options: TestSamplerOptions = {}): TestSampler {
 
 it.each([
   ['ElastiCache Serverless', 'ERR Lua scripts without any input keys are not supported'],
-  [
-    'Dragonfly',
-    'ERR Error running script (call to f_1): @user_script:8: script tried accessing undeclared key, key: lock:a',
-  ],
   ['a proxy that routes by key', "CROSSSLOT Keys in request don't hash to the same slot"],
   ['a server without EVAL', "ERR unknown command 'evalsha', with args beginning with: 'f00' '0' 'lock:*' "],
   ['a server with a non-standard error message', 'ERR operation not permitted'],
@@ -64,6 +61,26 @@ it.each([
     holdKey(held.ledger, 'lock:a', 'token');
     await held.sampler.tick();
     expect([held.records.up, held.records.errors, held.keys()]).toEqual(['ok', [], ['lock:a']]);
+  },
+);
+
+/** Dragonfly runs the script, and fails each command for a key that it has not declared. `pcall` returns that error. */
+const ONLY_DECLARED_KEYS = `local real = redis
+  local redis = setmetatable({}, { __index = real })
+  function redis.pcall(name, ...)
+    if name == 'SCAN' or name == 'TIME' then return real.pcall(name, ...) end
+    return { err = 'script tried accessing undeclared key, key: ' .. select(1, ...) }
+  end
+`;
+
+it.each(['sweep', 'held'] as const)(
+  'in mode %s, reads fall back to plain commands on a server that lets scripts use only declared keys',
+  async (mode) => {
+    const { door } = await startDoor(() => undefined, ONLY_DECLARED_KEYS);
+    const { sampler, records, keys, ledger } = make(door.port, mode === 'held' ? { mode } : {});
+    holdKey(ledger, 'lock:a', 'token');
+    await sampler.tick();
+    expect([records.up, records.errors, keys()]).toEqual(['ok', [], ['lock:a']]);
   },
 );
 

@@ -1,6 +1,8 @@
 // Runs again with other versions of Redis.
 import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
+import { LargeValues } from '../../../../../exporter/inference/trace/large-values.js';
 import { checkServer, openMonitor } from '../../../../../exporter/inference/trace/monitor.js';
 import { MAX_BACKLOG_BYTES } from '../../../../../exporter/inference/trace/monitor-socket.js';
 import { judgeMemory, roomOf } from '../../../../../exporter/inference/trace/redis-memory.js';
@@ -152,6 +154,29 @@ it('MONITOR does not start if the output that could pile up before Redis ends th
     what: 'the traffic to show',
   });
   expect(stopped.reason).toBe('low_memory');
+});
+
+it('MONITOR stays off for two hours after a value that blocks Redis, however much memory is free', async () => {
+  const server = await testServer();
+  const clock = new FakeClock();
+  const settings = { ...NO_BUDGET, largeValues: new LargeValues(clock) };
+  const node = await testNode(server.port);
+  const { monitor, untilUnits } = await startMonitor(node, settings);
+  const client = server.client();
+  // This one is printed as nearly 3 MB.
+  await client.set('lock:small', randomBytes(MB));
+  await untilUnits(1);
+  expect(await checkServer(monitorOptions(node, settings))).toBeUndefined();
+  await client.set('other', randomBytes(3 * MB));
+  await monitor.ended;
+  await monitor.findLargeValue();
+  const blocked = { reason: 'over_budget', message: expect.stringContaining('blocks all its clients') };
+  expect(await checkServer(monitorOptions(node, settings))).toEqual(blocked);
+  const other = monitorOptions(await testNode((await testServer()).port), settings);
+  await clock.advance(7_199_000);
+  expect(await checkServer(other)).toEqual(blocked);
+  await clock.advance(2000);
+  expect(await checkServer(other)).toBeUndefined();
 });
 
 it('MONITOR does not start on a server whose traffic is above the trace budget', async () => {

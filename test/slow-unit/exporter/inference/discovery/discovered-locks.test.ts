@@ -775,3 +775,19 @@ it.each([
     expect(discovery.unlisted(resourceOf(key) ?? '')).toMatchObject({ isLikeData });
   },
 );
+
+it('keys that the store of another database monitors are no guesses here, unless this database has such keys too', () => {
+  const { discovery, see } = start();
+  see((story) => {
+    for (const id of [1, 2, 3]) story.seen.addBrief(`import-lock-${id}`, 2);
+    for (const id of [1, 2, 3]) story.set(`reset:${id}`, story.token(), 600_000, 'scan');
+  });
+  const guesses = () =>
+    discovery
+      .view()
+      ?.guesses.map(({ family }) => family.shape)
+      .sort();
+  expect(guesses()).toEqual(['import-lock-*', 'reset:*']);
+  discovery.isMonitoredElsewhere = () => true;
+  expect(guesses()).toEqual(['reset:*']);
+});
