@@ -8,7 +8,8 @@ type Unchecked = Partial<Settings>;
 
 /**
  * Completes an entry of `stores:` from the top level. A login in the entry's URL is the entry's own value, so it wins
- * over every login of the top level. Options that cannot apply to the entry's kind of server are not inherited.
+ * over every login of the top level. The login in the top level's URL goes only to that URL's server. Options that
+ * cannot apply to the entry's kind of server are not inherited.
  *
  * @param own the values that the entry gives
  */
@@ -30,21 +31,30 @@ export function completeStore(
     problems.push(`${origin} ${DATABASE_KEY} must be left out: a cluster has database 0 only`);
   const inherited: Record<string, unknown> = { ...top };
   for (const option of notInherited(url, own)) inherited[option] = undefined;
-  if (address.kind === 'unix' || !address.tls) inherited.redisServerNames = [];
+  if (!hasTls(url)) inherited.redisServerNames = [];
   if (address.kind === 'tcp' || address.kind === 'unix') inherited.sampleFrom = 'master';
   if ((own.sampleMode ?? 'watch') !== 'watch') inherited.trace = 'off';
   const hasLogin = own.redisUrl?.user !== undefined || own.redisUrl?.password !== undefined;
-  const { user, password } = hasLogin ? url : (top.redisUrl ?? url);
+  const { user, password } =
+    !hasLogin && top.redisUrl && mayShareLogin(top.redisUrl, url) ? top.redisUrl : url;
   return { ...inherited, ...own, redisUrl: { address, db: database ?? url.db, user, password } };
 }
 
-function notInherited({ address }: RedisTarget, own: Unchecked): OptionName[] {
+/** Whether `to` is the server of `from`, and would not get a login in clear text that `from` sends with TLS. */
+function mayShareLogin(from: RedisTarget, to: RedisTarget): boolean {
+  return serverKey(from) === serverKey(to) && (hasTls(to) || !hasTls(from));
+}
+
+function hasTls({ address }: RedisTarget): boolean {
+  return address.kind !== 'unix' && address.tls;
+}
+
+function notInherited(url: RedisTarget, own: Unchecked): OptionName[] {
   const hasLogin = own.redisUrl?.user !== undefined || own.redisUrl?.password !== undefined;
-  const isEncrypted = address.kind !== 'unix' && address.tls;
   return [
     ...(hasLogin ? (['redisUser', 'redisPassword', 'redisPasswordFile'] as const) : []),
-    ...(isEncrypted ? [] : (['redisCa', 'redisCert', 'redisKey'] as const)),
-    ...(address.kind === 'sentinel' ? [] : (['redisSentinelPasswordFile'] as const)),
+    ...(hasTls(url) ? [] : (['redisCa', 'redisCert', 'redisKey'] as const)),
+    ...(url.address.kind === 'sentinel' ? [] : (['redisSentinelPasswordFile'] as const)),
   ];
 }
 

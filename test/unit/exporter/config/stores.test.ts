@@ -50,14 +50,23 @@ stores:
 
 it.each([
   ['redis-url: redis://u:p@a', 'database: 1', 'u', 'p'],
-  ['redis-url: redis://u:p@a', 'redis-url: "redis://b"', 'u', 'p'],
+  ['redis-url: redis://u:p@a', 'redis-url: "redis://A:6379/2"', 'u', 'p'],
+  ['redis-url: redis://u:p@a', 'redis-url: "rediss://a/2"', 'u', 'p'],
+  ['redis-url: rediss://u:p@a', 'redis-url: "redis://a/2"', undefined, undefined],
+  ['redis-url: redis://u:p@a', 'redis-url: "redis://b"', undefined, undefined],
+  ['redis-url: redis://u:p@a', 'redis-url: "redis://a:6380"', undefined, undefined],
+  ['redis-url: redis://u:p@a', 'redis-url: "unix:/a"', undefined, undefined],
+  ['redis-url: redis+sentinel://u:p@a,b/m', 'redis-url: "redis+sentinel://b,a/m/2"', 'u', 'p'],
+  ['redis-url: redis+sentinel://u:p@a,b/m', 'redis-url: "redis+sentinel://a,b/n"', undefined, undefined],
+  ['redis-url: redis+cluster://u:p@a,b', 'redis-url: "redis+cluster://a,c"', undefined, undefined],
+  ['redis-user: u\nredis-password-file: top', 'redis-url: "redis://b"', 'u', 'top-file'],
   ['redis-url: redis://u:p@a', 'redis-url: "redis://:own@b"', undefined, 'own'],
   ['redis-url: redis://u:p@a', 'redis-url: "redis://default@b"', 'default', undefined],
   ['redis-user: u\nredis-password-file: top', 'database: 1', 'u', 'top-file'],
   ['redis-user: u\nredis-password-file: top', 'redis-url: "redis://v:own@b"', 'v', 'own'],
   ['redis-user: u\nredis-password-file: top', 'redis-password-file: own', 'u', 'own-file'],
 ])(
-  'a store inherits the top-level Redis login unless it sets its own (top level: %j, store: %j)',
+  'a store inherits the top-level Redis login unless it sets its own, or the login is in another server’s URL (top level: %j, store: %j)',
   (top, own, user, password) => {
     const logins = stores(`${top}\nstores:\n  - { store: a, ${own} }`).map((one) =>
       redisLogin(one, (path) => FILES[path] ?? ''),
