@@ -13,7 +13,7 @@ export const WRAPPING = /^[*"]/;
  * Matches a segment that is replaced as a whole: it has an e-mail address (`@`, or `%40` if URL-encoded), or an
  * unprintable character, which cannot be written in a key pattern, a rule or a comment.
  */
-const EMAIL_OR_UNPRINTABLE = /@|%40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
+const EMAIL_OR_UNPRINTABLE = /@|%(?:25)?40|[\p{C}\p{Zl}\p{Zp}\ufffd]/u;
 const TERM_WITH_DIGITS = /^(?:v\d{1,2}|s3|ec2|oauth2|[a-z]+\d{1,2}[a-z]+)$/i;
 /** A short word before an id in mixed case, as in `cus_NffrFeUfNV2Hib`. */
 const ID_PREFIX = /^[a-z]+(?=_(?=.*[a-z])(?=.*[A-Z])[A-Za-z\d]{10,}$)/;
@@ -73,9 +73,41 @@ const labelled = (id: string) => new RegExp(`^((?:${LABEL}[_-])*)${id}((?:[_-]${
 const NANOID = labelled(`.{${NANOID_LENGTH}}`);
 const NANOID_WITHOUT_WORD = labelled(`.{${NANOID_LENGTH}}(?<![_-][a-z]{4,})`);
 
-/** Replaces each id in a key with `*`: numbers, e-mail addresses and random ids. `order:17:lock` gives `order:*:lock`. */
+/** First group of an IPv6 address that is in use. `0000` counts, because `shapeOf` replaces numbers with zeros. */
+const IPV6_START = '(?:0000|[23][\\da-f]{3}|f[cd][\\da-f]{2}|fe80)';
+const IPV6_COLON = '(?::|%3a)';
+const IPV6_GROUP = `(?:${IPV6_COLON}[\\da-f]{1,4})`;
+const IPV6_REST = `(?:${IPV6_GROUP}{7}|${IPV6_GROUP}{0,6}${IPV6_COLON}(?:${IPV6_GROUP}{1,7}|${IPV6_COLON}))`;
+/** Matches an IPv6 address with its zone, or the `::ffff` that comes before an IPv4 address. */
+const IPV6 = new RegExp(
+  `(?:(?<![a-z\\d])${IPV6_START}${IPV6_REST}(?:%\\w+)?|${IPV6_COLON}{2}ffff)(?![a-z\\d])`,
+  'gi',
+);
+/** Matches a segment that is all that the colons of a key leave of an IPv6 address. */
+const IPV6_SEGMENT = new RegExp(`^\\W*${IPV6_START}$`, 'i');
+const EMAIL = /.(?:@|%(?:25)?40)/;
+/** Matches seven or more digits with the punctuation of a phone number, or the four numbers of an IPv4 address. */
+const PHONE_OR_IPV4 = /\d(?:[ ()._-]{0,2}\d){6}|(?<!\d)\d{1,3}([._-])\d{1,3}\1\d{1,3}\1\d/;
+const MAY_BE_PERSONAL = /[\d@]|^\W*f[cd]/i;
+
+/**
+ * Whether a name is a bare number, or contains an e-mail address, a phone number or an IP address. Such a name becomes
+ * a resource only if the user chose it, because anybody can read the labels. `shard-1`, `2fa` and `s3` are not personal.
+ */
+export function isPersonal(name: string): boolean {
+  if (!MAY_BE_PERSONAL.test(name)) return false;
+  if (EMAIL.test(name) || IPV6_SEGMENT.test(name) || name.search(IPV6) >= 0) return true;
+  const unescaped = name.replace(/%[\da-f]{2}/gi, ' ');
+  return !/\p{L}/u.test(unescaped) || PHONE_OR_IPV4.test(unescaped);
+}
+
+/**
+ * Replaces each id in a key with `*`: numbers, e-mail and IP addresses, and random ids. `order:17:lock` gives
+ * `order:*:lock`.
+ */
 export function replaceIds(key: string): string {
-  return replaceSessionIds(key.split(SEGMENT_SEPARATOR).map(replaceInSegment).join(''), () => '*');
+  const segments = key.replace(IPV6, '*').split(SEGMENT_SEPARATOR);
+  return replaceSessionIds(segments.map(replaceInSegment).join(''), () => '*');
 }
 
 /** As {@link replaceIds}, but also replaces short words that only may be ids, such as `abcd` or `a1b`. For grouping keys. */

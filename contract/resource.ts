@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { RedisLockError } from './errors.js';
-import { isHashOrUuid } from './key-ids.js';
+import { isHashOrUuid, isPersonal } from './key-ids.js';
 import { CONTROL_CHARACTERS, escapeRegex } from './text.js';
 
 /** Name of the resource when no rule and no segment gives one. */
@@ -53,15 +53,17 @@ export function parseResourceRule(text: string): ResourceRule {
  * Makes the classifier. Rules are tried in order and the first match wins. Without a match the resource is the
  * segment after the prefix when another segment follows (`lock:stock:1` → `stock`). A last segment may be an id, so it
  * is a resource only when it was listed (`lock:nightly-report` → `nightly-report`); all others are `default`, and so is a hash or a
- * UUID.
+ * UUID. A segment with personal data ({@link isPersonal}) is a resource only when it was listed.
  * Only the first 1,024 characters of a key are read.
  * @param names listed resources, such as those with a policy; the names of rules are listed too
+ * @param replacePersonal gives the name for a segment with personal data. Default: `default`
  * @throws RedisLockError `invalid_resource_rule`
  */
 export function createResourceClassifier(
   rules: readonly ResourceRule[] = [],
   keyPrefixes: readonly string[] = [DEFAULT_KEY_PREFIX],
   names: readonly string[] = [],
+  replacePersonal: (segment: string) => string = () => DEFAULT_RESOURCE,
 ): ResourceClassifier {
   const compiled = rules.map(compileRule);
   const listed = new Set([...names, ...rules.map(({ name }) => name)]);
@@ -70,8 +72,12 @@ export function createResourceClassifier(
       0,
       MAX_MATCHED_LENGTH,
     );
-    const name = nameByRule(compiled, text) ?? segmentAfterPrefix(text, keyPrefixes, listed);
-    return cleanResourceName(name);
+    const ruled = nameByRule(compiled, text);
+    if (ruled !== undefined) return cleanResourceName(ruled);
+    const segment = segmentAfterPrefix(text, keyPrefixes, listed);
+    return cleanResourceName(
+      isPersonal(segment) && !listed.has(segment) ? replacePersonal(segment) : segment,
+    );
   };
 }
 

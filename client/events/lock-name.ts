@@ -2,7 +2,7 @@
 // the resource (the label that groups locks in metrics). A resource or store that the user did not choose is only a
 // guess. The client then sends the key with its events, so that the exporter can replace the guess.
 
-import { includesRandomId, replacePossibleIds } from '../../contract/key-ids.js';
+import { includesRandomId, isPersonal, replacePossibleIds } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
 import {
   cleanResourceName,
@@ -110,9 +110,11 @@ export class LockName implements LockLabel {
 
   #findBatchKey(): BatchKey | null {
     const { classifyChosen, mayChangeStore, examples } = this.#guesses;
+    const { resource } = this;
+    // The client never derives such a name from a key, so the user chose it.
+    if (isPersonal(resource) && this.keyBase64) return { keyBase64: this.keyBase64, isResourceChosen: true };
     // For a plain word, such as `stock` in `lock:stock:1`, the exporter would find the same resource and needs no key.
     // It may rename other resources, by removing ids from them.
-    const { resource } = this;
     const isWord = resource !== DEFAULT_RESOURCE && !/\d/.test(resource);
     // If the word looks like a random id, always send the key. `guessedResource` then shows whether the user chose the
     // word.

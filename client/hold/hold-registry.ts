@@ -191,5 +191,6 @@ function reportOf(
     renewals: term.renewals,
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),
     ...(name.batchKey?.guessedResource === undefined ? {} : { isResourceGuessed: true }),
+    ...(name.batchKey?.isResourceChosen && { isResourceChosen: true }),
   };
 }

@@ -91,6 +91,7 @@ export class LossNotes {
       event,
       keyBase64: name.keyBase64,
       isResourceGuessed,
+      ...(name.batchKey?.isResourceChosen && { isResourceChosen: true }),
     } as const;
     for (const writer of this.#writers) writer.add(group, note);
     if (hold.work) return undefined;

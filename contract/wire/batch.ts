@@ -43,6 +43,10 @@ export const holdSchema = z.object({
     .boolean()
     .optional()
     .describe('The client guessed the resource, so the exporter may rename it'),
+  isResourceChosen: z
+    .boolean()
+    .optional()
+    .describe('The user chose the resource, so the exporter keeps it even if it looks like personal data'),
 });
 export type Hold = z.infer<typeof holdSchema>;
 
@@ -51,6 +55,7 @@ const batchKeySchema = z.object({
   guessedResource: field.resource
     .optional()
     .describe('The resource that the client guessed. The exporter may replace it in this key’s events'),
+  isResourceChosen: holdSchema.shape.isResourceChosen,
 });
 export type BatchKey = z.infer<typeof batchKeySchema>;
 

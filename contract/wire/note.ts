@@ -9,6 +9,7 @@ export const noteSchema = envelopeSchema
     event: EVENT_SCHEMAS.lost.describe('The lost event, as it is also sent in a batch'),
     keyBase64: field.keyBase64.optional().describe('The key’s bytes as stored. Absent if it is too long'),
     isResourceGuessed: holdSchema.shape.isResourceGuessed,
+    isResourceChosen: holdSchema.shape.isResourceChosen,
     grantUs: holdSchema.shape.grantUs,
     watchdog: z.boolean().describe('The lease was renewed while the work ran'),
     work: workEndSchema.optional().describe('How the work ended, if it has'),

@@ -1,5 +1,6 @@
 import {
   includesRandomId,
+  isPersonal,
   isPrefixedId,
   replaceIds,
   SEGMENT_SEPARATOR,
@@ -117,6 +118,14 @@ export function withoutIds(resource: string): string {
 /** As {@link withoutIds}, but a name without a random id stays whole, such as `shard-1` or `2fa`. */
 export function withoutRandomIds(resource: string): string {
   return includesRandomId(resource) ? withoutIds(resource) : resource;
+}
+
+/** As {@link withoutIds}, but only for a name with personal data: `sms` for `sms-15550100123`. */
+export function withoutPersonalData(resource: string): string {
+  if (!isPersonal(resource)) return resource;
+  // The letters in the first group of an IPv6 address, such as `fe80`, are not a word.
+  const rest = /^\W*\w{4}$/.test(resource) ? DEFAULT_RESOURCE : withoutIds(resource);
+  return isPersonal(rest) ? DEFAULT_RESOURCE : rest;
 }
 
 /**

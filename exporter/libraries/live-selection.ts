@@ -1,3 +1,4 @@
+import { isPersonal } from '../../contract/key-ids.js';
 import {
   cleanResourceName,
   createResourceClassifier,
@@ -8,7 +9,7 @@ import {
 } from '../../contract/resource.js';
 import { cached } from '../model/cached.js';
 import { JAVA_STRING } from '../model/serialized.js';
-import { namesOfKey, namesWithStem, withoutIds, withoutRandomIds } from './key-shape.js';
+import { namesOfKey, namesWithStem, withoutIds, withoutPersonalData, withoutRandomIds } from './key-shape.js';
 import {
   type KeyPattern,
   type LockKeys,
@@ -201,7 +202,8 @@ export class LiveSelection {
     const isListed = listedMatcher(given);
     const listsAny = given.resources.length > 0 || Boolean(given.teamResources?.length);
     const byFound = createLockClassifier({ ...given, ...this.#found, locksOf });
-    const safe = cached(MAX_CACHED, (name) => (given.resources.includes(name) ? name : withoutIds(name)));
+    const isKept = (name: string) => given.resources.includes(name) || (isPersonal(name) && isListed(name));
+    const safe = cached(MAX_CACHED, (name) => (isKept(name) ? name : withoutIds(name)));
     const cap = new ResourceCap(MAX_FOUND_RESOURCES);
     for (const resource of this.#found.admitted ?? []) cap.admit(resource);
     const { admit = (resource) => cap.admit(resource) } = given;
@@ -235,13 +237,13 @@ export class LiveSelection {
 }
 
 /**
- * Builds the function that maps a key to its resource by the user's settings alone. It removes random ids from a
- * resource name, unless a rule, a policy or a team depends on the full name.
+ * Builds the function that maps a key to its resource by the user's settings alone. It removes random ids and personal
+ * data from a resource name, unless a rule, a policy or a team depends on the full name.
  */
 function givenClassifier(given: GivenSelection): Classify {
-  const classify = createLockClassifier(given);
   const byRule = createResourceClassifier(given.resourceRules, []);
   const rename = renamer(given);
+  const classify = createLockClassifier(given, (name) => rename(name, withoutPersonalData(name)));
   const safe = cached(MAX_CACHED, (name) => rename(name, withoutRandomIds(name)));
   return (key) => {
     const resource = classify(key);

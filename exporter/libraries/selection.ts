@@ -5,6 +5,7 @@ import {
   type ResourceRule,
 } from '../../contract/resource.js';
 import { LIBRARIES } from './all.js';
+import { withoutPersonalData } from './key-shape.js';
 import type { Library } from './library.js';
 import { LibraryNames } from './names.js';
 import { type KeyPattern, prefixOf, prefixPattern, readPattern, toRegExp } from './patterns.js';
@@ -43,10 +44,18 @@ export function selectedPatterns({ keyPrefixes, keyPatterns, locksOf }: KeySelec
 /**
  * Creates the function that maps a key, as Redis stores it, to its resource. Order of precedence: a rule of the user,
  * the segment after a prefix, the library's naming scheme, the literal prefix of the matching pattern.
+ * @param safeName removes personal data from a name that comes from the key and has no policy
  */
-export function createLockClassifier(settings: SelectionSettings): (key: Buffer) => string {
+export function createLockClassifier(
+  settings: SelectionSettings,
+  safeName = withoutPersonalData,
+): (key: Buffer) => string {
   const { keyPrefixes, keyPatterns, locksOf, resourceRules, resources } = settings;
-  const byRuleOrPrefix = createResourceClassifier(resourceRules, keyPrefixes, resources);
+  const byRuleOrPrefix = createResourceClassifier(resourceRules, keyPrefixes, resources, safeName);
+  const resourceOf = (bytes: string) => {
+    const text = Buffer.from(bytes, 'latin1').toString();
+    return cleanResourceName(resources.includes(text) ? text : safeName(text));
+  };
   const prefixes = keyPrefixes.map((prefix) => Buffer.from(prefix).toString('latin1'));
   const libraries = librariesOf(locksOf).map((library) => new LibraryNames(library));
   const patterns = keyPatterns.map((text) => ({
@@ -58,23 +67,19 @@ export function createLockClassifier(settings: SelectionSettings): (key: Buffer)
     const name = key.toString('latin1');
     if (resource !== DEFAULT_RESOURCE || prefixes.some((prefix) => name.startsWith(prefix))) return resource;
     const library = libraries.find((names) => names.isDefault(name));
-    if (library) return cleanResourceName(textOf(library.resourceOf(name) ?? library.library.id));
+    if (library) return resourceOf(library.resourceOf(name) ?? library.library.id);
     const renamed = libraries.map((names) => names.resourceOf(name)).find((one) => one && !ID.test(one));
-    if (renamed) return cleanResourceName(textOf(renamed));
+    if (renamed) return resourceOf(renamed);
     return patterns.find(({ names }) => names.test(name))?.resource ?? resource;
   };
-}
-
-function textOf(bytes: string): string {
-  return Buffer.from(bytes, 'latin1').toString();
 }
 
 function librariesOf(ids: readonly string[]): readonly Library[] {
   return LIBRARIES.filter(({ id }) => ids.includes(id));
 }
 
-/** Resource of a pattern: `order` for `order:*`. */
+/** Resource of a pattern: `order` for `order:*`, and `locks` for `{locks}:*`. */
 function nameOf(pattern: string): string {
   const prefix = prefixOf(pattern.split('*'));
-  return cleanResourceName(prefix.replace(/[^\p{L}\p{N}]+$/u, ''));
+  return cleanResourceName(prefix.replace(/[^\p{L}\p{N}]+$/u, '').replace(/^\{([^}]*)$/, '$1'));
 }

@@ -2,6 +2,7 @@ import type { Clock } from '../../../contract/clock.js';
 import { cleanResourceName, DEFAULT_KEY_PREFIX, DEFAULT_RESOURCE } from '../../../contract/resource.js';
 import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { type Settings, selectionOf } from '../../config/settings.js';
+import { withoutPersonalData } from '../../libraries/key-shape.js';
 import { LiveSelection, NOTHING_FOUND } from '../../libraries/live-selection.js';
 import { ANY_KEY, type LockKeys, lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
@@ -263,5 +264,5 @@ function firstPart(key: Buffer): string {
   const [first, ...others] = Buffer.from(unwrapped(key.toString('latin1')), 'latin1')
     .toString()
     .split(':');
-  return first && others.length > 0 ? cleanResourceName(first) : DEFAULT_RESOURCE;
+  return first && others.length > 0 ? cleanResourceName(withoutPersonalData(first)) : DEFAULT_RESOURCE;
 }

@@ -32,7 +32,7 @@ export function namingSite(
   const nameOfNote = (key: string) => {
     const { lock, resource, batchKey, keyBase64 } = client.of(key);
     const isResourceGuessed = batchKey?.guessedResource !== undefined;
-    const note = { event: { lock, resource, owner: 'a' }, keyBase64, isResourceGuessed };
+    const note = { event: { lock, resource, owner: 'a' }, keyBase64, isResourceGuessed, ...batchKey };
     return clientNames.ofNote(note as never, ledger).resource;
   };
   return { ...made, nameOf, nameOfNote };
