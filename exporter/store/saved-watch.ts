@@ -125,9 +125,11 @@ function saveResources({ settings, coverage, history, inference, clock }: StoreS
   });
 }
 
-function restoreResources({ coverage }: StoreState, saved: Content): void {
+function restoreResources({ coverage, clientNames }: StoreState, saved: Content): void {
   for (const { resource, ends, habits, counts, ...facts } of saved.resources) {
-    const record = Object.assign(coverage.of(resource), facts, { earlierCounts: counts });
+    const record = Object.assign(coverage.of(clientNames.ofSaved(resource)), facts, {
+      earlierCounts: counts,
+    });
     Object.assign(record.ends, { released: ends.released, expired: ends.expired });
     if (habits) record.habits.restore(habits);
     else record.habits.inherit(ends);

@@ -213,7 +213,13 @@ export class StoreState {
   }
 
   /** Takes over a finding that an earlier run has saved. */
-  restoreFinding(finding: WholeFinding): void {
+  restoreFinding(saved: WholeFinding): void {
+    const renamed = <T extends { readonly resource: string }>(one: T): T => ({
+      ...one,
+      resource: this.clientNames.ofSaved(one.resource),
+    });
+    const publishedAs = saved.publishedAs?.map(renamed);
+    const finding = { ...renamed(saved), ...(publishedAs && { publishedAs }) };
     this.findings.restore(finding);
     this.losses.restore(finding);
   }

@@ -4,6 +4,7 @@ import { createResourceClassifier } from '../../../../contract/resource.js';
 import { selectionOf } from '../../../../exporter/config/settings.js';
 import { inferResource } from '../../../../exporter/inference/trace/rules/key-groups.js';
 import { LiveSelection } from '../../../../exporter/libraries/live-selection.js';
+import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { LAYOUTS, namingSite } from './naming-site.js';
 
 const PERSONAL = [
@@ -113,6 +114,28 @@ it.each(['shard-1', '2fa', 's3', 'oauth2', 'v2', 'sha256', 'feed', 'report-2024'
     expect([client.of(key).resource, site(LAYOUTS.central).sampled(key)]).toEqual([name, name]);
   },
 );
+
+it.each([
+  [[], 'default'],
+  [['lock:<who>:cart=$who'], 'amber@example.com'],
+])('with the rules %j, a saved resource and its loss are restored as %s', (rules, name) => {
+  const resource = 'amber@example.com';
+  const [first, next] = [site(LAYOUTS.sidecar).store.state, site(LAYOUTS.sidecar, { rules }).store.state];
+  first.coverage.of(resource).earlierCounts = { lost: first.clock.wallMs() };
+  new SavedWatch(next).restore(new SavedWatch(first).save(), { isStillWatched: false });
+  const publishedAs = [{ resource, atMs: next.clock.wallMs(), kinds: ['lost'] }];
+  const finding = {
+    kind: 'lost',
+    resource,
+    holder: {},
+    foundAtMs: next.clock.wallMs(),
+    publishedAs,
+    entries: [],
+  };
+  next.restoreFinding(finding as never);
+  expect(next.findings.shown()).toMatchObject([{ resource: name, publishedAs: [{ resource: name }] }]);
+  expect([...next.coverage.all.keys()].filter((one) => one !== 'default')).toEqual(rules.map(() => name));
+});
 
 it('the name of a queue has no personal data', () => {
   const { sampled } = site(['--locks-of', 'bullmq']);
