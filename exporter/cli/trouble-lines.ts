@@ -1,5 +1,5 @@
 import { shortTime } from '../model/durations.js';
-import { commandKey, type ShownKey } from '../model/revealed.js';
+import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Warning } from '../store/queries/verdict.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { partyText, revealedKeyText } from '../text/names.js';
@@ -77,7 +77,7 @@ function commandLines({ kind, store, resource, held, free }: Trouble, commands: 
   if (!held) return [];
   // A `blocking` problem without an owner is about a key that is not monitored, so `locks` is not suggested for it.
   const isListed = kind !== 'blocking' || held.owner !== undefined;
-  const key = mayBeLeftOver(kind) ? commandKey(held) : undefined;
+  const key = mayBeLeftOver(kind) ? revealedKey(held) : undefined;
   return [
     isListed ? `\`${commands.locks(store, resource)}\` shows its key and holder.` : '',
     key ? `If its holder is dead: \`${commands.release(store, key)}\`` : '',

@@ -264,7 +264,7 @@ export const LISTENER_OPTIONS = {
     description:
       'Show keys and holders instead of their hashes in the web UI, the HTTP API and the commands findings, ' +
       'timeline and hot, but not in metrics or logs. With the value masked, which the ADDRESS shortcut sets, ' +
-      'the web UI and the commands’ text mask session ids in keys; the HTTP API and JSON still have them whole.',
+      'session ids in keys are masked everywhere. Commands that read Redis also mask them unless this is true.',
   }),
   publishHotKeys: option('--publish-hot-keys', RESOURCES, {
     count: 'many',

@@ -8,6 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../contract/clock.js';
 import { codeOf } from '../model/basics.js';
 import { type Log, logThrottle } from '../model/log.js';
+import type { Revealing } from '../model/revealed.js';
 import { FileClaim } from './file-claim.js';
 import type { Findings } from './findings.js';
 import { kindRow, SEVERITIES } from './kinds.js';
@@ -39,11 +40,10 @@ export interface SavedWatchPort {
   restore(content: unknown, how: { readonly isStillWatched: boolean }): boolean;
 }
 
-interface StateFileOptions {
+interface StateFileOptions extends Revealing {
   readonly dir: string;
   readonly store: string;
   readonly maxAgeMs: number;
-  readonly revealKeys: boolean;
   readonly findings: Pick<Findings, 'list' | 'restore'>;
   /** Source of the watch file's content. Without it, only findings are saved. */
   readonly watch?: SavedWatchPort;
@@ -160,11 +160,11 @@ export class StateFile {
     if (this.#state !== 'in_use') await this.#claim.release();
   }
 
-  /** Rewrites the file, so that keys are saved or removed as the setting now says. */
-  async setRevealKeys(revealKeys: boolean): Promise<void> {
-    if (revealKeys === this.#options.revealKeys) return;
+  /** Rewrites the file, so that keys are saved, masked or removed as the settings now say. */
+  async setRevealing({ revealKeys, showsSessionIds }: Revealing): Promise<void> {
+    if (revealKeys === this.#options.revealKeys && showsSessionIds === this.#options.showsSessionIds) return;
     while (this.#saving) await this.#saving;
-    this.#options = { ...this.#options, revealKeys };
+    this.#options = { ...this.#options, revealKeys, showsSessionIds };
     this.#bytes = undefined;
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
     this.#watch.dueMs = Number.NEGATIVE_INFINITY;

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../../contract/text.js';
 import { workEndSchema } from '../../contract/wire/event.js';
-import { withoutNames } from '../model/revealed.js';
+import { asRevealed, type Revealing } from '../model/revealed.js';
 import type { WholeFinding } from './list.js';
 
 /**
@@ -130,9 +130,6 @@ export function readFinding(line: string): WholeFinding | undefined {
   return findingSchema.safeParse(value).success ? (value as WholeFinding) : undefined;
 }
 
-export function writeFinding(
-  finding: WholeFinding,
-  { revealKeys }: { readonly revealKeys: boolean },
-): string {
-  return `${JSON.stringify(revealKeys ? finding : withoutNames(finding))}\n`;
+export function writeFinding(finding: WholeFinding, revealing: Revealing): string {
+  return `${JSON.stringify(asRevealed(finding, revealing))}\n`;
 }

@@ -5,26 +5,27 @@ import type { Clock, Timer } from '../../contract/clock.js';
 import type { Settings } from '../config/settings.js';
 import { codeOf } from '../model/basics.js';
 import type { Log } from '../model/log.js';
+import { isRevealedWhole, type Revealing } from '../model/revealed.js';
 import { FileClaim } from './file-claim.js';
 import type { WholeFinding } from './list.js';
 import { DEFAULT_STATE_LIMITS } from './state-file.js';
 import { readFindings, replaceFile, writeFinding } from './state-format.js';
 import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
-export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs' | 'revealKeys'>;
+export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs'> & Revealing;
 
 type RunningStores = Pick<ReadonlySet<string>, 'has'>;
 
 const FILE = /^(?:findings|watch)-(.+)\.jsonl$/;
 const watchSchema = z.looseObject({
   finds: z.looseObject({ locks: z.array(z.looseObject({ usedAtMs: z.number() })) }).optional(),
-  holds: z.array(z.unknown()),
+  holds: z.array(z.looseObject({ key: z.string() })),
 });
 const PAUSE_MS = { shortest: 10_000, longest: 3_600_000 };
 
 /**
  * Cleans up the files in `--state-dir` whose store (monitored database) was renamed or removed. It deletes saved
- * findings (incidents) that are older than `--state-max-age`, and removes key names unless `--reveal-keys` is set. No
+ * findings (incidents) that are older than `--state-max-age`, and removes or masks keys as `--reveal-keys` says. No
  * method rejects.
  */
 export class StrayFiles {
@@ -87,17 +88,18 @@ export class StrayFiles {
    * Deletes a `watch-*.jsonl` file once all discovered locks in it have been unused for `--state-max-age`. Returns the
    * wall time at which that is due.
    */
-  async #tidyWatch(file: string, { stateMaxAgeMs, revealKeys }: StraySettings): Promise<number> {
+  async #tidyWatch(file: string, settings: StraySettings): Promise<number> {
     const reading = await readWatchFile(file);
     if (reading.kind !== 'read') return Number.POSITIVE_INFINITY;
     const { data: content } = watchSchema.safeParse(reading.content);
     const dueAtMs =
-      Math.max(0, ...(content?.finds?.locks.map(({ usedAtMs }) => usedAtMs) ?? [])) + stateMaxAgeMs;
+      Math.max(0, ...(content?.finds?.locks.map(({ usedAtMs }) => usedAtMs) ?? [])) + settings.stateMaxAgeMs;
     if (content === undefined || dueAtMs <= this.#clock.wallMs()) {
       await rm(file);
       return Number.POSITIVE_INFINITY;
     }
-    if (!revealKeys && content.holds.length > 0) await writeWatchFile(file, { ...content, holds: [] });
+    const holds = content.holds.filter(({ key }) => isRevealedWhole(key, settings));
+    if (holds.length < content.holds.length) await writeWatchFile(file, { ...content, holds });
     return dueAtMs;
   }
 
@@ -108,8 +110,7 @@ export class StrayFiles {
     const result = await readFindings(file, 4 * DEFAULT_STATE_LIMITS.maxBytes, (finding) => {
       const isKept = finding !== undefined && finding.foundAtMs >= sinceMs;
       if (isKept) kept.set(finding.id, finding);
-      isOutdated ||=
-        !isKept || writeFinding(finding, settings) !== writeFinding(finding, { revealKeys: true });
+      isOutdated ||= !isKept || writeFinding(finding, settings) !== `${JSON.stringify(finding)}\n`;
     });
     if (result !== 'ok') return Number.POSITIVE_INFINITY;
     const findings = [...kept.values()];

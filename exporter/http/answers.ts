@@ -13,7 +13,7 @@ import {
   type HotAnswer,
   type StoreAnswers,
 } from '../store/queries/answers.js';
-import type { DiscoveryView } from '../store/queries/discovery-view.js';
+import { type DiscoveryView, withoutWholeKeys } from '../store/queries/discovery-view.js';
 import { explainKey, type KeyExplanation } from '../store/queries/key-explanation.js';
 import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/queries/locks-answer.js';
 import { mergeFindings, mergeHot, mergeLocks } from '../store/queries/merge-answers.js';
@@ -160,7 +160,12 @@ export function answersFrom(
           (all) => chooseTimeline(all, each, key),
         ),
       discoveries: () =>
-        new Map(chosen.map(({ settings, state }) => [settings.store, state.inference?.discovery.view()])),
+        new Map(
+          chosen.map(({ settings, state }) => {
+            const view = state.inference?.discovery.view();
+            return [settings.store, view && !settings.revealKeys ? withoutWholeKeys(view) : view];
+          }),
+        ),
       settingsFiles: () => {
         const added = stores.all().filter((store) => stores.isAdded(store));
         const given = chosen.some((store) => added.includes(store))

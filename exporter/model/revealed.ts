@@ -5,15 +5,21 @@ export interface ShownKey {
   readonly key?: string | undefined;
   /** Replaces `key` if the key is not valid UTF-8. */
   readonly keyBase64?: string | undefined;
-  /** The text to show for a key with a session id. */
+  /** Present, and equal to `key`, if a session id in the key is masked. */
   readonly maskedKey?: string | undefined;
+}
+
+/** The settings that decide how much of a key may leave the exporter. */
+export interface Revealing {
+  readonly revealKeys: boolean;
+  readonly showsSessionIds: boolean;
 }
 
 /** Longer keys are left out of findings and timelines, which stay in memory for a long time. */
 export const MAX_KEPT_KEY_BYTES = 4096;
 
 /** Fields that name a lock or its holder in full. They are kept in memory, and shown only with `--reveal-keys`. */
-const REVEALING: ReadonlySet<string> = new Set(['key', 'keyBase64', 'ownerInfo']);
+const REVEALING: ReadonlySet<string> = new Set(['key', 'keyBase64', 'maskedKey', 'ownerInfo']);
 
 export function showKey(key: Buffer): ShownKey {
   const text = key.toString();
@@ -26,19 +32,27 @@ export function revealedKey({ key, keyBase64 }: ShownKey): Buffer | undefined {
   return keyBase64 === undefined ? undefined : Buffer.from(keyBase64, 'base64');
 }
 
-/** Returns the key to put in a suggested CLI command, with any session id masked; undefined if it is not revealed. */
-export function commandKey(shown: ShownKey): Buffer | undefined {
-  return shown.maskedKey === undefined ? revealedKey(shown) : Buffer.from(shown.maskedKey);
-}
-
-/** Copies plain data, and adds `maskedKey` beside each key with a session id, at any depth. */
+/** Copies plain data, and masks the session id in each key, at any depth. Commands accept a masked key. */
 export function withMasks<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(withMasks) as T;
-  const key = revealedKey(value);
-  const maskedKey = key && maskedKeyOf(key.toString('latin1'));
-  const fields = Object.entries(value).map(([name, field]) => [name, withMasks(field)]);
-  return Object.fromEntries(maskedKey ? [...fields, ['maskedKey', maskedKey]] : fields);
+  const fields = Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withMasks(field)]));
+  const key = revealedKey(fields);
+  const maskedKey = key && (fields.maskedKey ?? maskedKeyOf(key.toString('latin1')));
+  if (!maskedKey) return fields as T;
+  const { keyBase64: _, ...others } = fields;
+  return { ...others, key: maskedKey, maskedKey } as T;
+}
+
+/** Removes or masks the keys in plain data that is about to be shown or saved. */
+export function asRevealed<T>(value: T, { revealKeys, showsSessionIds }: Revealing): T {
+  if (!revealKeys) return withoutNames(value);
+  return showsSessionIds ? value : withMasks(value);
+}
+
+/** Whether a key may be shown or saved exactly as it is. @param name the key, one character for each byte */
+export function isRevealedWhole(name: string, { revealKeys, showsSessionIds }: Revealing): boolean {
+  return revealKeys && (showsSessionIds || maskedKeyOf(name) === undefined);
 }
 
 /**

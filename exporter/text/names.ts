@@ -1,7 +1,7 @@
 import { senderOf } from '../../contract/connection-name.js';
 import type { Party } from '../findings/finding.js';
 import type { OwnerInfo } from '../model/events.js';
-import { commandKey, type ShownKey, showKey } from '../model/revealed.js';
+import { revealedKey, type ShownKey, showKey } from '../model/revealed.js';
 import { unwrapped } from '../model/serialized.js';
 import { plainText } from './plain.js';
 
@@ -18,7 +18,7 @@ export const PARTIAL_HINT =
 
 /** A revealed key, ready to print; empty if it is not revealed. */
 export function revealedKeyText(shown: ShownKey): string {
-  const name = unwrapped(commandKey(shown)?.toString('latin1') ?? '');
+  const name = unwrapped(revealedKey(shown)?.toString('latin1') ?? '');
   const { key, keyBase64 } = showKey(Buffer.from(name, 'latin1'));
   return plainText(key ?? `base64:${keyBase64}`);
 }

@@ -1,5 +1,5 @@
 import { shortTime } from '../model/durations.js';
-import { commandKey, type ShownKey } from '../model/revealed.js';
+import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
 import { shortPartyText } from '../text/names.js';
 import {
@@ -48,7 +48,7 @@ export function releaseHint(
   { kind, store = '', held }: Partial<Trouble>,
   { optionsOf }: Pick<Scene, 'optionsOf'>,
 ): Part {
-  const key = held && kind && mayBeLeftOver(kind) ? commandKey(held) : undefined;
+  const key = held && kind && mayBeLeftOver(kind) ? revealedKey(held) : undefined;
   return key && html`<p>If its holder is dead: <code>${releaseCommand(key, optionsOf(store))}</code></p>`;
 }
 

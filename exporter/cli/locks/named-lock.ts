@@ -95,7 +95,9 @@ async function findInStore(
   if (MASK.test(name)) {
     const lock = await inspection.inspector.findMasked(name, SEARCH_MS);
     if (lock !== 'cut') return lock;
-    throw new CommandError('the search for this masked key took too long: `locks --csv` prints whole keys');
+    throw new CommandError(
+      'the search for this masked key took too long: `locks --csv --reveal-keys` prints whole keys',
+    );
   }
   for (const prefix of ['', ...keyPrefixes]) {
     for (const key of spellingsOf(name)) {

@@ -3,7 +3,7 @@ import type { HolderText } from '../../libraries/holders.js';
 import type { HelperProblem } from '../../libraries/library.js';
 import { shortTime } from '../../model/durations.js';
 import type { OwnerInfo } from '../../model/events.js';
-import { commandKey, type ShownKey, showKey } from '../../model/revealed.js';
+import { revealedKey, type ShownKey, showKey } from '../../model/revealed.js';
 import { unwrapped } from '../../model/serialized.js';
 import { stuckMsOf } from '../../model/verdict.js';
 import { storedWaiters } from '../../sources/keys/known-key.js';
@@ -61,7 +61,7 @@ const HOLDER_FIELDS: readonly HolderText[] = ['host', 'process', 'thread', 'job'
 
 /** Builds a row from a lock read from Redis, and from what a running exporter knows about it. */
 export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow {
-  const { name, resource, library, type, holders, leftMs, isReporting } = lock;
+  const { name, maskedKey, resource, library, type, holders, leftMs, isReporting } = lock;
   const stored = storedWaiters(lock);
   const waiters =
     Math.max(stored ?? 0, known?.waiting?.length ? (known.waiters ?? 0) : 0) || (stored ?? null);
@@ -73,10 +73,10 @@ export function lockRow(lock: FoundLock, { known, nowMs }: LockContext): LockRow
     heldMs: startedMs ?? known?.heldMs ?? null,
     renewals: known?.renewals ?? null,
   };
-  const key = isUtf8(bytes) ? { key: bytes.toString() } : { keyBase64: bytes.toString('base64') };
+  const whole = isUtf8(bytes) ? { key: bytes.toString() } : { keyBase64: bytes.toString('base64') };
   // `Object.assign` is used because V8 gives each object that begins with a spread its own hidden class, which costs
   // time and memory in long lists.
-  return Object.assign(key, lock.maskedKey ? { maskedKey: lock.maskedKey } : {}, {
+  return Object.assign(maskedKey ? { key: maskedKey, maskedKey } : whole, {
     resource,
     library: library?.id ?? (isReporting ? 'redis-lock-exporter' : null),
     type,
@@ -206,12 +206,12 @@ function leftText({ leftMs, trouble }: LockRow): string {
 
 /** The key in printable form. */
 export function shownKey(shown: ShownKey): string {
-  return keyText(unwrapped(commandKey(shown)?.toString('latin1') ?? ''));
+  return keyText(unwrapped(revealedKey(shown)?.toString('latin1') ?? ''));
 }
 
 /** As {@link shownKey}, for a lock that was read from Redis. */
 export function lockName({ name, maskedKey }: FoundLock): string {
-  return shownKey({ ...showKey(Buffer.from(name, 'latin1')), maskedKey });
+  return shownKey(maskedKey ? { key: maskedKey } : showKey(Buffer.from(name, 'latin1')));
 }
 
 /** A table of locks, followed by their problems. */

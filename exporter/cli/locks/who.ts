@@ -1,4 +1,5 @@
 import { withoutSecrets } from '../../../contract/hide-secrets.js';
+import { withMasks } from '../../model/revealed.js';
 import { briefTimeline } from '../../text/excerpt.js';
 import { type ShownTimeline, timelineText } from '../../text/timeline.js';
 import { releaseCommand } from '../../text/troubles.js';
@@ -35,7 +36,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
         [
           // Print the timeline first, because a long one would push the lock's details off the screen.
           ...(timeline && timeline.entries.length > 0
-            ? [timelineText(briefTimeline({ ...timeline, ...(timeline.keysRevealed && { maskedKey }) }))]
+            ? [timelineText(briefTimeline(maskedKey ? withMasks(timeline) : timeline))]
             : []),
           ...(store === undefined ? [] : [`In store ${store}:`]),
           ...lockDetails(lock, lockContext(lock, knowledge, tools.clock)),

@@ -115,11 +115,10 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
       stories: key !== undefined || !(isLive || stories.isCut) ? stories : undefined,
       likelyKeys: likelyKeys.list(),
     });
-    if (json) return tools.writeOut(`${JSON.stringify(report, null, 2)}\n`);
+    const shown = settings.showsSessionIds ? report : withMasks(report);
+    if (json) return tools.writeOut(`${JSON.stringify(shown, null, 2)}\n`);
     const next = { settings, ...typedSelection(line), keys: tally.exampleKeys(), obstacles };
-    tools.writeOut(
-      auditText(settings.showsSessionIds ? report : withMasks(report), { width: tools.width, next }),
-    );
+    tools.writeOut(auditText(shown, { width: tools.width, next }));
   },
 };
 

@@ -1,5 +1,4 @@
 import { stringify } from 'yaml';
-import { SESSION } from '../../../contract/key-ids.js';
 import { DEFAULT_KEY_PREFIX } from '../../../contract/resource.js';
 import { DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import { OPTIONS } from '../../config/options.js';
@@ -7,6 +6,7 @@ import { writeResources } from '../../config/policy.js';
 import { withoutDatabase, writeRedisAddress, writeRedisTarget } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { storeOfDatabase } from '../../config/settings.js';
+import { MASKED } from '../../config/values.js';
 import { CAUSES } from '../../findings/causes.js';
 import { type LateHolderSigns, lateHolderSigns } from '../../libraries/late-holder.js';
 import { selectedPatterns } from '../../libraries/selection.js';
@@ -88,8 +88,8 @@ const SWITCHES = [
 ];
 
 const REVEAL_REMARK = [
-  '# The web UI, the API and findings show keys and holders in full, to everybody who can reach the local listener',
-  '# (--local-listen). Without this line they show digests. Metrics and logs show only the names of resources.',
+  '# Shows keys and holders instead of digests, to everybody who can reach the web UI and the API (--local-listen).',
+  '# The value masked hides session ids, and true shows them too.',
 ];
 
 /**
@@ -105,7 +105,7 @@ export function settingsText(discovery: Discovery, settings: Settings): string {
     evictionLines(discovery).map(comment),
     addressLines(settings),
     ...SWITCHES,
-    [...REVEAL_REMARK, revealLine(stores)],
+    [...REVEAL_REMARK, revealLine(settings)],
     listLines('ignore', [...new Set([...settings.ignore, ...stores.flatMap(({ plan }) => plan.ignore)])]),
     stores.length > 1
       ? storeLines(stores, settings)
@@ -137,11 +137,9 @@ function summaryOf({ search, gaps, databases, unread }: Discovery, { redisUrl }:
   ];
 }
 
-function revealLine(stores: Discovery['databases']): string {
-  const hasSessions = stores.some(({ plan }) => plan.locks.some(({ family }) => SESSION.test(family.shape)));
-  return hasSessions
-    ? '# reveal-keys: true # would also show session ids, which are logins'
-    : 'reveal-keys: true';
+/** Keeps the setting that is in force, so that the file never reveals more than the user has chosen. */
+function revealLine({ revealKeys, showsSessionIds }: Settings): string {
+  return revealKeys ? `reveal-keys: ${showsSessionIds || MASKED}` : `# reveal-keys: ${MASKED}`;
 }
 
 function addressLines(settings: Settings): string[] {

@@ -8,7 +8,8 @@ import type { Timeline } from '../../findings/timeline.js';
 import { reportCounts } from '../../metrics/unpublished.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { chooseHot } from '../../model/hot-choice.js';
-import { keepKey, type ShownKey, withMasks, withoutNames } from '../../model/revealed.js';
+import { asRevealed, keepKey, type ShownKey, withMasks } from '../../model/revealed.js';
+import { MASK } from '../../model/session-ids.js';
 import type { LockEvidence } from '../../text/hold-bars.js';
 import { judgeFindingPaging } from '../resources/paging.js';
 import type { Store } from '../store.js';
@@ -20,7 +21,7 @@ import { blindSpotsOf } from './blind-spots.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
 import { describeResources } from './resource-figures.js';
-import { heldKeysMatching, keyShownAs, type Matcher } from './search.js';
+import { heldKeysMatching, keyShownAs, type Matcher, unmasked } from './search.js';
 import type { StoreStatus } from './status.js';
 import { judgeStore, type Verdict } from './verdict.js';
 
@@ -52,18 +53,20 @@ export function createAnswers(
     return traceLink && traceId ? { ...finding, traceUrl: traceUrl(traceLink, traceId) } : finding;
   };
   const reveal = <T extends object>(answer: T) => ({
-    ...(revealKeys ? masked(answer) : withoutNames(answer)),
+    ...asRevealed(answer, { revealKeys, showsSessionIds }),
     keysRevealed: revealKeys,
   });
   const timeline = (lock: string, name = state.keyOf(lock)) => {
     const kept = findings.list.ofLock(lock);
-    const { key, keyBase64 }: ShownKey = name === undefined ? (kept.at(-1)?.shown ?? {}) : keepKey(name);
+    const { key, keyBase64, maskedKey }: ShownKey =
+      name === undefined ? (kept.at(-1)?.shown ?? {}) : keepKey(name);
     const ids = kept.map(({ shown }) => shown.id).reverse();
     return reveal({
       store,
       lock,
       key,
       keyBase64,
+      ...(maskedKey !== undefined && { maskedKey }),
       sinceAtMs,
       findings: ids,
       ...holdEvidence(kept),
@@ -75,7 +78,7 @@ export function createAnswers(
       ...(leavesHoldsUnread(state, 'keys' in query ? undefined : query.resource) && {
         omitsShortHolds: true as const,
       }),
-      ...answerLocks(query, store, sampling?.sampler, {
+      ...answerLocks(unmasked(state, query), store, sampling?.sampler, {
         revealKeys,
         digestOf,
         sampled: sampledStore(state),
@@ -113,9 +116,13 @@ export function createAnswers(
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (key: Buffer) => {
       const name = keyShownAs(state, key.toString('latin1'));
+      // After a restart, only the masked key of a saved finding is known.
+      const [mask] = MASK.exec(name) ?? [];
+      const saved = mask && findings.shown().find(({ maskedKey }) => maskedKey?.includes(mask));
+      if (saved) return timeline(saved.lock);
       return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
     },
-    resources: () => withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state)),
+    resources: () => masked(withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state))),
     verdict: (status: StoreStatus, resource?: string, only = (_: ShownFinding) => true): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = state.history.recent(monoMs);
@@ -148,7 +155,7 @@ export function createAnswers(
         resource,
       });
       const verdict = sampled ? { ...judged, blindSpots: blindSpotsOf(judged, sampled, isTraced) } : judged;
-      return revealKeys ? masked(verdict) : withoutNames(verdict);
+      return asRevealed(verdict, { revealKeys, showsSessionIds });
     },
     hot: (limit: number) => {
       const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();

@@ -1,6 +1,9 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { Library } from '../../libraries/library.js';
 
+/** Matches the first word of a key with its separator, if more follows. */
+const FIRST_WORD = /^[^\p{L}]*\p{L}+[:/|#{}._-](?=.)/u;
+
 /** The result of `--discover`, as shown to users. */
 export interface DiscoveryView {
   /** False until discovery has evaluated its first sample of keys. */
@@ -42,4 +45,24 @@ interface FoundKeys {
   readonly library: Library | undefined;
   /** Why they were taken for locks, or why that is uncertain. */
   readonly reason: string;
+}
+
+/** Shortens each shape that is a whole key to its first word, such as `user:…`, for an exporter that reveals no keys. */
+export function withoutWholeKeys(view: DiscoveryView): DiscoveryView {
+  const shorten = <Keys extends FoundKeys>(keys: Keys): Keys => {
+    const { shape } = keys.family;
+    return shape.includes('*')
+      ? keys
+      : { ...keys, family: { shape: `${FIRST_WORD.exec(shape)?.[0] ?? ''}…` } };
+  };
+  const shortenAll = <One extends FoundResource>(one: One): One => ({
+    ...one,
+    locks: one.locks.map(shorten),
+  });
+  return {
+    ...view,
+    resources: view.resources.map(shortenAll),
+    guesses: view.guesses.map(shorten),
+    otherDatabases: view.otherDatabases.map((one) => ({ ...one, resources: one.resources.map(shortenAll) })),
+  };
 }

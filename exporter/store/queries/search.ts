@@ -1,9 +1,10 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { Party } from '../../findings/finding.js';
-import { commandKey, keepKey, revealedKey, type ShownKey } from '../../model/revealed.js';
+import { keepKey, revealedKey, type ShownKey } from '../../model/revealed.js';
 import { storedForms } from '../../model/serialized.js';
 import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
 import type { StoreState } from '../state.js';
+import type { LocksQuery } from './locks-answer.js';
 
 /** The searchable fields of a finding, a lock or a resource. */
 interface Searched extends ShownKey {
@@ -22,7 +23,7 @@ export function createMatcher(text: string): Matcher {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return (item) => {
     const { resource, id, lock, holder, other } = item;
-    const key = commandKey(item)?.toString();
+    const key = revealedKey(item)?.toString();
     const all = [resource, id, lock, key, ...textsOf(holder), ...textsOf(other)].join('\n').toLowerCase();
     return words.every((word) => all.includes(word));
   };
@@ -54,6 +55,12 @@ export function keyShownAs(store: StoreState, text: string): string {
   return storedForms(text).find(isRemembered) ?? text;
 }
 
+/** Finds the real key in a query for one masked key. A list is left as it is, because each search reads all keys. */
+export function unmasked(store: StoreState, query: LocksQuery): LocksQuery {
+  const text = 'keys' in query && query.keys.length === 1 && query.keys[0]?.toString('latin1');
+  return text && MASK.test(text) ? { keys: [Buffer.from(keyShownAs(store, text), 'latin1')] } : query;
+}
+
 /**
  * Searches all locks currently known in Redis. Lock ids are not searched, because that would mean hashing every key.
  */
@@ -69,7 +76,8 @@ export function heldKeysMatching(
     const workerName = sampling?.names.ofProcess(facts.owner);
     const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
     const maskedKey = settings.showsSessionIds ? undefined : maskedKeyOf(name);
-    const revealed = settings.revealKeys && { ...keepKey(name), maskedKey, holder: { ...holder, ownerInfo } };
+    const key = maskedKey ? { key: maskedKey } : keepKey(name);
+    const revealed = settings.revealKeys && { ...key, holder: { ...holder, ownerInfo } };
     if (!matches({ resource, holder, ...revealed })) continue;
     matching += 1;
     if (keys.length < limit) keys.push(Buffer.from(name, 'latin1'));

@@ -2,12 +2,13 @@ import type { ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import type { ExpiredEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
+import { revealedKey } from '../../model/revealed.js';
 import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
 import type { StoreState } from '../state.js';
 
 /**
  * After the exporter restarts, resumes looking in MONITOR for the holders of recently expired locks, in case they come
- * back. Works only for saved findings that include the lock's key.
+ * back. Works only for saved findings that include the lock's whole key.
  */
 export function awaitEarlierHolders(
   { findings, sampling, clock, inference }: StoreState,
@@ -22,12 +23,12 @@ export function awaitEarlierHolders(
 }
 
 /**
- * Rebuilds the expiry event from a saved finding. Undefined if the finding is not an expiry, lacks the lock's key, or
+ * Rebuilds the expiry event from a saved finding. Undefined if the finding is not an expiry, lacks the whole key, or
  * its holder was already seen alive.
  */
 function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
-  const { kind, resource, key, keyBase64, holder, hold, suspectFromUs: serverUs } = finding;
-  const name = key === undefined ? keyBase64 && Buffer.from(keyBase64, 'base64') : Buffer.from(key);
+  const { kind, resource, maskedKey, holder, hold, suspectFromUs: serverUs } = finding;
+  const name = maskedKey === undefined && revealedKey(finding);
   if (kind !== 'expired' || finding.holderSeenAlive || !name || !hold || serverUs === null) return undefined;
   const reports = libraryById(finding.library ?? undefined)?.isOwnClient ? 'yes' : 'no';
   return {

@@ -1,4 +1,5 @@
 import type { ObservedEvent, Source } from '../../model/events.js';
+import { isRevealedWhole } from '../../model/revealed.js';
 import type { GivenUp } from '../../model/source-states.js';
 import { NOT_TRACED } from '../../model/traced-events.js';
 import { saveHold } from '../../sources/keys/saved-hold.js';
@@ -143,10 +144,14 @@ export class StoreWatch implements Watched {
     this.shown.tick(nowMs);
   }
 
-  /** Returns the open holds for the state file. They contain key names, so they are saved only with `--reveal-keys`. */
+  /**
+   * Returns the open holds for the state file. A hold can be read again only by its whole key, so it is saved only if
+   * that key is revealed. The periodic SCAN finds the other holds again after a restart.
+   */
   save(): object {
     const { settings, clock, sampling } = this.state;
-    const open = settings.revealKeys ? [...(sampling?.watch?.openHolds() ?? [])] : [];
+    const all = settings.revealKeys ? [...(sampling?.watch?.openHolds() ?? [])] : [];
+    const open = all.filter(({ key }) => isRevealedWhole(key.name, settings));
     const oldest = open
       .sort((a, b) => a.key.heldSince.monoMs - b.key.heldSince.monoMs)
       .slice(0, MAX_SAVED_HOLDS);

@@ -24,7 +24,7 @@ interface Tables {
   'A hold': ExpiredHold;
   Kinds: typeof FINDING_KINDS;
   'Proofs of an overlap': Record<OverlapProof, unknown>;
-  timeline: ReturnType<StoreAnswers['timeline']> & Pick<ShownLock, 'maskedKey'>;
+  timeline: ReturnType<StoreAnswers['timeline']>;
   'An entry': TimelineEntry;
   resources: ResourceFigures;
   hot: ReturnType<StoreAnswers['hot']>;

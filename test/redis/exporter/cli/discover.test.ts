@@ -210,6 +210,6 @@ it('discover prints a complete settings file: the Redis URL without its password
     redisUrl: { address: { port: server.port }, db: 2, user: 'app', password: undefined },
     discover: true,
     watchConnections: true,
-    revealKeys: true,
+    revealKeys: false,
   });
 });

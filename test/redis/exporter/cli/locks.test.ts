@@ -296,10 +296,11 @@ it.each([
   },
 );
 
-it.each(['--reveal-keys', '--json', '--csv'])(
-  'locks %s shows a session id in a key unmasked',
-  async (flag) => {
+it.each([[[]], [['--json']], [['--csv']]])(
+  'locks %j shows a session id only with --reveal-keys',
+  async (flags) => {
     await redis.set(`lock:session:${SESSION_ID}`, CLIENT);
-    expect((await runCommand(server.url, ['locks', flag])).out).toContain(SESSION_ID);
+    expect((await runCommand(server.url, ['locks', ...flags])).out).toContain('lock:session:[masked-');
+    expect((await runCommand(server.url, ['locks', ...flags, '--reveal-keys'])).out).toContain(SESSION_ID);
   },
 );

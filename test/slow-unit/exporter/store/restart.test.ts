@@ -11,19 +11,20 @@ interface Restart {
   readonly leaseMs: number;
   readonly meanwhile?: 'release' | 'flush';
   readonly config?: string;
+  readonly key?: string;
 }
 
 /** The exporter is gone for five seconds while a lock is held. */
-async function restart({ heldMs, leaseMs, meanwhile, config = CONFIG }: Restart) {
+async function restart({ heldMs, leaseMs, meanwhile, config = CONFIG, key = KEY }: Restart) {
   const first = simulatedStore(config);
   const { clock, server } = first;
   await clock.advance(500);
   await first.healthy();
-  server.take(KEY, TOKEN, leaseMs);
+  server.take(key, TOKEN, leaseMs);
   await clock.advance(heldMs);
   const earlier = first.end();
   await clock.advance(500);
-  if (meanwhile === 'release') server.release(KEY, TOKEN);
+  if (meanwhile === 'release') server.release(key, TOKEN);
   if (meanwhile === 'flush') server.flush('own');
   await clock.advance(4500);
   const next = simulatedStore(config, earlier);
@@ -73,6 +74,19 @@ it.each([
   async (config, hasKey) => {
     const { earlier, store } = await restart({ heldMs: 2000, leaseMs: 4000, config });
     expect([earlier.watch.includes(TOKEN), earlier.watch.includes(KEY)]).toEqual([false, hasKey]);
+    void store.close();
+  },
+);
+
+it.each(['false', 'masked'])(
+  'with reveal-keys: %s, a session’s hold is not saved, and its expiry after a restart is still found',
+  async (value) => {
+    const id = 'k3v9q0m1c7e2t5r8b4n6d0s1ha';
+    const [config, key] = [CONFIG.replace('true', value), `lock:stock:session:${id}`];
+    const { earlier, store, answers } = await restart({ heldMs: 2000, leaseMs: 15_000, config, key });
+    expect(JSON.parse(earlier.watch)).toMatchObject({ holds: [], omittedHolds: 0 });
+    expect(earlier.watch).not.toContain(id);
+    expect(answers().findings().findings).toMatchObject([{ kind: 'expired' }]);
     void store.close();
   },
 );

@@ -94,6 +94,6 @@ it('the web UI never shows a session id, and a search for the masked key finds i
     expect(page).not.toContain(ID);
   }
   expect(pages[1]).toMatch(/release \S+masked/);
-  expect(answers().timelineOfKey(Buffer.from(maskedKey))).toMatchObject({ lock, key });
+  expect(answers().timelineOfKey(Buffer.from(maskedKey))).toMatchObject({ lock, key: maskedKey });
   expect(searchPage(answers, ID.slice(0, 8), nowMs)).toContain('Nothing was found');
 });
