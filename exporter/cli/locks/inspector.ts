@@ -96,8 +96,10 @@ export function openInspection(
       selected,
       showsSessionIds: settings.showsSessionIds,
       classify: (key) => {
-        const resource = selected.matches(key.toString('latin1')) ? live.classify(key) : classify(key);
-        return resource === DEFAULT_RESOURCE ? firstPart(key) : resource;
+        const name = key.toString('latin1');
+        const resource = selected.matches(name) ? live.classify(key) : classify(key);
+        const beginsWithSessionId = () => MASK.test(maskedKeyOf(name)?.split(':')[0] ?? '');
+        return resource !== DEFAULT_RESOURCE || beginsWithSessionId() ? resource : firstPart(key);
       },
     }),
     redis: address,
