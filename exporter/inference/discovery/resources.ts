@@ -5,7 +5,13 @@ import {
   DEFAULT_RESOURCE_CAP,
   type ResourceRule,
 } from '../../../contract/resource.js';
-import { namesOfKey, resourceNameOf, shapeOf, steadyName } from '../../libraries/key-shape.js';
+import {
+  namesOfKey,
+  resourceNameOf,
+  shapeOf,
+  steadyName,
+  withoutRandomIds,
+} from '../../libraries/key-shape.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import { createLockClassifier, type KeySelection } from '../../libraries/selection.js';
@@ -50,7 +56,9 @@ export function nameResources(locks: readonly Lock[], selection: KeySelection): 
     (a, b) => b.pattern.length - a.pattern.length,
   );
   const ruled = resourcesReader(selection, rules);
-  const named = locks.flatMap((lock) => ruled(lock.family).map((name) => ({ ...lock, name })));
+  const named = locks.flatMap((lock) =>
+    [...new Set(ruled(lock.family).map(withoutRandomIds))].map((name) => ({ ...lock, name })),
+  );
   const resources = [...groupBy(named, ({ name }) => name)].map(([name, members]) => ({
     name,
     // The catch-all default resource is always a mutex, because it also gets locks that discovery has not seen.
