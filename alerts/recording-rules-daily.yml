@@ -16,19 +16,12 @@ groups:
   # Rise of redis_lock_lost_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_lost:increase1h
     expr: |-
-      (max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h]))
-        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[1h])), "from", "redis", "", "")
-      ))
+      (sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[1h])))
       unless
       last_over_time(resource:redis_lock_lost:increase1h[59m])
   # Rise of redis_lock_lost_total in a day.
   - record: resource:redis_lock_lost:increase1d
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h]))
-        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[24h])), "from", "redis", "", "")
-      )
+    expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[24h]))
   # Rise of redis_lock_overlaps_total in an hour. Skipped if it was just recorded, as when two loaded files contain this rule.
   - record: resource:redis_lock_overlaps:increase1h
     expr: |-

@@ -74,7 +74,7 @@ export const COUNTS = {
   notOwned: { metrics: ['release_not_owned_total'], from: 'both' },
   /** Unlocks that returned 0 by a bug of the application, and not after a loss. */
   unmatched: { metrics: ['release_unmatched_total'], from: 'redis' },
-  /** Lost locks. Holds that end at `maxHoldMs` are left out, because the client gives them up on purpose. */
+  /** Lost locks. Reaching `maxHoldMs` is no loss. Work that then outlives its key counts under another `detected_by`. */
   lost: { metrics: ['lost_total'], where: { label: 'detected_by', isNot: ['max_hold'] }, from: 'both' },
   givenUp: { metrics: ['lost_total'], where: { label: 'detected_by', is: 'max_hold' }, from: 'client' },
   /** Holds whose lease ended before their client had released them. */

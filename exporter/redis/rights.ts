@@ -37,11 +37,9 @@ const ALWAYS = ['keys', 'owners', 'sizes', 'info', 'name'] as const;
 /** The command that creates a user who may read these keys, with the commands that are always needed and those given. */
 export function aclLine(needed: readonly Purpose[], patterns: readonly KeyPattern[]): string {
   const channel = needed.includes('watch') ? ` &${TRACKING_CHANNEL}` : '';
-  // Only the central exporter scans, and it also reads the stream of lost locks (`NOTES_KEY`).
-  const readsNotes = needed.includes('scan');
   // `NOTES_KEY` comes first, because Redis refuses any pattern after `~*`.
-  const keys = [...new Set([...(readsNotes ? [`~${NOTES_KEY}`] : []), ...patterns.map(keyRule)])].join(' ');
-  const purposes: Purpose[] = [...ALWAYS, ...needed, ...(readsNotes ? ['notes' as const] : [])];
+  const keys = [...new Set([`~${NOTES_KEY}`, ...patterns.map(keyRule)])].join(' ');
+  const purposes: Purpose[] = [...ALWAYS, ...needed, 'notes'];
   const commands = purposes.map((purpose) => COMMANDS[purpose]).join(' ');
   return `ACL SETUSER exporter on >PASSWORD resetchannels${channel} -@all ${keys} ${commands}`;
 }

@@ -91,6 +91,8 @@ export interface RedisSources {
    * and shards use.
    */
   readonly notes: Pick<NoteStream, 'state' | 'read' | 'retry'> | undefined;
+  /** The same stream with `--sample-mode held`, which reads it only for the losses of its own silent holders. */
+  readonly ownNotes: RedisSources['notes'];
   /** Defined if the loss notes of other databases are looked for. */
   readonly noteSearch: Pick<NoteSearch, 'isWorking' | 'retry'> | undefined;
   readonly view: KeyspaceView;
@@ -178,7 +180,8 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       settings.sampleMode !== 'held' && (settings.locksOf.includes(id) || context.usesLibrary(id)),
     selects: (name) => lockKeys.matches(name),
   });
-  const notes = settings.sampleMode === 'held' ? undefined : new NoteStream(deployment, clock);
+  const stream = new NoteStream(deployment, clock);
+  const notes = settings.sampleMode === 'held' ? undefined : stream;
   const hasOthers = notes && !settings.isDatabaseNamed && settings.redisUrl.address.kind !== 'cluster';
   const noteSearch =
     hasOthers && context.databases
@@ -200,6 +203,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     watch: followers?.watch,
     blocks,
     notes,
+    ownNotes: notes ? undefined : stream,
     noteSearch,
     names: new HolderNames({
       ...asPart('connections', shared),

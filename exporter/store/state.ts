@@ -185,9 +185,14 @@ export class StoreState {
     if (news) this.findingLog.write(news, this.clock.monoMs());
   }
 
-  /** The stream of loss notes. Undefined if this exporter reads none. */
+  /** The stream of loss notes. Undefined unless this exporter reads all of them. */
   get notes(): RedisSources['notes'] {
     return (this.sampling ?? this.notesOnly)?.notes;
+  }
+
+  /** The stream of loss notes in a sidecar or shard, which takes only those of its own clients' holds. */
+  get ownNotes(): RedisSources['notes'] {
+    return this.sampling?.ownNotes;
   }
 
   /** Whether sampling is on, and does not work at the moment. */

@@ -112,6 +112,7 @@ export function leaseAdvice(
   };
   const advice =
     onHungHolds(counted, holds) ??
+    onMaxHold(counted, holds) ??
     onScheduledJob(counted, holds) ??
     noSingleLease(counted, holds) ??
     adviceToLengthen(holds) ??
@@ -201,6 +202,16 @@ function onHungHolds(counted: CountedSeries, holds: Holds): Advice | undefined {
   const words = (who: string) =>
     `${cameBack ? 'no suggestion' : 'no unlock arrived in time'}: ${who} ${what}, while all others used at most a quarter of the lease`;
   return action(words(countText(cut, 'holder')), words('one or more holders'));
+}
+
+/** Advice if `maxHoldMs` can explain every loss, so that no other lease would help. A leader may reach it by design. */
+function onMaxHold(counted: CountedSeries, { lostWhileAlive }: Holds): Advice | undefined {
+  const reached = Math.round(counted.largest('givenUp'));
+  if (reached === 0 || reached < (lostWhileAlive ?? 0)) return undefined;
+  if (!lostWhileAlive && counted.has('resource_info', { kind: 'leader' })) return undefined;
+  const words = (who: string) =>
+    `no suggestion: ${who} reached maxHoldMs; find out why the work hung or raise that limit`;
+  return action(words(countText(reached, 'hold')), words('one or more holds'));
 }
 
 /** Judges a `cron` resource by its released holds. Its other locks expire by design. */

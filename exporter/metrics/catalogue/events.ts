@@ -186,12 +186,9 @@ export const EVENT_FAMILIES = {
     sources: ['client', 'trace', 'watch'],
     labels: [...RESOURCE, 'detected_by'],
     seeds: [...LOST_BY, 'sample'].map((by) => [by]),
-    help: 'Locks that were lost while their holder was working, counted once per hold. The label detected_by says how the loss was found.',
+    help: 'Locks that were lost while their holder was working, counted once per hold. The label detected_by says how the loss was found. Leave out detected_by="max_hold", which counts the holds that reached maxHoldMs, lost or not.',
     on: {
-      lost: (event, series) => {
-        // Skip a second loss event after maxHoldMs, because the hold was already counted when it reached that limit.
-        if (!('isAfterMaxHold' in event && event.isAfterMaxHold)) series.get(event.by).inc();
-      },
+      lost: (event, series) => series.get(event.by).inc(),
       ghost_holder: (_, series) => series.get('sample').inc(),
     },
     tracedSeeds: [['renew'], ['check'], ['release']],

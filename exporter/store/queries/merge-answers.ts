@@ -11,7 +11,8 @@ import type { LocksAnswer, ShownLock } from './locks-answer.js';
 /**
  * Merges lists of findings (detected incidents), and drops duplicates. An `expired` finding is dropped if the same hold
  * has a finding of another kind. A loss known from MONITOR, or from the client's record in Redis (`note`), is dropped
- * if the lock client also reported it over HTTP.
+ * if the lock client also reported it over HTTP. A note that a sidecar and the central exporter have both read is listed
+ * once.
  */
 export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswer {
   const all = answers.flatMap(({ findings }) => findings);
@@ -20,9 +21,10 @@ export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswe
   const posted = all.filter(({ source, provenBy }) => source === 'client' && provenBy !== 'note');
   const ofClients = new Set(posted.filter(({ kind }) => ['lost', 'overlap'].includes(kind)).map(holdOf));
   const postedLosses = new Set(posted.filter(isCountedAsLost).map(holdOf));
+  const noted = new Map(all.filter(({ provenBy }) => provenBy === 'note').map((one) => [holdOf(one), one]));
   const isRepeat = (one: ShownFinding) => {
     if (one.kind === 'expired') return reported.has(holdOf(one));
-    if (one.provenBy === 'note') return postedLosses.has(holdOf(one));
+    if (one.provenBy === 'note') return postedLosses.has(holdOf(one)) || noted.get(holdOf(one)) !== one;
     return one.source === 'trace' && ofClients.has(holdOf(one));
   };
   const findings = all.filter((one) => !isRepeat(one));

@@ -18,8 +18,7 @@ export function describeResources(store: Store, monoMs: number): ResourceFigures
   const listed = new Map(coverage.shown());
   for (const resource of events.keys()) listed.set(resource, coverage.of(resource));
   return history.figures(monoMs, [...listed]).map((figures) => {
-    // Show at least one loss if a loss is paging. The counts miss two kinds: a loss from before the exporter started,
-    // and work that outlived its key after `maxHoldMs`.
+    // Show at least one loss if a loss is paging. The counts miss a loss from before the exporter started.
     const hasLoss = events.get(figures.resource)?.some((kind) => PAGING_COUNTS[kind] === 'lost');
     return describeResource(store, hasLoss ? { ...figures, lost: figures.lost || 1 } : figures);
   });

@@ -22,6 +22,7 @@ export function pagingOf(state: StoreState, resource: string): Evidence {
     isWatchAsked: settings.sampleMode === 'watch',
     isNormallyReleased: record.habits.isAnyReleased(clock.wallMs()),
     notes: sampling?.notes?.state,
+    ownNotes: sampling?.ownNotes?.state,
     mayHaveSidecars: record.reportsElsewhere && mayHaveSidecars(state),
     hasClientElsewhere: state.clientDatabases.others.length > 0,
     lateHolders: watched?.lateHolders(resource),

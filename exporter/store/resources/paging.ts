@@ -59,6 +59,8 @@ interface PagingFacts extends PolicyFacts {
   readonly isNormallyReleased: boolean;
   /** Whether the stream of notes can be read. Undefined for an exporter that does not read it. */
   readonly notes?: NoteStream['state'] | undefined;
+  /** The same for a sidecar or shard, which reads it only when a holder falls silent. */
+  readonly ownNotes?: NoteStream['state'] | undefined;
   /** Other exporters use this Redis. */
   readonly mayHaveSidecars?: boolean;
   /** Some lock client of this store locks in another database, where the store does not read its notes. */
@@ -110,10 +112,15 @@ export function judgePaging(record: ResourceRecord, facts: PagingFacts): Evidenc
   const muted = whyMuted('RedisLockLost', facts);
   if (muted) return no('settings', muted);
   if (unselected) return no(unselected.mayPage ? 'not_selected' : 'settings', OBSTACLES.not_selected);
-  if (sources.includes('client'))
-    return facts.hasClientElsewhere ? ONLY_BY_REPORT : yes('its lock client reports losses');
+  if (sources.includes('client')) return judgeReports(facts);
   const inferred = judgeInference(record, facts);
   return record.isMarked && facts.notes ? judgeNotes(record, facts, inferred) : inferred;
+}
+
+function judgeReports({ hasClientElsewhere, ownNotes }: PagingFacts): Evidence {
+  if (hasClientElsewhere) return ONLY_BY_REPORT;
+  const unread = `; for a process that exits before its report, this exporter needs ${NOTE_RIGHTS}`;
+  return yes(`its lock client reports losses${ownNotes === 'refused' ? unread : ''}`);
 }
 
 /**

@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import { createServer, request as httpRequest } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Cluster, Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { createHttpEmitter, LockClient, Redlock } from '../../../client/index.js';
@@ -76,7 +78,14 @@ async function pod(redis: Redis | Cluster) {
 
 it('a loss note from a client with keyPrefix and auto-pipelining counts once across an exporter restart; sidecars ignore it', async () => {
   const redis = await own(startRedis());
-  const flags = ['--redis-url', redis.url, '--key-prefix=app:lock:', '--state-dir', tempPath()];
+  const flags = [
+    '--redis-url',
+    redis.url,
+    '--key-prefix=app:lock:',
+    '--ignore=theirs:*',
+    '--state-dir',
+    tempPath(),
+  ];
   const [first, sidecar] = await Promise.all([
     start(...flags),
     start('--redis-url', redis.url, '--sample-mode=held'),
@@ -86,7 +95,6 @@ it('a loss note from a client with keyPrefix and auto-pipelining counts once acr
   const { id, resource } = await first.noted('app:lock:stock:1');
   expect([resource, await first.value(LOST, { detected_by: 'note' })]).toEqual(['stock', 1]);
   expect(await first.get(`/finding/${id}`)).toContain('pod-7');
-  expect(await first.get('/')).toMatch(/loss notes were skipped/i);
   await first.process.stop();
 
   const next = await start(...flags);
@@ -94,6 +102,52 @@ it('a loss note from a client with keyPrefix and auto-pipelining counts once acr
   expect(await next.findings()).toMatchObject([{ id, hasEmitter: true }]);
   expect([await next.value(LOST), await sidecar.value(LAST_EVENT)]).toEqual([undefined, undefined]);
 });
+
+it.each([0, 2])(
+  'in database %i, a sidecar reads notes only once its client is silent, and names each loss as the central exporter does',
+  async (db) => {
+    const redis = await own(startRedis());
+    const admin = redis.client({ db });
+    const sidecar = await start('--redis-url', redis.url, '--sample-mode=held');
+    const calls = [
+      ['order:17'],
+      ['checkout:acme:42'],
+      ['lock:stock:1', 'app:'],
+      ['k:1', '', 'chosen'],
+    ] as const;
+    let isSilent = false;
+    const proxy = createServer((request, response) => {
+      if (isSilent) return void request.destroy();
+      const { method, headers, url } = request;
+      const passed = httpRequest(sidecar.localUrl + url, { method, headers }, (reply) =>
+        reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers)),
+      );
+      request.pipe(passed.on('error', () => response.destroy()));
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void proxy.close().closeAllConnections());
+    await once(proxy, 'listening');
+    const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const holds = [];
+    for (const [key, keyPrefix = '', resource] of calls) {
+      const emitter = createHttpEmitter({ app: 'shop', url, exitFlushMs: 0, onWarning() {} });
+      const locks = new LockClient({ redis: redis.client({ db, keyPrefix }), emitter, onWarning() {} });
+      onTestFinished(async () => void (await locks.close({ timeoutMs: 0 })));
+      const lease = await locks.acquire(key, { ...LEASE, ...(resource && { resource }) });
+      holds.push({ key: keyPrefix + key, lease });
+    }
+    await expect.poll(async () => JSON.parse(await sidecar.get('/api/v1/locks')).matching).toBe(calls.length);
+    expect(await admin.info('commandstats')).not.toMatch(/xrevrange|memory/);
+
+    const central = await start('--redis-url', redis.url);
+    isSilent = true;
+    for (const { key, lease } of holds) await admin.del(key).then(() => lease.check());
+    const names = (exporter: typeof central) =>
+      Promise.all(holds.map(({ key }) => exporter.noted(key).then((one) => `${one.store} ${one.resource}`)));
+    expect(await names(sidecar)).toEqual(await names(central));
+    expect((await names(central)).at(-1)).toBe(db ? 'db2 chosen' : 'default chosen');
+    expect(await sidecar.value(LOST)).toBe(calls.length);
+  },
+);
 
 it('an exporter given only a Redis URL finds the loss note of a lock that it never saw, in another database', async () => {
   const redis = await own(startRedis());

@@ -25,7 +25,7 @@ export function differences(name: string, expected: Answer, actual: Answer): str
   const hasBars = expr.includes(`offset ${STEP_MS}ms`);
   return [...new Set([...expected.lines.keys(), ...actual.lines.keys()])].flatMap((labels) => {
     const [want, got] = [expected.lines.get(labels) ?? [], actual.lines.get(labels) ?? []];
-    // Sidecars read no notes, so they lack this line of zeros.
+    // Sidecars seldom read notes, so they lack this line of zeros.
     if (labels.includes('"note"') && total(want) + total(got) === 0) return [];
     if (hasBars && total(want) !== total(got))
       return `${labels}: the bars add up to ${total(got)}, not ${total(want)}`;

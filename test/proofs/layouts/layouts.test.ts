@@ -43,7 +43,7 @@ const STEPS_TOWARDS = [...shippedMemory(), ...verdictRules('redis-lock')]
 
 function mayDiffer(name: string, expr: string): boolean {
   if (STEPS_TOWARDS.includes(name)) return true;
-  // With sidecars alone, nobody reads loss notes.
+  // With sidecars alone, nobody reads the loss notes of a pod that dies.
   if (name === RECORDED.pagingAnswer) return true;
   if (name.startsWith('redis-lock-exporter') || name.startsWith('sidecars:')) return true;
   return /^redis-lock-|\.md /.test(name) && Object.values(MAY_DIFFER).some((pattern) => pattern.test(expr));

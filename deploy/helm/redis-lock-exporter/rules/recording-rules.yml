@@ -35,18 +35,18 @@ groups:
   - record: resource:redis_lock_lost:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
-        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
+        sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m]))
+        or label_replace(sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source=~"client|application"}[15m])), "from", "redis", "", "")
       )
   # Losses that lock clients reported.
   - record: resource:redis_lock_lost_reported:increase30m
-    expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+    expr: sum by (cluster, namespace, job, store, resource) (round(increase(redis_lock_lost_total{detected_by!="max_hold"}[30m])) and on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
   # Losses or overruns seen in Redis, minus the losses that lock clients reported. The offset and the longer range give their reports time to arrive.
   - record: resource:redis_lock_lost_unreported:increase15m
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         resource:redis_lock_lost_reported:increase30m
-        or sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
+        or sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total{detected_by!="max_hold"}[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
         or label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
       ) - resource:redis_lock_lost_reported:increase30m
   # Overlaps in the last 15 minutes.

@@ -154,9 +154,9 @@ const CASES: Case[] = [
     moves: { [`lost_total{detected_by="${by}"}`]: 1, ...(by !== 'max_hold' && timeOf('lost')) },
   })),
   {
-    name: 'work that outlives its key after maxHoldMs sets only the last-loss timestamp',
+    name: 'work that outlives its key after maxHoldMs counts as a loss',
     event: { ...LOST, by: 'deadline', isAfterMaxHold: true },
-    moves: timeOf('lost'),
+    moves: { 'lost_total{detected_by="deadline"}': 1, ...timeOf('lost') },
   },
   {
     name: 'a release of a lease without renewals records its hold time and lease use',

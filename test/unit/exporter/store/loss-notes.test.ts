@@ -1,11 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ownerDigest } from '../../../../contract/lock-id.js';
 import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
 import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
+import { mergeFindings } from '../../../../exporter/store/queries/merge-answers.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
 import { readSeries } from '../metrics/page-reader.js';
+import { acquired, BATCH } from '../sources/client/events.js';
 import { bench, noteOf } from './lost-hold.js';
 import { type makeStore, START_MS } from './make-store.js';
 import { HOLD, KEY } from './marked-hold.js';
@@ -65,17 +67,20 @@ describe('work that continues after maxHoldMs until its key expires', () => {
     'maxHold outlivedNote expiry trace outlivedPost',
     'outlivedNote maxHold outlivedPost',
     'outlivedNote expiry trace',
-  ])('pages without being counted twice when the evidence arrives in the order: %s', async (order) => {
+    'maxHold expiry trace outlivedNote outlivedPost',
+  ])('pages and counts as one loss when the evidence arrives in the order: %s', async (order) => {
     const { play, counts, times, findings, answers } = await bench();
     await play(order);
-    expect(await counts()).toEqual(order.includes('maxHold') ? { max_hold: 1 } : {});
+    const { max_hold: reached = 0, ...losses } = await counts();
+    expect([reached, Object.values(losses)]).toEqual([Number(order.includes('maxHold')), [1]]);
     expect(await times()).toHaveProperty('lost');
     expect(findings().map(({ id }) => answers.finding(id)?.paging.pages)).toEqual([true]);
   });
 
   it('is logged only as info, and does not page, while its key has not yet expired', async () => {
-    const { play, times, lines } = await bench();
+    const { play, counts, times, lines } = await bench();
     await play('maxHold');
+    expect(await counts()).toEqual({ max_hold: 1 });
     expect([await times(), lines.map(({ level }) => level)]).toEqual([{}, ['info']]);
   });
 });
@@ -256,19 +261,80 @@ describe('a live holder whose lock a person has freed', () => {
 });
 
 it.each([
-  [[], 'note', 0, 1],
-  [[], 'grant note', 1, 0],
-  [['--discover'], 'note', 1, 0],
-  [['--discover', '--ignore', 'stock:*'], 'note', 0, 0],
+  [[], 'note', 1],
+  [['--ignore', 'other:*'], 'note', 1],
+  [['--ignore', 'stock:*'], 'note', 0],
+  [['--ignore', 'stock:*'], 'grant note', 1],
 ])(
-  'with flags %j and the events "%s", a loss note for a key that no key pattern selects gives %i findings and %i warnings',
-  async (argv, order, found, warned) => {
-    const { play, findings, lines, store } = await bench({ argv, selects: () => false });
+  'with flags %j and the events "%s", a loss note for a key that no key pattern selects counts %i losses',
+  async (argv, order, count) => {
+    const { play, counts } = await bench({ argv, selects: () => false });
     await play(order);
-    expect([findings().length, store.state.noteStatus.warnings().length]).toEqual([found, warned]);
-    expect(lines.filter(({ notes }) => notes === 1)).toHaveLength(1 - found);
+    expect((await counts()).note ?? 0).toBe(count);
   },
 );
+
+describe('a sidecar', () => {
+  async function sidecar() {
+    const made = await bench({ argv: ['--sample-mode', 'held'] });
+    const grant = (owner = HOLD.owner) =>
+      made.store.clientEvents.applyEvents([acquired({ ...HOLD, owner, leaseMs: 1000 })], BATCH);
+    return { ...made, grant, read: vi.spyOn(made.notes, 'read') };
+  }
+
+  it.each([0, 300])('pages for the note that its holder writes after %i s of silence', async (seconds) => {
+    const { grant, wait, steps, counts, times } = await sidecar();
+    grant();
+    await wait(seconds);
+    steps.note?.();
+    await wait(35);
+    expect([await counts(), Object.keys(await times())]).toEqual([{ note: 1 }, ['lost']]);
+  });
+
+  it('pages for the note of a silent holder that had reached maxHoldMs', async () => {
+    const { grant, play, counts } = await sidecar();
+    grant();
+    await play('maxHold outlivedNote wait');
+    expect(await counts()).toEqual({ max_hold: 1, note: 1 });
+  });
+
+  it('reads no notes for a holder that has reported its loss', async () => {
+    const { grant, play, read } = await sidecar();
+    grant();
+    await play('post wait wait');
+    expect(read).not.toHaveBeenCalled();
+  });
+
+  it('reads seldom for 500 killed holders, then stops, and takes no other note', async () => {
+    const { grant, write, wait, read, counts, times, values } = await sidecar();
+    for (let id = 0; id < 500; id += 1) grant(ownerDigest(`${id}`));
+    for (const json of [noteOf(), '{']) write(json);
+    await wait(620);
+    const reads = read.mock.calls.length;
+    await wait(100);
+    expect([reads > 0, reads < 30, read.mock.calls.length]).toEqual([true, true, reads]);
+    const rejected = await values('exporter_events_rejected_total', 'reason');
+    expect([await counts(), await times(), rejected]).toEqual([{}, {}, {}]);
+  });
+
+  it('logs once that it may not read notes, and adds no warning to its verdict', async () => {
+    const { grant, notes, wait, lines, store, values, answers } = await sidecar();
+    notes.state = 'refused';
+    grant();
+    await wait(60);
+    expect(lines.filter(({ hint }) => String(hint).includes('+xrevrange'))).toHaveLength(1);
+    expect([store.state.noteStatus.warnings(), await values('notes_up', 'databases')]).toEqual([[], {}]);
+    expect(answers.resources()[0]?.paging).toMatchObject({ text: expect.stringContaining('+xrevrange') });
+  });
+
+  it('lists a note once together with the central exporter', async () => {
+    const [own, central] = [await sidecar(), await bench()];
+    own.grant();
+    for (const { play } of [own, central]) await play('note wait');
+    const answers = [own, central].map((one) => one.answers.findings());
+    expect([...answers, mergeFindings(answers)].map(({ findings }) => findings.length)).toEqual([1, 1, 1]);
+  });
+});
 
 it('counts each malformed loss note once as rejected, and still processes the next valid note', async () => {
   const { write, play, counts, values } = await bench();

@@ -124,7 +124,7 @@ export function makeStore(options: TestStoreOptions = {}) {
       return watch;
     },
     attachInference: () => undefined,
-    connect: (_, given) => {
+    connect: (settings, given) => {
       ports = given;
       const sampler = { state: () => redis, sweptKeys: sampledKeys };
       const followers = given.connectFollowers({
@@ -138,7 +138,7 @@ export function makeStore(options: TestStoreOptions = {}) {
         blocks: { refusals: () => [], deadQueues: () => [], granted() {} },
         resourceOf: (name: string) => name.split(':')[0],
         selects: options.selects ?? (() => true),
-        notes: options.notes,
+        [settings.sampleMode === 'held' ? 'ownNotes' : 'notes']: options.notes,
         view: { restore() {}, all: () => [], values: () => [], find() {} },
         setFound() {},
         holdsReported() {},

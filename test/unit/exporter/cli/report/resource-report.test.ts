@@ -177,6 +177,21 @@ describe('the report’s lease advice', () => {
   });
 });
 
+it.each([
+  [0, 'reached maxHoldMs'],
+  [1, 'reached maxHoldMs'],
+  [2, 'why its renewals stopped'],
+])('with one hold at maxHoldMs and %i losses, the report counts those, and says "%s"', (losses, words) => {
+  const counts = Object.entries({ max_hold: 1, deadline: losses }).map(([detected_by, count]) =>
+    one('lost_total', count, { detected_by }),
+  );
+  const renewed = [...from('client'), ...held([90, 1, 30], [1, 29, 30]), one('renewals_total', 9)];
+  expect(report([...renewed, ...counts])).toMatchObject({
+    lostWhileAlive: losses,
+    leaseAdvice: expect.stringContaining(words),
+  });
+});
+
 it('the report caps the P99 hold time at the length of the reported period', () => {
   expect(report(held([50, 61, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
   expect(report(held([50, 2000, 6000]), { periodMs: 90_000 })?.holdP99Ms).toBe(90_000);
