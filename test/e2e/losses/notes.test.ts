@@ -3,7 +3,7 @@ import { createServer, request as httpRequest } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Cluster, Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
-import { createHttpEmitter, LockClient, Redlock } from '../../../client/index.js';
+import { createHttpEmitter, type Lease, LockClient, Redlock } from '../../../client/index.js';
 import { NOTE_FIELD, NOTES_KEY } from '../../../contract/loss-notes.js';
 import type { ShownFinding } from '../../../exporter/findings/shown-finding.js';
 import { NOTE_RIGHTS } from '../../../exporter/redis/rights.js';
@@ -127,7 +127,7 @@ it.each([0, 2])(
     onTestFinished(() => void proxy.close().closeAllConnections());
     await once(proxy, 'listening');
     const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-    const holds = [];
+    const holds: { key: string; lease: Lease }[] = [];
     for (const [key, keyPrefix = '', resource] of calls) {
       const emitter = createHttpEmitter({ app: 'shop', url, exitFlushMs: 0, onWarning() {} });
       const locks = new LockClient({ redis: redis.client({ db, keyPrefix }), emitter, onWarning() {} });
