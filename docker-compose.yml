@@ -112,7 +112,7 @@ services:
     environment:
       REDIS_LOCK_REDIS_URL: ${REDIS_URL:-redis://host.docker.internal:6379}
       REDIS_LOCK_DISCOVER: 'true'
-      REDIS_LOCK_WATCH_CONNECTIONS: 'true'
+      REDIS_LOCK_WATCH_CONNECTIONS: ticket
       REDIS_LOCK_TRACE: ${TRACE:-off}
       REDIS_LOCK_REVEAL_KEYS: ${REVEAL_KEYS:-false}
     extra_hosts: ['host.docker.internal:host-gateway']

@@ -43,7 +43,7 @@ spec:
             - { name: REDIS_LOCK_REDIS_USER, value: 'exporter' }
             - { name: REDIS_LOCK_REDIS_PASSWORD_FILE, value: '/etc/redis-lock/redis-password' }
             - { name: REDIS_LOCK_DISCOVER, value: 'true' }
-            - { name: REDIS_LOCK_WATCH_CONNECTIONS, value: 'true' }
+            - { name: REDIS_LOCK_WATCH_CONNECTIONS, value: 'ticket' }
             # With 'true' the web UI shows keys and holders in full, to everybody who has a token.
             - { name: REDIS_LOCK_REVEAL_KEYS, value: 'false' }
             - { name: REDIS_LOCK_LOCAL_LISTEN, value: '0.0.0.0:9723' }

@@ -2,6 +2,7 @@ import { ADDRESS } from '../config/flags.js';
 import { OPTION_ROWS } from '../config/options.js';
 import { writeRedisAddress } from '../config/redis-url.js';
 import type { Config } from '../config/resolve.js';
+import { TICKET } from '../config/values.js';
 import { reachable } from '../http/api-pointer.js';
 import { libraryById } from '../libraries/all.js';
 import { type Log, type LogFields, MESSAGES } from '../model/log.js';
@@ -17,8 +18,11 @@ const POSSIBLE_LOSS = /^(expired|likely lost):|, probably$/;
 const MAX_ANNOUNCED = 10_000;
 
 /** The flags that are implied because Redis was given as a bare address on the command line. */
-export function impliedFlags({ origins }: Config): string[] {
-  return OPTION_ROWS.flatMap(([name, { flag }]) => (origins[name] === ADDRESS && flag) || []);
+export function impliedFlags({ origins, settings }: Config): string[] {
+  return OPTION_ROWS.flatMap(([name, { flag }]) => {
+    if (origins[name] !== ADDRESS || !flag) return [];
+    return settings[name] === TICKET ? `${flag}=${TICKET}` : flag;
+  });
 }
 
 /**

@@ -229,12 +229,7 @@ function readFields(node: unknown, subject: string, problems: string[]): Record<
 }
 
 function toPolicy(fields: Record<string, unknown>, subject: string, problems: string[]): ResourcePolicy {
-  const {
-    interval: intervalMs,
-    'page-on': pageOn = DEFAULT_POLICY.pageOn,
-    'hold-limit': holdLimitMs,
-    ...others
-  } = fields;
+  const { interval: intervalMs, 'page-on': pageOn, 'hold-limit': holdLimitMs, ...others } = fields;
   // An invalid kind is undefined here. It may be a misspelling of cron, so the interval is not reported as well.
   if ('interval' in fields && others.kind !== undefined && others.kind !== 'cron')
     problems.push(`${subject} interval is allowed only with kind cron`);

@@ -25,6 +25,7 @@ import {
   Secret,
   SWITCH,
   SWITCH_OR_MASKED,
+  SWITCH_OR_TICKET,
   TRACE_LINK,
   text,
   type ValueType,
@@ -401,12 +402,12 @@ export const SAMPLING_OPTIONS = {
     description:
       'Declare that notify-keyspace-events has KA, for a server that refuses both CLIENT TRACKING and CONFIG GET.',
   }),
-  watchConnections: option('--watch-connections', SWITCH, {
+  watchConnections: option('--watch-connections', SWITCH_OR_TICKET, {
     default: 'false',
     description:
-      'Count an expired lock as lost if no Redis client has disconnected since the lock’s grant or last ' +
-      'renewal. Needs CLIENT LIST and --sample-mode watch. Leave it off behind a proxy that shares ' +
-      'connections among applications.',
+      'Page for an expired lock if no Redis client has disconnected since the lock’s grant or last renewal. ' +
+      'The value ticket, which the ADDRESS shortcut sets, opens a ticket instead, because a proxy can keep a ' +
+      'killed holder’s connections open. Needs CLIENT LIST and --sample-mode watch.',
   }),
   sampleFrom: option('--sample-from', choice('master', 'replica'), {
     default: 'master',

@@ -14,7 +14,8 @@ export interface ResourcePolicy {
   readonly page: boolean;
   readonly expiry: 'required' | 'optional' | 'none';
   readonly events: 'expected' | 'none';
-  readonly pageOn: 'expiries' | 'overruns';
+  /** Undefined unless the user set it, because the default depends on the kind: see {@link isOverrunsOnly}. */
+  readonly pageOn: 'expiries' | 'overruns' | undefined;
   /** Longest expected time between two acquires. Only with kind `cron`. */
   readonly intervalMs: number | undefined;
   /** Holding a lock for longer than this is reported. Default: derived from how long released locks were held. */
@@ -27,9 +28,17 @@ export const DEFAULT_POLICY: ResourcePolicy = {
   page: true,
   expiry: 'optional',
   events: 'expected',
-  pageOn: 'expiries',
+  pageOn: undefined,
   intervalMs: undefined,
 };
+
+/**
+ * Whether repeated expiries open a ticket instead of paging. Keys of the kind `unknown` may be meant to expire, so by
+ * default their expiries do neither.
+ */
+export function isOverrunsOnly({ kind, pageOn }: ResourcePolicy): boolean {
+  return pageOn === undefined ? kind !== 'unknown' : pageOn === 'overruns';
+}
 
 interface PolicyField {
   readonly type: ValueType<unknown>;
@@ -50,8 +59,8 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     description:
       'What the lock is for. The contention alert skips try, cron and leader. A leader may be held ' +
       'permanently, and a cron lock may expire. unknown is for keys that were never seen released: they ' +
-      'page only if a late holder sends its token, and their expiries open a ticket only with page-on: ' +
-      'overruns.',
+      'page only if a late holder sends its token, and their expiries open a ticket only if you set ' +
+      'page-on: overruns.',
   },
   page: {
     type: SWITCH,
@@ -76,7 +85,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
   },
   'page-on': {
     type: choice('expiries', 'overruns'),
-    default: DEFAULT_POLICY.pageOn,
+    default: 'overruns',
     description:
       'What three expiries within 15 minutes cause, if no lock client reports the locks. expiries: a page, ' +
       'even if the holders were killed. overruns: one ticket for the store. With either value, a configured ' +
@@ -121,6 +130,6 @@ function writePolicy(policy: ResourcePolicy): string {
   const { kind, page, expiry, events, pageOn, intervalMs, holdLimitMs } = policy;
   const limit = holdLimitMs === undefined ? '' : `, hold-limit: ${writeDuration(holdLimitMs)}`;
   const interval = intervalMs === undefined ? '' : `, interval: ${writeDuration(intervalMs)}`;
-  const paging = pageOn === DEFAULT_POLICY.pageOn ? '' : `, page-on: ${pageOn}`;
+  const paging = pageOn === undefined ? '' : `, page-on: ${pageOn}`;
   return `kind: ${kind}, page: ${page}, expiry: ${expiry}, events: ${events}${paging}${interval}${limit}`;
 }

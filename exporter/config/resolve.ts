@@ -9,7 +9,7 @@ import { ALL_RESOURCES, DEFAULT_POLICY } from './policy.js';
 import { namesDatabase } from './redis-url.js';
 import type { Settings } from './settings.js';
 import { completeStore, findDuplicateStores } from './stores.js';
-import { MASKED, quote, suggest } from './values.js';
+import { MASKED, quote, suggest, TICKET } from './values.js';
 import type { ReadWebConfig } from './web.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -170,7 +170,7 @@ export function resolveConfig(
 }
 
 /**
- * The defaults that change when Redis is given as a bare address. `--discover` and `--watch-connections` are turned on
+ * The defaults that change when Redis is given as a bare address. `--discover` and `--watch-connections=ticket` are set
  * if a store reads all lock keys, which a sidecar does not. `--reveal-keys` is turned on if no other machine can reach
  * the web UI.
  */
@@ -183,7 +183,7 @@ function impliedByAddress({ redisUrl, localListen, sampleMode }: Sources, stores
   );
   const readsAllKeys = modes.includes('watch') || modes.includes('sweep');
   return {
-    ...(readsAllKeys && { discover: on, watchConnections: on }),
+    ...(readsAllKeys && { discover: on, watchConnections: { ...on, texts: [TICKET] } }),
     ...(listen && isLocalOnly(listen) && { revealKeys: { ...on, texts: [MASKED] } }),
   };
 }

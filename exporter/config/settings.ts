@@ -107,5 +107,8 @@ export function needsWatch(settings: Settings): boolean {
 
 /** Whether a store uses the trace, discovery or open connections. */
 export function needsInference(settings: Settings): boolean {
-  return needsWatch(settings) && (settings.trace !== 'off' || settings.discover || settings.watchConnections);
+  return (
+    needsWatch(settings) &&
+    (settings.trace !== 'off' || settings.discover || settings.watchConnections !== false)
+  );
 }

@@ -158,6 +158,19 @@ export const SWITCH_OR_MASKED: ValueType<boolean> = {
   read: (text, warn) => choice('true', 'false', MASKED).read(text, warn) !== 'false',
 };
 
+/** The value of `--watch-connections` that the ADDRESS shortcut stands for: on, but without a page. */
+export const TICKET = 'ticket';
+
+export const SWITCH_OR_TICKET: ValueType<boolean | typeof TICKET> = {
+  form: 'switch',
+  range: `true, false or ${TICKET}`,
+  read: (text, warn) => {
+    const value = choice('true', 'false', TICKET).read(text, warn);
+    return value === TICKET ? TICKET : value === 'true';
+  },
+  write: String,
+};
+
 /** Text with a length in bytes from 1 to `maxBytes`, without a zero byte. */
 export function text(maxBytes: number, range: string): ValueType<string> {
   const read = (value: string) => {

@@ -174,6 +174,16 @@ const DROPPED: Readonly<Record<string, KindRow>> = {
   },
 };
 
+const STAYED_CONNECTED: KindRow = {
+  ...FINDING_KINDS.likely_lost,
+  log: { level: 'info', msg: 'likely lost: a lock expired while all connections stayed open' },
+};
+
+/** Whether an expiry counts as a probable loss, with open connections as the only sign of a live holder. */
+export function restsOnConnections({ kind, holderSeemedAlive, holderSeenAlive }: JudgedFacts): boolean {
+  return kind === 'expired' && holderSeemedAlive === true && !holderSeenAlive;
+}
+
 const RELEASED_EARLY: KindRow = {
   ...FINDING_KINDS.likely_lost,
   title: 'Probably released during the work',
@@ -240,6 +250,7 @@ interface JudgedFacts extends LeaseFacts, ReportedFacts {
   readonly kind: string;
   readonly cause?: string | null;
   readonly hasEmitter?: true;
+  readonly holderSeemedAlive?: true;
   readonly failover?: FailoverEffect | undefined;
 }
 
@@ -273,6 +284,7 @@ export function rowOf(finding: JudgedFacts): KindRow {
   if (kind === 'expired' && certain === false) return UNSEEN_EXPIRY;
   if (kind === 'expired' && cause) return EXPIRIES_AFTER_OUTAGE[cause] ?? kindRow(kind);
   if (isDropCause(cause) && failover !== 'expired') return DROPPED[kind] ?? kindRow(kind);
+  if (restsOnConnections(finding)) return STAYED_CONNECTED;
   return holderSeenAlive && kind === 'expired' ? OVERRUN : kindRow(kind);
 }
 

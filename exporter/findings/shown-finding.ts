@@ -74,6 +74,8 @@ export interface ShownFinding extends ShownKey {
    * that a holder is dead.
    */
   readonly holderSeenAlive?: true;
+  /** Set if open connections suggest a live holder, and `--watch-connections=ticket` does not page for that. */
+  readonly holderSeemedAlive?: true;
   /** Set with `holderSeenAlive`: the time, by Redis's clock, until which the holder is known to have been alive. */
   readonly holderAliveUs?: number;
   /**

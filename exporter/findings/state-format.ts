@@ -58,6 +58,7 @@ const findingSchema = z.looseObject({
     .looseObject({ confirmedMs: z.number(), goneMs: z.number(), endMs: z.number().optional() })
     .optional(),
   holderSeenAlive: z.literal(true).optional(),
+  holderSeemedAlive: z.literal(true).optional(),
   holderAliveUs: time.optional(),
   trace: z
     .looseObject({ backUs: time.optional(), releasedUs: time.optional(), untilUs: time.optional() })

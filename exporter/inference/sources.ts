@@ -32,6 +32,7 @@ export function connectInference(
     settings.sampleMode === 'watch' && settings.watchConnections
       ? new ConnectionWatch({
           ...asPart('connections', redis),
+          pages: settings.watchConnections === true,
           timingNeed: ports.timingNeed,
           onTooMany: ports.countUnchecked,
         })

@@ -1,4 +1,4 @@
-import type { ResourcePolicy } from '../config/policy.js';
+import { isOverrunsOnly, type ResourcePolicy } from '../config/policy.js';
 import { type Teams, teamOf } from '../config/teams.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { POLICY_FAMILIES } from './catalogue/exporter.js';
@@ -70,11 +70,11 @@ export class ResourceInfo {
   #publish(resource: string): void {
     const { byResource, byDefault, found } = this.#policies;
     const listed = byResource.get(resource) ?? found?.get(resource) ?? this.#kept.get(resource);
-    const { kind, page, expiry, events, pageOn, intervalMs } = listed ?? byDefault;
+    const { kind, page, expiry, events, intervalMs } = listed ?? byDefault;
     const team = teamOf(resource, this.#policies) ?? '';
     this.#families.resource_info.series(resource, kind, String(page), expiry, events, team).set(1);
     if (listed) this.#families.resource_listed.series(resource).set(1);
-    if (pageOn === 'overruns') this.#families.resource_overruns_only.series(resource).set(1);
+    if (listed && isOverrunsOnly(listed)) this.#families.resource_overruns_only.series(resource).set(1);
     if (intervalMs === undefined) return;
     this.#families.resource_interval_seconds.series(resource).set(intervalMs / MS_PER_SECOND);
   }

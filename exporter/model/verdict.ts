@@ -103,7 +103,7 @@ export const VERDICT_COUNTERS = [
     answer: 'unknown',
     statement: 'a holder probably lost its lock',
     brief: 'a loss is likely',
-    advice: 'Look for a failover or a late release in the exporter’s findings.',
+    advice: 'Look for its evidence in the exporter’s findings.',
   },
   {
     count: 'expired',

@@ -78,6 +78,7 @@ export interface TraceSource {
 /** The reader of CLIENT LIST. `ConnectionWatch` explains the members. */
 export interface OpenConnections {
   readonly state: string;
+  readonly pages: boolean;
   readonly countsClosely: boolean;
   readonly others: OtherExporters | undefined;
   ask(lastWrite: ExpiredEvent['lastWrite'], answer: (evidence: ConnectionEvidence) => void): void;

@@ -2,7 +2,7 @@
 
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
-import { isDropOnOneMaster, judgeFinding, rowOf } from '../findings/kinds.js';
+import { isDropOnOneMaster, judgeFinding, restsOnConnections, rowOf } from '../findings/kinds.js';
 import { adviseOnReportedLoss, describeDamage } from '../findings/loss-answers.js';
 import {
   type FindingPaging,
@@ -198,7 +198,9 @@ function meaningText(finding: ShownFinding): string {
     return `granted to another before the release; Redis does not show when the work ended${sidecarMayKnow(finding) ? '' : ', so an overlap is not proven'}`;
   if (kind === 'lost')
     return `the holder was alive without the lock${sidecarMayKnow(finding) ? '' : '; nobody else was granted it meanwhile'}`;
-  if (finding.connections === 'open' && holderSeenAlive)
+  if (restsOnConnections(finding))
+    return 'no client of Redis went away, so the holder probably worked on without this lock, or forgot to release it; behind a proxy, it may have been killed';
+  if (finding.connections === 'open' && holderSeenAlive && !finding.holderSeemedAlive)
     return 'no client of Redis went away, so by inference the holder was alive: it worked on without this lock, or forgot to release it';
   if (holderSeenAlive) {
     const later =

@@ -144,12 +144,14 @@ class Play {
 /** A finding belongs to a hold by its key, and by the time of the grant or, without that, of the finding. */
 function findingsOf(answers: Answers, { key, grantedMs, end }: Hold): Account['findings'] {
   const endMs = end?.atMs ?? Number.POSITIVE_INFINITY;
-  return answers.findings().findings.flatMap(({ id, kind, store, lock, hold, holder, foundAtMs }) => {
+  return answers.findings().findings.flatMap((finding) => {
+    const { id, kind, store, lock, hold, holder, foundAtMs } = finding;
     const sinceUs = hold?.sinceUs ?? holder.grantUs;
     const sinceMs = (sinceUs === undefined ? foundAtMs : sinceUs / 1000) - START_MS;
     const isOfHold = sinceMs >= grantedMs && (sinceUs === undefined || sinceMs < endMs);
     const paging = lock === lockId(store, key) && isOfHold ? answers.finding(id)?.paging : undefined;
-    return paging ? [{ kind, pages: paging.pages, why: paging.text }] : [];
+    const isLikely = kind === 'likely_lost' || finding.holderSeemedAlive === true;
+    return paging ? [{ kind, isLikely, pages: paging.pages, why: paging.text }] : [];
   });
 }
 

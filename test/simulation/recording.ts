@@ -9,7 +9,12 @@ export const PAGE_DUE_MS = 2 * MINUTE;
 
 /** The API's answer for a lost lock at the deadline of its page. */
 export interface Account {
-  readonly findings: readonly { readonly kind: string; readonly pages: boolean; readonly why: string }[];
+  readonly findings: readonly {
+    readonly kind: string;
+    readonly isLikely: boolean;
+    readonly pages: boolean;
+    readonly why: string;
+  }[];
 }
 
 /** The verdict on one application at one scrape. */

@@ -26,8 +26,8 @@ redis:
 # Discover the locks in Redis, at the start and later. The Redis user must be able to read all keys.
 # Without it, only keys that begin with lock: and those that `settings` selects are monitored.
 discover: false
-# Tell a late holder from a dead one by the connections of Redis, so that a lost lock pages and a deploy does not.
-# Leave it off behind a proxy that shares its connections among applications.
+# What a lock causes that expires while all connections to Redis stay open: ticket, or true for a page.
+# With true, a killed holder can page behind a proxy that shares its connections.
 watchConnections: false
 # Show keys and holders in full, not as hashes, to everybody who can open the web UI or run commands in the pod.
 revealKeys: false
@@ -46,7 +46,7 @@ clients:
 #   resource-rule: ['lock:payroll=payroll', 'lock:backup=backup'] # keys without an id otherwise share one resource
 #   resources:
 #     nightly-report: { kind: cron, interval: 25h }
-#     order: { page-on: overruns, team: shop }
+#     order: { team: shop }
 settings: {}
 
 # Several Redis servers or databases (docs/deploy.md). An entry has the options of a store, and may name Secrets in

@@ -21,6 +21,8 @@ export interface ConnectionWatchOptions {
   readonly connectionName?: string | undefined;
   readonly clock: Clock;
   readonly log: Log;
+  /** Whether open connections alone page. Otherwise they open a ticket. */
+  readonly pages: boolean;
   /**
    * How much the alerts depend on exact connection times, which sets how often INFO is polled. Default `decisive`, the
    * highest need.
@@ -82,6 +84,10 @@ export class ConnectionWatch {
 
   constructor(options: ConnectionWatchOptions) {
     this.#options = options;
+  }
+
+  get pages(): boolean {
+    return this.#options.pages;
   }
 
   get state(): ConnectionsState {
@@ -211,10 +217,10 @@ export class ConnectionWatch {
   }
 
   #warnOfAddress(): void {
-    if (this.#hasWarnedOfAddress || !this.hasOneAddress) return;
+    if (this.#hasWarnedOfAddress || !this.pages || !this.hasOneAddress) return;
     this.#hasWarnedOfAddress = true;
     this.#options.log.warn('all clients of Redis have one address', {
-      hint: 'if it is that of a proxy or a service mesh, a host that dies can page; there, set --watch-connections=false and rely on the trace',
+      hint: 'if it is that of a proxy or a service mesh, a host that dies can page; there, set --watch-connections=ticket and rely on the trace',
     });
   }
 

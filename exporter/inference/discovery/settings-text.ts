@@ -6,7 +6,7 @@ import { writeResources } from '../../config/policy.js';
 import { withoutDatabase, writeRedisAddress, writeRedisTarget } from '../../config/redis-url.js';
 import type { Settings } from '../../config/settings.js';
 import { storeOfDatabase } from '../../config/settings.js';
-import { MASKED } from '../../config/values.js';
+import { MASKED, TICKET } from '../../config/values.js';
 import { CAUSES } from '../../findings/causes.js';
 import { type LateHolderSigns, lateHolderSigns } from '../../libraries/late-holder.js';
 import { selectedPatterns } from '../../libraries/selection.js';
@@ -75,16 +75,14 @@ const SIGN_TEXTS: Readonly<Record<keyof LateHolderSigns, string>> = {
   connections: 'the connections',
 };
 
-const SWITCHES = [
-  [
-    '# Keeps looking for locks that were not in use so far. For that, the user of Redis must be able to read all keys.',
-    'discover: true',
-  ],
-  [
-    '# Tells a late holder from a dead one by the connections of Redis.',
-    '# Remove it behind a proxy that shares its connections among applications: a deploy could page there.',
-    'watch-connections: true',
-  ],
+const DISCOVER_LINES = [
+  '# Keeps looking for locks that were not in use so far. For that, the user of Redis must be able to read all keys.',
+  'discover: true',
+];
+
+const CONNECTIONS_REMARK = [
+  '# What a lock causes that expires while all connections to Redis stay open: ticket, or true for a page.',
+  '# With true, a killed holder can page behind a proxy that shares its connections.',
 ];
 
 const REVEAL_REMARK = [
@@ -104,7 +102,8 @@ export function settingsText(discovery: Discovery, settings: Settings): string {
     summaryOf(discovery, settings).map(comment),
     evictionLines(discovery).map(comment),
     addressLines(settings),
-    ...SWITCHES,
+    DISCOVER_LINES,
+    [...CONNECTIONS_REMARK, `watch-connections: ${settings.watchConnections || TICKET}`],
     [...REVEAL_REMARK, revealLine(settings)],
     listLines('ignore', [...new Set([...settings.ignore, ...stores.flatMap(({ plan }) => plan.ignore)])]),
     stores.length > 1
@@ -250,8 +249,7 @@ function policyLine(
   { name, kind, locks, isOfLibrary, mayBeData }: Resource,
   team: string | undefined,
 ): string {
-  const opensTickets = kind === 'mutex' ? !locks.every(isOwn) : kind === 'unknown' && isOfLibrary;
-  const paging = opensTickets ? ', page-on: overruns' : '';
+  const paging = kind === 'unknown' && isOfLibrary ? ', page-on: overruns' : '';
   const owner = team === undefined ? '' : `, team: ${JSON.stringify(team)}`;
   if (mayBeData)
     return `  ${scalar(name)}: { kind: ${kind}, page: false${paging}${owner} } # deleted as data is too: remove page: false if these are locks`;

@@ -7,7 +7,7 @@ import type { WindowReach } from '../trace/events.js';
 
 type Connections = Pick<
   ConnectionWatch,
-  'state' | 'stableShare' | 'idleTimeoutMs' | 'hasOneAddress' | 'hasSilentHost'
+  'state' | 'pages' | 'stableShare' | 'idleTimeoutMs' | 'hasOneAddress' | 'hasSilentHost'
 >;
 
 /** Settings and Redis state that decide how the exporter can notice a holder that outlives its lock. */
@@ -93,7 +93,12 @@ function connectionEvidence(
   const shareText = `${Math.floor(stableShare * 100)}% of the time`;
   if (stableShare < MIN_STABLE_SHARE) {
     const text = `connections come and go: all stayed open ${shareText}${addTrace}`;
-    return { pages: stableShare > 0 ? 'at_times' : 'no', reason: 'churn', text, calmShare: stableShare };
+    const pages = connections.pages && stableShare > 0 ? 'at_times' : 'no';
+    return { pages, reason: 'churn', text, calmShare: stableShare };
+  }
+  if (!connections.pages) {
+    const text = `it opens a ticket if all connections stay open, as they did ${shareText}; for a page, add --watch-connections unless a proxy shares them${orTrace}`;
+    return { ...no('settings', text), calmShare: stableShare };
   }
   const proxy = connections.hasOneAddress ? '; all clients have one address, which may be a proxy’s' : '';
   return {

@@ -17,7 +17,7 @@ export function logTracing(
   { log, clock }: { readonly log: Log; readonly clock: Clock },
 ): (state: NodeState) => void {
   const mayLog = logThrottle(REPEAT_LOG_MS);
-  const unless = watchConnections ? ', or no connection to Redis closes during its hold' : '';
+  const unless = watchConnections === true ? ', or no connection to Redis closes during its hold' : '';
   const lost = `Until then, a holder that outlives its lock does not page, unless its library names its process (${WITH_RUN_ID.join(', ')})${unless}.`;
   let workingMode: NodeState['mode'] | undefined;
   return ({ mode, reason, message }) => {

@@ -265,7 +265,7 @@ export const POLICY_FAMILIES = {
     created: 'lazy',
     unit: 'boolean',
     labels: RESOURCE,
-    help: '1 for each resource with page-on: overruns. Its expiries page only if the holder was alive.',
+    help: '1 for each configured or discovered resource with page-on: overruns, the default. Its expiries page only if the holder was alive.',
   },
   resource_interval_seconds: {
     ...POLICY,

@@ -62,6 +62,8 @@ export interface HoldFacts {
   readonly wasTraceOff?: boolean;
   /** A time after the expiry, by Redis's clock, at which the holder's process was known to be alive. */
   readonly aliveUs?: number;
+  /** Like `aliveUs`, but shown only by open connections, which a proxy may keep for a killed holder. */
+  readonly connectedUs?: number;
   /** The application has reported the loss to `/v1/losses`. */
   readonly isReported?: boolean;
 }
@@ -96,7 +98,7 @@ const OUTCOMES: readonly (readonly [Outcome, (facts: HoldFacts) => boolean | und
   ['dropped', (facts) => facts.drop !== undefined],
   ['open', (facts) => facts.wasStranded],
   ['meant_to_expire', (facts) => facts.hasExpired && (facts.mayBeRelease || mayBeMeant(facts))],
-  ['overrun', (facts) => facts.hasExpired && facts.aliveUs !== undefined],
+  ['overrun', (facts) => facts.hasExpired && aliveUsOf(facts) !== undefined],
   ['expired', (facts) => facts.hasExpired],
   ['may_have_expired', (facts) => facts.mayHaveExpired && !mayBeMeant(facts)],
   ['removed', (facts) => facts.wasRemoved],
@@ -124,6 +126,11 @@ export function isProvenByCommand(facts: HoldFacts): boolean {
 export function cameBack(facts: HoldFacts): boolean {
   const isKindKnown = !['in_question', 'guessed', 'learned'].includes(facts.meaning);
   return isProvenByCommand(facts) || (facts.hasLateCommand === true && isKindKnown);
+}
+
+/** When the holder was known to be alive after the expiry. Open connections count only together with a late command. */
+export function aliveUsOf({ aliveUs, connectedUs, hasLateCommand }: HoldFacts): number | undefined {
+  return aliveUs ?? (hasLateCommand ? connectedUs : undefined);
 }
 
 export function mayBeMeant({ meaning }: HoldFacts): boolean {

@@ -8,6 +8,7 @@ import type { ExpiredEvent } from '../../model/events.js';
 import { withoutNames } from '../../model/revealed.js';
 import type { StoreState } from '../state.js';
 import {
+  aliveUsOf,
   cameBack,
   causeOf,
   failoverOf,
@@ -93,11 +94,12 @@ function countOutcome(state: StoreState, hold: UnreleasedHold): void {
   // Do not count a likely loss for keys that may be ordinary data. A cache entry that is deleted just after its expiry
   // looks like a late release, and must not raise an alert.
   const isLikely = outcome === 'likely_lost' && (facts.hadHolder || !state.policies.mayBeData(resource));
-  if (isLikely && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
+  const seemsAlive = outcome === 'expired' && facts.connectedUs !== undefined;
+  if ((isLikely || seemsAlive) && isFirst(hold, 'likely_lost')) metrics.countLikelyLost(resource);
   if (outcome === 'dropped' || outcome === 'removed') countUnknownEnd(state, hold);
   // Count an overrun (the holder was alive after the expiry) even if the hold also counts as lost, so that the count
   // does not depend on the order of the evidence.
-  if (facts.aliveUs !== undefined && isFirst(hold, 'overrun')) metrics.countOverruns(resource, 1);
+  if (aliveUsOf(facts) !== undefined && isFirst(hold, 'overrun')) metrics.countOverruns(resource, 1);
 }
 
 function countUnknownEnd({ metrics }: StoreState, hold: UnreleasedHold): void {
@@ -129,7 +131,7 @@ function countExpiry(state: StoreState, hold: UnreleasedHold, expiry: ExpiredEve
 
 function countHoldTime(state: StoreState, hold: UnreleasedHold, { late, released }: HoldEvidence): void {
   const { metrics, policies, coverage, leaseUse, clock } = state;
-  const isAlive = cameBack(hold.facts) || hold.facts.aliveUs !== undefined;
+  const isAlive = cameBack(hold.facts) || (hold.facts.aliveUs ?? hold.facts.connectedUs) !== undefined;
   // Do not record the hold time at a late command other than a release, because the release may still follow and show a
   // longer hold.
   const end = released ?? (isAlive && !late ? hold.length?.until : undefined);
@@ -156,7 +158,8 @@ function updateFinding(state: StoreState, hold: UnreleasedHold, evidence: HoldEv
     findingLog.write(finding, clock.monoMs());
   } else if (before) {
     const finding = findings.amend(before.id, fields) ?? { ...before, ...fields };
-    if (outcome === 'overrun' && evidence.facts?.aliveUs !== undefined)
+    const isSignOfLife = (evidence.facts?.aliveUs ?? evidence.facts?.connectedUs) !== undefined;
+    if (isSignOfLife && (outcome === 'overrun' || outcome === 'expired'))
       findingLog.write(finding, clock.monoMs());
   }
 }
@@ -164,12 +167,13 @@ function updateFinding(state: StoreState, hold: UnreleasedHold, evidence: HoldEv
 function detailsOf({ facts, details }: UnreleasedHold): Partial<ShownFinding> {
   const { isLibraryGuessed, ...others } = details;
   const [cause, failover] = [causeOf(facts), failoverOf(facts)];
-  const { aliveUs } = facts;
+  const aliveUs = aliveUsOf(facts);
   return {
     ...others,
     ...(isLibraryGuessed && details.library !== null && { isLibraryGuessed }),
     ...(cause && { cause }),
     ...(failover && { failover }),
+    ...(facts.connectedUs !== undefined && { holderSeemedAlive: true }),
     ...(aliveUs !== undefined &&
       !isProvenByCommand(facts) && { holderSeenAlive: true, holderAliveUs: aliveUs }),
   };

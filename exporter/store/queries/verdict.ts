@@ -6,7 +6,7 @@ import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
 import { hadOtherHolder } from '../../findings/damage.js';
 import { firstToRead } from '../../findings/first-to-read.js';
-import { isGivenUp, judgeFinding, kindRank } from '../../findings/kinds.js';
+import { isGivenUp, judgeFinding, kindRank, restsOnConnections } from '../../findings/kinds.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy } from '../../model/basics.js';
@@ -292,6 +292,7 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
 
 function codeOf(finding: ShownFinding): ReasonCode {
   const { answer } = judgeFinding(finding);
+  if (restsOnConnections(finding)) return 'likely_lost';
   const own = VERDICT_COUNTERS.find((one) => one.code === finding.kind && one.answer === answer);
   if (own) return own.code;
   if (answer === 'unsafe') return 'lost';

@@ -2,8 +2,8 @@
 // from our lock client, which reports it over HTTP or writes a "note" to Redis, or from observing Redis by
 // change notifications and MONITOR (the "trace"). A finding is one detected incident.
 
-import type { ResourcePolicy } from '../../config/policy.js';
-import { isGivenUp } from '../../findings/kinds.js';
+import { isOverrunsOnly, type ResourcePolicy } from '../../config/policy.js';
+import { isGivenUp, restsOnConnections } from '../../findings/kinds.js';
 import { type FindingPaging, isExcused, type ShownFinding } from '../../findings/shown-finding.js';
 import { libraryById } from '../../libraries/all.js';
 import { lateHolderSigns } from '../../libraries/late-holder.js';
@@ -205,6 +205,8 @@ export function judgeFindingPaging(
   if (alert || muted) return muted ? { pages: false, text: muted } : { pages: true, text: alert ?? '' };
   if (isExcused(finding))
     return { pages: false, text: 'a person freed the lock, and notified this exporter' };
+  if (restsOnConnections(finding))
+    return { pages: false, text: 'open connections alone open the ticket RedisLockLikelyLost' };
   if (finding.kind !== 'expired' || finding.certain === false || finding.cause)
     return { pages: false, text: 'no loss is proven' };
   if (facts.policy.kind === 'unknown' && !facts.wasMutex) return { pages: false, text: whyUnknown(facts) };
@@ -229,8 +231,8 @@ export function alertOf(finding: ShownFinding): LossAlert | undefined {
 }
 
 function pagesOnExpiries(record: ResourceRecord | undefined, { policy, isListed }: PolicyFacts): boolean {
-  const { kind, pageOn } = policy;
-  const separatesOverruns = pageOn === 'overruns' || record?.sources?.includes('trace');
+  const { kind } = policy;
+  const separatesOverruns = isOverrunsOnly(policy) || record?.sources?.includes('trace');
   return isListed && (kind === 'mutex' || kind === 'try') && !separatesOverruns;
 }
 

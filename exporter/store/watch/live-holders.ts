@@ -22,7 +22,7 @@ interface Sources {
    * Checks whether the holder is still connected to Redis. Undefined if connections can prove nothing about this
    * holder.
    */
-  readonly connections?: Pick<OpenConnections, 'ask'> | undefined;
+  readonly connections?: Pick<OpenConnections, 'ask' | 'pages'> | undefined;
   /**
    * Whether the exporter is looking in MONITOR for a late command of this holder, and would recognise it by its lock
    * token.
@@ -34,6 +34,8 @@ interface Sources {
 interface SignOfLife {
   readonly aliveUs: number;
   readonly isWeak: () => boolean;
+  /** The sign is only enough for a ticket. */
+  readonly isGuess?: boolean;
 }
 
 /**
@@ -99,8 +101,10 @@ export class LiveHolders {
     connections?.ask(expiry.lastWrite, (evidence) => {
       if (hold.facts.aliveUs !== undefined) return;
       this.#unreleased.add(hold, { details: { connections: evidence } });
-      if (evidence === 'open')
-        this.#seenAlive(hold, { aliveUs: hold.endUs + CLOSING_MS * US_PER_MS, isWeak: awaitsToken });
+      // A sign from the holder's process that is already waiting is the better one.
+      if (evidence !== 'open' || this.#weakSigns.has(hold)) return;
+      const aliveUs = hold.endUs + CLOSING_MS * US_PER_MS;
+      this.#seenAlive(hold, { aliveUs, isWeak: awaitsToken, isGuess: !connections.pages });
     });
   }
 
@@ -131,10 +135,11 @@ export class LiveHolders {
   }
 
   #seenAlive(hold: UnreleasedHold, sign: SignOfLife): void {
-    const { aliveUs, isWeak } = sign;
+    const { aliveUs, isWeak, isGuess } = sign;
     this.#weakSigns.delete(hold);
     if (hold.facts.aliveUs !== undefined) return;
-    if (hold.facts.hasLateCommand || !isWeak()) this.#unreleased.add(hold, { facts: { aliveUs } });
+    const facts = isGuess ? { connectedUs: aliveUs } : { aliveUs };
+    if (hold.facts.hasLateCommand || !isWeak()) this.#unreleased.add(hold, { facts });
     else if (hold.length === undefined) this.#weakSigns.set(hold, sign);
   }
 }

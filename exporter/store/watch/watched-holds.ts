@@ -48,7 +48,7 @@ export class WatchedHolds {
     if (!hadWrongToken) events.observed.learn(event);
     this.liveHolders.changeRead(event);
     const connections = this.#connectionsFor(event);
-    if (connections?.state === 'ok') metrics.countOverruns(resource, 0);
+    if (connections?.state === 'ok' && connections.pages) metrics.countOverruns(resource, 0);
     // Create the counter of failover losses in advance. A new counter stays at 0 for `--first-increment-hold`, which
     // would delay the page after a failover. Do so only with MONITOR, because a `lost_total` of 0 suggests that the
     // exporter can detect holders that outlive their lock.
@@ -81,7 +81,7 @@ export class WatchedHolds {
     if (connections === undefined) return;
     this.#afterNote(expiry, connections).ask(expiry.lastWrite, (evidence) => {
       if (evidence === 'open' && isUnexplained())
-        this.#expired(expiry, trace, { ask: (_, answer) => answer(evidence) });
+        this.#expired(expiry, trace, { pages: connections.pages, ask: (_, answer) => answer(evidence) });
     });
   }
 
@@ -89,10 +89,11 @@ export class WatchedHolds {
    * Wraps the connection check so that its result waits for any loss report that our lock client has written to Redis
    * (a "note"). Otherwise one loss could raise two alerts.
    */
-  #afterNote(expiry: ExpiredEvent, connections: OpenConnections): Pick<OpenConnections, 'ask'> {
+  #afterNote(expiry: ExpiredEvent, connections: OpenConnections): Pick<OpenConnections, 'ask' | 'pages'> {
     const { state, events } = this.#context;
     if (expiry.reports !== 'yes' || state.sampling?.notes?.state !== 'ok') return connections;
     return {
+      pages: connections.pages,
       ask: (lastWrite, answer) =>
         connections.ask(lastWrite, (evidence) =>
           events.marked.afterReport(expiry, () => answer(evidence), { awaitsNote: true }),
@@ -100,7 +101,11 @@ export class WatchedHolds {
     };
   }
 
-  #expired(expiry: ExpiredEvent, trace: TraceAnswer, connections?: Pick<OpenConnections, 'ask'>): void {
+  #expired(
+    expiry: ExpiredEvent,
+    trace: TraceAnswer,
+    connections?: Pick<OpenConnections, 'ask' | 'pages'>,
+  ): void {
     const unfollowed = trace.isUnfollowed ? 'unfollowed' : undefined;
     const { events, state } = this.#context;
     const hold = events.unreleased.addExpiry(expiry, trace.isFollowed ? 'awaited' : unfollowed);

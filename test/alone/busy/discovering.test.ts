@@ -117,7 +117,7 @@ it('a settings reload assigns teams to discovered resources by name or pattern, 
   expect(exporter.process.stdout.text().match(/every change of a lock is seen/g)).toHaveLength(1);
   expect(parse(await page('/locks.yml')).stores[0]).toMatchObject({
     team: 'platform',
-    resources: { order: { 'page-on': 'overruns', team: 'shop' }, 'set*': { team: 'billing' } },
+    resources: { order: { kind: 'mutex', team: 'shop' }, 'set*': { team: 'billing' } },
   });
 });
 

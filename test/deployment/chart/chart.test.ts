@@ -129,6 +129,13 @@ describe('the exporter of the chart', () => {
     },
   );
 
+  it('passes watchConnections: ticket on, without turning it into a page', async () => {
+    const objects = await render({ watchConnections: 'ticket' });
+    expect(readSettings(podOf(objects), objects)).toMatchObject({
+      config: { settings: { watchConnections: 'ticket' } },
+    });
+  });
+
   it('expects events from lock clients only if clients.tokenSecret is set', async () => {
     const eventsOf = async (values: object) => {
       const objects = await render(values);

@@ -244,9 +244,7 @@ it.concurrent('FLUSHALL counts every held lock as lost; a frozen Redis sets redi
 });
 
 it.concurrent('an expired Redisson lock counts only as an expiry if its holder was killed, and as an overrun if its holder later takes another lock', async () => {
-  const site = await startSite(
-    'locks-of: [redisson]\nkey-pattern: ["order:*"]\nresources:\n  order: { page-on: overruns }',
-  );
+  const site = await startSite('locks-of: [redisson]\nkey-pattern: ["order:*"]\nresources:\n  order: {}');
   await counted(site, 'watching', { reason: 'ok' });
   const redis = site.server.client();
   /** Writes a lock as Redisson does. To Redis, a killed process is one whose id is never written again. */

@@ -180,11 +180,7 @@ describe('the ACL permissions in docs/reference/redis-rights.md', () => {
     const state = { mode: 'always', reason: 'ok' };
     await waitFor(() => exporter.value('redis_lock_tracing', state), { what: 'the trace' });
     await expect.poll(() => exporter.process.stdout.text()).toContain('connections are watched');
-    // The test's own clients all come from loopback.
-    const warnings = exporter.process.stdout.lines.filter(
-      (line) => line.includes('"level":"warn"') && !line.includes('all clients of Redis have one address'),
-    );
-    expect(warnings).toEqual([]);
+    expect(exporter.process.stdout.lines.filter((line) => line.includes('"level":"warn"'))).toEqual([]);
   });
 
   it('are enough for --watch-connections on a standalone server', async () => {

@@ -101,7 +101,7 @@ describe('docker-compose.yml', () => {
     const { environment = {} } = compose.services['exporter-own-redis'] ?? {};
     const reading = readAsExporter([], withDefaults(environment));
     expect(reading).toMatchObject({
-      config: { settings: { discover: true, watchConnections: true, revealKeys: false } },
+      config: { settings: { discover: true, watchConnections: 'ticket', revealKeys: false } },
     });
   });
 

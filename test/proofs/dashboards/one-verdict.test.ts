@@ -147,7 +147,20 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     tile: 'Not known: a Redis is not read',
     pages: ['RedisDown'],
   },
-  'three expiries': { ...EXPIRED, pages: ['LocksExpired'] },
+  'three expiries': { ...EXPIRED, policy: 'hold-limit: 2h' },
+  'three expiries with page-on: expiries': {
+    ...EXPIRED,
+    policy: 'page-on: expiries',
+    pages: ['LocksExpired'],
+  },
+  'an expiry with only open connections as evidence': {
+    config: 'watch-connections: ticket',
+    once: (bench) => take(bench, 4000),
+    answer: 'unknown',
+    tile: 'Not known: a loss is likely',
+    webUi: 'probably lost its lock',
+    tickets: ['LikelyLost'],
+  },
   'expiries of a leader': { policy: 'kind: leader', ...EXPIRED },
   'expiries of a lock that was never seen released': { policy: 'kind: unknown', ...EXPIRED },
   'expiries of a cron job': {
@@ -348,6 +361,7 @@ const withClients =
 
 it.each<[string, Partial<Situation>, string | undefined]>([
   ['stable client connections', { config: CONNECTIONS }, 'Overrun'],
+  ['--watch-connections=ticket', { config: 'watch-connections: ticket' }, undefined],
   ['no --watch-connections', {}, undefined],
   ['page: false', { config: CONNECTIONS, policy: 'page: false' }, undefined],
   ['a leader', { config: CONNECTIONS, policy: 'kind: leader' }, undefined],

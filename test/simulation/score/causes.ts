@@ -69,7 +69,7 @@ export function hasCause(
  * connections open, and no token of a late holder would be traced.
  */
 export function isMisledByProxy({ alert, fromMs }: Firing, app: Application, world: World): boolean {
-  const minutes = alert === 'RedisLockOverrun' ? 5 : alert === 'RedisLockHoldNearLease' ? 30 : 0;
+  const minutes = alert === 'RedisLockLikelyLost' ? 5 : alert === 'RedisLockHoldNearLease' ? 30 : 0;
   const isUntraced = noToken(app, fromMs, world) || noMonitor(app, fromMs, world);
   if (minutes === 0 || app.scenario.connections !== 'proxy' || !isUntraced) return false;
   return app.truth.holds.some(

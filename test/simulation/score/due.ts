@@ -16,6 +16,7 @@ export type Due<Owed> =
 const SIGN_OF_LIFE_MS = 30 * SECOND;
 /** A connection that closes this soon after an expiry may be that of a holder who died just before. */
 const CLOSING_MS = 2 * SECOND;
+const NONE_CLOSED = 'no connection closed, so the holder has probably not exited';
 /** No healthy hold of any world takes `mostMs`. */
 const HANG = { leastMs: MINUTE, timesUsual: 10, mostMs: 6 * MINUTE, alertMs: 150 * SECOND };
 
@@ -34,7 +35,11 @@ export function dueForLoss(
   if (lateSign === 'token' && hold.back !== undefined && trace !== 'never')
     return { owed: 'page', because: 'the holder came back with its token' };
   const because = end?.how === 'expired' ? signOfLife(recording, app, hold) : undefined;
-  if (because) return { owed: 'page', because };
+  const isKnownByConnection =
+    trace !== 'never' && hold.back?.on === hold.grantedOn && !CONNECTION_KINDS[connections].isShared;
+  // Redis cannot show whether a proxy keeps the connections open, so they alone are no reason for a page.
+  if (because)
+    return { owed: because === NONE_CLOSED && !isKnownByConnection ? 'page or ticket' : 'page', because };
   if (trace === 'never') return { apart: 'Redis refuses MONITOR, and the holder could have exited' };
   if (done?.how === 'killed' && hold.back === undefined)
     return { apart: 'the holder was killed before it came back' };
@@ -61,7 +66,7 @@ function signOfLife(
   // A proxy keeps the connections of a dead holder open.
   if (scenario.connections === 'proxy') return undefined;
   const hasAnyClosed = closings.some((atMs) => atMs >= renewedMs - SECOND && atMs <= endMs + CLOSING_MS);
-  return hasAnyClosed ? undefined : 'no connection closed, so the holder cannot have exited';
+  return hasAnyClosed ? undefined : NONE_CLOSED;
 }
 
 /** Whether a hold blocks its key for far longer than its work would take. */

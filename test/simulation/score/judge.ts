@@ -58,9 +58,10 @@ class Judge {
     const { apps, world } = this.#recording;
     const { alert, pages, resource, fromMs, untilMs } = firing;
     const app = apps.find((one) => isResourceOf(one, resource));
-    if (hasCause(firing, app ? [app] : resource === undefined ? apps : [], world)) return;
+    const concerned = app ? [app] : resource === undefined ? apps : [];
+    if (hasCause(firing, concerned, world)) return;
     const hold = app && suspectOf(app, fromMs);
-    const isMisled = app !== undefined && isMisledByProxy(firing, app, world);
+    const isMisled = concerned.some((one) => isMisledByProxy(firing, one, world));
     const [count, check] = pages
       ? (['false pages', 'false page'] as const)
       : (['needless tickets', 'needless ticket'] as const);
@@ -91,8 +92,7 @@ class Judge {
     this.#judgePromise(app, hold);
     const due = dueForLoss(this.#recording, app, hold);
     const hasTicket =
-      account.findings.some(({ kind }) => kind === 'likely_lost') &&
-      this.#fires(app, alertsForLoss('ticket'), span);
+      account.findings.some(({ isLikely }) => isLikely) && this.#fires(app, alertsForLoss('ticket'), span);
     if (hasTicket) add(this.#tally, 'losses with a ticket');
     else add(this.#tally, due.apart === undefined ? 'losses missed' : `losses apart: ${due.apart}`);
     if (due.apart !== undefined || (due.owed === 'page or ticket' && hasTicket)) return;

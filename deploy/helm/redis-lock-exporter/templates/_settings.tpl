@@ -50,7 +50,7 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- with include "rle.finalScrapeWait" . }}{{ $_ = set $settings "final-scrape-wait" (printf "%ss" .) }}{{ end -}}
 {{- if .Values.revealKeys }}{{ $_ = set $settings "reveal-keys" true }}{{ end -}}
 {{- if and .Values.discover (eq $role "exporter") }}{{ $_ = set $settings "discover" true }}{{ end -}}
-{{- if and .Values.watchConnections (eq $role "exporter") }}{{ $_ = set $settings "watch-connections" true }}{{ end -}}
+{{- if and .Values.watchConnections (eq $role "exporter") }}{{ $_ = set $settings "watch-connections" .Values.watchConnections }}{{ end -}}
 {{- if not (.Values.redis.urlSecret).name }}{{ $_ = set $settings "redis-url" .Values.redis.url }}{{ end -}}
 {{- with .Values.redis.user }}{{ $_ = set $settings "redis-user" . }}{{ end -}}
 {{- if .Values.redis.passwordSecret.name }}{{ $_ = set $settings "redis-password-file" "/etc/redis-lock/redis-password" }}{{ end -}}

@@ -209,7 +209,7 @@ it('discover prints a complete settings file: the Redis URL without its password
   expect(settingsOf(['--config=c'], text)).toMatchObject({
     redisUrl: { address: { port: server.port }, db: 2, user: 'app', password: undefined },
     discover: true,
-    watchConnections: true,
+    watchConnections: 'ticket',
     revealKeys: false,
   });
 });

@@ -63,6 +63,7 @@ describe('the JSON API and its reference documentation', () => {
     // These fields need servers or histories of their own, and have their own tests.
     const {
       connections: _,
+      holderSeemedAlive: _seemed,
       failover: _failover,
       isLibraryGuessed: _guess,
       hasRestarted: _restarted,

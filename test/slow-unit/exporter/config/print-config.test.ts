@@ -37,7 +37,7 @@ const COMMANDS = [
   '--sample-mode=off',
   '--watch-limit=500 --watch-all-keys --watch-notifications --watch-connections',
   '--sample-schedule=*/5+*+*+*+*+* --sample-duty=0.07% --sample-commands=plain --sample-max-keys=1000',
-  '--trace=auto',
+  '--trace=auto --watch-connections=ticket',
   '--trace=auto --trace-budget=1MB',
   '--trace=after-expiry --trace-accept-risk --trace-budget=1536kB --trace-window=90500ms --trace-share=2.9%',
   '--metrics-listen=[::]:9000 --local-listen=unix:/run/locks.sock --max-connections=10',

@@ -40,11 +40,14 @@ describe('an expired lock whose holder’s connection stays open', () => {
     expect(await total('lost_total')).toBe(1);
   });
 
-  it('counts in overruns_total (a lease that a live holder outlasted) with --trace off', async () => {
-    const { send, pass, total } = await knownShop(...NO_TRACE);
+  it.each([
+    ['likely_lost_total', [], 0],
+    ['overruns_total', ['--watch-connections'], 1],
+  ])('counts in %s with --trace off and the flags %j', async (counter, flags, paging) => {
+    const { send, pass, total, pages } = await knownShop(...NO_TRACE, ...flags);
     send('SET', 'lock:order:0', TOKEN, 'NX', 'PX', `${LEASE_MS}`);
     await pass(15 * SECOND);
-    expect(await total('overruns_total')).toBe(1);
+    expect([await total(counter), await pages()]).toEqual([1, paging]);
   });
 });
 

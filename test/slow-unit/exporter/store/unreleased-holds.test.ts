@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { judgeFinding } from '../../../../exporter/findings/kinds.js';
+import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { Conclusion, TracedHold } from '../../../../exporter/inference/trace/events.js';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import type { StreamMode } from '../../../../exporter/model/traced-events.js';
@@ -335,4 +337,46 @@ it('counts a loss once when a failover is noticed after its proof, and a report 
   expect(await judge(['only sender', 'lapse', 'missing', 'report'], 'always')).toMatchObject([
     { kind: 'lost' },
   ]);
+});
+
+describe('an expiry while all connections stay open, if those alone do not page,', () => {
+  type Bench = ReturnType<typeof makeStore>;
+  const comesBack = (proof: string) => (bench: Bench) =>
+    bench.conclude({ kind: 'lost', by: 'release', ...BACK, proof } as Conclusion, 'always');
+  const report = { key: LOCK.key, holder: undefined, holdMs: 1500, leaseMs: 1000 };
+
+  it.each<[string, (bench: Bench) => unknown, string]>([
+    ['nothing', () => {}, 'open connections alone open the ticket RedisLockLikelyLost'],
+    ['its token', comesBack('token'), 'RedisLockLost'],
+    ['a command on its connection', comesBack('connection'), 'RedisLockOverrun'],
+    ['a sign of its process', ({ store }) => applySeen(store, SIGN_OF_LIFE), 'RedisLockOverrun'],
+    ['a report', ({ store }) => store.reportedLosses.add(report), 'RedisLockLost'],
+  ])('counts as one probable loss, and with %s afterwards gives: $2', async (_, prove, text) => {
+    const bench = makeStore({ config: 'resources: { order: {} }' });
+    const { store, sources, answers, metrics, clock } = bench;
+    const ask = (_: unknown, answer: (evidence: string) => void) => answer('open');
+    sources.connections = { state: 'ok', pages: false, ask };
+    for (const ms of [-900, -600, -300]) {
+      applySeen(store, watched(ms, ACQUIRED));
+      applySeen(
+        store,
+        watched(ms + 100, { kind: 'release', outcome: 'released', holdMs: 100, peakUse: 0.1 }),
+      );
+    }
+    for (const event of EXPIRY) applySeen(store, event);
+    await clock.advance(1500);
+    store.reportedLosses.stopWaiting();
+    prove(bench);
+    const series = [...(await readSeries(metrics))];
+    const total = (name: RegExp) =>
+      series.reduce((sum, [one, value]) => sum + (name.test(one) ? value : 0), 0);
+    const pages = text.startsWith('RedisLock');
+    expect([total(/_likely_lost_total/), total(/lock_(lost|overruns)_total/) > 0]).toEqual([1, pages]);
+    expect(answers.findings().findings.map(({ id }) => answers.finding(id)?.paging)).toEqual([
+      { pages, text },
+    ]);
+    expect(judgeFinding(answers.findings().findings[0] as ShownFinding).answer).toBe(
+      pages ? 'unsafe' : 'unknown',
+    );
+  });
 });

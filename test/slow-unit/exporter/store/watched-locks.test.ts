@@ -46,13 +46,9 @@ it('the timeline lists a release before the next grant, even if the first grant 
 
 describe('the finding for an expired lock of another library', () => {
   it.each([
-    ['{ kind: mutex, page-on: overruns }', true, { pages: true, text: 'RedisLockOverrun' }],
-    [
-      '{ kind: mutex, page-on: overruns }',
-      false,
-      { pages: false, text: expect.stringContaining('not seen alive') },
-    ],
-    ['{ kind: mutex }', false, { pages: false, text: expect.stringContaining('three expiries') }],
+    ['{ kind: mutex }', true, { pages: true, text: 'RedisLockOverrun' }],
+    ['{ hold-limit: 2h }', false, { pages: false, text: expect.stringContaining('not seen alive') }],
+    ['{ page-on: expiries }', false, { pages: false, text: expect.stringContaining('three expiries') }],
     ['{ kind: mutex, page: false }', true, { pages: false, text: expect.stringContaining('page: false') }],
     ['{ kind: leader }', true, { pages: false, text: expect.stringContaining('kind: mutex') }],
   ])(

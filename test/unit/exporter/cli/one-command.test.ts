@@ -27,13 +27,21 @@ describe('a Redis address as a positional argument', () => {
     ['valkey+cluster://a:1,b:2', 'redis+cluster://a:1,b:2'],
     ['unix:/run/redis.sock', 'unix:/run/redis.sock?db=0'],
   ])(
-    '%s sets the Redis URL, and turns on --discover, --watch-connections and --reveal-keys',
+    '%s sets the Redis URL, and turns on --discover, --watch-connections=ticket and --reveal-keys',
     (address, url) => {
       const settings = settingsOf([address], { env: { REDIS_URL: 'redis://other' } });
       expect(writeRedisTarget(settings.redisUrl)).toBe(url);
-      expect(settings).toMatchObject({ discover: true, watchConnections: true, revealKeys: true });
+      expect(settings).toMatchObject({ discover: true, watchConnections: 'ticket', revealKeys: true });
     },
   );
+
+  it.each([
+    [['--watch-connections'], {}],
+    [[], { env: { REDIS_LOCK_WATCH_CONNECTIONS: 'true' } }],
+    [['--config=c'], { file: 'watch-connections: true' }],
+  ])('pages for open connections with the flags %j and the settings %j', (flags, around) => {
+    expect(settingsOf(['redis://cache', ...flags], around).watchConnections).toBe(true);
+  });
 
   it('differs from --redis-url, which leaves --discover, --watch-connections and --reveal-keys off', () => {
     const settings = settingsOf(['--redis-url', 'redis://cache']);
@@ -84,7 +92,7 @@ describe('the exporter’s startup output', () => {
     const { out } = await runCli(['cache:6379'], { start, width: 80 });
     expect(out.split('\n')).toEqual([
       'Open http://127.0.0.1:9723/ to see your locks, and whether a loss would page. Prometheus scrapes port 9722.',
-      'The address on the command line stands for --redis-url --discover --watch-connections --reveal-keys.',
+      'The address on the command line stands for --redis-url --discover --watch-connections=ticket --reveal-keys.',
       'Cannot read cache:6379: connect ECONNREFUSED; check the address, and that Redis runs. Trying again.',
       'Found order (Redisson).',
       'Found upload (no known library).',

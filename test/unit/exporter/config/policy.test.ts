@@ -23,7 +23,7 @@ describe('the "resources" section of the settings file', () => {
         page: true,
         expiry: 'required',
         events: 'expected',
-        pageOn: 'expiries',
+        pageOn: undefined,
         intervalMs: 90_000_000,
       },
       stock: {
@@ -31,7 +31,7 @@ describe('the "resources" section of the settings file', () => {
         page: false,
         expiry: 'optional',
         events: 'expected',
-        pageOn: 'expiries',
+        pageOn: undefined,
         intervalMs: undefined,
       },
       bull: {

@@ -65,6 +65,7 @@ async function bench() {
   } as unknown as SampledNode;
   const warnings: unknown[] = [];
   const watch = new ConnectionWatch({
+    pages: true,
     clock,
     deployment: {
       knownNodes: async () => ({

@@ -35,6 +35,18 @@ describe('the policy of a resource in redis_lock_resource_info', () => {
     expect(await infos(metricsWithPolicies())).toEqual(NIGHTLY_SERIES);
   });
 
+  it.each([
+    ['mutex', undefined, 1],
+    ['mutex', 'expiries', undefined],
+    ['unknown', undefined, undefined],
+    ['unknown', 'overruns', 1],
+  ] as const)('with kind %s and page-on %s gives overruns_only the value %s', async (kind, pageOn, value) => {
+    const byResource = new Map([['job', { ...DEFAULT_POLICY, kind, pageOn }]]);
+    const metrics = makeMetrics({ store: 'shop', policies: { byResource, byDefault: DEFAULT_POLICY } });
+    const series = await readSeries(metrics);
+    expect(series.get('redis_lock_resource_overruns_only{store="shop",resource="job"}')).toBe(value);
+  });
+
   it('is the default policy, published once, for an unconfigured resource first seen in an event or a sample', async () => {
     const byEvent = metricsWithPolicies();
     const [release] = EXAMPLE_EVENTS.release;

@@ -10,9 +10,10 @@ type Facts = Omit<Parameters<typeof judgePaging>[1], 'lateHolders'> & StoreFacts
 type Connections = NonNullable<Facts['connections']>;
 type Case = Partial<Facts> & { record?: Partial<ResourceRecord> };
 
-const POLICY = { ...DEFAULT_POLICY, pageOn: 'overruns' } as const;
+const POLICY = DEFAULT_POLICY;
 const CALM: Connections = {
   state: 'ok',
+  pages: true,
   idleTimeoutMs: undefined,
   hasOneAddress: false,
   stableShare: () => 1,
@@ -50,6 +51,24 @@ it.each<[string, Case, string, RegExp]>([
   ['stable connections', {}, 'yes ok', /stay open, as they did 100% of the time$/],
   ['all connections from one address', connected({ hasOneAddress: true }), 'yes ok', /may be a proxy/],
   ['connection churn', connected({ stableShare: () => 0.4 }), 'at_times churn', /40% .*--trace auto/],
+  [
+    '--watch-connections=ticket',
+    connected({ pages: false }),
+    'no settings',
+    /^it opens a ticket.*add --watch-connections/,
+  ],
+  [
+    '--watch-connections=ticket and churn',
+    connected({ pages: false, stableShare: () => 0.4 }),
+    'no churn',
+    /40%/,
+  ],
+  [
+    '--watch-connections=ticket and Redisson',
+    { ...connected({ pages: false }), record: { library: 'redisson' } },
+    'yes ok',
+    /again$/,
+  ],
   ['constant connection churn', connected({ stableShare: () => 0 }), 'no churn', /0% .*--trace auto/],
   ['no ACL permission for CLIENT LIST', connected({ state: 'refused' }), 'no refused', /\+client\|list/],
   ['a replica', connected({ state: 'replica' }), 'no replica', /master/],
@@ -94,7 +113,12 @@ it.each<[string, Case, string, RegExp]>([
     'at_times settings',
     /late token.*kind: mutex/,
   ],
-  ['page-on: expiries', { policy: DEFAULT_POLICY, connections: undefined }, 'no needs_trace', /^only three/],
+  [
+    'page-on: expiries',
+    { policy: { ...POLICY, pageOn: 'expiries' }, connections: undefined },
+    'no needs_trace',
+    /^only three/,
+  ],
   ['a lock client', { record: { sources: ['client'] }, isListed: false }, 'yes ok', /reports/],
   [
     'Redisson',

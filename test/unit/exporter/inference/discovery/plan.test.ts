@@ -188,8 +188,8 @@ it('discovery’s settings file gives each resource the kind that matches its ob
     story.set('scheduler', UUID, 15_000);
   }
   expect(Object.fromEntries(story.file().policies)).toMatchObject({
-    order: { kind: 'mutex', pageOn: 'overruns' },
-    mail: { kind: 'unknown', pageOn: 'expiries' },
+    order: { kind: 'mutex', pageOn: undefined },
+    mail: { kind: 'unknown', pageOn: undefined },
     scheduler: { kind: 'leader' },
   });
 });
