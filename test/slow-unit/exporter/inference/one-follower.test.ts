@@ -136,7 +136,7 @@ describe('the exporter with both change notifications and MONITOR', () => {
 
 describe('the exporter with both change notifications and a lock client’s events', () => {
   async function shop() {
-    const world = await busyShop();
+    const world = await busyShop('--watch-connections');
     const take = world.pod('a', 'heard');
     const stop = world.every(10, (n) => take(`lock:order:${n}`, 100));
     await world.pass(15 * SECOND);
