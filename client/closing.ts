@@ -37,7 +37,7 @@ export async function closeClient(context: ClientContext, limits: Required<Close
       remedy: 'End the work and release the lease.',
     });
     for (const hold of ending) if (!hold.isSettled) hold.stopWork(reason);
-    await withinTime(holds.whenGone(ending), timeoutMs, clock);
+    if (timeoutMs > 0) await withinTime(holds.whenGone(ending), timeoutMs, clock);
     const running = holds.list().filter(({ isSettled }) => !isSettled).length;
     if (running === 0) {
       await endClient(context, timeoutMs);

@@ -6,7 +6,7 @@ import {
 } from '../../../client/index.js';
 import { EventLog } from '../../unit/client/lock-bench.js';
 
-const open: { client: LockClient; disconnect: () => void }[] = [];
+const open: { client: LockClient; disconnect: () => void; timeoutMs: number }[] = [];
 
 /** A lock client on a real Redis, with a log of its events. Closed by {@link closeClients}. */
 export function realClient(
@@ -16,14 +16,15 @@ export function realClient(
   const { redis, disconnect } = 'redis' in at ? { ...at, disconnect: () => {} } : connectTo(at.port, options);
   const log = new EventLog();
   const client = new LockClient({ redis, emitter: log, onWarning: () => {}, ...options });
-  open.push({ client, disconnect });
+  // A test's clock would never reach the end of a wait for a lease that was left.
+  open.push({ client, disconnect, timeoutMs: options.clock ? 0 : 200 });
   return { client, redis, log };
 }
 
 /** Ends what {@link realClient} made. */
 export async function closeClients(): Promise<void> {
-  for (const { client, disconnect } of open.splice(0)) {
-    await client.close({ workMs: 0, timeoutMs: 200 });
+  for (const { client, disconnect, timeoutMs } of open.splice(0)) {
+    await client.close({ workMs: 0, timeoutMs });
     disconnect();
   }
 }
