@@ -85,7 +85,7 @@ const IPV6 = new RegExp(
 );
 /** Matches a segment that is all that the colons of a key leave of an IPv6 address. */
 const IPV6_SEGMENT = new RegExp(`^\\W*${IPV6_START}$`, 'i');
-const EMAIL = /.(?:@|%(?:25)?40)/;
+const EMAIL = /.(?:@|%(?:25)?40)[^@]*(?:\.|%2e)\p{L}/iu;
 /** Matches seven or more digits with the punctuation of a phone number, or the four numbers of an IPv4 address. */
 const PHONE_OR_IPV4 = /\d(?:[ ()._-]{0,2}\d){6}|(?<!\d)\d{1,3}([._-])\d{1,3}\1\d{1,3}\1\d/;
 const MAY_BE_PERSONAL = /[\d@]|^\W*f[cd]/i;

@@ -2,10 +2,12 @@ import { constants } from 'node:fs';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { isPersonal } from '../../contract/key-ids.js';
 import { parseJson } from '../../contract/text.js';
 import { workEndSchema } from '../../contract/wire/event.js';
 import { asRevealed, type Revealing } from '../model/revealed.js';
 import type { WholeFinding } from './list.js';
+import { resourcesOf } from './shown-finding.js';
 
 /**
  * Version of the format in which findings (detected incidents, such as lost locks) are saved in `--state-dir`. The
@@ -132,5 +134,7 @@ export function readFinding(line: string): WholeFinding | undefined {
 }
 
 export function writeFinding(finding: WholeFinding, revealing: Revealing): string {
-  return `${JSON.stringify(asRevealed(finding, revealing))}\n`;
+  // No such name is derived from a key, and those that 0.5 derived are replaced when its findings are restored.
+  const isChosen = resourcesOf(finding).some(isPersonal);
+  return `${JSON.stringify({ ...asRevealed(finding, revealing), ...(isChosen && { isResourceChosen: true }) })}\n`;
 }

@@ -38,6 +38,8 @@ const savedWatchSchema = z.object({
   /** Digest of the Redis address and database, so that the state of another Redis is not restored. */
   redis: z.string(),
   resources: z.array(resourceSchema),
+  /** Absent in the files of 0.5, whose resources may be named after personal data that the user did not choose. */
+  hasSafeNames: z.boolean().optional(),
   holds: z.array(savedHoldSchema),
   omittedHolds: count,
   /**
@@ -72,6 +74,7 @@ export class SavedWatch implements SavedWatchPort {
     return {
       redis: redisOf(state.settings),
       resources: saveResources(state),
+      hasSafeNames: true,
       holds: [],
       omittedHolds: 0,
       ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()].slice(-MAX_SAVED_FREED) }),
@@ -127,9 +130,13 @@ function saveResources({ settings, coverage, history, inference, clock }: StoreS
 
 function restoreResources({ coverage, clientNames }: StoreState, saved: Content): void {
   for (const { resource, ends, habits, counts, ...facts } of saved.resources) {
-    const record = Object.assign(coverage.of(clientNames.ofSaved(resource)), facts, {
-      earlierCounts: counts,
-    });
+    const record = Object.assign(
+      coverage.of(saved.hasSafeNames ? resource : clientNames.ofSaved(resource)),
+      facts,
+      {
+        earlierCounts: counts,
+      },
+    );
     Object.assign(record.ends, { released: ends.released, expired: ends.expired });
     if (habits) record.habits.restore(habits);
     else record.habits.inherit(ends);

@@ -218,10 +218,10 @@ export class StoreState {
   }
 
   /** Takes over a finding that an earlier run has saved. */
-  restoreFinding(saved: WholeFinding): void {
+  restoreFinding({ isResourceChosen, ...saved }: WholeFinding): void {
     const renamed = <T extends { readonly resource: string }>(one: T): T => ({
       ...one,
-      resource: this.clientNames.ofSaved(one.resource),
+      resource: isResourceChosen ? one.resource : this.clientNames.ofSaved(one.resource),
     });
     const publishedAs = saved.publishedAs?.map(renamed);
     const finding = { ...renamed(saved), ...(publishedAs && { publishedAs }) };

@@ -106,7 +106,7 @@ export interface HttpEmitter extends Emitter {
 
 /**
  * Sends the events of lock clients to an exporter. The emitter cannot affect a lock: it never throws after creation, is
- * awaited only after a loss, uses bounded memory, and does not keep the process alive. Dropped events are counted and
+ * awaited only after a loss or a failed call, uses bounded memory, and does not keep the process alive. Dropped events are counted and
  * reported to the exporter. It does not connect before the first event.
  *
  * Each lock client gets its own connection and its own sender id (`producer`), for each shard.

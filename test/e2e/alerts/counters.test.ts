@@ -89,7 +89,8 @@ describe.concurrent('the alert metrics of one real exporter with several concurr
     const redis = site.server.client();
     const [victim, leaver] = await Promise.all([site.holder(), site.holder()]);
     await clerk.ask({ op: 'acquire', key: 'lock:shelf:1', ...LONG });
-    await leaver.ask({ op: 'acquire', key: 'lock:shift:1', ...LONG });
+    const { hold } = await leaver.ask({ op: 'acquire', key: 'lock:shift:1', ...LONG });
+    await leaver.ask({ op: 'release', hold });
     await leaver.ask({ op: 'close' });
     expect(await clerk.ask({ op: 'acquire', key: 'lock:shift:1', ...LONG })).toMatchObject({ ok: true });
 

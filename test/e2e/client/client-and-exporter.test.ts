@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis, type RedisOptions } from 'ioredis';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createHttpEmitter, type Emitter, LockClient, lockId, noEmitter } from '../../../client/index.js';
+import { type Emitter, LockClient, lockId, noEmitter } from '../../../client/index.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { spawnChild } from '../../support/processes.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
@@ -31,7 +32,7 @@ async function start(...flags: string[]): Promise<ExporterProcess> {
 }
 
 const startSidecar = () => start('--redis-url', server.url, '--sample-mode', 'held');
-const emitterTo = ({ localUrl }: ExporterProcess) => createHttpEmitter({ app: 'shop', url: localUrl });
+const emitterTo = ({ localUrl }: ExporterProcess) => endingEmitter({ app: 'shop', url: localUrl });
 const read = async ({ localUrl }: ExporterProcess, path: string) =>
   (await fetch(`${localUrl}${path}`)).text();
 const untilShown = (exporter: ExporterProcess, path: string, text: string) =>

@@ -1,7 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
-import { createHttpEmitter, createLockConnection, LockClient, Redlock } from '../../../client/index.js';
+import { createLockConnection, LockClient, Redlock } from '../../../client/index.js';
 import { judgeFinding } from '../../../exporter/findings/kinds.js';
 import type { ShownFinding } from '../../../exporter/findings/shown-finding.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { startExporterProcess } from '../../support/exporter-process.js';
 import { startRedis } from '../../support/redis-server.js';
 import { waitFor } from '../../support/wait-for.js';
@@ -35,7 +36,7 @@ it('for each lock type, a forgotten release counts as one expiry, and its findin
   const redis = createLockConnection(servers[0].url);
   const masters = servers.map(({ url }) => createLockConnection(url));
   undo.push(...[redis, ...masters].map((one) => () => one.disconnect()));
-  const emitter = () => createHttpEmitter({ url: exporter.localUrl, app: 'jobs' });
+  const emitter = () => endingEmitter({ url: exporter.localUrl, app: 'jobs' });
   const clients = {
     locks: new LockClient({ redis, emitter: emitter(), onWarning() {} }),
     redlock: new Redlock({ masters, emitter: emitter(), onWarning() {} }),

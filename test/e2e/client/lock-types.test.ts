@@ -1,7 +1,9 @@
 // Runs again with other versions of Node.js.
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createHttpEmitter, LockClient, Redlock } from '../../../client/index.js';
+import { LockClient, Redlock } from '../../../client/index.js';
 import { runCommand } from '../../redis/exporter/cli/run-command.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
@@ -17,7 +19,7 @@ let redlock: Redlock;
 beforeAll(async () => {
   servers = await Promise.all([startRedis(), startRedis(), startRedis()]);
   exporter = await startExporterProcess(['--redis-url', servers[0].url, '--first-increment-hold', '0s']);
-  const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl });
+  const emitter = endingEmitter({ app: 'shop', url: exporter.localUrl });
   locks = new LockClient({ ...common, emitter, redis: servers[0].client() });
   silent = new LockClient({ ...common, redis: servers[0].client() });
   redlock = new Redlock({ ...common, emitter, masters: servers.map((server) => server.client()) });

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { createHttpEmitter, LockClient, ownerDigest } from '../../../client/index.js';
+import { LockClient, ownerDigest } from '../../../client/index.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { spawnNode } from '../../support/holder-process.js';
 import { httpGet } from '../../support/http.js';
@@ -55,7 +56,7 @@ it('the release command refuses while the holder still reports its hold, and nee
 it('for a read lock, the who command names each reader’s client, and the release command refuses each live reader', async () => {
   const key = 'lock:prices:1';
   const redis = server.client();
-  const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl });
+  const emitter = endingEmitter({ app: 'shop', url: exporter.localUrl });
   const locks = new LockClient({ redis, emitter, defaults: { leaseMs: 600_000 }, onWarning: () => {} });
   await Promise.all([locks.read.acquire(key), locks.read.acquire(key)]);
   await untilWho(key, /(holder +owner \w+\s+client +shop.*\s+){2}/);
@@ -71,7 +72,7 @@ it('the release command warns that a holder which reports to a sidecar may be al
   const redis = server.client();
   const locks = new LockClient({
     redis,
-    emitter: createHttpEmitter({ app: 'shop', url: sidecar.localUrl }),
+    emitter: endingEmitter({ app: 'shop', url: sidecar.localUrl }),
     onWarning() {},
   });
   const lease = await locks.acquire(key, { leaseMs: 600_000 });

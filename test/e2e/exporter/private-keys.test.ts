@@ -9,8 +9,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createHttpEmitter, LockClient, ownerDigest } from '../../../client/index.js';
+import { LockClient, ownerDigest } from '../../../client/index.js';
 import { lockId } from '../../../contract/lock-id.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-process.js';
 import { seededHex, seededRandom, seededUuid } from '../../support/ids.js';
 import { spawnChild } from '../../support/processes.js';
@@ -82,7 +83,7 @@ it.concurrent.for(
     const start = () => startExporterProcess([...address, ...flags, '--state-dir', dir.path]);
     let exporter = await start();
     const redis = server.client();
-    const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl, onWarning() {} });
+    const emitter = endingEmitter({ app: 'shop', url: exporter.localUrl, onWarning() {} });
     const locks = new LockClient({ redis, emitter, defaults: { leaseMs: LEASE_MS }, onWarning() {} });
     onTestFinished(async () => {
       await locks.close({ workMs: 0 });

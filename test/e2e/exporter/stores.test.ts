@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { createHttpEmitter, LockClient } from '../../../client/index.js';
+import { LockClient } from '../../../client/index.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { EXPORTER_BIN, startExporterProcess, sumOf } from '../../support/exporter-process.js';
 import { spawnChild } from '../../support/processes.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
@@ -91,7 +92,7 @@ it('an exporter with two stores keeps them apart in its metrics, API, web UI and
     ['shop', 0],
     ['mail', 2],
   ] as const) {
-    const emitter = createHttpEmitter({ url: exporter.localUrl, app: `${store}-app` });
+    const emitter = endingEmitter({ url: exporter.localUrl, app: `${store}-app` });
     const locks = new LockClient({ redis: server.client({ db }), store, emitter, onWarning: () => {} });
     undo.push(() => locks.close());
     await locks.acquire('lock:stock:1', { leaseMs: 600_000 });

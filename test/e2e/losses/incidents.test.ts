@@ -1,10 +1,12 @@
 // Which losses the exporters publish under the kind `incident`, with a real Redis and a real lock client.
+
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { createHttpEmitter, LockClient } from '../../../client/index.js';
+import { LockClient } from '../../../client/index.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { startExporterProcess } from '../../support/exporter-process.js';
 import { startSentinel } from '../../support/redis-sentinel.js';
 import { startRedis } from '../../support/redis-server.js';
@@ -29,7 +31,7 @@ describe.concurrent.for([
       onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
       await waitFor(() => exporter.value('redis_lock_up'), { what: 'the first sample' });
     }
-    const emitter = createHttpEmitter({ app: 'shop', url: exporters[0]?.localUrl ?? '', onWarning() {} });
+    const emitter = endingEmitter({ app: 'shop', url: exporters[0]?.localUrl ?? '', onWarning() {} });
     const locks = new LockClient({ redis, emitter, commandTimeoutMs: 10_000, onWarning() {} });
     onTestFinished(async () => void (await locks.close({ workMs: 1 })));
     /** For each exporter, whether the first page with the loss also has its incident. */
@@ -131,7 +133,7 @@ it('a store that a reload adds knows the restart of its own server, and not that
   signalProcess(exporter.process.pid, 'SIGHUP');
   const isInIncident = async (store: string, redis: Redis) => {
     await isUp(store);
-    const emitter = createHttpEmitter({ app: 'shop', url: exporter.localUrl, onWarning() {} });
+    const emitter = endingEmitter({ app: 'shop', url: exporter.localUrl, onWarning() {} });
     const locks = new LockClient({ redis, store, emitter, commandTimeoutMs: 10_000, onWarning() {} });
     const lease = await locks.acquire(KEY, LEASE);
     await redis.del(KEY);

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
-import { createHttpEmitter, LockClient, lockId } from '../../../client/index.js';
+import { LockClient, lockId } from '../../../client/index.js';
+import { endingEmitter } from '../../support/ending-emitter.js';
 import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { spawnChild } from '../../support/processes.js';
@@ -42,7 +43,7 @@ async function startSite(flags: readonly string[] = []) {
     const redis = new Redis(server.url, { keyPrefix });
     const locks = new LockClient({
       redis,
-      emitter: createHttpEmitter({ app: 'shop', url }),
+      emitter: endingEmitter({ app: 'shop', url }),
       commandTimeoutMs: 60_000,
       onWarning() {},
     });

@@ -155,7 +155,11 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   },
   'an expiry with only open connections as evidence': {
     config: 'watch-connections: ticket',
-    once: (bench) => take(bench, 4000),
+    // Among fewer than 100 holds, the tile would show the nearly used lease first.
+    once: async (bench) => {
+      for (let round = 0; round < 40; round += 1) await bench.healthy();
+      take(bench, 4000);
+    },
     answer: 'unknown',
     tile: 'Not known: a loss is likely',
     webUi: 'probably lost its lock',

@@ -6,12 +6,8 @@ import {
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-base';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import {
-  createHttpEmitter,
-  createLockConnection,
-  LockClient,
-  type LockClientOptions,
-} from '../../../../client/index.js';
+import { createLockConnection, LockClient, type LockClientOptions } from '../../../../client/index.js';
+import { endingEmitter } from '../../../support/ending-emitter.js';
 import { startExporterProcess } from '../../../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
 import { PATIENCE_MS, waitFor } from '../../../support/wait-for.js';
@@ -110,7 +106,7 @@ it('a lost lock marks the hold span as an error, and the exporter’s finding li
   ]);
   onTestFinished(async () => void (await exporter.process.kill('SIGKILL')));
   const { locks, inSpan, spans } = tracedClient({
-    emitter: createHttpEmitter({ url: exporter.localUrl, app: 'shop' }),
+    emitter: endingEmitter({ url: exporter.localUrl, app: 'shop' }),
   });
   const losing = inSpan('request', () =>
     locks.withLock('lock:order:1', LONG, async (lease) => {

@@ -1,10 +1,12 @@
 // Runs again with other versions of Node.js.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createHttpEmitter, createLockConnection, LockClient } from '../../../../client/index.js';
+import { createLockConnection, LockClient } from '../../../../client/index.js';
 import { lockId } from '../../../../contract/lock-id.js';
 import type { StoreStatus } from '../../../../exporter/store/queries/status.js';
 import { judgeStore } from '../../../../exporter/store/queries/verdict.js';
+import { endingEmitter } from '../../../support/ending-emitter.js';
 import { type ExporterProcess, startExporterProcess } from '../../../support/exporter-process.js';
 import { freePort } from '../../../support/free-port.js';
 import { type RedisServer, startRedis } from '../../../support/redis-server.js';
@@ -16,8 +18,8 @@ import { makeStore } from '../../../unit/exporter/store/make-store.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
-const KEY = 'lock:stock:1';
-const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:k3v9q0m1c7e2t5r8b4n6d0s1ha:'), 0xff]);
+const KEY = 'lock:session:k3v9q0m1c7e2t5r8b4n6d0s1ha';
+const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:'), 0xff]);
 const HOLDER = '285475da-9152-4c83-822a-67ee2f116a79:52';
 
 /** What docs/reference/http-api.md says of the answers, against answers of an exporter with real locks. */
@@ -237,7 +239,7 @@ async function overlapOnce(redis: RedisServer, exporter: ExporterProcess): Promi
   const clientOf = (app: string) =>
     new LockClient({
       redis: connection,
-      emitter: createHttpEmitter({ app, url: exporter.localUrl }),
+      emitter: endingEmitter({ app, url: exporter.localUrl }),
       traceId: () => `trace-of-${app}`,
       onWarning: () => {},
     });

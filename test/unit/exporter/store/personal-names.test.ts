@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createChosenClassifier, LockNames } from '../../../../client/events/lock-name.js';
 import { createResourceClassifier } from '../../../../contract/resource.js';
 import { selectionOf } from '../../../../exporter/config/settings.js';
+import { writeFinding } from '../../../../exporter/findings/state-format.js';
 import { inferResource } from '../../../../exporter/inference/trace/rules/key-groups.js';
 import { LiveSelection } from '../../../../exporter/libraries/live-selection.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
@@ -118,11 +119,14 @@ it.each(['shard-1', '2fa', 's3', 'oauth2', 'v2', 'sha256', 'feed', 'report-2024'
 it.each([
   [[], 'default'],
   [['lock:<who>:cart=$who'], 'amber@example.com'],
-])('with the rules %j, a saved resource and its loss are restored as %s', (rules, name) => {
+])('with the rules %j, a resource and its loss that 0.5 saved are restored as %s', (rules, name) => {
   const resource = 'amber@example.com';
   const [first, next] = [site(LAYOUTS.sidecar).store.state, site(LAYOUTS.sidecar, { rules }).store.state];
   first.coverage.of(resource).earlierCounts = { lost: first.clock.wallMs() };
-  new SavedWatch(next).restore(new SavedWatch(first).save(), { isStillWatched: false });
+  new SavedWatch(next).restore(
+    { ...new SavedWatch(first).save(), hasSafeNames: undefined },
+    { isStillWatched: false },
+  );
   const publishedAs = [{ resource, atMs: next.clock.wallMs(), kinds: ['lost'] }];
   const finding = {
     kind: 'lost',
@@ -135,6 +139,23 @@ it.each([
   next.restoreFinding(finding as never);
   expect(next.findings.shown()).toMatchObject([{ resource: name, publishedAs: [{ resource: name }] }]);
   expect([...next.coverage.all.keys()].filter((one) => one !== 'default')).toEqual(rules.map(() => name));
+});
+
+it('a chosen name that looks like personal data is the same after a restart, so its loss does not page again', () => {
+  const resource = '1040';
+  const [first, next] = [site(LAYOUTS.sidecar).store.state, site(LAYOUTS.sidecar).store.state];
+  const atMs = next.clock.wallMs();
+  first.coverage.of(resource).earlierCounts = { lost: atMs };
+  new SavedWatch(next).restore(new SavedWatch(first).save(), { isStillWatched: false });
+  const publishedAs = [{ resource, atMs, kinds: ['lost'] }];
+  const finding = { kind: 'lost', resource, holder: {}, foundAtMs: atMs, publishedAs, entries: [] };
+  next.restoreFinding(JSON.parse(writeFinding(finding as never, next.settings)));
+  expect(next.findings.shown()).toMatchObject([{ resource, publishedAs }]);
+  expect([...next.coverage.all.keys()]).toEqual([resource]);
+});
+
+it('a name with @ but without a domain stays', () => {
+  expect(site([]).sampled('lock:orders@v2:1')).toBe('orders@v2');
 });
 
 it('the name of a queue has no personal data', () => {
