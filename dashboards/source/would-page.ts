@@ -78,7 +78,7 @@ const OF_RESOURCES: readonly Omit<Answer, 'when'>[] = [
   { text: 'Yes', next: 'Nothing.', meaning: 'plain' },
   {
     text: 'No: turned off in the settings',
-    next: 'Nothing, if no resource is meant to page.',
+    next: 'Nothing, if that is intended. The web UI says which setting makes a resource page.',
     meaning: 'unknown',
   },
 ];

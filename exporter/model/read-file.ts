@@ -17,7 +17,8 @@ export function readRegularFile(path: string): string {
   if (!stat.isFile()) throw unreadable('it is no regular file');
   if (stat.size > MAX_BYTES) throw unreadable('it is larger than 1 MiB');
   const text = legacyHookDecode(readFileSync(path));
-  if (text.includes('\0')) throw unreadable('it has zero bytes: save it as text in UTF-8');
+  if (text.includes('\0'))
+    throw unreadable('it is binary: save text as UTF-8, and a certificate or key as PEM');
   return text;
 }
 

@@ -137,5 +137,5 @@ it('unusable --redis-cert, --redis-key and --redis-ca files are configuration er
   expect(pair(own.cert, own.cert)).toEqual([expect.stringMatching(/^--redis-key holds no private key/)]);
   expect(pair(own.cert, pathOf('none'))).toEqual([expect.stringMatching(/^--redis-key names no file/)]);
   expect(pair(own.cert, dir.path)).toEqual([expect.stringMatching(/^--redis-key ".*" cannot be read/)]);
-  expect(faultsOf('--redis-ca', der)).toEqual([expect.stringMatching(/^--redis-ca holds no certificate/)]);
+  expect(faultsOf('--redis-ca', der)).toEqual([expect.stringMatching(/^--redis-ca .* is binary: .* as PEM/)]);
 });

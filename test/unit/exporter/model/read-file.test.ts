@@ -20,7 +20,7 @@ it('readRegularFile returns the content of a regular file', () => {
 
 it('readRegularFile refuses UTF-16 without a byte order mark, and says how to save it', () => {
   writeFileSync(join(dir.path, 'token'), 'secret\n', 'utf16le');
-  expect(() => readRegularFile(join(dir.path, 'token'))).toThrow('zero bytes: save it as text in UTF-8');
+  expect(() => readRegularFile(join(dir.path, 'token'))).toThrow('it is binary: save text as UTF-8');
 });
 
 it('readRegularFile rejects a named pipe without blocking, and rejects a folder', () => {
