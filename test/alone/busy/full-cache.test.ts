@@ -61,12 +61,12 @@ it('traces a Redis at maxmemory, and counts releases correctly while it evicts k
 it('reports a lock evicted by MONITOR’s buffer as lost, and keeps tracing off across a restart until memory is raised', async () => {
   const { redis, start } = await site('volatile-lru');
   // Without an expiry, so that only the lock can be evicted.
-  for (let page = 0; page < 800; page += 1) await redis.set(`page:${page}`, PAGE);
+  for (let page = 0; page < 1150; page += 1) await redis.set(`page:${page}`, PAGE);
   const { exporter, get, until, take } = await start({ mode: 'always' });
   const release = await take('lock:job:1');
   await waitFor(() => exporter.value('redis_lock_acquire_total'), { what: 'the traced grant' });
-  // MONITOR prints a zero byte as four.
-  await Promise.all([redis.set('export', Buffer.alloc(4e6)), redis.ping()]);
+  // MONITOR prints a zero byte as four. Above 2 MB, the trace would stay off however much memory Redis had.
+  await Promise.all([redis.set('export', Buffer.alloc(1.8e6)), redis.ping()]);
   await until('tracing', { mode: 'after-expiry', reason: 'low_memory' });
   await waitFor(async () => (await release()) === 0 && (await exporter.value('redis_lock_lost_total')), {
     what: 'the loss',
