@@ -23,8 +23,8 @@ import {
 } from './problems.js';
 import { STEPS } from './rules.js';
 
-/** In the background of CI this may get no CPU for minutes. */
-const RUN_LIMIT_MS = 1_800_000;
+/** In the background of CI this may get hardly any CPU for half an hour. */
+const RUN_LIMIT_MS = 3_600_000;
 /** A scrape and an evaluation after a run. */
 const NOTICE_MS = 2 * MINUTE;
 const { COMPANY_LAYOUT, COMPANY_SEED = 'company' } = process.env;
