@@ -157,7 +157,19 @@ describe.each(Object.entries(LAYOUTS))('a simulated workload monitored by %s', (
   checkOverview(() => other);
 
   it('makes the same lock calls as with one exporter', () => {
-    expect(other.log).toEqual(one.log);
+    const answered = ({ log }: Pick<Run, 'log'>) => log.filter(({ outcome }) => outcome !== 'failed');
+    const failed = ({ log }: Pick<Run, 'log'>) =>
+      log
+        .filter(({ outcome }) => outcome === 'failed')
+        .sort((a, b) => `${a.pod} ${a.resource}`.localeCompare(`${b.pod} ${b.resource}`));
+    expect(answered(other)).toEqual(answered(one));
+    // A failed call returns when its exporter has its event, or after 100 ms.
+    expect(failed(other)).toEqual(
+      failed(one).map((call) => ({
+        ...call,
+        atMs: expect.toSatisfy((ms) => Math.abs(ms - call.atMs) <= 100),
+      })),
+    );
   });
 
   it('fires the same alerts as with one exporter, with similar results in rules, panels and documented queries', () => {
