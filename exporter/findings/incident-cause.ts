@@ -23,7 +23,7 @@ type Explanation = Partial<
   Pick<ShownFinding, 'cause' | 'failover' | 'stallMs' | 'stalledNode' | 'hasRestarted'>
 >;
 
-/** What the client saw: its key was gone within the lease, Redis did not renew it, or the work took too long. */
+/** How the loss appeared to the client: its key vanished within the lease, a renewal failed, or the work was too slow. */
 type Symptom = 'key_gone' | 'not_renewed' | 'slow_work';
 
 interface Facts extends Pick<SeenAround, 'stall' | 'failover' | 'incidents' | 'transitMs'> {

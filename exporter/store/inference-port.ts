@@ -84,7 +84,7 @@ export interface OpenConnections {
   ask(lastWrite: ExpiredEvent['lastWrite'], answer: (evidence: ConnectionEvidence) => void): void;
 }
 
-/** What the trace can see of each resource now. `TraceReach` explains the members. */
+/** The current coverage of each resource by the trace. `TraceReach` explains the members. */
 export interface InferenceReach {
   covers(event: ObservedEvent, sinceUs: number | undefined): boolean;
   granted(resource: string, how: { readonly isCounted: boolean }): void;

@@ -103,7 +103,7 @@ function open(connect: Connect, ...args: Parameters<Connect>) {
 interface Failure {
   title: string;
   change(): Partial<Address>;
-  /** What is different for a Cluster, if only its announced nodes refuse the connection. */
+  /** Overrides for a Cluster in which only the announced nodes refuse the connection. */
   ofCluster?: Partial<Address>;
   reason?: string;
   text: RegExp;
