@@ -24,6 +24,9 @@ export class RequestRefused extends Error {
 /** The refusal for a thrown error. Any error other than a refusal is reported as a bug. */
 export function refusalOf(error: unknown, onInternalError: (error: unknown) => void): RefusalDetails {
   if (error instanceof RequestRefused) return error.note;
+  // Express gives a status to the error for a path that it cannot decode.
+  if (error instanceof URIError && 'status' in error)
+    return { id: 'not_found', message: 'The path is not correctly percent-encoded' };
   onInternalError(error);
   return { id: 'internal', message: 'The exporter failed to answer; its log says more' };
 }

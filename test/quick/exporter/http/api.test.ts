@@ -10,6 +10,14 @@ const get = async (path: string) => {
   return { status, body: JSON.parse(body) };
 };
 
+it.each(['%ff', '%', 'a%e2%82'])(
+  'answers the badly encoded path /api/v1/findings/%s with 404',
+  async (id) => {
+    const { status, body } = await get(`/api/v1/findings/${id}`);
+    expect([status, body.error.message]).toEqual([404, expect.stringContaining('encoded')]);
+  },
+);
+
 describe('the JSON API routes for findings, hot locks, timelines and releases', () => {
   it('return the findings, and pass on the limit for hot locks (20 by default)', async () => {
     expect(await get('/api/v1/findings')).toEqual({ status: 200, body: { findings: [] } });
