@@ -16,6 +16,9 @@ import type { Hold, HoldFacts } from './hold.js';
 import type { HoldTable } from './hold-table.js';
 import type { Producer } from './producers.js';
 
+/** Possible error of an expiry that is computed from a TTL in whole ms. */
+const TTL_ROUNDING_US = 2000;
+
 const NOTHING: readonly Finding[] = Object.freeze([]);
 
 /**
@@ -178,10 +181,7 @@ export class HoldReports {
     hold.learnFence(event.fence);
     hold.leaseMs = event.leaseMs;
     hold.endLeaseBy(this.#nowMs + event.leaseMs);
-    hold.unmark('keptToEnd');
-    if (event.serverUs !== undefined && (hold.serverId ?? serverId) === serverId) {
-      hold.leaseEndUs = event.serverUs + event.leaseMs * 1000;
-    }
+    moveLeaseEnd(hold, event, serverId);
     this.#ghosts.confirm(hold, event.serverUs, serverId);
     if (hold.serverId !== serverId || !hold.history?.isOnSeveralServers) return NOTHING;
     const findings: Finding[] = [];
@@ -250,6 +250,16 @@ export class HoldReports {
     this.#overlaps.compare(hold, this.#nowMs, findings);
     return findings;
   }
+}
+
+/** Applies a renewal's end of the lease, unless its report is so late that a poll has seen that lease run out. */
+function moveLeaseEnd(hold: Hold, { serverUs, leaseMs }: RenewEvent, serverId: string | undefined): void {
+  const isComparable = serverUs !== undefined && (hold.serverId ?? serverId) === serverId;
+  const endUs = isComparable ? serverUs + leaseMs * 1000 : undefined;
+  const isKnown = endUs !== undefined && endUs <= (hold.leaseEndUs ?? 0) + TTL_ROUNDING_US;
+  if (isKnown && hold.serverId !== undefined && hold.is('keptToEnd')) return;
+  hold.unmark('keptToEnd');
+  hold.leaseEndUs = endUs ?? hold.leaseEndUs;
 }
 
 /** Whether the event is a second grant of this hold's token by another server, as happens with a Redlock. */

@@ -25,7 +25,7 @@ const MARKS = {
    * The key was gone before its lease ended, so the lock counts as released although the client did not report that.
    */
   freed: 128,
-  /** The key still existed just before its lease ended, so the lock was not released. A renewal clears this flag. */
+  /** The key still existed just before its lease ended, so the lock was not released. A later renewal clears it. */
   keptToEnd: 256,
   /** The flags from here to `splitBrain` record which problems were already reported for this hold. */
   overlap: 512,

@@ -383,7 +383,7 @@ export class Ledger {
       if (hold.order <= pendingOrder && !pendingSet?.has(hold.order)) this.#reports.end(hold);
     }
     producer.pendingSet = undefined;
-    producer.hasFullSet = true;
+    producer.hasFullSet = !producer.isSetStale;
   }
 
   #forget(producer: Producer, reason: ForgetReason): void {

@@ -96,6 +96,8 @@ export class Producer {
   pendingSet: Set<number> | undefined = undefined;
   /** Sequence number of the newest hold that was known when `pendingSet` began. */
   pendingOrder = 0;
+  /** Events were lost since `pendingSet` began, so its earlier parts may list holds that have ended. */
+  isSetStale = false;
 
   constructor({ producer, app, instance, startedAtMs, commandTimeoutMs }: BatchFacts) {
     this.name = producer;
@@ -117,6 +119,7 @@ export class Producer {
     if (this.lastSeq === 0) this.hasFullSet = seq === 1 && !eventsLost;
     else if (!inOrder || eventsLost) this.hasFullSet = false;
     if (!inOrder) this.pendingSet = undefined;
+    this.isSetStale ||= eventsLost;
     this.builtAfterMs = inOrder ? this.heardMs : NEVER;
     this.clock.hear(batch, inOrder);
     this.lastSeq = seq;
@@ -136,6 +139,7 @@ export class Producer {
   beginSet(lastOrder: number): void {
     this.pendingSet = new Set();
     this.pendingOrder = lastOrder;
+    this.isSetStale = false;
   }
 
   /**

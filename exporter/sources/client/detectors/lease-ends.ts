@@ -83,8 +83,9 @@ export class LeaseEnds {
       for (const hold of this.#table.holdsOf(reading.lock)) {
         if (reading.state === 'there' && found !== undefined && hold.owner === found) {
           const { serverId, serverUs, leftMs } = reading;
-          if ((leftMs ?? 0) <= KEPT_TO_END_MS) hold.mark('keptToEnd');
-          if (leftMs !== null) expiries.set(hold.owner, { serverId, us: serverUs + leftMs * 1000 });
+          const expiry = leftMs === null ? undefined : { serverId, us: serverUs + leftMs * 1000 };
+          if ((leftMs ?? 0) <= KEPT_TO_END_MS) keptToEnd(hold, expiry);
+          if (expiry) expiries.set(hold.owner, expiry);
         } else if (this.#isEarly(hold, reading)) hold.mark('freed');
       }
     }
@@ -98,6 +99,13 @@ export class LeaseEnds {
     const expiry = this.#expiries.get(hold.owner);
     return expiry?.serverId === serverId && serverUs < expiry.us - EARLY_END_US;
   }
+}
+
+/** Also records the key's expiry, which includes any renewal whose report is still on its way. */
+function keptToEnd(hold: Hold, expiry: KeyExpiry | undefined): void {
+  hold.mark('keptToEnd');
+  if (expiry === undefined || expiry.serverId !== hold.serverId) return;
+  if (expiry.us > (hold.leaseEndUs ?? 0) + EARLY_END_US) hold.leaseEndUs = expiry.us;
 }
 
 /** Whether `us`, a time on the granting server's clock, is after the grant and clearly before the end of the lease. */

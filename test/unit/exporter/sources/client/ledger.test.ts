@@ -815,6 +815,15 @@ describe('a ghost holder (a client that still claims a lock it no longer has in 
     expect(hear(bench, 9, part)).toEqual([]);
   });
 
+  it('is not reported when events were lost between the parts of a set of holds, until the next set', () => {
+    const bench = suspect();
+    bench.send('producer-a', { holds: [reported()], more: true });
+    bench.send('producer-a', { holds: [], continued: true, eventsLost: true });
+    expect(bench.wishes).toEqual({ wantsHolds: true });
+    expect(hear(bench, 9)).toEqual([]);
+    expect(kindsOf(hear(bench, 2, { holds: [reported()], eventsLost: true }))).toEqual(['ghost_holder']);
+  });
+
   it('is not reported for a hold first seen in an out-of-order batch older than the client’s full set of holds', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { seq: 8, holds: [] });
@@ -896,6 +905,18 @@ describe('a lock client that stops sending batches', () => {
     expect(bench.wait(10_000)).toMatchObject([
       { kind: 'abandoned', takenOver: true, holder: { owner: HOLD.owner } },
     ]);
+  });
+
+  it.each([
+    ['stays certain if the key was polled after a renewal whose report came late', 1_500_000, true],
+    ['is uncertain if the lease was renewed after the key was polled', 4_400_000, false],
+  ])('has an abandoned hold that %s', (_, serverUs, certain) => {
+    const bench = new LedgerBench();
+    bench.send('producer-a', { events: [grant()] });
+    bench.wait(2900);
+    bench.lookAtEnds(() => there(HOLD.owner, 4_300_000, 200));
+    bench.send('producer-a', { events: [renewal({ outcome: 'renewed', serverUs, leaseMs: 3000 })] });
+    expect(bench.wait(5000)).toMatchObject([{ kind: 'abandoned', certain }]);
   });
 
   it('has its hold reported as taken over when a sample finds an unknown owner in the key', () => {
@@ -1079,6 +1100,29 @@ describe('the ledger’s classification of a sampled key', () => {
     expect(rises.slice(4)).toEqual(['zombie_renewal', 'zombie_renewal']);
   });
 
+  it.each([
+    ['once for each renewal, however often the same reading is judged', [5, 10, 15, 20, 25], 2],
+    [
+      'never for one renewal that was in flight at the release, however late it arrives',
+      [5, 5, 5, 20, 20],
+      0,
+    ],
+  ])('is zombie_renewal %s', (_, renewedS, count) => {
+    const bench = new LedgerBench();
+    const failed = release({ ...RELEASED, outcome: 'error', reason: 'readonly', serverUs: 500_000 });
+    bench.send('producer-a', { events: [grant(), failed] });
+    const found = renewedS.flatMap((atS, at) => {
+      const [seenUs, expiresUs] = [(at + 1) * 5_000_000, (atS + 30) * 1_000_000];
+      return [1000, 4000].flatMap((waitMs) => {
+        bench.wait(waitMs);
+        const leftMs = (expiresUs - seenUs) / 1000 - (waitMs === 1000 ? 0 : waitMs);
+        const seen = { owner: HOLD.owner, seenUs, expiresUs, leftMs };
+        return bench.ledger.judgeKey(seen, bench.nowMs).finding ?? [];
+      });
+    });
+    expect(found).toMatchObject(Array(count).fill({ kind: 'zombie_renewal', holder: { owner: HOLD.owner } }));
+  });
+
   it('gives no finding for renewals while the owner still holds the lock', () => {
     const bench = new LedgerBench();
     bench.send('producer-a', { events: [grant()] });
@@ -1187,6 +1231,24 @@ describe('a fencing token regression', () => {
     for (const events of [pair(earlier, later), pair(earlier, later).toReversed()]) {
       expect(kindsOf(findAll(events)).filter((kind) => kind === 'fence_regression')).toHaveLength(count);
     }
+  });
+
+  it('is reported once for the later holder, although two earlier tokens were higher and a set of holds repeats it', () => {
+    const bench = new LedgerBench();
+    const late = { owner: 'cccccccccccccccc', fence: 1 };
+    const found = [
+      ...bench.send('producer-b', { events: [grant(3_000, late)] }),
+      ...bench.send('producer-a', { events: pair({}, {}) }),
+      ...bench.send('producer-b', { holds: [reported({ ...late, grantUs: 3_000 })] }),
+    ];
+    expect(found).toMatchObject([{ kind: 'fence_regression', holder: late, other: { owner: HOLD.owner } }]);
+  });
+
+  it('is reported for a grant that is known only from a set of holds', () => {
+    const bench = new LedgerBench();
+    bench.send('producer-a', { events: [grant(1_000)] });
+    const found = bench.send('producer-b', { holds: [reported({ ...B, fence: 1, grantUs: 2_000 })] });
+    expect(found).toMatchObject([{ kind: 'fence_regression', holder: { owner: B.owner } }]);
   });
 
   it('is not reported when the tokens show that Redis’s clock was set back', () => {
