@@ -73,6 +73,14 @@ export class EventSink {
     }
   }
 
+  resendHolds(): void {
+    try {
+      this.#channel.resendHolds?.();
+    } catch {
+      // A faulty channel must not affect the lock.
+    }
+  }
+
   /**
    * Waits until the loss events so far are posted. Only a new loss starts a new wait, so a dead exporter does not delay
    * later calls.

@@ -20,6 +20,8 @@ export interface Grant extends SendTime {
   readonly plan: AcquirePlan;
   /** Redis's clock at the grant. */
   readonly grantUs: number;
+  /** The server whose clock gave `grantUs`. After a failover, another one may have sent the reply. */
+  readonly grantedBy: RedisRun;
   readonly time: ServerTime;
   /** Number of holders of the lock at the grant, this one included. Above 1 only for read and reentrant locks. */
   readonly holders: number;

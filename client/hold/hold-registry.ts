@@ -23,6 +23,7 @@ export class HoldRegistry implements HoldingClient {
   readonly #holds = new Roster<HeldLock>();
   /** The holds of reentrant locks, one for each acquire, by lock id and owner. */
   readonly #entries = new Map<string, Set<HeldLock>>();
+  readonly #unreported = new WeakSet<HeldLock>();
   readonly #clients: Roster<HoldingClient>;
   readonly #onSooner: (leaseMs: number) => void;
   readonly #idleWaiters = new IdleWaiters();
@@ -157,10 +158,18 @@ export class HoldRegistry implements HoldingClient {
     return this.#holds.list();
   }
 
+  /** Leaves a hold out of {@link reports} from now on. Returns false if it was left out already. */
+  stopReporting(hold: HeldLock): boolean {
+    if (this.#unreported.has(hold)) return false;
+    this.#unreported.add(hold);
+    return true;
+  }
+
   /** All holds as heartbeats report them. Each is read when the iterator reaches it, and skipped if it has ended by then. */
   *reports(redisRuns: RedisRuns): Iterable<HoldReport> {
     for (const hold of this.#holds.list()) {
-      if (hold.rosterIndex !== NOT_LISTED) yield reportOf(hold, redisRuns.current, hold.now());
+      if (hold.rosterIndex === NOT_LISTED || this.#unreported.has(hold)) continue;
+      yield reportOf(hold, redisRuns.current, hold.now());
     }
   }
 }
@@ -175,7 +184,7 @@ function reportOf(
   nowMs: number,
 ): HoldReport {
   const { name, owner, fence, form } = identity;
-  const { id } = grant.time.redisRun;
+  const { id } = grant.grantedBy;
   return {
     lock: name.lock,
     owner,

@@ -8,6 +8,9 @@ import type { ReleaseResult } from '../results.js';
 import { type HeldLock, isOnOneServer } from './held-lock.js';
 import { hadOtherHolder, judgeReleaseReply, type SettledHold } from './release-verdict.js';
 
+/** A release is overdue after this many command timeouts. The margin covers timers that fire a little late. */
+const OVERDUE_TIMEOUTS = 1.1;
+
 /** Values captured at the moment when the work finished. */
 interface Settled {
   /** Monotonic time at which the work finished. */
@@ -28,10 +31,20 @@ export function releaseHold(
     const handler: CommandHandler<ReleaseReply> = {
       send: (command, sentMs) => context.sender.release(grant.args, keepUntilMs - sentMs, command),
       onAnswer: (answer) => resolve(endHold(context, hold, settled, answer)),
+      onWaiting: (nowMs) => withdrawIfOverdue(context, hold, nowMs - settledMs),
     };
     new Command(context, handler, context.commandTimeoutMs);
     hold.noteEnd?.ended(workOf(hold, settledMs));
   });
+}
+
+/**
+ * Takes a hold off the exporter's list if a stall has stretched its release beyond the command timeout. The exporter
+ * allows a release no more time than that, and would report a ghost holder once the key is gone.
+ */
+function withdrawIfOverdue(context: ClientContext, hold: HeldLock, waitedMs: number): void {
+  const isOverdue = waitedMs > context.commandTimeoutMs * OVERDUE_TIMEOUTS;
+  if (isOverdue && context.holds.stopReporting(hold)) context.events.resendHolds();
 }
 
 function workOf({ grant, writes }: HeldLock, settledMs: number): WorkEnd {

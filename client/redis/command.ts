@@ -46,6 +46,8 @@ export interface CommandHandler<Reply> {
   onAnswer(answer: Answer<Reply>): void;
   /** Called when a reply comes after the time limit or after `abandon()`: the command may have been carried out. */
   onLate?(answer: Answer<Reply>): void;
+  /** Called after each step of the time limit. A stall of this process can delay the steps beyond the limit. */
+  onWaiting?(nowMs: number): void;
 }
 
 export interface CommandContext {
@@ -97,6 +99,11 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     if (isOpen) this.#sendNow(this.#sentMs);
     context.deadlines.set(this, this.#sentMs + limitMs / LIMIT_STEPS);
     if (!isOpen) context.gate.wait(this);
+  }
+
+  /** The connection on which the command was first sent. */
+  get sentOn(): RedisRun | undefined {
+    return this.#sentOn;
   }
 
   /** True while a reply may still come that says what Redis did. */
@@ -153,6 +160,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     // dropped.
     if (this.#state === 'waiting') this.#context.gate.recheck();
     this.#stepsLeft -= 1;
+    this.#handler.onWaiting?.(nowMs);
     if (this.#stepsLeft > 0) this.#context.deadlines.set(this, nowMs + this.#limitMs / LIMIT_STEPS);
     // Let Node read the socket before timing out, because timers run first and the reply may already be there.
     else setImmediate(() => this.#timeOut());

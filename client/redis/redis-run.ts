@@ -1,6 +1,9 @@
 import { isClusterNode } from '../../contract/cluster-mode.js';
 import type { LockConnection } from './lock-connection.js';
-import { isCertificateError } from './redis-errors.js';
+import { explainFailure, isCertificateError } from './redis-errors.js';
+
+/** An INFO that times out is sent this often in all. A connection that stays silent for longer is normally replaced. */
+const ID_ATTEMPTS = 4;
 
 /**
  * The period from one connect to the next disconnect, in which the client talks to one Redis process. The server's
@@ -72,18 +75,21 @@ export class RedisRuns {
     if (isCertificateError(error)) this.#current.certificateError = error;
   };
 
-  readonly #askForId = (): void => {
-    const redisRun = this.#current;
+  readonly #askForId = (): void => this.#ask(this.#current, ID_ATTEMPTS);
+
+  #ask(redisRun: RedisRun, attempts: number): void {
     this.#connection.info('server').then(
       (info) => {
         redisRun.id = runIdOf(info);
         redisRun.hasAllKeys = redisRun.id !== undefined && !isClusterNode(String(info));
       },
-      () => {
-        // INFO is not allowed, or the connection closed. The id stays unknown and is never compared.
+      (error: unknown) => {
+        // If INFO is not allowed, or the connection closed, the id stays unknown and is never compared.
+        const mayPass = explainFailure(error).reason === 'command_timeout' && redisRun === this.#current;
+        if (mayPass && attempts > 1) this.#ask(redisRun, attempts - 1);
       },
     );
-  };
+  }
 }
 
 function runIdOf(info: unknown): string | undefined {

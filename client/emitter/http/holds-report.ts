@@ -31,7 +31,7 @@ export interface HoldsPart {
 
 /**
  * Decides when to send the full set of holds: in the first batch, after events were dropped, when the exporter has
- * restarted (its `epoch` changes), and when a response asks for the set.
+ * restarted (its `epoch` changes), and when a response or the lock client asks for the set.
  *
  * A started set is always completed, so that each set ends with a part without `holdsMore`.
  */

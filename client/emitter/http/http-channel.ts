@@ -233,6 +233,10 @@ export class HttpChannel implements HttpEventChannel {
     if (!this.#isClosed) this.#heartbeat.holdsChanged();
   }
 
+  resendHolds(): void {
+    this.#holds.invalidate();
+  }
+
   stats(): ChannelStats {
     return this.#tally.stats();
   }

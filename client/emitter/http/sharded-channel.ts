@@ -37,6 +37,10 @@ export class ShardedChannel implements HttpEventChannel {
     for (const shard of this.#shards) shard.holdsChanged();
   }
 
+  resendHolds(): void {
+    for (const shard of this.#shards) shard.resendHolds?.();
+  }
+
   stats(): ChannelStats {
     return sumStats(this.#shards.map((shard) => shard.stats()));
   }

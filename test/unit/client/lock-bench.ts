@@ -18,6 +18,7 @@ export class EventLog {
   readonly urgent: string[] = [];
   source: EmitterSource | undefined;
   holdChanges = 0;
+  resentHolds = 0;
   closedWithin: number | undefined;
   flushed = 0;
 
@@ -27,6 +28,9 @@ export class EventLog {
       emit: (event) => this.#add(event),
       holdsChanged: () => {
         this.holdChanges += 1;
+      },
+      resendHolds: () => {
+        this.resentHolds += 1;
       },
       flush: async () => {
         this.flushed += 1;

@@ -76,6 +76,17 @@ describe('an HTTP emitter that sends to several exporter shards', () => {
     expect(shards.map(holdsAt)).toEqual([source.held, []]);
   });
 
+  it('sends each shard its held locks again when the lock client asks for that', async () => {
+    const { shards, source, channel, emit, accepted } = await open();
+    emit(range(10));
+    await accepted(10);
+    source.held = range(10).map((number) => hold(number));
+    channel.resendHolds?.();
+    emit(range(10));
+    await accepted(20);
+    expect(shards.flatMap(holdsAt)).toHaveLength(10);
+  });
+
   it('resends the list of held locks only to the shard that restarted', async () => {
     const { shards, source, emit, accepted } = await open();
     source.held = range(10).map((number) => hold(number));
