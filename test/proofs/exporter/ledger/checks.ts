@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import type { Finding } from '../../../../exporter/findings/finding.js';
 import { HOLDS_PER_LOCK } from '../../../../exporter/sources/client/hold-table.js';
+import { START_MS } from '../../../simulation/clock.js';
 import { makeFindings } from '../../../unit/exporter/findings/make-findings.js';
 import type { Knowledge, Run } from './run.js';
 import { othersOf, type TrueHold } from './truth.js';
@@ -36,9 +37,9 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
       expect(lengthMs).toBeGreaterThanOrEqual(0);
       if (world.story.ids !== 'known') expect(approximate).toBe(true);
       world.met.add(approximate ? 'approximate length' : 'exact length');
-      if (approximate || hasWrongClock(hold, world)) continue;
+      if (approximate) continue;
       expect(lengthMs).toBeCloseTo((untilUs - fromUs) / 1000, 3);
-      expect(untilUs).toBe(releaseOf(hold, run)?.settledUs);
+      expectEndOfWork(hold, run, timeOf(world, serverId, untilUs), world);
       // A grant in the batch that caused the finding may count or not.
       const firsts = [atMs - 1, atMs].map(
         (byMs) => reportedOthers(hold, run, world, serverId, byMs)[0]?.grantUs,
@@ -57,15 +58,12 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
       const named = shown.others.flatMap(({ owner }) => owner ?? []);
       expect(others.map(({ owner }) => owner)).toEqual(expect.arrayContaining(named));
       if (world.story.ids !== 'known' || serverId === null || suspectFromUs === null) continue;
-      if (hasWrongClock(hold, world)) continue;
       // A new master names the last grant by the clock of the old one. The window is then approximate.
       const grants = others.filter(
         ({ server }) => lengthMs === null || approximate || server.id === serverId,
       );
       expect(grants.map(({ grantUs }) => grantUs)).toContain(suspectFromUs);
-      if (suspectUntilUs === null) continue;
-      expect(suspectUntilUs).toBe(releaseOf(hold, run)?.settledUs);
-      expect(timeOf(world, serverId, suspectUntilUs)).toBeLessThan(hold.endMs + MARGIN_MS);
+      if (suspectUntilUs !== null) expectEndOfWork(hold, run, timeOf(world, serverId, suspectUntilUs), world);
       const known = hold.server.id === serverId ? provenOthers(hold, run, world) : [];
       expect(suspectFromUs).toBeLessThanOrEqual(known[0]?.grantUs ?? Infinity);
       expect(named.length + shown.moreOthers).toBeGreaterThanOrEqual(known.length);
@@ -105,14 +103,16 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
       expect(isSilent(hold, known)).toBe(true);
       expect(known.heard.get(hold.pod)).toMatchObject({ isSure: true, isClosed: false });
       expect(known.arrived.get(hold.owner)).not.toHaveProperty('release');
-      expect(known.atMs).toBeGreaterThanOrEqual(hold.askedMs + hold.leaseMs);
+      // A set of holds states only the time that the client has left by its own count.
+      const fromMs = known.arrived.get(hold.owner)?.listed ? hold.askedMs : hold.grantMs;
+      expect(known.atMs).toBeGreaterThanOrEqual(fromMs + hold.leaseMs);
       if (finding.certain) expect(run.readings.map(({ owner }) => owner)).toContain(hold.owner);
       if (!finding.takenOver) continue;
       world.met.add('abandoned, taken over');
       // A new master may have had another holder's key before the old one granted this hold.
       const elsewhere = run.readings.filter(({ server }) => server !== hold.server).map(({ owner }) => owner);
       const others = world.holds.filter(
-        (one) => one !== hold && one.lock === hold.lock && one.grantMs <= known.atMs,
+        (one) => one.owner !== hold.owner && one.lock === hold.lock && one.grantMs <= known.atMs,
       );
       expect(others.some((one) => one.grantMs > hold.grantMs || elsewhere.includes(one.owner))).toBe(true);
     }
@@ -145,8 +145,9 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
   },
 
   'holders are unsure from a restart or a gap until the next full set'(run, world) {
-    for (const { unsure, ...known } of run.counted) {
-      if ([...known.heard.values()].every(({ isSure }) => isSure)) expect(unsure).toBe(0);
+    for (const known of run.counted) {
+      const { unsure } = known;
+      if (unsure !== 0) expect([...known.heard.values()].map(({ isSure }) => isSure)).toContain(false);
       const least = world.holds.filter((hold) => isUnsure(hold, known, run)).length;
       if (least === 0) continue;
       world.met.add('holders that must be unsure');
@@ -179,13 +180,17 @@ function foundOf<Kind extends Finding['kind']>({ found }: Run, world: World, kin
     .map((one) => ({ ...one, hold: holdOf(world, ownerOf(one.finding)) }));
 }
 
-function timeOf({ masters }: World, serverId: string | null, us: number): number {
+function timeOf({ masters }: World, serverId: string | null | undefined, us: number): number {
   return masters.find(({ id }) => id === serverId)?.timeOf(us) ?? Number.NaN;
 }
 
-/** A known fault: a grant of this lock is reported with the wrong server, so times can be off by the clocks' skew. */
-function hasWrongClock({ lock }: TrueHold, { holds }: World): boolean {
-  return holds.some((one) => one.lock === lock && one.hasWrongClock);
+/** A client reads Redis's clock from replies, so its time may be early by as long as the reply to its release took. */
+function expectEndOfWork(hold: TrueHold, run: Run, untilMs: number, world: World): void {
+  const { serverId, serverUs = Number.NaN, settledUs = Number.NaN, atMs = 0 } = releaseOf(hold, run) ?? {};
+  const replyMs = atMs - START_MS - timeOf(world, serverId, serverUs);
+  expect(untilMs).toBe(timeOf(world, serverId, settledUs));
+  expect(untilMs).toBeLessThan(hold.endMs + MARGIN_MS);
+  expect(untilMs).toBeGreaterThan(hold.endMs - replyMs - MARGIN_MS);
 }
 
 function releaseOf({ owner }: TrueHold, { events }: Run) {
@@ -214,12 +219,14 @@ function provenOthers(hold: TrueHold, run: Run, world: World): TrueHold[] {
 }
 
 function isProven(hold: TrueHold, run: Run, world: World): boolean {
+  // The client never learnt of the first of two grants to one acquire.
+  if (hold !== holdOf(world, hold.owner)) return false;
   // The ledger forgets the oldest holds of a lock that has more.
   if (world.holds.filter(({ lock }) => lock === hold.lock).length > HOLDS_PER_LOCK) return false;
   const hasProof = run.events.some((event) => {
     if (!('latestFence' in event) || event.owner !== hold.owner || event.kind === 'lost') return false;
     if (!(Number(event.latestFence) > Number(hold.fence))) return false;
-    const isSameServer = world.masters.length === 1 || event.serverId === hold.server.id;
+    const isSameServer = (event.serverId ?? hold.server.id) === hold.server.id;
     return (
       event.kind !== 'release' || (isSameServer && Number(event.latestGrantUs) < Number(event.settledUs))
     );
@@ -229,8 +236,8 @@ function isProven(hold: TrueHold, run: Run, world: World): boolean {
 
 /** Whether its pod was killed, all of its reports had arrived, and nothing shows that its key went early. */
 function isLeftBehind(hold: TrueHold, run: Run, world: World): boolean {
-  const { acquire, release, lost, late } = run.arrived.get(hold.owner) ?? {};
-  if (run.hasEnded || !acquire || release || lost || late) return false;
+  const { acquire, release, lost } = run.arrived.get(hold.owner) ?? {};
+  if (run.hasEnded || !acquire || release || lost) return false;
   if (!world.killed.has(hold.pod) || !run.heard.get(hold.pod)?.isSure || hold.isReleased) return false;
   const sights = [...run.readings, ...world.holds.map((one) => ({ ...one, atMs: one.grantMs }))];
   const wasFree = sights.some(
@@ -249,7 +256,9 @@ function isUnsure(hold: TrueHold, known: Knowledge, { readings }: Run): boolean 
   const { acquire, late, lost, release } = known.arrived.get(hold.owner) ?? {};
   const heard = known.heard.get(hold.pod);
   if (!heard || heard.isSure || heard.isClosed || isSilent(hold, known)) return false;
-  if (!acquire || late || lost || release || hold.endMs <= known.atMs) return false;
+  if (!acquire || late || lost || release) return false;
+  // A full set may have ended a hold whose work is over. A killed pod sends no such set.
+  if (hold.endMs <= known.atMs && !hold.isKilled) return false;
   const sinceGrant = readings.filter(
     ({ atMs, server }) => atMs <= known.atMs && (atMs > hold.grantMs || server !== hold.server),
   );

@@ -1,8 +1,13 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
-import { runs } from '../../../support/properties.js';
+import { expect, test, vi } from 'vitest';
+import { propertySeed, runs } from '../../../support/properties.js';
 import { CHECKS } from './checks.js';
 import { type Step, type Story, World } from './world.js';
+
+// With small batches, a queue of events or a set of holds often takes several of them.
+vi.mock(import('../../../../contract/wire/constants.js'), async (original) =>
+  Object.assign({ ...(await original()) }, { MAX_BATCH_EVENTS: 4, MAX_BATCH_HOLDS: 2 }),
+);
 
 const act = fc.oneof(
   { weight: 8, arbitrary: fc.constant<Step['act']>('acquire') },
@@ -35,19 +40,61 @@ const PAUSED_TWICE = Array.from({ length: 10 }, (_, seed): [Story] => {
   return [{ steps, seed, hasSidecars: false, ids: 'known' }];
 });
 
-/** The test proves little unless its stories meet each of these. */
-const WANTED = [
-  ...['killed while holding', 'closed while holding', 'a failover kept keys', 'a failover lost keys'],
-  ...['a batch came twice', 'a batch was refused', 'a batch was rejected', 'events were dropped'],
-  ...['a set was asked for', 'a restart during a hold', 'holders that must be unsure'],
-  ...['renew', 'check', 'release', 'reports'].map((proof) => `overlap proven by ${proof}`),
-  ...['exact length', 'approximate length', 'several others', 'overlap_other', 'ghost_holder'],
-  ...['abandoned', 'abandoned, taken over', 'a hold that must be abandoned'],
-  ...['a key is held', 'a key is foreign', 'a key is orphan', 'an orphan that must be found'],
-];
+/** The test proves little unless at least this many stories meet each situation. */
+const WANTED: Readonly<Record<string, number>> = {
+  // Clients.
+  'granted while another works': 100,
+  'taken without a fence': 20,
+  'renew: renewed': 100,
+  'renew: expired': 50,
+  'renew: stolen': 10,
+  'check: expired': 50,
+  'check: stolen': 10,
+  'lost by deadline': 100,
+  'release: unknown': 30,
+  'killed while holding': 20,
+  'closed while holding': 20,
+  // Redis.
+  'a failover kept keys': 20,
+  'a failover lost keys': 20,
+  'a client stayed with the old master': 20,
+  'fences were lost': 30,
+  // Between client and exporter.
+  'a batch came late': 100,
+  'a batch came twice': 100,
+  'a batch came after a later one': 3,
+  'a batch was missed': 10,
+  'a batch was refused': 20,
+  'a batch was rejected': 10,
+  'events were dropped': 10,
+  'a set was asked for': 10,
+  'a set came in parts': 10,
+  // Exporters.
+  'a restart during a hold': 20,
+  'an exporter was paused': 30,
+  'a client was unsure': 20,
+  // Findings.
+  'overlap proven by renew': 3,
+  'overlap proven by check': 3,
+  'overlap proven by release': 50,
+  'overlap proven by reports': 20,
+  'exact length': 50,
+  'approximate length': 20,
+  'several others': 3,
+  overlap_other: 5,
+  ghost_holder: 5,
+  abandoned: 50,
+  'abandoned, taken over': 10,
+  'a hold that must be abandoned': 10,
+  'a key is held': 100,
+  'a key is foreign': 100,
+  'a key is orphan': 50,
+  'an orphan that must be found': 10,
+  'holders that must be unsure': 20,
+};
 
 test('under random faults, the ledger reports nothing false, and each provable overlap once per exporter run', async () => {
-  const met = new Set<string>();
+  const met = new Map<string, number>();
   const property = fc.asyncProperty(stories, async (story) => {
     const world = new World(story);
     await world.play();
@@ -55,8 +102,9 @@ test('under random faults, the ledger reports nothing false, and each provable o
       for (const check of Object.values(CHECKS)) check(run, world);
       for (const { finding } of run.found) world.met.add(finding.kind);
     }
-    for (const name of world.met) met.add(name);
+    for (const name of world.met) met.set(name, (met.get(name) ?? 0) + 1);
   });
-  await fc.assert(property, { numRuns: runs(300), examples: PAUSED_TWICE });
-  expect(WANTED.filter((name) => !met.has(name))).toEqual([]);
+  await fc.assert(property, { numRuns: runs(1500), examples: PAUSED_TWICE });
+  const rare = Object.entries(WANTED).filter(([name, least]) => (met.get(name) ?? 0) < least);
+  expect(rare, `met with the seed ${propertySeed()}: ${JSON.stringify([...met])}`).toEqual([]);
 });

@@ -6,10 +6,14 @@ import type { KeyStanding } from '../../../../exporter/sources/client/held-keys.
 import { Ingest, type ReportPort } from '../../../../exporter/sources/client/ingest.js';
 import { Ledger } from '../../../../exporter/sources/client/ledger.js';
 import type { BatchFacts, HoldsPart } from '../../../../exporter/sources/client/read-batch.js';
+import type { Chance } from '../../../simulation/chance.js';
 import { LOCKS, type Master } from './truth.js';
 
-/** The time at which each kind of report about one hold first arrived. `late`: after a later batch. */
-export type Arrived = Partial<Record<'known' | 'late' | 'acquire' | 'lost' | 'release', number>>;
+export const SCAN_MS = 4000;
+const REST_MS = 1000;
+
+/** The time at which each kind of report about one hold first arrived. `late`: after a later batch. `listed`: in a set. */
+export type Arrived = Partial<Record<'known' | 'late' | 'listed' | 'acquire' | 'lost' | 'release', number>>;
 
 /** A pod's state by its batches. `isSure`: no report is missing since its first batch, or since its last full set. */
 export interface Heard {
@@ -41,9 +45,13 @@ export class Run implements ReportPort {
   readonly #ledger = new Ledger();
   readonly #clock: Clock;
   readonly #knowsServer: boolean;
+  readonly #met: Set<string>;
+  /** The pods whose set of holds has arrived without a gap or a lost event so far. */
+  readonly #sendingSet = new Set<string>();
   #fullSetOf: BatchFacts | undefined;
 
-  constructor(clock: Clock, epoch: string, knowsServer: boolean, errors: unknown[]) {
+  constructor(clock: Clock, epoch: string, knowsServer: boolean, errors: unknown[], met: Set<string>) {
+    this.#met = met;
     this.#clock = clock;
     this.#knowsServer = knowsServer;
     const ports = new Map([[DEFAULT_STORE, this]]);
@@ -56,14 +64,16 @@ export class Run implements ReportPort {
     });
   }
 
-  /** Acts after the delay and after any pause, unless the run has ended by then. */
   later(delayMs: number, act: () => void): void {
-    this.#clock.setTimer(() => {
-      const pauseMs = this.pausedUntilMs - this.#clock.monoMs();
-      if (this.hasEnded) return;
-      if (pauseMs > 0) this.later(pauseMs, act);
-      else act();
-    }, delayMs);
+    this.#clock.setTimer(() => this.whenAwake(act), delayMs);
+  }
+
+  /** Acts after any pause, unless the run has ended by then. */
+  whenAwake(act: () => void): void {
+    const pauseMs = this.pausedUntilMs - this.#clock.monoMs();
+    if (this.hasEnded) return;
+    if (pauseMs > 0) this.later(pauseMs, act);
+    else act();
   }
 
   tick(): void {
@@ -80,16 +90,21 @@ export class Run implements ReportPort {
     });
   }
 
-  readLeaseEnds(master: Master): void {
-    this.#ledger.leaseEndsRead(this.#read(master, this.#ledger.endingLocks(this.#clock.monoMs())));
+  /** Reads the keys whose leases are about to end every 100 ms, and rests while there are none. */
+  pollLeaseEnds(master: () => Master): void {
+    const nowMs = this.#clock.monoMs();
+    this.#ledger.leaseEndsRead(this.#read(master(), this.#ledger.endingLocks(nowMs)));
+    this.later(this.#ledger.mayEndWithin(REST_MS, nowMs) ? 100 : REST_MS, () => this.pollLeaseEnds(master));
   }
 
-  scan(master: Master, delayMs: number): void {
+  /** Reads all keys, and judges them later. Some are judged once more with the next scan. */
+  scan(master: Master, chance: Chance): void {
+    const delayMs = chance.between(1, 2000);
     const readings = [...LOCKS.keys()].map((lock) => master.read(lock, null));
     for (const reading of readings.filter((one) => one.state === 'there')) {
       const { owner, serverUs: seenUs } = reading;
       const expiresUs = seenUs + Number(reading.leftMs) * 1000;
-      this.later(delayMs, () => {
+      const judge = () => {
         const leftMs = Math.max(0, master.timeOf(expiresUs) - this.#clock.monoMs());
         const { standing, finding } = this.#ledger.judgeKey(
           { owner, seenUs, expiresUs, leftMs },
@@ -97,7 +112,9 @@ export class Run implements ReportPort {
         );
         this.judged.push({ ...this.#knowledge(), owner: String(owner), standing });
         this.#keep(finding ? [finding] : []);
-      });
+      };
+      this.later(delayMs, judge);
+      if (chance.random() < 0.2) this.later(delayMs + SCAN_MS, judge);
     }
   }
 
@@ -105,15 +122,24 @@ export class Run implements ReportPort {
     for (const event of events) {
       this.events.push({ ...(batch.serverId && { serverId: batch.serverId }), ...event });
       const owner = 'owner' in event ? event.owner : undefined;
+      if (event.kind === 'lost') this.#met.add(`lost by ${event.by}`);
+      else if ('outcome' in event) this.#met.add(`${event.kind}: ${event.outcome}`);
       this.#note(owner, ...kindsOf(event), ...(this.#isLate(batch) ? (['late'] as const) : []));
       this.#keep(this.#ledger.applyEvent(event, batch));
     }
   }
 
   applyHolds(part: HoldsPart, batch: BatchFacts): void {
-    this.#fullSetOf = batch;
+    const { instance, seq, eventsLost } = batch;
+    if (!this.#isLate(batch)) {
+      const isNext = seq === Number(this.heard.get(instance)?.seq) + 1;
+      const isWhole = (this.#sendingSet.delete(instance) && isNext && !eventsLost) || !part.isContinued;
+      if (isWhole && part.isLast) this.#fullSetOf = batch;
+      else if (isWhole) this.#sendingSet.add(instance);
+    }
+    if (part.isContinued) this.#met.add('a set came in parts');
     for (const { owner, leftMs } of this.#isLate(batch) ? [] : part.holds)
-      this.#note(owner, 'known', 'acquire', ...(leftMs === 0 ? (['lost'] as const) : []));
+      this.#note(owner, 'known', 'listed', 'acquire', ...(leftMs === 0 ? (['lost'] as const) : []));
     this.#keep(this.#ledger.applyHolds(part, batch));
   }
 
@@ -122,7 +148,10 @@ export class Run implements ReportPort {
     const before = this.heard.get(instance) ?? { seq: 0, isSure: true, isClosed: false };
     const isSure = this.#fullSetOf === batch || (before.isSure && !eventsLost && seq === before.seq + 1);
     const isClosed = before.isClosed || closing;
-    if (!this.#isLate(batch)) this.heard.set(instance, { atMs: this.#clock.monoMs(), seq, isSure, isClosed });
+    if (!isSure) this.#met.add('a client was unsure');
+    if (before.seq > 0 && seq > before.seq + 1) this.#met.add('a batch was missed');
+    if (this.#isLate(batch)) this.#met.add('a batch came after a later one');
+    else this.heard.set(instance, { atMs: this.#clock.monoMs(), seq, isSure, isClosed });
     this.#keep(this.#ledger.heartbeat(batch));
   }
 

@@ -29,8 +29,7 @@ export interface TrueHold {
   /** When its lease's signal aborted. */
   knewMs: number;
   isReleased?: true;
-  /** A new master answered the resent acquire. The client then takes the old master's grant time for the new one's. */
-  hasWrongClock?: true;
+  isKilled?: true;
 }
 
 /** A master with a clock of its own, which records its grants. */
@@ -43,8 +42,6 @@ export class Master extends Server {
     const wallMs = () => clock.wallMs() + skewMs;
     super({ wallMs, monoMs: () => clock.monoMs(), setTimer: clock.setTimer.bind(clock) }, `s${10 + number}`);
     this.id = String(this.infoFields('server')?.run_id);
-    // This leaves out a known fault: a release that is resent after NOSCRIPT and a pause can look like a ghost holder.
-    for (const sha of this.scripts.keys()) this.run.loadedScripts.add(sha);
     this.#holds = holds;
     this.#skewMs = skewMs;
   }
@@ -69,13 +66,10 @@ export class Master extends Server {
   override execute(client: Client, words: Words): Reply {
     const reply = super.execute(client, words);
     const [outcome, us, fence] = typeof reply === 'string' ? reply.split(' ') : [];
-    if (outcome !== 'granted' && outcome !== 'renewed' && outcome !== 'own') return reply;
+    if (outcome !== 'granted' && outcome !== 'renewed') return reply;
     const [token = '', leaseMs] = words.slice(3 + Number(words[2]));
     const [owner, nowMs] = [ownerDigest(token), this.clock.monoMs()];
-    for (const hold of this.#holds.filter((one) => one.owner === owner)) {
-      if (outcome === 'renewed') hold.renewedMs = nowMs;
-      if (outcome === 'own' && hold.server !== this) hold.hasWrongClock = true;
-    }
+    for (const hold of this.#holds) if (hold.owner === owner) hold.renewedMs = nowMs;
     if (outcome === 'granted')
       this.#holds.push({
         owner,
@@ -100,10 +94,11 @@ export class Master extends Server {
  * `hold`, they include the earlier grants of a new master, because no clock shows which came first.
  */
 export function othersOf(hold: TrueHold, holds: readonly TrueHold[]): TrueHold[] {
+  const place = holds.findLastIndex(({ owner, server }) => owner === hold.owner && server === hold.server);
   return holds.filter(
-    ({ owner, lock, server, grantMs }) =>
+    ({ owner, lock, server, grantMs }, at) =>
       lock === hold.lock &&
       owner !== hold.owner &&
-      (grantMs >= hold.grantMs ? grantMs <= hold.endMs : server.id > hold.server.id),
+      (at > place ? grantMs < hold.endMs : server.id > hold.server.id),
   );
 }

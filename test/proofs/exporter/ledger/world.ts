@@ -1,14 +1,14 @@
 import type { PostPort } from '../../../../client/emitter/http/batch-sender.js';
 import { judgeAnswer, retry, type Verdict } from '../../../../client/emitter/http/response.js';
-import type { Lease } from '../../../../client/index.js';
-import { emitterOf } from '../../../simulation/apps/our-client.js';
-import type { AppProcess } from '../../../simulation/apps/process.js';
+import type { Lease, LockClient } from '../../../../client/index.js';
+import { loadLockScripts } from '../../../../lua/scripts.js';
+import { clientOf, emitterOf } from '../../../simulation/apps/our-client.js';
+import { AppProcess } from '../../../simulation/apps/process.js';
 import { Chance } from '../../../simulation/chance.js';
 import { SECOND, VirtualClock } from '../../../simulation/clock.js';
 import { lockConnection } from '../../../simulation/site/client-connection.js';
 import { Site } from '../../../simulation/site/site.js';
-import { Pod } from '../../pod.js';
-import { Run } from './run.js';
+import { Run, SCAN_MS } from './run.js';
 import { LEASES_MS, LOCKS, Master, type TrueHold } from './truth.js';
 
 export interface Step {
@@ -25,8 +25,16 @@ export interface Story {
   readonly ids: 'known' | 'hidden' | 'cluster';
 }
 
+interface Pod {
+  readonly process: AppProcess;
+  readonly client: LockClient;
+  pausedUntilMs: number;
+}
+
+const SCRIPTS = loadLockScripts();
 const POST_TIMEOUT_MS = 2500;
-const AFTER_MS = 25 * SECOND;
+/** Outlasts the ledger's longest wait, which is that for the report of an overlap's other holder. */
+const AFTER_MS = 35 * SECOND;
 
 /** Three pods with the real client, three locks, masters that follow each other, and an unreliable network. */
 export class World {
@@ -54,13 +62,21 @@ export class World {
         hold.isReleased = true;
         void lease.release();
       }),
-    pause: (pod: Pod) => pod.process.pause(this.#chance.between(500, 4500)),
+    pause: (pod: Pod) => {
+      // A second pause never ends the first one early.
+      const nowMs = this.#clock.monoMs();
+      pod.pausedUntilMs = Math.max(pod.pausedUntilMs, nowMs + this.#chance.between(500, 4500));
+      pod.process.pause(pod.pausedUntilMs - nowMs);
+    },
     'release and pause': (pod: Pod) => {
       this.acts.release(pod);
       this.#clock.setTimer(() => this.acts.pause(pod), 1);
     },
     kill: (pod: Pod, at: number) => {
-      this.#endWork(pod, () => this.met.add('killed while holding'));
+      this.#endWork(pod, (_, hold) => {
+        hold.isKilled = true;
+        this.met.add('killed while holding');
+      });
       this.killed.add(pod.process.host);
       pod.process.end();
       this.#pods[at] = this.#startPod(at);
@@ -80,7 +96,10 @@ export class World {
     delete: () => {
       for (const key of LOCKS.values()) this.#site.master.keys.remove(key, 'deleted');
     },
-    flush: () => this.#site.master.keys.flush(),
+    flush: () => {
+      this.met.add('fences were lost');
+      this.#site.master.keys.flush();
+    },
     'fail over': () => this.#failOver(),
     refuse: (pod: Pod) => this.#faults.set(pod.process.host, 'refused'),
     reject: (pod: Pod) => this.#faults.set(pod.process.host, 'rejected'),
@@ -90,6 +109,7 @@ export class World {
       this.#exporters[at % this.#exporters.length] = this.#startRun();
     },
     'pause exporter': (_: Pod, at: number) => {
+      this.met.add('an exporter was paused');
       this.#exporterOf(at).pausedUntilMs = this.#clock.monoMs() + this.#chance.between(3000, 12_000);
     },
   };
@@ -133,6 +153,9 @@ export class World {
       const isOwn = (one: TrueHold) => one.pod === process.host && one.lock === lock;
       const hold = this.holds.slice(before).findLast(isOwn) as TrueHold;
       Object.assign(hold, { askedMs, endMs: Infinity });
+      if (hold.fence === undefined) this.met.add('taken without a fence');
+      if ([...this.#working.keys()].some((one) => one.lock === lock))
+        this.met.add('granted while another works');
       this.#working.set(hold, lease);
       lease.signal.addEventListener('abort', () => Object.assign(hold, { knewMs: process.monoMs() }));
       while (this.#working.has(hold)) {
@@ -159,11 +182,11 @@ export class World {
     if (keepsKeys) this.#site.master.succeed(old);
     if (this.#working.size > 0) this.met.add(keepsKeys ? 'a failover kept keys' : 'a failover lost keys');
     // Replies of the same millisecond are handled before the connection moves, as in Node.js.
-    for (const move of this.#site.onSwitch.values())
-      this.#clock.setTimer(
-        () => setImmediate(move),
-        this.#chance.random() < 0.25 ? this.#chance.between(1000, 6000) : 1,
-      );
+    for (const move of this.#site.onSwitch.values()) {
+      const stays = this.#chance.random() < 0.25;
+      if (stays) this.met.add('a client stayed with the old master');
+      this.#clock.setTimer(() => setImmediate(move), stays ? this.#chance.between(1000, 6000) : 1);
+    }
   }
 
   #startMaster(): void {
@@ -180,16 +203,16 @@ export class World {
 
   #startRun(): Run {
     const knowsServer = this.story.ids === 'known' || this.#chance.pick([true, false]);
-    const run = new Run(this.#clock, `run-${this.runs.length}`, knowsServer, this.#site.errors);
+    const run = new Run(this.#clock, `run-${this.runs.length}`, knowsServer, this.#site.errors, this.met);
     const every = (ms: number, act: (master: Master) => void): void =>
       run.later(ms, () => {
         act(this.masters.at(-1) as Master);
         every(ms, act);
       });
     every(SECOND, () => run.tick());
-    every(100, (master) => run.readLeaseEnds(master));
+    run.pollLeaseEnds(() => this.masters.at(-1) as Master);
     every(2500, (master) => run.sample(master, this.#chance.between(1, 300)));
-    every(4000, (master) => run.scan(master, this.#chance.between(1, 2000)));
+    every(SCAN_MS, (master) => run.scan(master, this.#chance));
     this.runs.push(run);
     return run;
   }
@@ -202,17 +225,22 @@ export class World {
     const name = `pod-${this.#site.onSwitch.size}`;
     const chance = this.#chance.of(name);
     const isCluster = this.story.ids === 'cluster';
-    return new Pod({
-      name,
-      server: this.#site.first,
-      chance,
-      connect: (process) => Object.assign(lockConnection(this.#site, name, process), { isCluster }),
-      emitter: (process) =>
-        emitterOf({ process, chance, report: () => undefined }, 'heard', {
-          port: this.#portOf(process, at),
-          queueLimit: chance.pick([2, 1000]),
-        }),
+    const process = new AppProcess(this.#site.first, name, name);
+    const caller = { process, chance, report: () => undefined };
+    const client = clientOf(caller, {
+      redis: Object.assign(lockConnection(this.#site, name, process), { isCluster }),
+      emitter: emitterOf(caller, 'heard', {
+        port: this.#portOf(process, at),
+        queueLimit: chance.pick([2, 6, 1000]),
+      }),
+      // The defaults of these two would take a tenth of the test's time.
+      scripts: SCRIPTS,
+      fillRandom: (bytes) => {
+        for (let byte = 0; byte < bytes.length; byte += 4)
+          bytes.writeUInt32LE(chance.between(0, 2 ** 32 - 1), byte);
+      },
     });
+    return { process, client, pausedUntilMs: 0 };
   }
 
   /** Loses and delays batches and their answers, so that batches also arrive twice, and after later ones. */
@@ -235,10 +263,12 @@ export class World {
       new Promise((resolve) => {
         const answer = (verdict: Verdict) =>
           void process.setTimer(() => resolve(verdict), chance.between(1, 20));
-        const send = () => this.#exporterOf(at).later(delayMs, () => deliver(body.toString(), answer));
+        // The exporter may be restarted while the batch is on its way.
+        const arrive = () => this.#exporterOf(at).whenAwake(() => deliver(body.toString(), answer));
         const luck = chance.random();
         const delayMs = chance.between(1, luck < 0.05 ? 9000 : luck < 0.25 ? 4000 : 50);
-        if (luck < 0.95) process.setTimer(send, 1);
+        if (delayMs > SECOND) this.met.add('a batch came late');
+        if (luck < 0.95) process.setTimer(() => this.#clock.setTimer(arrive, delayMs), 1);
         process.setTimer(() => resolve(retry('timed out', 'transient')), POST_TIMEOUT_MS);
       });
     return { post, close() {} };
