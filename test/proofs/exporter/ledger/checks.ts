@@ -28,7 +28,7 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
 
   'every provable overlap is found'(run, world) {
     const found = foundOf(run, world, 'overlap').map(({ hold }) => hold.owner);
-    for (const hold of world.holds) if (isProven(hold, run, world)) expect(found).toContain(hold.owner);
+    for (const hold of knownHolds(world)) if (isProven(hold, run, world)) expect(found).toContain(hold.owner);
   },
 
   'an exact length runs from the first other grant that was reported to the end of the work'(run, world) {
@@ -119,7 +119,7 @@ export const CHECKS: Record<string, (run: Run, world: World) => void> = {
   },
 
   'the hold of a killed pod is found abandoned'(run, world) {
-    for (const hold of world.holds.filter((one) => isLeftBehind(one, run, world))) {
+    for (const hold of knownHolds(world).filter((one) => isLeftBehind(one, run, world))) {
       world.met.add('a hold that must be abandoned');
       const last = foundOf(run, world, 'abandoned').findLast((one) => one.hold === hold)?.finding;
       expect(last, hold.owner).toBeDefined();
@@ -174,6 +174,10 @@ function holdOf({ holds }: World, owner: string | null | undefined): TrueHold {
   return hold;
 }
 
+function knownHolds(world: World): TrueHold[] {
+  return world.holds.filter((hold) => hold === holdOf(world, hold.owner));
+}
+
 function foundOf<Kind extends Finding['kind']>({ found }: Run, world: World, kind: Kind) {
   return found
     .filter((one): one is Knowledge & { finding: Finding & { kind: Kind } } => one.finding.kind === kind)
@@ -219,8 +223,6 @@ function provenOthers(hold: TrueHold, run: Run, world: World): TrueHold[] {
 }
 
 function isProven(hold: TrueHold, run: Run, world: World): boolean {
-  // The client never learnt of the first of two grants to one acquire.
-  if (hold !== holdOf(world, hold.owner)) return false;
   // The ledger forgets the oldest holds of a lock that has more.
   if (world.holds.filter(({ lock }) => lock === hold.lock).length > HOLDS_PER_LOCK) return false;
   const hasProof = run.events.some((event) => {
