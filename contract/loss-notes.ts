@@ -8,8 +8,8 @@
 export const NOTES_KEY = 'redis-lock-fence:losses';
 /** Field of a stream entry that has the note, as JSON. Readers ignore other fields. */
 export const NOTE_FIELD = 'note';
-/** Maximum length of the stream. Together with `MAX_NOTE_BYTES`, it keeps the stream below 1 MB. */
-export const MAX_NOTES = 320;
+/** Maximum length of the stream. Together with `MAX_NOTE_BYTES`, it keeps the stream below the 16 MiB that exporters read. */
+export const MAX_NOTES = 4000;
 export const MAX_NOTE_BYTES = 3000;
 /** The stream expires this long after its last note. */
 export const NOTES_TTL_MS = 86_400_000;

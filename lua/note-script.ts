@@ -1,84 +1,54 @@
 // A lock client records each lost lock as an entry, called a note, in a capped Redis stream that the exporter reads.
 
-import { MAX_NOTES, NOTE_FIELD, NOTES_TTL_MS } from '../contract/loss-notes.js';
+import { MAX_NOTES, NOTE_FIELD, NOTES_KEY, NOTES_TTL_MS } from '../contract/loss-notes.js';
+import { FENCE_MARKER } from './fence-key.js';
 
 /**
- * Keeps one resource from filling the stream. Once this many of the latest `RECENT_NOTES` notes belong to a resource,
- * all clients together may add only one note for it every `CROWDED_PAUSE_MS`.
+ * The budget of a resource, which keeps its storm from evicting the notes of the others. All clients together may note
+ * this many of its losses at once, and then one every `REFILL_MS`. With their ends and answers, that fills 60 % of the
+ * stream in the 15 minutes in which a loss can page.
  */
-export const MAX_RECENT_OF_RESOURCE = 50;
-const RECENT_NOTES = 100;
-const CROWDED_PAUSE_MS = 10_000;
-
-/** Begins the group of an "end": an entry that only says how the work of a noted loss ended. */
-export const END_PREFIX = 'end:';
-/** Begins the group of an "answer": an end that adds what the reply to the release has shown. The owner's digest follows. */
-export const ANSWER_PREFIX = { other: 'answer:other:', rest: 'answer:rest:' } as const;
-/**
- * Keeps ends from evicting notes that can still page. Within `END_WINDOW_MS`, the stream takes this many ends, half as
- * many for one resource, and none after `RECENT_NOTES` notes and ends. It takes the answer of each of those ends.
- */
-export const MAX_RECENT_ENDS = 40;
-/** An answer that names a second holder needs no end, while fewer than this many are among the latest entries. */
-export const MAX_RECENT_OTHERS = 10;
-const RECENT_ENTRIES = RECENT_NOTES + MAX_RECENT_ENDS + MAX_RECENT_OTHERS;
-const END_WINDOW_MS = 900_000;
+export const LOSSES_AT_ONCE = 500;
+export const REFILL_MS = 3000;
+export const BUDGET_MS = LOSSES_AT_ONCE * REFILL_MS;
 
 /**
- * Adds notes to the stream KEYS[1]. ARGV is a list of pairs: resource, note. Returns how many of these notes are now in
- * the stream; the others were refused by the limit above. A note that is already there is not added twice, because an
- * exiting process resends its notes on another connection. Without the ACL permission to read the stream, every note is
- * added. Ends and answers must come last in ARGV, and are not included in the result.
+ * Names the empty key whose time to live is the used part of a budget. It is in the stream's Cluster slot, and begins
+ * like a fence key, so the client's ACL covers it and no exporter takes it for a lock.
+ * @param group a digest that identifies the resource
  */
-export const NOTE_SCRIPT = `local counts, latest_ids, known, taken = {}, {}, {}, 0
-local function read(count) return redis.pcall('XREVRANGE', KEYS[1], '+', '-', 'COUNT', count) end
-local function add(group, note)
-  return redis.call('XADD', KEYS[1], 'MAXLEN', ${MAX_NOTES}, '*', '${NOTE_FIELD}', note, 'group', group)
-end
-local function begins(group, prefix) return string.find(group or '', '^' .. prefix) end
-local function has_room(group)
-  local entries, since_ms = read(${RECENT_ENTRIES}), redis.call('TIME')[1] * 1000 - ${END_WINDOW_MS}
-  local owner, recent, answers, ends, own, others = string.match(group, '^answer:%a+:(.+)'), 0, 0, 0, 0, 0
-  for at, entry in ipairs(entries) do
-    if tonumber(string.match(entry[1], '%d+')) < since_ms then break end
-    local of = entry[2][4]
-    if begins(of, '${END_PREFIX}') then
-      if owner and string.find(entry[2][2], owner, 1, true) then return true end
-      ends = ends + 1
-    end
-    if begins(of, 'answer:') then answers = answers + 1 end
-    if begins(of, '${ANSWER_PREFIX.other}') then others = others + 1 end
-    if of == group then own = own + 1 end
-    recent = at
-  end
-  if entries.err then return false end
-  if owner then return begins(group, '${ANSWER_PREFIX.other}') and others < ${MAX_RECENT_OTHERS} end
-  local is_calm = recent < ${RECENT_ENTRIES} and recent - answers < ${RECENT_NOTES}
-  return is_calm and ends < ${MAX_RECENT_ENDS} and own < ${MAX_RECENT_ENDS / 2}
-end
-for at, entry in ipairs(read(#ARGV > 2 and ${MAX_NOTES} or ${RECENT_NOTES})) do
-  local group = entry[2][4]
+export function budgetKey(group: string): string {
+  return `${FENCE_MARKER}budget:{${NOTES_KEY}}:${group}`;
+}
+
+/**
+ * Adds entries to the stream KEYS[1]. ARGV has three values for each: its budget's key or '' for none, its cost in
+ * milliseconds, and its text. An entry that costs 0 still needs a budget that is not used up. Returns a list with 1 for
+ * each entry that is now in the stream, and 0 for each that its budget refused.
+ *
+ * - The caller may leave the budgets' keys out of KEYS. A budget that Redis refuses to read or write limits nothing.
+ * - A time to live beyond the whole budget is ignored, because only a step of the clock can cause it.
+ * - A text among the latest entries is not added again, because an exiting process repeats its notes.
+ * - A call that adds nothing leaves the stream's expiry alone, because exporters would read the whole stream again.
+ */
+export const NOTE_SCRIPT = `local known, used, spent, taken, added = {}, {}, {}, {}, false
+for _, entry in ipairs(redis.pcall('XREVRANGE', KEYS[1], '+', '-', 'COUNT', #ARGV / 3 * 2 + 10)) do
   known[entry[2][2]] = true
-  if group and at <= ${RECENT_NOTES} then
-    counts[group], latest_ids[group] = (counts[group] or 0) + 1, latest_ids[group] or entry[1]
-  end
 end
-for at = 1, #ARGV, 2 do
-  local group, note = ARGV[at], ARGV[at + 1]
-  local is_crowded = (counts[group] or 0) >= ${MAX_RECENT_OF_RESOURCE}
-    and math.abs(redis.call('TIME')[1] * 1000 - string.match(latest_ids[group], '%d+')) < ${CROWDED_PAUSE_MS}
-  if begins(group, '${END_PREFIX}') or begins(group, 'answer:') then
-    if not known[note] and has_room(group) then
-      add(group, note)
-      redis.call('PEXPIRE', KEYS[1], ${NOTES_TTL_MS})
-    end
-  elseif known[note] then
-    taken = taken + 1
-  elseif not is_crowded then
-    latest_ids[group] = add(group, note)
-    counts[group], taken = (counts[group] or 0) + 1, taken + 1
+for at = 1, #ARGV, 3 do
+  local budget, cost_ms, note = ARGV[at], tonumber(ARGV[at + 1]), ARGV[at + 2]
+  if not used[budget] then
+    local left_ms = budget ~= '' and tonumber(redis.pcall('PTTL', budget)) or 0
+    used[budget] = left_ms > 0 and left_ms <= ${BUDGET_MS} and left_ms or 0
   end
+  if not known[note] and used[budget] <= ${BUDGET_MS - REFILL_MS} then
+    redis.call('XADD', KEYS[1], 'MAXLEN', ${MAX_NOTES}, '*', '${NOTE_FIELD}', note)
+    known[note], added, used[budget] = true, true, used[budget] + cost_ms
+    if cost_ms > 0 then spent[budget] = used[budget] end
+  end
+  taken[#taken + 1] = known[note] and 1 or 0
 end
-if taken > 0 then redis.call('PEXPIRE', KEYS[1], ${NOTES_TTL_MS}) end
+if added then redis.call('PEXPIRE', KEYS[1], ${NOTES_TTL_MS}) end
+for budget, used_ms in pairs(spent) do redis.pcall('SET', budget, '', 'PX', used_ms) end
 return taken
 `;

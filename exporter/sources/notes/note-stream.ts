@@ -1,5 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
-import { MAX_NOTES, NOTE_FIELD, NOTES_KEY } from '../../../contract/loss-notes.js';
+import { MAX_NOTES, NOTE_FIELD, NOTES_KEY, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
 import { ignoreFailure, isCommandRefused, isLastingRefusal, redisReasonOf } from '../../redis/errors.js';
@@ -10,9 +10,11 @@ import { readTimeUs } from '../../redis/metered-commands.js';
 
 /**
  * A stream larger than this is not read, because Redis has no command that returns only part of a huge entry. Lock
- * clients keep the stream below 1 MB.
+ * clients keep the stream below that.
  */
 const MAX_STREAM_BYTES = 16 * 2 ** 20;
+/** Entries in one reply, so that reading a full stream does not block Redis for long. */
+const PAGE_ENTRIES = 250;
 /** How long to stop polling after Redis refuses the read. It is long, because each refused command adds to ACL LOG. */
 const REFUSED_MS = 900_000;
 /** The stream's expiry time counts as unchanged if two reads of it differ by no more than this. */
@@ -78,8 +80,9 @@ export class NoteStream {
 
   /**
    * Returns the new entries, oldest first. Entries may be repeated after a reconnect, or if the stream seems recreated.
+   * @param maxAgeMs older entries may be skipped, and are not returned later either
    */
-  async read(): Promise<StreamEntry[]> {
+  async read(maxAgeMs = NOTES_TTL_MS): Promise<StreamEntry[]> {
     const position = await this.#locate();
     if (position === undefined || this.#clock.monoMs() < (position.refusedUntilMs ?? -Infinity)) return [];
     const size = await sizeOf(position);
@@ -89,7 +92,7 @@ export class NoteStream {
     // permissions.
     if (size === null && this.state === 'ok' && position.nextId === '-') return [];
     if (this.state === 'wrong_type' && bytes !== undefined && bytes === position.bytes) return [];
-    if ((bytes ?? 0) <= MAX_STREAM_BYTES) return this.#readEntries(position, bytes);
+    if ((bytes ?? 0) <= MAX_STREAM_BYTES) return this.#readEntries(position, bytes, maxAgeMs);
     this.state = 'too_large';
     return [];
   }
@@ -103,19 +106,31 @@ export class NoteStream {
     return this.#position;
   }
 
-  async #readEntries(position: Position, bytes: number | undefined): Promise<StreamEntry[]> {
+  async #readEntries(
+    position: Position,
+    bytes: number | undefined,
+    maxAgeMs: number,
+  ): Promise<StreamEntry[]> {
     const { node, nextId = '-', bytes: bytesBefore, expiresMs: expiryBefore = 0 } = position;
-    const [reply, leftMs, time] = await node.redis.batch([
-      ['XREVRANGE', NOTES_KEY, '+', nextId, 'COUNT', MAX_NOTES],
-      ['PTTL', NOTES_KEY],
-      ['TIME'],
-    ]);
+    const pageUpTo = (id: string) => ['XREVRANGE', NOTES_KEY, id, nextId, 'COUNT', PAGE_ENTRIES] as const;
+    const [reply, leftMs, time] = await node.redis.batch([pageUpTo('+'), ['PTTL', NOTES_KEY], ['TIME']]);
     position.bytes = bytes;
     if (!Array.isArray(reply)) return this.#failed(reply, position);
     this.state = 'ok';
     const nowMs = (readTimeUs(time) ?? this.#clock.wallMs() * US_PER_MS) / US_PER_MS;
     const isAfterReconnect = this.#clock.monoMs() - position.reconnectedMs < RECONNECT_MS;
-    const entries = reply.flatMap((entry) => entryOf(entry) ?? []).reverse();
+    const entries = reply.flatMap((entry) => entryOf(entry) ?? []);
+    for (let page: unknown[] = reply; page.length === PAGE_ENTRIES && entries.length < MAX_NOTES; ) {
+      const oldest = entries.at(-1);
+      if (!oldest || nowMs - Number.parseInt(oldest.id, 10) > maxAgeMs) break;
+      const [older] = await node.redis.batch([pageUpTo(oldest.id)]);
+      if (!Array.isArray(older)) return this.#failed(older, position);
+      page = older;
+      const unread = page.flatMap((entry) => entryOf(entry) ?? []).filter(({ id }) => id !== oldest.id);
+      if (unread.length === 0) break;
+      entries.push(...unread);
+    }
+    entries.reverse();
     const last = entries.at(-1);
     position.expiresMs = Number(leftMs) > 0 ? nowMs + Number(leftMs) : 0;
     // If the size or expiry has changed without a new entry, the stream was deleted and may have been recreated with

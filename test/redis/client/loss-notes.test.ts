@@ -1,5 +1,5 @@
 // Runs again with other versions of Redis.
-import { Redis } from 'ioredis';
+import { Cluster, Redis } from 'ioredis';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import {
   createLockConnection,
@@ -8,11 +8,10 @@ import {
   noEmitter,
   Redlock,
 } from '../../../client/index.js';
-import { NOTES_PER_RESOURCE } from '../../../client/notes/loss-notes.js';
 import { END_DELAY_MS, MAX_NOTES, NOTES_KEY } from '../../../contract/loss-notes.js';
 import { noteSchema } from '../../../contract/wire/note.js';
 import { keySlot } from '../../../lua/key-slot.js';
-import { MAX_RECENT_ENDS, MAX_RECENT_OF_RESOURCE } from '../../../lua/note-script.js';
+import { BUDGET_MS, LOSSES_AT_ONCE, REFILL_MS } from '../../../lua/note-script.js';
 import { FakeClock } from '../../support/clocks.js';
 import { runNodeScript } from '../../support/node-script.js';
 import { startCluster } from '../../support/redis-cluster.js';
@@ -24,6 +23,8 @@ afterEach(closeClients);
 const emitter = { ...noEmitter(), sender: { app: 'shop', instance: 'pod-1' } };
 const CLIENT = { emitter, commandTimeoutMs: 10_000 };
 const LONG = { leaseMs: 60_000, waitMs: 60_000 };
+
+let nextId = 0;
 
 async function setUp() {
   const server = await startRedis();
@@ -42,7 +43,6 @@ const addedIn = async (admin: Redis) =>
   (await entriesIn(admin)).filter(({ delayMs }) => delayMs === END_DELAY_MS);
 const isAnswer = ({ work }: { work?: object | undefined }) => work !== undefined && 'hadOtherHolder' in work;
 const endsIn = async (admin: Redis) => (await addedIn(admin)).filter((entry) => !isAnswer(entry));
-const answersIn = async (admin: Redis) => (await addedIn(admin)).filter(isAnswer);
 
 async function lose(client: Pick<LockClient, 'acquire'>, admin: Redis, key: string) {
   const lease = await client.acquire(key, LONG);
@@ -148,21 +148,78 @@ test('loss notes are retried after Redis refuses writes, and record their delay'
   await expect.poll(() => notesIn(admin)).toMatchObject([{ delayMs: 100 }, { delayMs: 100 }]);
 });
 
-test('a flood of loss notes for one resource from many clients does not evict another resource’s note', async () => {
+/** Loses many locks at once. The work of each ends before Redis has confirmed its note. */
+async function storm(server: Parameters<typeof realClient>[0], resource: string, count: number) {
+  const clock = new FakeClock();
+  const { client } = realClient(server, { ...CLIENT, clock });
+  const take = () => client.acquire(`lock:${resource}:${nextId++}`, LONG);
+  const leases = await Promise.all(Array.from({ length: count }, take));
+  clock.stall(LONG.leaseMs);
+  await Promise.all(leases.map((lease) => (lease.isValid() ? undefined : lease.release())));
+  await client.close();
+  return client.stats.notesDropped ?? 0;
+}
+
+test('all clients share the budget of a resource, and exactly the noted losses get their ends', async () => {
   const { server, admin } = await setUp();
-  await lose(realClient(server, CLIENT).client, admin, 'lock:rare:1');
-  for (let pod = 0; pod < 15; pod += 1) {
-    const { client } = realClient(server, { ...CLIENT, clock: new FakeClock() });
-    await Promise.all(Array.from({ length: 30 }, (_, id) => lose(client, admin, `lock:storm:${id}`)));
-    await client.close();
-    expect(client.stats.notesDropped).toBeGreaterThanOrEqual(30 - NOTES_PER_RESOURCE);
-  }
-  const resources = (await notesIn(admin)).map(({ event }) => event.resource);
-  expect(resources[0]).toBe('rare');
-  expect(resources.length).toBeGreaterThan(MAX_RECENT_OF_RESOURCE);
+  const startMs = Date.now();
+  await storm(server, 'rare', 1);
+  let dropped = 0;
+  for (const count of [300, 300, 700]) dropped += await storm(server, 'storm', count);
+  await storm(server, 'late', 1);
+  const notes = await notesIn(admin);
+  expect([notes[0]?.event.resource, notes.at(-1)?.event.resource]).toEqual(['rare', 'late']);
+  expect(notes.length + dropped).toBe(1302);
+  expect(notes.length - 2).toBeGreaterThanOrEqual(LOSSES_AT_ONCE);
+  expect(notes.length - 2).toBeLessThanOrEqual(LOSSES_AT_ONCE + (Date.now() - startMs) / REFILL_MS);
+  const ended = new Set((await endsIn(admin)).map(({ event }) => event.owner));
+  expect(notes.filter(({ event }) => !ended.has(event.owner))).toEqual([]);
+  const livesMs = await Promise.all((await admin.keys('*budget*')).map((key) => admin.pttl(key)));
+  expect(livesMs).not.toContain(-1);
+  expect(Math.max(...livesMs)).toBeLessThanOrEqual(BUDGET_MS);
 });
 
-test('a flood of loss notes with the longest names keeps their stream below 1 MB', async () => {
+const RIGHTS = '-@all +evalsha +eval +set +get +del +pexpire +pttl +time +info +xadd +xrevrange +hello +auth';
+const NO_BUDGET = `~lock:* ~redis-lock-fence:{* ~${NOTES_KEY}`;
+
+test.each([
+  { keyPrefix: '', keys: '~lock:* ~redis-lock-fence:*', budgets: 1 },
+  { keyPrefix: 'app:', keys: `~app:lock:* ~app:redis-lock-fence:* ~${NOTES_KEY}`, budgets: 1 },
+  { keyPrefix: '{app}:', keys: `~{app}:* ~${NOTES_KEY}`, budgets: 1 },
+  { keyPrefix: '', keys: NO_BUDGET, budgets: 0 },
+])('notes are written with the ACL $keys, with $budgets budgets', async ({ keyPrefix, keys, budgets }) => {
+  const { server, admin } = await setUp();
+  await admin.call('ACL', 'SETUSER', 'app', 'on', '>secret', ...`${keys} ${RIGHTS}`.split(' '));
+  const login = { username: 'app', password: 'secret', keyPrefix };
+  const redis = new Redis({ host: '127.0.0.1', port: server.port, ...login });
+  onTestFinished(() => redis.disconnect());
+  expect(await storm({ redis }, 'stock', 120)).toBe(0);
+  expect([(await notesIn(admin)).length, (await endsIn(admin)).length]).toEqual([120, 120]);
+  expect(await admin.keys('*budget*')).toHaveLength(budgets);
+});
+
+test('a loss note is written despite an immediate process.exit(), if the ACL refuses its budget', async () => {
+  const { server, admin } = await setUp();
+  await admin.call('ACL', 'SETUSER', 'app', 'on', '>secret', ...`${NO_BUDGET} +@all`.split(' '));
+  const options = `{ port: ${server.port}, host: '127.0.0.1', username: 'app', password: 'secret' }`;
+  exitOnLoss(`createLockConnection(${options})`, 'lock:stock:1');
+  await expect.poll(() => notesIn(admin)).toHaveLength(1);
+});
+
+test('on a Cluster, the budget is in the slot of the stream with any keyPrefix', async () => {
+  const cluster = await startCluster();
+  onTestFinished(() => cluster.stop());
+  for (const [at, keyPrefix] of ['', 'app:', '{app}:'].entries()) {
+    const redis = new Cluster([{ host: '127.0.0.1', port: Number(cluster.masters[0]?.port) }], { keyPrefix });
+    onTestFinished(() => redis.disconnect());
+    expect(await storm({ redis }, `stock${'abc'[at]}`, 100)).toBe(0);
+  }
+  const keys = await Promise.all(cluster.masters.map((master) => master.client().keys('*budget*')));
+  const slots = keys.flat().map((key) => keySlot(Buffer.from(key)));
+  expect(slots).toEqual(Array(3).fill(keySlot(Buffer.from(NOTES_KEY))));
+});
+
+test('a flood of loss notes with the longest names keeps their stream below the 16 MiB that exporters read', async () => {
   const { server, admin } = await setUp();
   const sender = { app: '锁'.repeat(64), instance: '锁'.repeat(64) };
   const { client } = realClient(server, {
@@ -177,7 +234,7 @@ test('a flood of loss notes with the longest names keeps their stream below 1 MB
   }
   await client.close();
   expect([await admin.xlen(NOTES_KEY), client.stats.notesDropped]).toEqual([MAX_NOTES, undefined]);
-  expect(await admin.memory('USAGE', NOTES_KEY, 'SAMPLES', 0)).toBeLessThan(1_000_000);
+  expect(await admin.memory('USAGE', NOTES_KEY, 'SAMPLES', 0)).toBeLessThan(16 * 2 ** 20);
 });
 
 test('the end of lost work and its commit reach Redis, for every lock type', async () => {
@@ -200,24 +257,6 @@ test('the end of lost work and its commit reach Redis, for every lock type', asy
   const work = { endMs: expect.any(Number), committedMs: expect.any(Number) };
   expect((await endsIn(admin)).map((end) => end.work)).toEqual(Array(7).fill(work));
   expect(await notesIn(admin)).toHaveLength(7);
-});
-
-test('in a storm of 200 losses, the ends of the work are limited, and no note is dropped or evicted', async () => {
-  const { server, admin } = await setUp();
-  for (const resource of 'abcdefghij') {
-    const { client } = realClient(server, CLIENT);
-    for (let id = 0; id < 20; id += 1) {
-      const lease = await client.acquire(`lock:${resource}:${id}`, LONG);
-      await admin.del(lease.key);
-      await lease.check();
-      await lease.release();
-    }
-    await client.close();
-    expect(client.stats.notesDropped).toBeUndefined();
-  }
-  expect([(await notesIn(admin)).length, (await endsIn(admin)).length]).toEqual([200, MAX_RECENT_ENDS]);
-  const ownersOf = (entries: { event: { owner: string } }[]) => entries.map(({ event }) => event.owner);
-  expect(ownersOf(await answersIn(admin))).toEqual(ownersOf(await endsIn(admin)));
 });
 
 /** Loses a lock that a check has confirmed. With `isTaken`, another client holds it before the work ends. */
@@ -246,14 +285,3 @@ test.each([true, false])(
     ]);
   },
 );
-
-test('a second holder is noted after a storm has used up the room for ends', async () => {
-  const { server, admin } = await setUp();
-  for (let id = 0; id < MAX_RECENT_ENDS; id += 1) await loseBeside(server, `lock:stock:${id}`, false);
-  await loseBeside(server, 'lock:stock:99', true);
-  expect(await endsIn(admin)).toHaveLength(MAX_RECENT_ENDS / 2);
-  expect((await entriesIn(admin)).at(-1)).toMatchObject({
-    keyBase64: btoa('lock:stock:99'),
-    work: { hadOtherHolder: true },
-  });
-});

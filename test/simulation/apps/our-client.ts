@@ -12,7 +12,7 @@ import { Warnings } from '../../../client/warnings.js';
 import { MAX_NOTES, NOTE_FIELD, NOTES_TTL_MS } from '../../../contract/loss-notes.js';
 import { BINDINGS } from '../../../lua/bindings.js';
 import type { ScriptArgument } from '../../../lua/connection.js';
-import { END_PREFIX, NOTE_SCRIPT } from '../../../lua/note-script.js';
+import { BUDGET_MS, NOTE_SCRIPT, REFILL_MS } from '../../../lua/note-script.js';
 import { decodeReply, type Reply, type Words, wordOf } from '../redis/protocol.js';
 import { callTime, modelScript, type ScriptCall } from '../redis/script.js';
 import type { EmitterState } from '../scenario.js';
@@ -90,20 +90,21 @@ export const CHECK = modelScript(BINDINGS.check.source, (call, keys, args) => {
   return reply.startsWith('held') ? `${reply} ${call('PTTL', keys[0] ?? '')}` : reply;
 });
 
-/** Leaves out the limits, which take a storm of losses. */
+/** Leaves out the search for repeats, which only an exiting process sends. */
 const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
-  const read = () => call('XREVRANGE', key, '+', '-', 'COUNT', '100');
-  let taken = 0;
-  read();
-  for (let at = 0; at < args.length; at += 2) {
-    const [group = '', note = ''] = args.slice(at);
-    if (group.startsWith(END_PREFIX) || group.startsWith('answer:')) {
-      read();
-      call('TIME');
-    } else taken += 1;
-    call('XADD', key, 'MAXLEN', String(MAX_NOTES), '*', NOTE_FIELD, note, 'group', group);
+  call('XREVRANGE', key, '+', '-', 'COUNT', String((args.length / 3) * 2 + 10));
+  const [used, spent, taken] = [new Map([['', 0]]), new Map<string, number>(), [] as number[]];
+  for (let at = 0; at < args.length; at += 3) {
+    const [budget = '', costMs, note = ''] = args.slice(at);
+    const usedMs = used.get(budget) ?? Math.max(0, Number(call('PTTL', budget)));
+    const isTaken = usedMs <= BUDGET_MS - REFILL_MS;
+    used.set(budget, usedMs + (isTaken ? Number(costMs) : 0));
+    taken.push(Number(isTaken));
+    if (isTaken) call('XADD', key, 'MAXLEN', String(MAX_NOTES), '*', NOTE_FIELD, note);
+    if (isTaken && costMs !== '0') spent.set(budget, usedMs + Number(costMs));
   }
-  call('PEXPIRE', key, String(NOTES_TTL_MS));
+  if (taken.includes(1)) call('PEXPIRE', key, String(NOTES_TTL_MS));
+  for (const [budget, usedMs] of spent) call('SET', budget, '', 'PX', String(usedMs));
   return taken;
 });
 

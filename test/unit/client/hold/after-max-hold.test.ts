@@ -12,7 +12,7 @@ const OUTLIVED = { losses: ['max_hold', 'after max_hold'], notes: 1 };
 
 function setUp() {
   const log = new EventLog();
-  const sendNote = vi.fn(async () => 1);
+  const sendNote = vi.fn(async () => [1]);
   const bench = makeBench({
     redis: Object.assign(fakeConnection(), { eval: sendNote }),
     emitter: { open: log.open, sender: { app: 'shop', instance: 'pod-1' } },
