@@ -5,7 +5,7 @@ import type { ShownFinding } from './shown-finding.js';
 /**
  * Chooses the finding to offer for a loss, among those of its resource with the same statement: the newest with a second
  * holder, or else the newest with the same cause whose work is known to have ended. In a burst of losses the newest of
- * all rarely knows its damage, since its holder still works, or Redis had no room for the note of its end.
+ * all rarely knows its damage, since its holder still works.
  * @param findings the latest first
  * @returns `newest` if there is no better finding
  */

@@ -20,6 +20,8 @@ interface Listing {
   readonly limit: number;
   /** Text or link that is shown after "N more:" when lines are left out. */
   readonly rest: Part;
+  /** Says which findings the exporter has evicted. */
+  readonly cut?: string | undefined;
 }
 
 /**
@@ -32,6 +34,7 @@ export function findingsSection(scene: Context, listing: Listing): Html {
   );
   return html`<section>
 <h2>Findings <small>as far as the exporter remembers</small></h2>
+${listing.cut && html`<p class="warn">${listing.cut}</p>`}
 <div class="card">${groups.map((group) => kindGroup(group, scene, listing))}</div>
 </section>`;
 }

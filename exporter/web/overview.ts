@@ -1,3 +1,4 @@
+import { evictedText } from '../text/evicted.js';
 // The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
 // record of one lock that expired, was lost or had two holders.
 
@@ -53,7 +54,8 @@ export function overviewPage(
   const { resource } = view;
   const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
     items.filter((one) => resource === undefined || one.resource === resource);
-  const { findings: allFindings, keysRevealed, saving } = answers.findings();
+  const { findings: allFindings, keysRevealed, saving, evicted } = answers.findings();
+  const cut = evictedText(evicted, resource, nowMs);
   const { resources: allResources } = answers.resources();
   const own = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
   const only = view.incident && own.some(isInIncident) ? isInIncident : undefined;
@@ -85,7 +87,7 @@ ${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
 <div class="past">
-${findings.length > 0 && findingsSection(scene, listingOf(view))}
+${(findings.length > 0 || cut !== undefined) && findingsSection(scene, { ...listingOf(view), cut })}
 ${resources.length > 0 && hotSection(hot, scene, view)}
 ${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
 </div>

@@ -2,6 +2,7 @@ import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { Answers, AnswersOf } from '../http/answers.js';
 import { groupBy } from '../model/basics.js';
 import { createMatcher } from '../store/queries/search.js';
+import { evictedText } from '../text/evicted.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import type { ShownTimeline } from '../text/timeline.js';
 import { findingsSection } from './findings.js';
@@ -19,7 +20,7 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
   const answers = answersOf();
   const matches = createMatcher(text);
   const { stores } = answers.status();
-  const { findings, keysRevealed } = answers.findings();
+  const { findings, keysRevealed, evicted } = answers.findings();
   const scene: Scene = {
     stores,
     nowMs,
@@ -49,7 +50,7 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
 <h1>${sections.length > 0 ? 'Results for' : 'Nothing was found for'} <code>${text}</code></h1>
 ${sections}
 ${exact.length === 0 && held.matching === 0 && keyNotes(answers, text, sections.length > 0)}
-<p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key.
+<p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key. ${evictedText(evicted, undefined, nowMs)}
 ${!keysRevealed && withCode(`${REVEAL_HINT} Until then, a part of a key finds nothing.`)}</p>
 </main>`;
   return frame({ title: 'Search · Redis locks', body });

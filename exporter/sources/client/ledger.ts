@@ -276,6 +276,14 @@ export class Ledger {
     return { lock, resource, leaseMs, holdMs: this.#time.advance(nowMonoMs) - knownMs };
   }
 
+  /** Time since the oldest hold that has not ended was first reported; 0 without one. */
+  oldestHoldMs(): number {
+    let knownMs = this.#nowMs;
+    for (const producer of this.#producers.values())
+      for (const hold of this.#table.activeOf(producer)) knownMs = Math.min(knownMs, hold.knownMs);
+    return this.#nowMs - knownMs;
+  }
+
   /** Whether a client has reported the hold of this owner. */
   hasOwner(owner: string): boolean {
     return this.#table.find(owner) !== undefined;

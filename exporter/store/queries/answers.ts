@@ -89,10 +89,12 @@ export function createAnswers(
   return {
     findings: () => {
       const saving = of.stateFile?.state ?? ('off' as const);
+      const evicted = findings.list.evicted();
       return reveal({
         store,
         sinceAtMs,
         total: findings.total,
+        ...(evicted.length > 0 && { evicted }),
         saving,
         findings: findings.shown().map(linked),
       });

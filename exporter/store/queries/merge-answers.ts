@@ -28,11 +28,13 @@ export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswe
     return one.source === 'trace' && ofClients.has(holdOf(one));
   };
   const findings = all.filter((one) => !isRepeat(one));
+  const evicted = answers.flatMap((one) => one.evicted ?? []);
   const savings = answers.map(({ saving }) => saving);
   return {
     ...commonFields(answers),
     sinceAtMs: Math.min(...answers.map(({ sinceAtMs }) => sinceAtMs)),
     total: sumBy(answers, ({ total }) => total) - (all.length - findings.length),
+    ...(evicted.length > 0 && { evicted }),
     saving: savings.find((one) => one !== 'ok' && one !== 'off') ?? (savings.includes('off') ? 'off' : 'ok'),
     findings: findings.sort((a, b) => b.foundAtMs - a.foundAtMs),
   };

@@ -1,6 +1,6 @@
 // Runs again with other versions of Redis.
 import { Cluster, Redis } from 'ioredis';
-import { afterEach, expect, onTestFinished, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import {
   createLockConnection,
   type LockClient,
@@ -177,6 +177,23 @@ test('all clients share the budget of a resource, and exactly the noted losses g
   const livesMs = await Promise.all((await admin.keys('*budget*')).map((key) => admin.pttl(key)));
   expect(livesMs).not.toContain(-1);
   expect(Math.max(...livesMs)).toBeLessThanOrEqual(BUDGET_MS);
+});
+
+test('a note that timed out is charged once, although its retry is written too', async () => {
+  const { server, admin } = await setUp();
+  const clock = new FakeClock();
+  const redis = server.client();
+  const evaluate = redis.eval.bind(redis) as (...words: unknown[]) => Promise<unknown>;
+  const { client } = realClient({ redis }, { ...CLIENT, clock });
+  const lease = await client.acquire('lock:stock:1', LONG);
+  const timeOut = (...words: unknown[]) =>
+    evaluate(...words).then(() => Promise.reject(new Error('Command timed out')));
+  vi.spyOn(redis, 'eval').mockImplementationOnce(timeOut as typeof redis.eval);
+  clock.stall(LONG.leaseMs);
+  lease.isValid();
+  await expect.poll(() => clock.advance(100).then(() => notesIn(admin))).toHaveLength(2);
+  for (const key of await admin.keys('*budget*'))
+    expect(await admin.pttl(key)).toBeLessThanOrEqual(REFILL_MS);
 });
 
 const RIGHTS = '-@all +evalsha +eval +set +get +del +pexpire +pttl +time +info +xadd +xrevrange +hello +auth';

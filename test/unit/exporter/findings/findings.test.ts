@@ -186,6 +186,34 @@ it('a flood of losses evicts older losses from the findings list, but not overla
   expect([kinds.length, kinds.at(-1), findings.shown()[0]?.foundAtMs]).toEqual([10, 'overlap', 100]);
 });
 
+it('a full list evicts losses without a second holder first, keeps a quiet resource, and counts what it evicted', () => {
+  const findings = makeFindings({ limits: { grave: 70 } });
+  const lost = makeFindings().add(loss(), 0) as ShownFinding;
+  let atMs = 0;
+  const add = (resource: string, count: number, work?: { hadOtherHolder: boolean }) => {
+    for (const untilMs = atMs + count; atMs < untilMs; atMs += 1) {
+      const facts = { id: `${atMs}`, lock: `${atMs}`, foundAtMs: atMs, resource, entries: [] };
+      findings.restore({ ...lost, ...facts, ...(work && { work: { endMs: 900, ...work } }) });
+    }
+  };
+  const listed = (resource: string, otherHolder: string) =>
+    findings.shown().filter((one) => one.resource === resource && one.damage?.otherHolder === otherHolder)
+      .length;
+  add('quiet', 1, { hadOtherHolder: false });
+  add('storm', 20, { hadOtherHolder: true });
+  add('storm', 5);
+  add('storm', 100, { hadOtherHolder: false });
+  expect([listed('storm', 'seen'), listed('storm', 'unknown')]).toEqual([20, 5]);
+  expect(findings.list.evicted()).toEqual([
+    { resources: ['storm'], count: 56, withOtherHolder: 0, lastFoundAtMs: 81 },
+  ]);
+  add('worse', 100, { hadOtherHolder: true });
+  expect([listed('quiet', 'none_seen'), listed('storm', 'seen'), listed('storm', 'none_seen')]).toEqual([
+    1, 20, 10,
+  ]);
+  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 61, withOtherHolder: 61 });
+});
+
 it('a restored loss gets its damage, and keeps the cause and the suspect time that were saved', () => {
   const [live, restored] = [makeFindings(), makeFindings()];
   const late = { ...loss(), holder: { ...loss().holder, grantUs: 1_000_000 }, goneUs: 1_600_000 };
