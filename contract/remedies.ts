@@ -3,8 +3,7 @@
 
 import type { RedisReason } from './wire/outcomes.js';
 
-const USE_WATCHDOG =
-  'renew the lease with `watchdog: true`, and set `maxHoldMs` above the slowest run. `leaseMs` can then stay as it is.';
+const USE_WATCHDOG = 'renew the lease with `watchdog: true`, and set `maxHoldMs` above the slowest run.';
 const SHORTEN_PAUSE = 'Move blocking work off the event loop, or raise `leaseMs` to twice the pause';
 const RELEASE = 'Make sure that every path calls `release()`, as `withLock` does.';
 const RAISE_MAX_HOLD = 'Raise `maxHoldMs` above the slowest run, unless the work hung.';

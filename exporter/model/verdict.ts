@@ -202,13 +202,13 @@ export const TROUBLES = {
     statement: 'threads are in a deadlock, each waiting for a lock that one of them holds',
     brief: 'threads are in a deadlock',
     advice:
-      'Take a thread dump, then restart one holder of each cycle. Take these locks in one order everywhere, or with a wait time. A longer lease does not help.',
+      'Restart one holder of each cycle. Take these locks in one order everywhere, or with a wait time. A longer lease does not help.',
   },
   stuck: {
     statement: 'a holder keeps renewing its lock, and may be stuck',
     brief: 'a holder may have hung',
     advice:
-      'Its process is alive, so its work hangs or it never unlocked. Take a thread dump, then restart it. If the lock is meant to be kept, give its resource the kind leader, or a hold-limit.',
+      'Its process is alive, so its work hangs or it never unlocked. Restart it, and look in its log for the call that it waited for. If the lock is meant to be kept, give its resource the kind leader, or a hold-limit.',
   },
   left_over: {
     statement: 'a holder has stopped renewing its lock, which still has long to live',
