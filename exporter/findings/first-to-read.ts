@@ -1,11 +1,12 @@
 import { hadOtherHolder } from './damage.js';
 import { judgeFinding } from './kinds.js';
+import { mayStillWork } from './loss-answers.js';
 import type { ShownFinding } from './shown-finding.js';
 
 /**
  * Chooses the finding to offer for a loss, among those of its resource with the same statement: the newest with a second
  * holder, or else the newest with the same cause whose work is known to have ended. In a burst of losses the newest of
- * all rarely knows its damage, since its holder still works.
+ * all rarely knows its damage, because its holder still works.
  * @param findings the latest first
  * @returns `newest` if there is no better finding
  */
@@ -22,6 +23,14 @@ export function firstToRead(newest: ShownFinding, findings: readonly ShownFindin
     );
   const ended = first((one) => isEndKnown(one) && one.cause === cause);
   return first((one) => isEndKnown(one) && hadOtherHolder(one)) ?? first(hadOtherHolder) ?? ended ?? newest;
+}
+
+/** The advice for the offered finding. If its own work has ended, any unfinished work among `findings` comes first. */
+export function firstAdvice(offered: ShownFinding, findings: readonly ShownFinding[]): string {
+  const { advice } = judgeFinding(offered);
+  const running = mayStillWork(offered) ? undefined : findings.find(mayStillWork);
+  if (!running) return advice;
+  return `Stop the process of any lost work that still runs: finding ${running.id} has not reported its end. ${advice}`;
 }
 
 /** Whether the end of the work is known: from our lock client's report, or otherwise from the holder's late release. */

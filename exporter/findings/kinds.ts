@@ -5,7 +5,7 @@ import { libraryById } from '../libraries/all.js';
 import type { FailoverEffect } from '../model/events.js';
 import { causeRow, isDropCause } from './causes.js';
 import { type LeaseFacts, leaseAdvice, mayHaveSkippedUnlock, missingUnlockAdvice } from './lease-advice.js';
-import { adviseOnReportedLoss, type ReportedFacts } from './loss-answers.js';
+import { adviseOnReportedLoss, mayStillWork, type ReportedFacts, STOP_THE_WORK } from './loss-answers.js';
 
 /** The meaning of a finding for the safety of its resource. */
 interface Judgement {
@@ -205,6 +205,14 @@ const FREED: KindRow = {
   statement: 'a person freed a lock whose holder was alive',
 };
 
+const REPORTED_BACK: KindRow = {
+  ...FINDING_KINDS.abandoned,
+  title: 'Holder was silent, and has reported back',
+  statement: 'a holder stopped reporting for a while, and has reported back',
+  advice:
+    'Its process did not die. Look for a pause, or for a broken connection to the exporter. If it lost the lock meanwhile, that has its own finding.',
+};
+
 const ONE_MASTER: KindRow = {
   title: 'One master dropped a Redlock’s key',
   severity: 'expiry',
@@ -250,6 +258,7 @@ interface JudgedFacts extends LeaseFacts, ReportedFacts {
   readonly kind: string;
   readonly cause?: string | null;
   readonly hasEmitter?: true;
+  readonly hasReportedBack?: true;
   readonly holderSeemedAlive?: true;
   readonly failover?: FailoverEffect | undefined;
 }
@@ -278,6 +287,7 @@ export function kindRank(kind: string): number {
 export function rowOf(finding: JudgedFacts): KindRow {
   const { kind, holderSeenAlive, cause, certain, failover } = finding;
   if (isDropOnOneMaster(finding)) return ONE_MASTER;
+  if (kind === 'abandoned' && finding.hasReportedBack) return REPORTED_BACK;
   if (kind === 'lost' && finding.isFreed) return FREED;
   if (kind === 'lost' && failover) return failover === 'granted_twice' ? GRANTED_TWICE : LOST_IN_FAILOVER;
   if (kind === 'likely_lost' && cause === 'early_release') return RELEASED_EARLY;
@@ -306,7 +316,7 @@ export function judgeFinding(finding: JudgedFacts): Judgement {
   const own = rowOf(others);
   const row = holderSeenAlive && own.answer === 'unknown' && isKnown(kind) ? OVERRUN : own;
   const { answer, statement } = row;
-  const advice = adviceOf(row, finding);
+  const advice = `${mayStillWork(finding) ? `${STOP_THE_WORK} ` : ''}${adviceOf(row, finding)}`;
   if (kind === 'split_brain' && certain === false)
     return { answer: 'unknown', statement: 'two Redis masters probably granted the same lock', advice };
   return { answer, statement, advice };

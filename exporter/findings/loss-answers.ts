@@ -8,7 +8,14 @@ import { US_PER_MS } from '../model/basics.js';
 import { measuredTime as time } from '../model/durations.js';
 import type { FailoverEffect } from '../model/events.js';
 import { CAUSES, wasSeenRemoved } from './causes.js';
-import { type Damage, type Granted, type Protection, timeAt, timeWithoutLockText } from './damage.js';
+import {
+  type Damage,
+  type Granted,
+  type Protection,
+  protectionAt,
+  timeAt,
+  timeWithoutLockText,
+} from './damage.js';
 import { FAR_BELOW_LEASE } from './lease-advice.js';
 
 /** The fields of a finding that the answers follow from. */
@@ -24,6 +31,18 @@ export interface ReportedFacts {
   readonly isFreed?: true;
   readonly usualHoldMs?: number;
   readonly provenBy?: string | null;
+  readonly others?: readonly { readonly owner: string | undefined }[];
+  readonly suspectUntilUs?: number | null;
+}
+
+export const STOP_THE_WORK =
+  'If this work still runs, stop its process before it writes again. It has not reported its end.';
+
+/** Whether a holder with our lock client has lost its lock or given it up, and has not reported the end of its work. */
+export function mayStillWork(finding: ReportedFacts & { readonly kind: string }): boolean {
+  const { kind, loss, work, suspectUntilUs } = finding;
+  if (work || loss?.by === 'release') return false;
+  return kind === 'overlap' || kind === 'ghost_holder' ? suspectUntilUs === null : Boolean(loss);
 }
 
 const FREED: LossAdvice = {
@@ -106,17 +125,43 @@ const OTHER_HOLDER = {
   unknown: 'It is not known whether anybody else had the lock.',
 } as const;
 
-/** Says whether anybody else had the lock, how long the holder worked without it, and which writes it reported. */
-export function describeDamage(loss: LossFacts, finding: Granted & ReportedFacts): string {
+/**
+ * Says how many others had the lock, how long the holder worked without it, and which writes it reported.
+ * @param otherHolders number of other holders that are known to have had the lock during the work
+ */
+export function describeDamage(
+  loss: LossFacts,
+  finding: Granted & ReportedFacts,
+  otherHolders: number,
+): string {
   const { work, damage } = finding;
   if (!damage && loss.by === 'max_hold')
-    return 'None is known, because the client stopped the work before its lease ended.';
-  const other = OTHER_HOLDER[damage?.otherHolder ?? 'unknown'] ?? OTHER_HOLDER.unknown;
+    return work
+      ? 'None is known, because the client stopped the work before its lease ended.'
+      : 'None is known yet. The client has aborted the work’s signal, and the lock ends with its lease.';
+  const other = describeOthers(finding, otherHolders);
   if (!work || damage?.endMs === undefined)
     return `${other} The end of the work is not known, so the holder may still be writing. Check the storage.`;
   const extent = `${other} The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
   if (loss.isScoped === undefined) return `${extent} Check its writes in the timeline and the storage.`;
   return `${extent} ${describeWrites(work, damage, finding)}`;
+}
+
+function describeOthers({ damage, others = [] }: ReportedFacts, count: number): string {
+  if (count > 1) return `At least ${count} other holders had the lock during this work.`;
+  const text = OTHER_HOLDER[damage?.otherHolder ?? 'unknown'] ?? OTHER_HOLDER.unknown;
+  // A reply of Redis shows only the latest grant. Holders can be counted only if they report to this exporter.
+  return damage?.otherHolder === 'seen' && !others[0]?.owner ? `${text} There may have been more.` : text;
+}
+
+/** A commit and an accepted fencing token that are reported within this time are taken for the same write. */
+const SAME_WRITE_MS = 100;
+
+/** Whether the last commit is the write that the storage has accepted. Any other fenced write says nothing about it. */
+function isCommitFenced({ committedMs, acceptedMs, rejectedMs = -1 }: WorkEnd, damage: Damage): boolean {
+  if (committedMs === undefined || acceptedMs === undefined || rejectedMs > acceptedMs) return false;
+  const isSamePeriod = protectionAt(damage, acceptedMs) === protectionAt(damage, committedMs);
+  return isSamePeriod && Math.abs(committedMs - acceptedMs) <= SAME_WRITE_MS;
 }
 
 const COMMITS: Readonly<Record<Protection, string>> = {
@@ -125,27 +170,27 @@ const COMMITS: Readonly<Record<Protection, string>> = {
   without_lock: 'after its lock had ended',
 };
 
-function describeWrites(
-  { committedMs, acceptedMs, rejectedMs }: WorkEnd,
-  { commit, confirmedMs, isMasterInDoubt }: Damage,
-  finding: Granted,
-): string {
+function describeWrites(work: WorkEnd, damage: Damage, finding: Granted): string {
+  const { committedMs, acceptedMs, rejectedMs } = work;
+  const { commit, confirmedMs, isMasterInDoubt } = damage;
+  const isSuspect = commit !== undefined && commit !== 'under_lock' && !isCommitFenced(work, damage);
   const at = (ms: number): string => {
     const us = timeAt(finding, ms);
     if (us === undefined) return `${time(ms)} after the grant`;
     return `at ${new Date(us / US_PER_MS).toISOString().slice(11, 23)} UTC`;
   };
   const reported = [
-    commit && committedMs !== undefined && `It reported a commit ${at(committedMs)}, ${COMMITS[commit]}.`,
+    commit &&
+      committedMs !== undefined &&
+      `It reported its last commit ${at(committedMs)}, ${COMMITS[commit]}.`,
     acceptedMs !== undefined &&
-      `The storage accepted a fenced write ${at(acceptedMs)}, so do not undo or repeat it.`,
+      `The storage accepted a fenced write ${at(acceptedMs)}, so do not undo or repeat it.${isSuspect ? ' That does not clear the commit.' : ''}`,
     rejectedMs !== undefined && `The storage refused a fenced write ${at(rejectedMs)}.`,
   ].filter(Boolean);
   if (reported.length === 0) return 'It reported no write, but may have made one. Check the storage.';
-  const isSuspect = commit !== undefined && commit !== 'under_lock' && acceptedMs === undefined;
   if (!isSuspect) return `${reported.join(' ')} Check for other writes.`;
   if (confirmedMs > 0)
     return `${reported.join(' ')} Redis still had its lock ${at(confirmedMs)}, so check the writes after that, unless they were fenced.`;
   const master = isMasterInDoubt ? ' Redis may have changed its master, so its replies clear no write.' : '';
-  return `${reported.join(' ')}${master} Check that write and any earlier one, unless they were fenced.`;
+  return `${reported.join(' ')}${master} Check that commit and any earlier write, unless they were fenced.`;
 }

@@ -105,6 +105,8 @@ export interface ShownFinding extends ShownKey {
   /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
   readonly takenOver: boolean | null;
+  /** Set for an abandoned hold whose client has reported about it since. */
+  readonly hasReportedBack?: true;
   readonly timeline: string;
 }
 

@@ -49,6 +49,11 @@ export interface TimelineEntry {
   readonly ownerInfo?: OwnerInfo | undefined;
 }
 
+/** Whether somebody was granted the lock. */
+export function isGrant({ kind, outcome }: TimelineEntry): boolean {
+  return kind === 'acquire' && outcome === 'acquired';
+}
+
 /** The remembered history of one lock. */
 export interface Timeline {
   /** In the order of their arrival, the oldest first; none when nothing is known. */

@@ -232,6 +232,6 @@ export class StoreState {
   /** Adds an entry to a lock's timeline, and to the copies of that timeline which the lock's findings keep. */
   note(lock: string, entry: TimelineEntry, key?: string): void {
     this.timelines.add(lock, entry, key);
-    for (const { evidence } of this.findings.followed(lock)) evidence.note(entry);
+    this.findings.note(lock, entry);
   }
 }

@@ -3,7 +3,7 @@
 // estimate.
 
 import { EVENT_KINDS } from '../../contract/wire/event.js';
-import type { TimelineEntry } from '../findings/timeline.js';
+import { isGrant, type TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
 
 /** An entry with its time by the clock of a server. */
@@ -36,11 +36,6 @@ export function orderByServer(entries: readonly TimelineEntry[]): ServerEntries[
     const withoutTimes = others.map(({ serverUs: _, settledUs: __, ...entry }) => entry);
     return { serverId, timed: sortByTime(own, own), elsewhere: sortByTime(withoutTimes, own) };
   });
-}
-
-/** Whether somebody was granted the lock. */
-export function isGrant({ kind, outcome }: TimelineEntry): boolean {
-  return kind === 'acquire' && outcome === 'acquired';
 }
 
 /** Whether the entry is a finding. A finding's wall time comes from the exporter, not from a client. */

@@ -1,8 +1,13 @@
+import { hadOtherHolder } from '../findings/damage.js';
+import { EARLY_REMOVAL_MS } from '../findings/explain-loss.js';
+import type { WholeFinding } from '../findings/list.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
+import { US_PER_MS } from '../model/basics.js';
 import { isFinding } from './entries.js';
 import { allBars, barAbout, evidenceOf, type HoldBar, lastUsOf } from './hold-bars.js';
-import type { ShownTimeline } from './timeline.js';
+import { countText } from './plain.js';
+import { barsText, type ShownTimeline } from './timeline.js';
 
 /** A timeline of up to this many entries fits on a screen or two. */
 const BRIEF_ENTRIES = 30;
@@ -33,6 +38,13 @@ export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
   return { ...timeline, entries, omitted: null, hidden: all.length - entries.length };
 }
 
+/** The bars of a finding's hold and of its neighbours, and what they leave out. */
+export function findingBarsText(finding: WholeFinding): string {
+  const [near, evidence] = [holdsAround(finding.entries, finding), evidenceOf(finding)];
+  const notes = leftOutOfPicture(allBars(finding.entries, evidence), allBars(near, evidence), finding);
+  return barsText(near, evidence) + notes.map((note) => `${note}\n`).join('');
+}
+
 /** The entries of a finding's hold and of its neighbours. */
 export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFinding): TimelineEntry[] {
   const bars = allBars(entries, evidenceOf(finding));
@@ -41,6 +53,56 @@ export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFin
   const others = bars.filter((bar) => isNamed(bar, finding));
   const kept = new Set([...around(related, chosen), ...others].flatMap(entriesOf));
   return entries.filter((entry) => kept.has(entry));
+}
+
+/** A finding, with its timeline if the response has one. */
+export type FindingWithEntries = ShownFinding & Partial<Pick<WholeFinding, 'entries' | 'isTimelineCut'>>;
+
+/** The number of other holders that are known to have had the lock during the work of a finding's holder. */
+export function countOtherHolders(finding: FindingWithEntries): number {
+  const { entries = [], others, moreOthers = 0 } = finding;
+  return Math.max(
+    others.length + moreOthers,
+    grantedDuring(allBars(entries, evidenceOf(finding)), finding).length,
+  );
+}
+
+/** The holds among `bars` that were certainly granted during the work. Shared locks have only those that a finding names. */
+function grantedDuring(bars: readonly HoldBar[], finding: ShownFinding): HoldBar[] {
+  const { kind, loss, suspectUntilUs } = finding;
+  const own = hadOtherHolder(finding) && loss?.form === undefined ? barAbout(bars, finding) : undefined;
+  // Only an overlap has the end of the work by Redis's clock. A client counts from its request, which is earlier.
+  const untilUs =
+    kind === 'overlap' ? (suspectUntilUs ?? 0) : (own?.endUs ?? 0) - EARLY_REMOVAL_MS * US_PER_MS;
+  const isDuring = ({ serverId, grantUs }: HoldBar) =>
+    own !== undefined && serverId === own.serverId && grantUs > own.grantUs && grantUs < untilUs;
+  return bars.filter((bar) => isNamed(bar, finding) || isDuring(bar));
+}
+
+/** Sentences that say what a picture leaves out. @param all the holds of the timeline, of which `drawn` are a part */
+export function leftOutOfPicture(
+  all: readonly HoldBar[],
+  drawn: readonly HoldBar[],
+  finding: FindingWithEntries | undefined,
+): string[] {
+  const rest = all.length - drawn.length;
+  const restText = rest > 0 ? [`Not drawn: ${countText(rest, 'more hold')} of the timeline.`] : [];
+  if (!finding) return restText;
+  const [known, shown] = [countOtherHolders(finding), grantedDuring(drawn, finding).length];
+  const othersText = `Not drawn: at least ${countText(known - shown, 'other holder')} that had the lock during this work.`;
+  return [...(known > shown ? [othersText] : restText), ...leftOutOfTimeline(finding)];
+}
+
+/** Sentences that say what a finding's timeline lacks from the time of the work. */
+export function leftOutOfTimeline({ entries = [], holder, isTimelineCut }: FindingWithEntries): string[] {
+  const commits = entries.filter(({ kind, owner }) => kind === 'commit' && owner === holder.owner);
+  // An entry that was made from a loss note has no producer.
+  const isOnlyLast = commits.length > 0 && commits.every(({ producer }) => producer === undefined);
+  return [
+    isTimelineCut &&
+      'Some entries from the time of this work were not kept, so holders and commits may be missing.',
+    isOnlyLast && 'Only the holder’s last commit is known here. Its sidecar or shard shows any earlier ones.',
+  ].filter((text) => typeof text === 'string');
 }
 
 /** Whether a hold belongs in the picture of the chosen one. Another server's does if the two may have overlapped. */

@@ -3,7 +3,12 @@
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
 import { isDropOnOneMaster, judgeFinding, restsOnConnections, rowOf } from '../findings/kinds.js';
-import { adviseOnReportedLoss, describeDamage } from '../findings/loss-answers.js';
+import {
+  adviseOnReportedLoss,
+  describeDamage,
+  mayStillWork,
+  STOP_THE_WORK,
+} from '../findings/loss-answers.js';
 import {
   type FindingPaging,
   type ReportFacts,
@@ -14,20 +19,21 @@ import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
+import { countOtherHolders, type FindingWithEntries } from './excerpt.js';
 import { libraryText, partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, plainText } from './plain.js';
 
 /** Labels of the facts that are whole sentences. */
-export const ANSWER_LABELS = ['Why', 'Damage', 'Change', 'Meaning', 'What to do', 'Alert'];
+export const ANSWER_LABELS = ['First', 'Why', 'Damage', 'Change', 'Meaning', 'What to do', 'Alert'];
 /** Labels of the facts that form a finding's summary: what happened, to which holder, and what to do. */
 export const SUMMARY_LABELS = ['What', 'Key', 'Lock id', 'Holder', 'Found', ...ANSWER_LABELS];
 
 /** Returns the known facts of a finding, each with a label. The CLI and the web UI both use it. */
 export function findingFacts(
-  finding: ShownFinding & { readonly paging?: FindingPaging },
+  finding: FindingWithEntries & { readonly paging?: FindingPaging },
   nowMs: number,
 ): [label: string, text: string][] {
-  const { kind, foundAtMs, lock, library, holder, other, lengthMs, approximate, paging } = finding;
+  const { kind, foundAtMs, lock, library, holder, other, paging } = finding;
   const answers = answersOf(finding);
   const facts = {
     What: `${rowOf(finding).title} (${plainText(kind)})`,
@@ -46,21 +52,40 @@ export function findingFacts(
     Library: library && libraryText(finding),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
-    ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: holderWithDigest(other) }),
+    ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: othersText(finding) }),
     Reported: finding.report && reportText(finding.report),
     'Other’s trace': other?.traceId && plainText(other.traceId),
     'Suspect writes': !answers && (!finding.hold || kind === 'lost') && windowText(finding),
-    Length: typeof lengthMs === 'number' && `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`,
+    ...lengthFact(finding),
     'Probable cause': !answers && causeRow(finding.cause)?.summary,
   };
   return Object.entries(facts).flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
 }
 
 /** The summary of a loss that our lock client has measured. */
-function answersOf(finding: ShownFinding): Record<'Why' | 'Damage' | 'Change', string> | undefined {
+function answersOf(finding: FindingWithEntries) {
   const advice = adviseOnReportedLoss(finding);
   if (!advice || !finding.loss) return undefined;
-  return { Why: advice.why, Damage: describeDamage(finding.loss, finding), Change: advice.change };
+  return {
+    First: mayStillWork(finding) && STOP_THE_WORK,
+    Why: advice.why,
+    Damage: describeDamage(finding.loss, finding, countOtherHolders(finding)),
+    Change: advice.change,
+  };
+}
+
+function othersText({ other, others, moreOthers }: ShownFinding): string {
+  const more = others.length + moreOthers - 1;
+  return more > 0
+    ? `${holderWithDigest(other) || 'somebody'}, and at least ${more} more`
+    : holderWithDigest(other);
+}
+
+/** An overlap's `lengthMs` is not the time with two holders, because the other holder may have left long before. */
+function lengthFact({ kind, lengthMs, approximate }: ShownFinding) {
+  if (typeof lengthMs !== 'number') return {};
+  const time = `${approximate ? 'about ' : ''}${measuredTime(lengthMs)}`;
+  return kind === 'overlap' ? { 'Worked on': `${time} after the next grant` } : { Length: time };
 }
 
 export const ASK_SIDECAR =

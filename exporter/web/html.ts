@@ -103,7 +103,7 @@ pre{overflow-wrap:normal}.note+.card{margin-top:.5rem}
 figure.card{padding:.75rem 1rem;overflow:hidden}.chart>svg{width:calc(100% - 3.25rem);margin-left:2.75rem}
 svg{display:block;overflow:visible}
 svg text{fill:var(--text);font:12px system-ui,sans-serif}
-svg .who,svg .bad{paint-order:stroke;stroke:var(--card);stroke-width:3px}svg .chosen,svg .bad{font-weight:700}svg .narrow{display:none}
+svg .who,svg .bad,svg .commit,svg .loss,svg .goes-on{paint-order:stroke;stroke:var(--card);stroke-width:3px}svg .chosen,svg .bad{font-weight:700}svg .narrow{display:none}
 svg .dim{fill:var(--dim)}svg .bad{fill:var(--bad)}
 .axis{stroke:var(--line)}.limit{stroke:var(--text);stroke-width:1.5}
 figcaption{display:flex;flex-wrap:wrap;gap:0 1.1rem}

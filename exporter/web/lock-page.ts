@@ -11,6 +11,7 @@ import { TROUBLES } from '../model/verdict.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
 import type { ShownLock } from '../store/queries/locks-answer.js';
 import type { Trouble } from '../store/troubles/troubles.js';
+import { leftOutOfTimeline } from '../text/excerpt.js';
 import { ANSWER_LABELS, findingFacts, SUMMARY_LABELS } from '../text/finding.js';
 import { evidenceOf, type HoldEvidence } from '../text/hold-bars.js';
 import { libraryText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
@@ -107,7 +108,7 @@ ${summary.map(([label, text]) => html`<p><b>${label}:</b> ${withCode(capital(tex
 ${holdsSection(holdsFigure(finding, { finding }))}
 <h2>Facts</h2>
 <dl class="card facts">${details.map(([label, text]) => html`<div><dt>${label}</dt><dd>${label === 'Trace' && traceUrl ? html`<a href="${traceUrl}">${holder.traceId}</a>` : text}</dd></div>`)}</dl>
-${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries, evidenceOf(finding))}
+${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeline('The timeline around it', entries, evidenceOf(finding), leftOutOfTimeline(finding))}
 </main>
 <footer>${!keysRevealed && withCode(REVEAL_HINT)} <a href="/api/v1/findings/${id}">JSON of finding ${id}</a></footer>`;
   return frame({ title: `Finding ${id}`, body });

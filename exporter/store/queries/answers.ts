@@ -196,7 +196,7 @@ function holdEvidence(findings: readonly KeptFinding[]): LockEvidence {
         ? []
         : { holder, suspectFromUs, holderAliveUs, ...(connections && { connections }) },
     ),
-    losses: findings.flatMap(({ shown: { holder, suspectFromUs, damage, loss }, evidence }) => {
+    losses: findings.flatMap(({ shown: { holder, suspectFromUs, damage, loss, work }, evidence }) => {
       if (!damage) return [];
       const commits = evidence.entries.filter(
         ({ kind, owner }) => kind === 'commit' && owner === holder.owner,
@@ -206,7 +206,9 @@ function holdEvidence(findings: readonly KeptFinding[]): LockEvidence {
         suspectFromUs,
         damage,
         loss,
-        commitsMs: commits.flatMap(({ spanMs }) => spanMs ?? []),
+        commitsMs: [...new Set([...commits.map(({ spanMs }) => spanMs), work?.committedMs])].flatMap(
+          (ms) => ms ?? [],
+        ),
       };
     }),
   };

@@ -5,7 +5,7 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
 import { hadOtherHolder } from '../../findings/damage.js';
-import { firstToRead } from '../../findings/first-to-read.js';
+import { firstAdvice, firstToRead } from '../../findings/first-to-read.js';
 import { isGivenUp, judgeFinding, kindRank, restsOnConnections } from '../../findings/kinds.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
@@ -270,7 +270,7 @@ function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictI
     const withOtherHolder = group.filter(hadOtherHolder).length;
     const { id, kind, foundAtMs, resource } = latest;
     const offered = firstToRead(latest, group);
-    const judged = judgeFinding(offered);
+    const judged = { ...judgeFinding(offered), advice: firstAdvice(offered, group) };
     return {
       ...judged,
       code: codeOf(latest),

@@ -251,7 +251,7 @@ it.concurrent.for(CASES)(
       await expect.poll(() => answerOf(site.sidecar, name)).toBeOneOf([client, central, ...outage].map(like));
       const damage = one.isForgotten
         ? /end of the work is not known/
-        : /without the lock.*\. It reported a commit/;
+        : /without the lock.*\. It reported its last commit/;
       for (const exporter of [site.central, site.sidecar])
         await expect.poll(async () => (await answerOf(exporter, name)).text).toMatch(damage);
     }

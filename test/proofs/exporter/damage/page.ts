@@ -21,7 +21,6 @@ export type Page = ReturnType<typeof readPage>;
 export function readPage(finding: Finding, nowMs: number) {
   const page = findingPage(finding, nowMs);
   const damage = /<b>Damage:<\/b>(.*)<\/p>/.exec(page)?.[1]?.split('</p>')[0]?.trim() ?? '';
-  // After a failover, the hold has a bar in the picture of each server.
   const bar = page
     .split('<g>')
     .filter((part) => part.includes('class="chosen"'))
@@ -31,7 +30,9 @@ export function readPage(finding: Finding, nowMs: number) {
     finding,
     damage,
     bar,
-    otherHolder: Object.entries(OTHER_HOLDERS).find(([words]) => damage.startsWith(words))?.[1],
+    otherHolder: /^At least \d+ other holders had the lock/.test(damage)
+      ? 'seen'
+      : Object.entries(OTHER_HOLDERS).find(([words]) => damage.startsWith(words))?.[1],
     commit: Object.entries(COMMITS).find(([words]) => damage.includes(words))?.[1],
     marks: [...bar.matchAll(/<text class="(commit[^"]*)"/g)].map(([, name]) => name),
     least: timeAfter('at least', damage),

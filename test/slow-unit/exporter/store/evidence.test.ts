@@ -2,7 +2,12 @@ import { expect, it } from 'vitest';
 import { lockId } from '../../../../contract/lock-id.js';
 import type { LockEvent } from '../../../../contract/wire/event.js';
 import { MAX_EVIDENCE } from '../../../../exporter/findings/evidence.js';
+import { NOBODY } from '../../../../exporter/findings/finding.js';
+import { judgeFinding } from '../../../../exporter/findings/kinds.js';
+import { findingBarsText } from '../../../../exporter/text/excerpt.js';
+import { findingFacts } from '../../../../exporter/text/finding.js';
 import { timelineText } from '../../../../exporter/text/timeline.js';
+import { findingPage } from '../../../../exporter/web/lock-page.js';
 import { acquired, BATCH, lost, release } from '../../../unit/exporter/sources/client/events.js';
 import { makeStore, START_MS } from '../../../unit/exporter/store/make-store.js';
 
@@ -88,4 +93,55 @@ it('the timeline of a busy lock begins with its last finding, and says that entr
   const { entries, omitted } = answers.timeline(lock);
   expect(entries.slice(0, 2).map(({ kind }) => kind)).toEqual(['acquire', 'lost']);
   expect(omitted).toEqual({ after: 34, entries: 1002 - entries.length });
+});
+
+it.each([3, 23, 200])('a finding accounts for %d other holders, and draws each with its end', (count) => {
+  const { answers, apply, grant, others, endLate } = busyLock();
+  const hold = grant();
+  apply(lost(hold));
+  others(count);
+  endLate(hold);
+  const finding = answers.finding(answers.findings().findings[0]?.id ?? '');
+  if (!finding) throw new Error('no finding');
+  expect(finding.isTimelineCut).toBe(count === 200 || undefined);
+  expect(Object.fromEntries(findingFacts(finding, START_MS)).Damage).toContain(
+    `At least ${count} other holders`,
+  );
+  const [page, bars] = [findingPage(finding, START_MS), findingBarsText(finding)];
+  expect(page).not.toContain('· no end seen');
+  expect(bars).not.toMatch(/\|.*>/);
+  for (const [text, bar] of [
+    [page, /<g>/g],
+    [bars, /\|.*\|/g],
+  ] as const) {
+    const leftOut = Number(/Not drawn: at least (\d+) other/.exec(text)?.[1] ?? 0);
+    expect((text.match(bar)?.length ?? 0) - 1 + leftOut).toBe(count);
+    expect(text.includes('holders and commits may be missing')).toBe(count === 200);
+  }
+});
+
+it('a hold with more commits than its finding keeps says so, and keeps its end', () => {
+  const { answers, apply, grant, endLate } = busyLock();
+  const hold = grant();
+  apply(lost(hold));
+  for (let n = 0; n < 2 * MAX_EVIDENCE; n += 1)
+    apply({ ...hold, kind: 'commit', resource: 'stock', atMs: START_MS + 5, sinceGrantMs: n });
+  endLate(hold);
+  const { entries = [], isTimelineCut } = answers.finding(answers.findings().findings[0]?.id ?? '') ?? {};
+  expect(isTimelineCut).toBe(true);
+  expect(entries.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['acquire', 'lost', 'release']));
+});
+
+it('the finding of a silent holder no longer asks whether it died once it has reported back', async () => {
+  const { answers, apply, grant, clock, store } = busyLock();
+  const hold = grant();
+  const silent = { lock, resource: 'stock', holder: { ...NOBODY, ...hold }, takenOver: false, certain: true };
+  store.clientEvents.publish([{ kind: 'abandoned', ...silent }]);
+  const advice = () =>
+    answers.findings().findings.flatMap((one) => (one.kind === 'abandoned' ? judgeFinding(one).advice : []));
+  grant();
+  expect(advice()).toEqual([expect.stringContaining('whether its process died')]);
+  await clock.advance(4000);
+  apply(lost(hold));
+  expect(advice()).toEqual([expect.stringContaining('Its process did not die')]);
 });

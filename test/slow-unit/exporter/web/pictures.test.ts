@@ -91,9 +91,74 @@ it.each([
       { ...place, id: '1', foundAtMs: 0 },
     );
     expect(holdsFigure({ entries }, { finding })?.text.match(/<svg/g)).toHaveLength(axes);
-    expect(phasesIn(barsText(holdsAround(entries, finding), []))).toHaveLength(axes);
+    const bars = barsText(holdsAround(entries, finding), []);
+    expect(phasesIn(bars)).toHaveLength(axes);
+    for (const text of [bars, holdsFigure({ entries }, { finding })?.text ?? ''])
+      expect(text.match(/Server \w+(?=, with its own clock)/g)).toEqual(
+        axes > 1 ? ['Server old', 'Server new'] : null,
+      );
   },
 );
+
+describe('a lost hold of one second', () => {
+  const grant = (owner: string, serverId: string, ms: number, more = {}): TimelineEntry => {
+    const time = { atMs: 1e12 + ms, serverUs: (1e12 + ms) * 1000 };
+    return {
+      kind: 'acquire',
+      outcome: 'acquired',
+      source: 'client',
+      owner,
+      serverId,
+      leaseMs: 500,
+      ...time,
+      ...more,
+    };
+  };
+  const holder = { ...NOBODY, owner: 'aaaa', serverId: 'old', grantUs: 1e15 };
+  const losses = [{ holder, suspectFromUs: null, damage: { confirmedMs: 0, goneMs: 500, endMs: 1000 } }];
+  const draw = (other: TimelineEntry) => {
+    const entries = [grant('aaaa', 'old', 0), other];
+    return { page: holdsFigure({ entries, losses }, {})?.text ?? '', bars: barsText(entries, losses) };
+  };
+
+  it.each(['old', 'new'])('is drawn once if the watch sees its key later on the %s server', (server) => {
+    const { page, bars } = draw(grant('aaaa', server, 700, { source: 'watch' }));
+    expect([holdsIn(page).length, phasesIn(bars).length]).toEqual([1, 1]);
+  });
+
+  it('keeps most of the picture beside a second holder with a lease of an hour', () => {
+    const { page, bars } = draw(grant('bbbb', 'old', 700, { leaseMs: 60 * MINUTE }));
+    expect(Number(/class="beyond" [^>]*width="([\d.]+)/.exec(page)?.[1])).toBeGreaterThan(40);
+    expect(page).toContain('goes on beyond the picture');
+    expect(bars).toMatch(/!{24}.*\n.*#\|>/);
+  });
+});
+
+it('the central exporter says that it knows only the last commit, and puts stopping unfinished work first', async () => {
+  const { pod, sidecar, pass, exporter, clock } = await busyShop();
+  const near = await sidecar('a');
+  const take = pod('a', 'heard', near);
+  take('lock:stock:1', LEASE_MS + 3000, {}, [1000, LEASE_MS + 1000, LEASE_MS + 2000]);
+  take('lock:stock:2', 10 * MINUTE);
+  await pass(30 * SECOND);
+  for (const [one, commits] of [
+    [exporter, 1],
+    [near, 3],
+  ] as const) {
+    const answers = one.answers();
+    const [ended, running] = [true, false].map((hasEnded) => {
+      const finding = answers.finding(
+        answers.findings().findings.find(({ work }) => !!work === hasEnded)?.id ?? '',
+      );
+      return finding ? findingPage(finding, clock.wallMs()) : '';
+    });
+    expect(holdsIn(ended ?? '')[0]?.commits).toHaveLength(commits);
+    expect(ended?.includes('last commit is known here')).toBe(commits === 1);
+    expect(ended).not.toContain('First:');
+    expect(running).toMatch(/First:<\/b> If this work still runs, stop its process.*Why:/s);
+    expect(overviewPage(answers, {}, clock.wallMs())).toMatch(/Next step:<\/b> Stop the process/);
+  }
+});
 
 it('the central exporter shows no low lease use after many holds have outlived their leases', async () => {
   const { pod, sidecar, every, pass, exporter, clock } = await busyShop();

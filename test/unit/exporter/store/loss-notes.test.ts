@@ -203,7 +203,9 @@ describe('a live holder whose lock a person has freed', () => {
       await play(order);
       expect([await counts(), await times(), lines.length]).toEqual([{}, {}, 1]);
       expect(findings().filter(isLoss)).toMatchObject([FREED]);
-      expect(findings().filter(isLoss).map(judgeFinding)[0]?.advice).toMatch(/^A person freed the lock/);
+      expect(findings().filter(isLoss).map(judgeFinding)[0]?.advice).toMatch(
+        /its end. A person freed the lock/,
+      );
       expect(answers.finding(findings()[0]?.id ?? '')?.paging).toEqual({
         pages: false,
         text: expect.stringContaining('a person freed the lock'),
