@@ -33,7 +33,7 @@ import { statusOfStores } from './store/queries/status.js';
 import { publishVerdicts } from './store/queries/verdict-gauge.js';
 import type { Store } from './store/store.js';
 import { Stores } from './store/stores.js';
-import { addPages } from './web/pages.js';
+import { addPages, sendRefusalPage } from './web/pages.js';
 
 export interface ExporterContext extends InferenceSurroundings {
   readonly version: string;
@@ -345,6 +345,7 @@ class Exporter implements RunningExporter {
     return createLocalApp({
       answersOf,
       addPages: (app) => addPages(app, answersOf, clock),
+      sendRefusalPage,
       clock,
       onInternalError: this.#onInternalError,
       countRefusal: this.#refusalCounter('local'),

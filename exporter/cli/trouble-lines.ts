@@ -1,3 +1,4 @@
+import { groupBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Warning } from '../store/queries/verdict.js';
@@ -31,6 +32,14 @@ export function troubleLines(troubles: readonly Trouble[], commands: NextCommand
   return troubles.length > MAX_TROUBLES
     ? [...lines, '', `… and ${troubles.length - MAX_TROUBLES} more: --resource chooses one`]
     : lines;
+}
+
+/** Formats the recent outages of Redis, each with the stores that it hit. */
+export function outageLines(outages: readonly Warning[]): string[] {
+  return [...groupBy(outages, ({ statement }) => statement)].flatMap(([statement, same]) => [
+    '',
+    `Outage: ${plainText(statement)}. Store: ${plainText([...new Set(same.map(({ store }) => store))].join(', '))}`,
+  ]);
 }
 
 /** Formats an exporter's warnings about specific held locks, and skips all other warnings. */

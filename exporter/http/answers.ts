@@ -90,6 +90,7 @@ export interface Status {
   readonly store: string | null;
   readonly version: string;
   readonly uptimeS: number;
+  readonly listeners?: { readonly local: string };
   readonly stores: readonly StoreStatus[];
 }
 
@@ -134,8 +135,9 @@ export function answersFrom(
       finding: (id) => each.map((one) => one.finding(id)).find(Boolean),
       resources: () => ({ resources: each.flatMap((one) => one.resources()) }),
       verdict: (resource, only) => {
-        const all = statusOf(chosen).stores.flatMap(
-          (status, at) => each[at]?.verdict(status, resource, only) ?? [],
+        const { stores: statuses, listeners } = statusOf(chosen);
+        const all = statuses.flatMap(
+          (status, at) => each[at]?.verdict({ ...status, address: listeners?.local }, resource, only) ?? [],
         );
         return mergeVerdicts(
           chosen.some((store) => stores.isAdded(store)) ? withoutEmpty(all) : all,

@@ -1,5 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
+import express, {
+  type ErrorRequestHandler,
+  type Express,
+  type Request,
+  type RequestHandler,
+  type Response,
+} from 'express';
 import type { Clock } from '../../contract/clock.js';
 import type { Refusal } from '../../contract/wire/batch.js';
 import { REFUSALS, type RefusalId } from '../../contract/wire/refusals.js';
@@ -122,6 +128,8 @@ export interface AppContext {
   countRefusal(id: RefusalId): void;
   /** Called with each refused request that gets an error response, after `countRefusal` has counted it. */
   onRefused?(request: IncomingMessage, note: RefusalDetails): void;
+  /** Shows a refusal to a browser as a page. If omitted, browsers get JSON too. */
+  sendRefusalPage?(response: Response, note: RefusalDetails): void;
 }
 
 /** Creates an Express app without `X-Powered-By` or ETags, whose routes match case and trailing slashes exactly. */
@@ -143,12 +151,12 @@ export function refuseMethod(allow: string): RequestHandler {
 }
 
 /**
- * Adds the final handlers, which respond to unknown paths and thrown errors in JSON, without internal details. The 404
+ * Adds the final handlers, which respond to unknown paths and thrown errors, without internal details. The 404
  * response lists the valid paths, because people often confuse the metrics port and the API port.
  */
 export function addErrorHandlers(
   app: Express,
-  { clock, countRefusal, onRefused, onInternalError }: AppContext,
+  { clock, countRefusal, onRefused, onInternalError, sendRefusalPage }: AppContext,
 ): void {
   const message = `There is nothing at this path; this listener has ${routesOf(app).join(', ')}`;
   app.use(() => {
@@ -158,9 +166,16 @@ export function addErrorHandlers(
     const note = refusalOf(error, onInternalError);
     countRefusal(note.id);
     onRefused?.(request, note);
-    sendRefusal(request, response, note, clock);
+    if (sendRefusalPage && wantsPage(request) && !response.headersSent) sendRefusalPage(response, note);
+    else sendRefusal(request, response, note, clock);
   };
   app.use(refuse);
+}
+
+/** Whether a browser asks for something other than the API. */
+function wantsPage(request: Request): boolean {
+  const isApi = /^\/(api|v1)\//.test(request.path);
+  return !isApi && !hasUnreadBody(request) && request.accepts('json', 'html') === 'html';
 }
 
 /** The paths of an app, each once, as they were added. */

@@ -111,7 +111,7 @@ export const VERDICT_COUNTERS = [
     answer: 'unknown',
     statement: 'a lock expired, and its holder may have kept working',
     brief: 'locks expired',
-    advice: 'Find out whether the holders were killed. --trace auto shows whether they come back.',
+    advice: 'Find out whether the holders were killed.',
   },
   {
     count: 'abandoned',
@@ -183,6 +183,8 @@ export const TROUBLE_LIMITS = {
    * for one pause, and a punctual watchdog uses a third. It must be a bound of `PEAK_USE_RATIO`.
    */
   nearLease: 0.8,
+  /** Share of failed calls above which the rate is high, and above which most calls fail. */
+  highFailureShare: 0.2,
   failingShare: 0.5,
   failingCalls: 20,
   failingWindowMs: 300_000,

@@ -22,6 +22,7 @@ import type { Inference } from './inference-port.js';
 import { Incidents, type ServerIncidents } from './losses/incidents.js';
 import { LossDetails, type SeenInRedis } from './losses/loss-details.js';
 import { Losses } from './losses/losses.js';
+import { Outages } from './outages.js';
 import { ClientDatabases } from './resources/client-databases.js';
 import { CountHistory } from './resources/count-history.js';
 import { Coverage } from './resources/coverage.js';
@@ -94,6 +95,7 @@ export class StoreState {
   readonly hotKeys: StoreHotKeys;
   readonly refused = new RefusedCallers();
   readonly timelines = new Timelines();
+  readonly outages = new Outages();
   readonly findings: Findings;
   readonly findingLog: FindingLog;
 

@@ -39,8 +39,8 @@ export function fixedNamesSection(scene: Scene, all: readonly ResourceFigures[],
       cell: ({ usedAtMs }) => `${shortTime(Math.max(0, scene.nowMs - usedAtMs))} ago`,
     },
   ]);
-  return html`<section><h2>Locks with fixed names <small>since the start</small></h2>${list}
-${omitted > 0 && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show ${omitted} more</a></p>`}
+  return html`<section id="names"><h2>Locks with fixed names <small>since the start</small></h2>${list}
+${omitted > 0 && html`<p class="note"><a href="${overviewUrl({ ...view, all: true }, 'names')}">Show ${omitted} more</a></p>`}
 <p class="note">${withCode(namingAdvice(names).join(' '))}</p>
 ${setting.length > 0 && html`<div class="card" tabindex="0" role="region" aria-label="Setting"><pre>${setting.join('\n')}</pre></div>`}</section>`;
 }

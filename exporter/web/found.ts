@@ -31,7 +31,7 @@ ${found.guesses.length > 0 && guessesTable(found.guesses)}
   const searches = [...all.values()].some((found) => found !== undefined);
   const nothing = searches
     ? 'The search has just begun.'
-    : withCode('This exporter searches for locks only with --discover.');
+    : withCode('This exporter does not search for locks. Only a central exporter with --discover does.');
   const body = html`${header(undefined)}
 <main><h1>Found in Redis</h1>${sections.length > 0 ? sections : html`<p>${nothing}</p>`}</main>`;
   return frame({ title: 'Found in Redis · Redis locks', body });
@@ -93,6 +93,7 @@ function guessesTable(guesses: DiscoveryView['guesses']): Html {
   ]);
   return html`<h2>Guesses <small>${amount(guesses.length, 'pattern')} that may be locks, and ${guesses.length === 1 ? 'is' : 'are'} not monitored</small></h2>
 ${rows}
+${guesses.length > MAX_GUESSES && html`<p class="note">Only the first ${MAX_GUESSES} are shown.</p>`}
 <p class="note">If one is a lock, select it with <code>--key-pattern</code>. <code>--ignore</code> hides one that is not.</p>`;
 }
 

@@ -6,16 +6,27 @@ import { actionLines } from '../text/hot-advice.js';
 import { PARTIAL_HINT, revealedKeyText } from '../text/names.js';
 import { percentText } from '../text/plain.js';
 import { html, type Part } from './html.js';
-import { lockLink, NOT_KNOWN, placeLink, type Scene, storesOf, type View, withCode } from './parts.js';
+import {
+  lockLink,
+  NOT_KNOWN,
+  overviewUrl,
+  placeLink,
+  type Scene,
+  storesOf,
+  type View,
+  withCode,
+} from './parts.js';
 import { table } from './table.js';
 
 /** How many hot locks to fetch: enough that filtering them by a resource or a search still finds the matches. */
 export const SEARCHED_HOT = 1024;
 const ROWS = { short: 5, all: 50 } as const;
+const UNKNOWN_KEYS =
+  'A lock is shown as a hash if the exporter does not have its key. Clients report most short holds by hash only, and old keys are forgotten. A search for the whole key finds such a lock.';
 
 /** The busiest and the most used locks of the last full minute. @param view makes the table sortable */
 export function hotSection(
-  { locks, windowComplete, nextAtMs, isPartial }: HotAnswer,
+  { locks, windowComplete, nextAtMs, isPartial, keysRevealed }: HotAnswer,
   scene: Scene,
   view?: View,
 ): Part {
@@ -31,6 +42,7 @@ export function hotSection(
       { isPartial },
     ),
     ...(isPartial ? [PARTIAL_HINT] : []),
+    ...(keysRevealed && !rows.every(revealedKeyText) ? [UNKNOWN_KEYS] : []),
   ];
   const list = table(
     rows,
@@ -75,8 +87,14 @@ export function hotSection(
     ],
     { limit, sorting: view && { name: 'hot', view } },
   );
-  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
+  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${locks.length > limit && cutNote(limit, view)}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
 ${!hasAttempts && html`<p class="note">Not measured: “Contended attempts” needs ${withCode(needOfAttempts(scene))}.</p>`}</section>`;
+}
+
+function cutNote(limit: number, view: View | undefined): Part {
+  const more =
+    view && !view.all && html`<a href="${overviewUrl({ ...view, all: true }, 'hot')}">Show more</a>`;
+  return html`<p class="note">Only ${limit} of the locks of that minute are shown. ${more}</p>`;
 }
 
 function badge(hot: ShownHotLock): Part {

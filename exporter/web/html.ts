@@ -56,9 +56,10 @@ code{padding:.1em .3em;border-radius:4px;background:var(--ground)}
 header{display:flex;flex-wrap:wrap;gap:.25rem 1.25rem;align-items:baseline;color:var(--dim)}
 .brand{color:var(--text);font-weight:700;font-size:1.05rem}
 .pause{font-size:.82rem}
-form{display:flex;gap:.35rem;margin-left:auto}
-input,button{font:inherit;font-size:.88rem;padding:.2rem .6rem;border:1px solid var(--dim);border-radius:6px;background:var(--card);color:var(--text)}
-input{width:15rem;min-width:0}button{cursor:pointer}
+:target{scroll-margin-top:3rem}
+form,.search{display:flex;gap:.35rem;margin-left:auto}
+input,button,.search span{font:inherit;font-size:.88rem;padding:.2rem .6rem;border:1px solid var(--dim);border-radius:6px;background:var(--card);color:var(--text)}
+input,.search :first-child{width:15rem;min-width:0}.search :first-child{color:var(--dim);cursor:text}a.search:hover{text-decoration:none}button{cursor:pointer}
 .safe{--tone:var(--link);--tint:var(--ground)}
 .unsafe{--tone:var(--bad);--tint:var(--bad-tint)}
 .unknown,.trouble{--tone:var(--warn);--tint:var(--warn-tint)}
@@ -77,6 +78,7 @@ nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .counts p{display:flex;flex-direction:column;padding:.45rem .65rem;border-radius:6px;background:var(--ground);color:var(--dim);overflow-wrap:anywhere}
 .counts span{order:-1;font-size:.85rem}.counts span::first-letter{text-transform:uppercase}.counts b{font-size:1.35rem;line-height:2rem;color:var(--text)}
 .verdict .now{margin:.6rem 0;padding:.5rem .7rem;border-radius:6px;background:var(--bad-tint);font-size:1.08rem}.now b{color:var(--bad)}
+.verdict .outage{margin:.6rem 0;padding:.5rem .7rem;border-radius:6px;background:var(--warn-tint)}.outage b{color:var(--warn)}
 .verdict ul{margin:.8rem 0 0;padding:.7rem 0 0 1.1rem;border-top:1px solid var(--line);font-size:.88rem}
 .verdict .cycle{margin:.35rem 0 0;padding-left:.7rem;list-style:none;border-left:2px solid}.verdict li p{margin-top:.15rem}
 .verdict li::marker{color:var(--tone)}
@@ -86,8 +88,8 @@ th:last-child,td:last-child{padding-right:0}
 tr+tr,thead+tbody{border-top:1px solid var(--line)}
 th{color:var(--dim);font-size:.8rem;font-weight:600;overflow-wrap:normal}
 td small{display:block;font-size:.75rem;line-height:1.2}
-.number{text-align:right}td.number{white-space:nowrap}
-td.wide{min-width:13rem}td.wide:has(.named){min-width:17.5rem}td:not(.wide,.long){overflow-wrap:normal}td.long{font-size:.9rem}
+.number{text-align:right}td.number{white-space:nowrap}td.number small{white-space:normal}
+td.wide{min-width:13rem}td.wide:has(.named){min-width:17.5rem}td:not(.wide,.long){overflow-wrap:normal}td.long{font-size:.9rem}td>a{overflow-wrap:anywhere}td:not(.wide):has(>a){min-width:7rem}
 th a{color:inherit;text-decoration:underline dotted;text-underline-offset:3px}th[aria-sort] a{color:var(--text)}
 .why summary{margin:0;font-size:1em;font-weight:400;white-space:nowrap}.why summary.warn{font-weight:700}.why small{min-width:9rem;max-width:18rem}
 .past h2{font-size:.95rem;color:var(--dim)}.past .card{background:none;border-width:1px 0 0;border-radius:0;padding-inline:0;font-size:.92rem}
@@ -118,20 +120,21 @@ path.dots{stroke:var(--shape);stroke-width:5;stroke-linecap:round;vector-effect:
 .sign.mark{color:var(--tone);font-weight:700}
 @media(max-width:52rem){
 body{padding:.75rem}h1{font-size:1.2rem}.verdict{padding:.85rem}.card,figure.card{padding-inline:.7rem}
-form{flex-basis:100%}input{flex:1}.pause{margin-left:auto}header{column-gap:.8rem}
-.list thead{display:none}.list,.list tbody,.sorts thead{display:block;border:0}
-.list.sorts thead tr{padding:.3rem 0;gap:0 .8rem;border-bottom:1px solid var(--line)}.sorts th{padding:.15rem 0;font-size:.75rem}.sorts th:not(.sort){display:none}
-.sorts thead tr::before{content:"Sort by";align-self:center;color:var(--dim);font-size:.75rem}
-.list td.wide{min-width:0}.why{display:inline-block;vertical-align:top}.why small{display:block;margin:0;max-width:none}
-.list tr{display:flex;flex-wrap:wrap;gap:.15rem 1rem;padding:.55rem 0;font-size:.88rem}
-.list td{padding:0;text-align:left}
-.list td::before{content:attr(data-title) " ";color:var(--dim);font-size:.75rem}
-.list td.number::before{content:attr(data-title) ": "}
-.list td.wide{flex-basis:100%;font-size:1rem}.list td.wide::before{display:none}
-td small{display:inline;margin-left:.35rem}.named .badge{width:auto;padding-inline:.55rem}
+form,.search{flex-basis:100%}input,.search :first-child{flex:1}.pause{margin-left:auto}.pause+.pause{margin-left:0}header{column-gap:.8rem}
 .group li{display:flex;flex-wrap:wrap;gap:0 .75rem;padding:.3rem 0}
 .facts div{grid-template-columns:6.5rem 1fr}
 svg .who{display:none}svg .narrow{display:inline}svg .who,svg .bad{font-size:10.5px}path.dots{stroke-width:3.5}}
+@media(max-width:72rem){
+.list thead{display:none}.list,.list tbody,.sorts thead{display:block;border:0}
+.list.sorts thead tr{padding:.3rem 0;gap:0 .8rem;border-bottom:1px solid var(--line)}.sorts th{padding:.15rem 0;font-size:.75rem}.sorts th:not(.sort){display:none}
+.sorts thead tr::before{content:"Sort by";align-self:center;color:var(--dim);font-size:.75rem}
+.why{display:inline-block;vertical-align:top}.why small{display:block;margin:0;max-width:none}
+.list tr{display:flex;flex-wrap:wrap;gap:.15rem 1rem;padding:.55rem 0;font-size:.88rem}
+.list td{padding:0;text-align:left}.card .list tbody td{min-width:0;max-width:100%;overflow-wrap:anywhere;white-space:normal}
+.list td::before{content:attr(data-title) " ";color:var(--dim);font-size:.75rem}
+.list td.number::before{content:attr(data-title) ": "}
+.list td.wide{flex-basis:100%;font-size:1rem}.list td.wide::before{display:none}
+td small{display:inline;margin-left:.35rem}.named .badge{width:auto;padding-inline:.55rem}}
 `;
 
 const STYLE_HASH = createHash('sha256').update(STYLE).digest('base64');
@@ -152,24 +155,27 @@ export const SECURITY_POLICY = [
  * pattern, because its quotes are escaped.
  */
 export function relativeTo(root: string, page: string): string {
-  return page.replaceAll(/ (href|action)="\//g, ` $1="${root}`);
+  return page.replaceAll(/( (?:href|action)="| content="\d+; url=)\//g, `$1${root}`);
 }
 
 interface PageFrame {
   readonly title: string;
-  /** Reload interval in seconds. By default the page does not reload. */
-  readonly refreshS?: number | undefined;
+  /**
+   * Reloads the page; by default it is not reloaded. `url` is its own address without a fragment, because a browser
+   * would otherwise only scroll to the fragment, and never reload.
+   */
+  readonly refresh?: { readonly afterS: number; readonly url: string };
   readonly body: Html;
 }
 
 /** Wraps the body in a complete HTML document. */
-export function frame({ title, refreshS, body }: PageFrame): string {
+export function frame({ title, refresh, body }: PageFrame): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-${refreshS !== undefined && html`<meta http-equiv="refresh" content="${refreshS}">`}
+${refresh && html`<meta http-equiv="refresh" content="${refresh.afterS}; url=${refresh.url}">`}
 <title>${title}</title>
 <style>${new Html(STYLE)}</style>
 </head>

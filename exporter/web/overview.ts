@@ -14,9 +14,18 @@ import { findingsSection } from './findings.js';
 import { fixedNamesSection } from './fixed-names.js';
 import { foundLink, guessesNote } from './found.js';
 import { hotSection, SEARCHED_HOT } from './hot.js';
-import { frame, type Html, html, type Part } from './html.js';
+import { frame, Html, html, type Part } from './html.js';
 import { heldSection } from './locks.js';
-import { ANSWER_TEXTS, header, overviewUrl, type Scene, storesOf, type View, withCode } from './parts.js';
+import {
+  ANSWER_TEXTS,
+  header,
+  overviewUrl,
+  refreshingHeader,
+  type Scene,
+  storesOf,
+  type View,
+  withCode,
+} from './parts.js';
 import { holdsFigure } from './picture.js';
 import { resourcesSection } from './resources.js';
 import { traceNotes } from './trace.js';
@@ -77,8 +86,9 @@ export function overviewPage(
   const held = { limit: HELD_LOCKS[view.all ? 'all' : 'short'], sorting: { name: 'held', view } };
   const locks = answers.locks({ ...(resource !== undefined && { resource }), limit: HELD_LOCKS.all });
   const isRead = status.stores.some(({ sampler }) => sampler.status === 'ok');
-  const moreLocks = html`${locks.matching > locks.locks.length && `This list has only the ${locks.locks.length} that are held longest. `}Locks in trouble or with waiters come first. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true })}">Show more</a>`}`;
-  const body = html`${header([foundLink(answers, view), headerLinks(status, view)])}
+  const moreLocks = html`${locks.matching > locks.locks.length && `This list has only the ${locks.locks.length} that are held longest. `}Locks in trouble or with waiters come first. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true }, 'held')}">Show more</a>`}`;
+  const links = [foundLink(answers, view), headerLinks(status, view)];
+  const body = html`${view.still ? header(links) : refreshingHeader(links, view)}
 <main>
 ${findings.length < own.length && html`<p class="note">This page leaves out the findings that belong to no incident. <a href="${overviewUrl({ ...view, incident: false })}">Show all ${own.length}</a></p>`}
 ${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
@@ -86,7 +96,7 @@ ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}
 ${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
-<div class="past">
+<div class="past" id="findings">
 ${(findings.length > 0 || cut !== undefined) && findingsSection(scene, { ...listingOf(view), cut })}
 ${resources.length > 0 && hotSection(hot, scene, view)}
 ${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
@@ -99,9 +109,19 @@ JSON: <a href="/api/v1/verdict">verdict</a>, <a href="/api/v1/resources">resourc
   const refreshS = status.uptimeS < REFRESH.startS ? REFRESH.afterStartS : REFRESH.usualS;
   return frame({
     title: `${ANSWER_TEXTS[leadingAnswer(verdict)].word} · Redis locks`,
-    refreshS: view.still ? undefined : refreshS,
-    body,
+    ...(view.still
+      ? { body: keepPaused(body) }
+      : { body, refresh: { afterS: refreshS, url: overviewUrl(view) } }),
   });
+}
+
+/** Adds `still` to each link to an overview, except "Resume refresh", so that no section can forget it. */
+function keepPaused({ text }: Html): Html {
+  return new Html(
+    text.replaceAll(/(?<!class="pause") href="\/(\?[^"#]*)?(?=["#])/g, (link, query?: string) =>
+      /[?;]still$/.test(link) ? link : `${link}${query ? '&amp;' : '?'}still`,
+    ),
+  );
 }
 
 function headerLinks({ store, stores }: Status, view: View): Html {
@@ -109,6 +129,7 @@ function headerLinks({ store, stores }: Status, view: View): Html {
   return html`${storeName !== null && html`<a href="${overviewUrl({ store: storeName })}">store ${storeName}</a>`}
 ${store === null && html`<span>${stores.length} stores</span>`}
 ${view.resource !== undefined && html`<span>resource <b>${plainText(view.resource)}</b></span>`}
+${view.still && html`<span class="pause warn">Paused</span>`}
 <a class="pause" href="${overviewUrl({ ...view, still: !view.still })}">${view.still ? 'Resume refresh' : 'Pause refresh'}</a>`;
 }
 
@@ -144,6 +165,6 @@ function listingOf(view: View): Parameters<typeof findingsSection>[1] {
   return {
     linePer,
     limit: ROWS[linePer],
-    rest: html`<a href="${overviewUrl({ ...view, all: true })}">show more</a>`,
+    rest: html`<a href="${overviewUrl({ ...view, all: true }, 'findings')}">show more</a>`,
   };
 }

@@ -1,13 +1,15 @@
 import { type Express, type Response, urlencoded } from 'express';
 import type { Clock } from '../../contract/clock.js';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
+import { REFUSALS } from '../../contract/wire/refusals.js';
 import type { AnswersOf } from '../http/answers.js';
 import { readStore } from '../http/api.js';
+import type { RefusalDetails } from '../http/refusals.js';
 import { FOUND_PATH, foundPage, SETTINGS_PATH, settingsFile } from './found.js';
 import { frame, html, relativeTo, SECURITY_POLICY } from './html.js';
 import { findingPage, lockPage } from './lock-page.js';
 import { overviewPage } from './overview.js';
-import { header, MAX_SEARCH } from './parts.js';
+import { header, MAX_SEARCH, withCode } from './parts.js';
 import { searchPage } from './search.js';
 
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
@@ -16,17 +18,22 @@ const SORT = /^-?[a-z]{1,20}\.[a-z0-9-]{1,40}$/;
 
 const readForm = urlencoded({ extended: false, inflate: false, limit: '16kb' });
 
-const NO_FINDING = frame({
-  title: 'No such finding',
-  body: html`${header(undefined)}
-<main><h1>No such finding</h1><p>It was evicted, is from another exporter, or from before a restart without --state-dir.</p></main>`,
-});
+/** The address of a page with a slash added, as some chat programs and proxies do. */
+const WITH_SLASH = /^\/((finding|lock)\/[^/]+|found|search)\/$/;
+
+const NO_FINDING = 'It was evicted, is from another exporter, or from before a restart without --state-dir.';
+const NO_LOCK =
+  'A lock’s address has the hash of its key, because addresses end up in logs. To find a lock by its key, press Search.';
 
 /**
  * Adds the HTML pages: the overview at `/`, the discovered locks, the search, and a page for each lock and each finding
  * (the record of a lost or expired lock). They are rendered on each request and contain no scripts.
  */
 export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 'wallMs'>): void {
+  app.use(({ path, url }, response, next) => {
+    if (!WITH_SLASH.test(path)) return next();
+    response.redirect(308, rootOf(response) + path.slice(1, -1) + url.slice(url.indexOf(path) + path.length));
+  });
   app.get('/', (request, response) => {
     const { resource, incident, all, still, sort } = request.query;
     const view = {
@@ -62,21 +69,31 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
       }
     }),
   );
-  app.get('/lock/:id', (request, response, next) => {
+  app.get('/lock/:id', (request, response) => {
     const { id } = request.params;
     const { owner } = request.query;
-    if (!DIGEST.test(id)) {
-      next();
-      return;
-    }
+    if (!DIGEST.test(id))
+      return send(response, errorPage('No such lock', NO_LOCK, id.slice(0, MAX_SEARCH)), 404);
     const hold = typeof owner === 'string' && DIGEST.test(owner) ? owner : undefined;
     send(response, lockPage(answersOf(), { lock: id, owner: hold }, clock.wallMs()));
   });
   app.get('/finding/:id', (request, response) => {
     const finding = answersOf().finding(request.params.id);
     if (finding) send(response, findingPage(finding, clock.wallMs()));
-    else send(response, NO_FINDING, 404);
+    else send(response, errorPage('No such finding', NO_FINDING), 404);
   });
+}
+
+/** Shows a refused request to a browser. */
+export function sendRefusalPage(response: Response, { id, message, headers = {} }: RefusalDetails): void {
+  const title = id === 'not_found' ? 'Not found' : 'This page cannot be shown';
+  send(response.set(headers), errorPage(title, `${message}.`), REFUSALS[id].status);
+}
+
+function errorPage(title: string, text: string, searched?: string): string {
+  const body = html`${header(undefined, searched)}
+<main><h1>${title}</h1><p>${withCode(text)}</p><p><a href="/">Open the overview</a></p></main>`;
+  return frame({ title, body });
 }
 
 /**

@@ -46,14 +46,15 @@ export interface View {
   readonly sort?: string | undefined;
 }
 
-export function overviewUrl({ store, resource, incident, all, still, sort }: View): string {
+/** @param place the id of the element to which the browser scrolls */
+export function overviewUrl({ store, resource, incident, all, still, sort }: View, place?: string): string {
   const query = new URLSearchParams({
     ...(store && { store }),
     ...(resource && { resource }),
     ...(sort && { sort }),
   });
   const parts = [query.toString(), incident && 'incident', all && 'all', still && 'still'].filter(Boolean);
-  return parts.length > 0 ? `/?${parts.join('&')}` : '/';
+  return `/${parts.length > 0 ? `?${parts.join('&')}` : ''}${place ? `#${place}` : ''}`;
 }
 
 export type Stores = 'one' | 'several';
@@ -67,7 +68,19 @@ export function header(links: Part, searched = ''): Html {
   return html`<header>
 <a class="brand" href="/">Redis locks</a>
 ${links}
-<form role="search" method="post" action="/search"><input type="search" name="q" value="${searched}" maxlength="${MAX_SEARCH}" required placeholder="Key, resource or holder" aria-label="Key, resource or holder"><button>Search</button></form>
+<form role="search" method="post" action="/search"><input id="search" type="search" name="q" value="${searched}" maxlength="${MAX_SEARCH}" required placeholder="Key, resource or holder" aria-label="Key, resource or holder"><button>Search</button></form>
+</header>`;
+}
+
+/**
+ * The top of an overview that reloads itself. A reload would erase typed text, and only a script could put it off. So
+ * the search field is a link to the paused page, where the real field has the focus.
+ */
+export function refreshingHeader(links: Part, view: View): Html {
+  return html`<header>
+<a class="brand" href="/">Redis locks</a>
+${links}
+<a class="search" href="${overviewUrl({ ...view, still: true }, 'search')}"><span>Key, resource or holder</span> <span>Search</span></a>
 </header>`;
 }
 

@@ -91,7 +91,7 @@ export function resourcesSection(scene: Scene, view?: View): Html {
   return html`<section>
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
-${rows.length > limit && html`<p class="note"><a href="${overviewUrl({ ...view, all: true })}">Show all ${rows.length} resources</a></p>`}
+${rows.length > limit && html`<p class="note">Only the first ${limit} are shown. <a href="${overviewUrl({ ...view, all: true }, 'resources')}">Show all ${rows.length} resources</a></p>`}
 ${rows.some(usesText) && WRONG_GUESS_NOTE}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 </section>`;
 }
@@ -225,7 +225,8 @@ function failedCell({ calls, outcomes }: ResourceFigures): Cell {
   const others = CALL_OUTCOMES.filter((outcome) => outcome !== 'failed' && outcomes[outcome] > 0).map(
     (outcome) => html`<small>${percentText(outcomes[outcome] / calls)} ${outcome}</small>`,
   );
-  return html`${figure(percentText(outcomes.failed / calls), `of ${amount(calls, 'call')}`)}${others}`;
+  const share = outcomes.failed / calls;
+  return html`${figure(percentText(share), `of ${amount(calls, 'call')}`, share > TROUBLE_LIMITS.highFailureShare && 'warn')}${others}`;
 }
 
 function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Cell {

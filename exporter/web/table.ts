@@ -12,7 +12,7 @@ export interface HtmlColumn<Row> {
 export interface TableOptions {
   /** Rows that are shown, after sorting. Default: all. */
   readonly limit?: number;
-  /** Makes the titles links that sort. `name` tells the tables of one page apart. */
+  /** Makes the titles links that sort. `name` is the table's id on its page. */
   readonly sorting?: { readonly name: string; readonly view: View } | undefined;
 }
 
@@ -25,7 +25,7 @@ export function table<Row>(
   const shown = columns.filter((column) => column !== false);
   const cells = (row: Row) =>
     shown.map(({ title, kind, cell }) => html`<td class="${kind}" data-title="${title}">${cell(row)}</td>`);
-  return html`<div class="card"><table class="list${sorting && ' sorts'}">
+  return html`<div class="card"${sorting && html` id="${sorting.name}"`}><table class="list${sorting && ' sorts'}">
 <thead><tr>${shown.map((column) => heading(column, sorting))}</tr></thead>
 <tbody>${sorted(rows, shown, sorting)
     .slice(0, limit)
@@ -45,7 +45,7 @@ function heading<Row>({ title, kind, by }: HtmlColumn<Row>, sorting: TableOption
   const isReversed = view.sort === `-${own}`;
   const isSorted = view.sort === own || isReversed;
   const isDown = (kind === 'number') !== isReversed;
-  const link = overviewUrl({ ...view, sort: view.sort === own ? `-${own}` : own });
+  const link = overviewUrl({ ...view, sort: view.sort === own ? `-${own}` : own }, name);
   return html`<th class="${kind} sort"${isSorted && html` aria-sort="${isDown ? 'descending' : 'ascending'}"`}><a href="${link}">${title}${isSorted && (isDown ? ' ↓' : ' ↑')}</a></th>`;
 }
 

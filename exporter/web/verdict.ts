@@ -12,7 +12,7 @@ import { type Figure, verdictFigures } from '../text/counts.js';
 import { libraryText, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
-import { badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
+import { amount, badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const SHOWN_PLACES = 3;
@@ -60,11 +60,33 @@ ${findingLinks(first[0], scene)}${lockDetails(first)}
     .map((group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`);
   return html`<section class="verdict ${answer}">
 ${badge(leadingAnswer(scene.verdict))}
-${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${unmonitored}
+${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${pastOutages(scene)}${unmonitored}
 ${tiles.length > 0 && html`<div class="counts">${tiles}</div>`}
 <p class="dim">${tiles.length > 0 && 'Counted over the last 15 minutes, or since the start. '}${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
+}
+
+/** Names the recent outages beside any status, except in stores whose ongoing outage is shown already. */
+function pastOutages(scene: Scene): Part {
+  const { outages = [], reasons } = scene.verdict;
+  const past = outages.filter(
+    ({ store }) => !reasons.some((one) => one.code === 'not_read' && one.store === store),
+  );
+  const groups = [...groupBy(past, ({ statement }) => statement).values()];
+  return [
+    groups
+      .slice(0, SHOWN_PLACES)
+      .map((group) => html`<p class="outage"><b>Outage:</b> ${lineText(group, scene)}</p>`),
+    omitted(groups.length, 'outage'),
+  ];
+}
+
+/** Says how many entries of a list of this length are not shown. */
+function omitted(length: number, noun: string): Part {
+  return (
+    length > SHOWN_PLACES && html`<p class="dim">And ${amount(length - SHOWN_PLACES, `more ${noun}`)}.</p>`
+  );
 }
 
 /** Says since when no lock has been taken, because an application that cannot lock at all loses none either. */
@@ -104,7 +126,8 @@ function lockDetails(group: Group): Part {
       .map(({ lock }) => lock)
       .sort()
       .join();
-  return [...groupBy(group, idsOf).values()].slice(0, SHOWN_PLACES).map(([line]) => troubleDetails(line));
+  const details = [...groupBy(group, idsOf).values()].map(([line]) => troubleDetails(line)).filter(Boolean);
+  return [details.slice(0, SHOWN_PLACES), omitted(details.length, 'such problem')];
 }
 
 /** Renders the findings behind the headline: first the one to which the advice refers, and then the latest. */

@@ -22,8 +22,7 @@ import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.j
 import { withOpenPage } from './open-pages.js';
 import { describeResources } from './resource-figures.js';
 import { heldKeysMatching, keyShownAs, type Matcher, unmasked } from './search.js';
-import type { StoreStatus } from './status.js';
-import { judgeStore, type Verdict } from './verdict.js';
+import { judgeStore, type Verdict, type VerdictInput } from './verdict.js';
 
 export type StoreAnswers = ReturnType<typeof createAnswers>;
 
@@ -125,7 +124,11 @@ export function createAnswers(
       return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
     },
     resources: () => masked(withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state))),
-    verdict: (status: StoreStatus, resource?: string, only = (_: ShownFinding) => true): Verdict => {
+    verdict: (
+      status: VerdictInput['status'],
+      resource?: string,
+      only = (_: ShownFinding) => true,
+    ): Verdict => {
       const [nowMs, monoMs] = [clock.wallMs(), clock.monoMs()];
       const recent = state.history.recent(monoMs);
       const policyOf = (name: string) => state.policies.of(name);
@@ -137,6 +140,8 @@ export function createAnswers(
       const judged = judgeStore({
         status,
         isNotesOnly: state.settings.isNotesOnly,
+        isWatchMode: state.settings.sampleMode === 'watch',
+        outage: state.outages.describe(monoMs),
         resources: state.history.followed(monoMs),
         recent,
         records: state.coverage.all,

@@ -30,6 +30,8 @@ export interface Verdict {
   readonly reasons: readonly Reason[];
   readonly troubles: readonly Trouble[];
   readonly warnings: readonly Warning[];
+  /** For each store whose Redis could not be read in the last 15 minutes, when and for how long. Absent if none. */
+  readonly outages?: readonly Warning[];
   /** Kinds of failure that the exporter could not have detected for the `safe` resources. */
   readonly blindSpots: readonly Warning[];
   readonly resources: readonly {
@@ -69,7 +71,11 @@ export type Warning = Pick<Reason, 'store' | 'resource' | 'statement' | 'advice'
 export interface VerdictInput {
   /** The store exists only for its loss notes, so it is not meant to be sampled. */
   readonly isNotesOnly?: true | undefined;
-  readonly status: StoreStatus;
+  /** `address` is where lock clients send their events. */
+  readonly status: StoreStatus & { readonly address?: string | undefined };
+  /** The store runs with `--sample-mode watch`, which `status` reports as `sweep`. Default false. */
+  readonly isWatchMode?: boolean;
+  readonly outage?: Pick<Warning, 'statement' | 'advice'> | undefined;
   readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
   readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
@@ -173,6 +179,7 @@ export function judgeStore(all: VerdictInput): Verdict {
       ...warningsOf(status),
       ...(input.discovery?.problems ?? []).map((one) => ({ store, ...one })),
     ],
+    ...(input.outage && { outages: [{ store, ...input.outage }] }),
     resources: answers,
     blindSpots: [],
   };
@@ -187,12 +194,14 @@ export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): 
     ({ resources, reasons }) => resources.length > 0 || reasons.some((one) => one.resource),
   );
   const all = resource !== undefined && knowing.length > 0 ? knowing : verdicts;
+  const outages = all.flatMap((one) => one.outages ?? []);
   return {
     answer: worstOf(all.filter(({ resources, reasons }) => resources.length + reasons.length > 0)),
     sinceAtMs: Math.max(...all.map(({ sinceAtMs }) => sinceAtMs)),
     reasons: all.flatMap(({ reasons }) => reasons).sort(byGravityOfReason),
     troubles: all.flatMap(({ troubles }) => troubles).sort(byUrgency),
     warnings: all.flatMap(({ warnings }) => warnings),
+    ...(outages.length > 0 && { outages }),
     blindSpots: all.flatMap(({ blindSpots }) => blindSpots),
     resources: all.flatMap(({ resources }) => resources),
   };
@@ -306,9 +315,10 @@ function codeOf(finding: ShownFinding): ReasonCode {
  */
 function countedReasons(
   resource: string,
-  { recent, records, nowMs, kindOf, hasGuessedExpiries, pagingEvents, status: { store } }: VerdictInput,
+  { recent, records, nowMs, kindOf, hasGuessedExpiries, pagingEvents, status }: VerdictInput,
   found: readonly Reason[],
 ): Reason[] {
+  const { store } = status;
   const steps = recent.steps.get(resource) ?? [];
   const earlier = records.get(resource)?.earlierCounts;
   const counter = VERDICT_COUNTERS.find(
@@ -327,11 +337,16 @@ function countedReasons(
       },
     ];
   const { answer, code, statement } = counter;
-  const advice =
-    counter.count === 'expired' && kindOf(resource) === 'unknown' ? NAME_THE_KIND : counter.advice;
+  const advice = counter.count === 'expired' ? expiryAdvice(kindOf(resource), status) : counter.advice;
   if (resource === WHOLE_STORE) return [{ answer, code, statement, advice, store }];
   const isExplained = found.some((one) => one.resource === resource && byAnswer(one, counter) <= 0);
   return isExplained ? [] : [{ answer, code, statement, advice, store, resource }];
+}
+
+function expiryAdvice(kind: ResourcePolicy['kind'], { sampler, trace }: StoreStatus): string {
+  if (kind === 'unknown') return NAME_THE_KIND;
+  const lacksTrace = sampler.mode === 'sweep' && trace.setting === 'off';
+  return `${REASONS.expired.advice}${lacksTrace ? ' --trace auto shows whether they come back.' : ''}`;
 }
 
 type ReasonText = Pick<Reason, 'answer' | 'code' | 'statement' | 'advice'>;
@@ -369,23 +384,34 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
   }));
 }
 
-function emptyReasons({ resources, resource, discovery }: VerdictInput): ReasonText[] {
+function emptyReasons({ resources, resource, discovery, status }: VerdictInput): ReasonText[] {
   if (discovery?.hasScanned === false) return [unknown('starting', 'the search for locks has just begun')];
   if (resources.length > 0) return [];
+  const isSidecar = status.sampler.mode === 'held';
   if (resource !== undefined) {
-    const advice = 'Check the name of the resource, and that this is the exporter that reads its Redis.';
+    const advice = `Check the name of the resource, and that this is the exporter that ${isSidecar ? 'its lock client reports to' : 'reads its Redis'}.`;
     return [unknown('no_lock', 'no lock of this resource has been seen since the exporter started', advice)];
   }
   if (discovery?.guesses.length)
     return [unknown('no_lock', 'keys were found that may be locks, but none is monitored', SELECT_THEM)];
-  const advice = discovery && 'Use your application. The exporter keeps looking, and shows its locks here.';
-  return [unknown('no_lock', 'no lock has been seen', advice)];
+  const advice = discovery
+    ? 'Use your application. The exporter keeps looking, and shows its locks here.'
+    : 'Use your application, and start the exporter with --discover.';
+  return [unknown('no_lock', 'no lock has been seen', isSidecar ? emitterAdvice(status) : advice)];
+}
+
+/** The next step for a sidecar or shard, which knows only the locks that its clients report. */
+function emitterAdvice({ producers, address }: VerdictInput['status']): string {
+  if (producers > 0)
+    return 'Use your application. Its lock client is connected, and has not reported a lock yet.';
+  const url = address?.replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//THIS-HOST:');
+  return `No lock client reports here now. Pass ${url ? `\`${url}\`` : 'the address of --local-listen'} as \`url\` to \`createHttpEmitter\`, and use your application.`;
 }
 
 /** Why the exporter cannot see now whether a resource's locks are released or expire. */
 function sourceReasons(
   { resource, sources }: VerdictInput['resources'][number],
-  { status, records }: VerdictInput,
+  { status, records, isWatchMode }: VerdictInput,
 ): ReasonText[] {
   const unselected = records.get(resource)?.unselected;
   if (unselected) {
@@ -395,7 +421,13 @@ function sourceReasons(
   // Ignore the source `client` while no lock client is connected, because it stays in `sources` after the last one has
   // gone.
   if (followsHolds(sources.filter((source) => source !== 'client' || status.producers > 0))) return [];
-  return [unknown('only_scanned', 'locks are only sampled, so most expiries would be missed')];
+  const advice = isWatchMode
+    ? 'The changes of these keys are not read now. If that lasts, the exporter’s log says why.'
+    : 'Use --sample-mode watch.';
+  const statement = 'locks are only sampled, so most expiries would be missed';
+  return [
+    unknown('only_scanned', statement, status.sampler.mode === 'held' ? emitterAdvice(status) : advice),
+  ];
 }
 
 function warningsOf({ store, sampler }: StoreStatus): Warning[] {

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { openBrowser } from '../../support/browser.js';
-import { type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
+import { EXPORTER_BIN, type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { type RedisServer, startRedis } from '../../support/redis-server.js';
 import { requireBinary } from '../../support/require-binary.js';
@@ -109,6 +109,23 @@ it('in the web UI, a search for a key leads by clicks to its finding, with the h
     /bull:mail:4711:lock.*held by mailer-1.*lockDuration.*Missing lock for job/s,
   );
   await redis.del(await redis.keys('bull:*'));
+});
+
+it('the web UI and `findings` name an outage of Redis after it has ended', async () => {
+  const flaky = await startRedis();
+  onTestFinished(() => flaky.stop());
+  const own = await startExporterProcess(['--redis-url', flaky.url, ...OFTEN]);
+  onTestFinished(async () => void (await own.process.stop()));
+  const shows = (text: RegExp) =>
+    waitFor(async () => text.test((await httpGet(own.localUrl)).body), { what: String(text) });
+  await shows(/No lock has been seen/);
+  await flaky.kill();
+  await shows(/Redis cannot be read/);
+  await flaky.restart();
+  await shows(/Outage:<.b> Redis could not be read.* ago/);
+  const command = [EXPORTER_BIN, 'findings', '--exporter', own.localUrl];
+  const { stdout } = await promisify(execFile)(process.execPath, command);
+  expect(stdout).toMatch(/^Outage: Redis could not be read.* ago. Store: default/);
 });
 
 it('the web UI’s search escapes its query, and matches no hidden key or holder without --reveal-keys', async () => {

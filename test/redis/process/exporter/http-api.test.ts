@@ -151,7 +151,8 @@ describe('the JSON API and its reference documentation', () => {
     });
     const verdict = await get('verdict');
     const [status] = (await get('status')).stores as [StoreStatus];
-    expectFields([verdict], documentedFields('verdict'));
+    const { outages: _outages, ...withoutOutage } = documentedFields('verdict');
+    expectFields([verdict], withoutOutage);
     expectFields(
       [...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)],
       documentedFields('A reason'),

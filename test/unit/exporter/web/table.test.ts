@@ -36,7 +36,7 @@ it.each([
 it('a web UI table sorts before it applies its row limit, and its header links to the reverse order', () => {
   expect(order(page('hot.holds-p99', 1))).toBe('a');
   expect(page('hot.holds-p99')).toContain(
-    'aria-sort="descending"><a href="/?store=s&amp;sort=-hot.holds-p99">',
+    'aria-sort="descending"><a href="/?store=s&amp;sort=-hot.holds-p99#hot">',
   );
 });
 
