@@ -66,7 +66,11 @@ it('reports a lock evicted by MONITOR’s buffer as lost, and keeps tracing off 
   const release = await take('lock:job:1');
   await waitFor(() => exporter.value('redis_lock_acquire_total'), { what: 'the traced grant' });
   // MONITOR prints a zero byte as four. Above 2 MB, the trace would stay off however much memory Redis had.
-  await Promise.all([redis.set('export', Buffer.alloc(1.8e6)), redis.ping()]);
+  // The exporter stands still, because it could otherwise empty the buffer before the next command makes Redis evict.
+  await exporter.process.pause();
+  await redis.set('export', Buffer.alloc(1.8e6));
+  expect(await redis.exists('lock:job:1')).toBe(0);
+  await exporter.process.resume();
   await until('tracing', { mode: 'after-expiry', reason: 'low_memory' });
   await waitFor(async () => (await release()) === 0 && (await exporter.value('redis_lock_lost_total')), {
     what: 'the loss',
