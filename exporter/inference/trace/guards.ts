@@ -106,8 +106,8 @@ export class Guards {
   #isQuiet = false;
   #wasBehind = false;
   /**
-   * The last check has stopped the stream for a large value, or for lack of memory. It would have noticed a large value, so {@link afterEnd}
-   * does not infer one from the growth of the input.
+   * The last check has stopped the stream for a large value, or for lack of memory. It would have noticed a large
+   * value, so {@link afterEnd} does not infer one from the growth of the input.
    */
   #hasStopped = false;
   /**

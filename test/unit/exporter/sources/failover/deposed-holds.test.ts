@@ -16,6 +16,17 @@ const changedAt = (monoMs: number) => ({
   writes: 1,
 });
 
+function makeHolds(monoMs: () => number) {
+  const events: ObservedEvent[] = [];
+  const view: KeyspaceView = new KeyspaceView(
+    () => 'stock',
+    (event) => holds.fromNew(event),
+  );
+  const emit = (event: ObservedEvent) => events.push(event);
+  const holds = new DeposedHolds({ view, emit, onStranded: () => {}, clock: { monoMs } });
+  return { events, view, holds };
+}
+
 it.each([
   ['a change notification', false],
   ['a scan just before the notification', true],
@@ -24,17 +35,7 @@ it.each([
   (_, isSwept) => {
     const reply = [`${seededUuid()}:1`, '1'].map((text) => Buffer.from(text));
     const held: LiveKey = { state: 'there', type: 'hash', leftMs: 30_000, owner: null, reply };
-    const events: ObservedEvent[] = [];
-    const view: KeyspaceView = new KeyspaceView(
-      () => 'stock',
-      (event) => holds.fromNew(event),
-    );
-    const holds = new DeposedHolds({
-      view,
-      emit: (event) => events.push(event),
-      onStranded: () => {},
-      clock: { monoMs: () => 2000 },
-    });
+    const { events, view, holds } = makeHolds(() => 2000);
     const [onOld, onNew] = [new KeyspacePart(), new KeyspacePart()];
     for (const part of [onOld, onNew]) part.beginRound();
     holds.view.follow(onOld, KEY, held, changedAt(1000));
@@ -54,18 +55,8 @@ it.each([
 ] as const)(
   'another token that is found on the new master during a hold on the old one %s',
   (_, writes, releases, count) => {
-    const events: ObservedEvent[] = [];
     let nowMs = 1000;
-    const view: KeyspaceView = new KeyspaceView(
-      () => 'stock',
-      (event) => holds.fromNew(event),
-    );
-    const holds = new DeposedHolds({
-      view,
-      emit: (event) => events.push(event),
-      onStranded: () => {},
-      clock: { monoMs: () => nowMs },
-    });
+    const { events, view, holds } = makeHolds(() => nowMs);
     const masters = { old: [holds.view, new KeyspacePart()], new: [view, new KeyspacePart()] } as const;
     for (const [name, [keys, part]] of Object.entries(masters)) {
       const token = seededUuid().replaceAll('-', '');
