@@ -53,10 +53,7 @@ describe('the simulation reports a new failure if the exporter is deliberately b
 
   it('it treats a killed holder as still connected', async () => {
     vi.spyOn(ConnectionWatch.prototype, 'ask').mockImplementation((_lastWrite, answer) => answer('open'));
-    // One ticket covers the whole store, and some of its holders use a proxy.
-    expect(await newFailures('hand-written-killed')).toContain(
-      'needless ticket RedisLockLikelyLost behind a proxy',
-    );
+    expect(await newFailures('hand-written-killed')).toContain('needless ticket RedisLockLikelyLost');
   });
 
   it('discovery accepts every candidate key as a lock', async () => {

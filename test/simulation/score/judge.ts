@@ -16,6 +16,8 @@ import { add, type Failure, NUMBER_NAMES, type NumberName, type Score, type Tall
 
 /** A number fails if it is absent for more than this share of its time, and for more than a minute. */
 const MAX_ABSENT_SHARE = 0.1;
+/** An alert fires within this many scrapes after its counter has risen. */
+const ALERT_DELAY_SCRAPES = 4;
 const HANG_ALERT = 'RedisLockWatchdogRunaway';
 
 /** Compares what the exporter and the rules have said with the truth. */
@@ -43,7 +45,7 @@ class Judge {
   }
 
   score(): Score {
-    for (const firing of this.#firings) this.#judgeAlert(firing);
+    for (const firing of this.#firings.flatMap((one) => this.#byResource(one))) this.#judgeAlert(firing);
     for (const app of this.#recording.apps) {
       for (const hold of app.truth.losses) this.#judgeLoss(app, hold);
       for (const hold of app.truth.holds.filter(isHang)) this.#judgeHang(app, hold);
@@ -52,6 +54,20 @@ class Judge {
     }
     for (const name of this.#recording.world.lookAlikes ?? []) this.#judgeData(name);
     return { tally: this.#tally, failures: this.#failures };
+  }
+
+  /**
+   * Splits the store's ticket for probable losses by the resources that counted one while it was open, so that the cause
+   * or the proxy of one application does not excuse another's count. Other alerts stay as they are.
+   */
+  #byResource(firing: Firing): Firing[] {
+    if (firing.alert !== 'RedisLockLikelyLost') return [firing];
+    return this.#seriesOf('redis_lock_likely_lost_total').flatMap(({ labels, values }) => {
+      const first = Math.floor(firing.fromMs / SCRAPE_MS) - ALERT_DELAY_SCRAPES;
+      const rise = values.findIndex((value, at) => at >= first && value > Number(values[at - 1]));
+      const fromMs = Math.max(firing.fromMs, rise * SCRAPE_MS);
+      return rise < 0 || fromMs > firing.untilMs ? [] : [{ ...firing, resource: labels.resource, fromMs }];
+    });
   }
 
   #judgeAlert(firing: Firing): void {
