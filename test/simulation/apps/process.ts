@@ -44,8 +44,9 @@ export class AppProcess implements Clock {
     return new Promise((resolve) => this.setTimer(resolve, ms));
   }
 
+  /** A second pause never ends the first one early. */
   pause(forMs: number): void {
-    this.#pausedUntilMs = this.monoMs() + forMs;
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.monoMs() + forMs);
   }
 
   connect(pushes?: Pushes): Client {

@@ -28,7 +28,6 @@ export interface Story {
 interface Pod {
   readonly process: AppProcess;
   readonly client: LockClient;
-  pausedUntilMs: number;
 }
 
 const SCRIPTS = loadLockScripts();
@@ -62,12 +61,7 @@ export class World {
         hold.isReleased = true;
         void lease.release();
       }),
-    pause: (pod: Pod) => {
-      // A second pause never ends the first one early.
-      const nowMs = this.#clock.monoMs();
-      pod.pausedUntilMs = Math.max(pod.pausedUntilMs, nowMs + this.#chance.between(500, 4500));
-      pod.process.pause(pod.pausedUntilMs - nowMs);
-    },
+    pause: (pod: Pod) => pod.process.pause(this.#chance.between(500, 4500)),
     'release and pause': (pod: Pod) => {
       this.acts.release(pod);
       this.#clock.setTimer(() => this.acts.pause(pod), 1);
@@ -240,7 +234,7 @@ export class World {
           bytes.writeUInt32LE(chance.between(0, 2 ** 32 - 1), byte);
       },
     });
-    return { process, client, pausedUntilMs: 0 };
+    return { process, client };
   }
 
   /** Loses and delays batches and their answers, so that batches also arrive twice, and after later ones. */
