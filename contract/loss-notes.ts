@@ -14,8 +14,8 @@ export const MAX_NOTE_BYTES = 3000;
 /** The stream expires this long after its last note. */
 export const NOTES_TTL_MS = 86_400_000;
 /**
- * When lost work ends, the client repeats its note with the field `work` and this `delayMs`, which marks it as
- * a repeat. After the reply to its release, the client repeats this "end" as an "answer", whose
+ * When lost work ends, the client repeats its note with the field `work` and this `delayMs`, which is too long for the
+ * note to count as a new loss. After the reply to its release, the client repeats this "end" as an "answer", whose
  * `work` says whether anybody else had the lock.
  */
 export const END_DELAY_MS = 2 * NOTES_TTL_MS;

@@ -419,28 +419,18 @@ describe('the lost_total series for loss notes', () => {
   });
 });
 
-it.each(['note end', 'end note', 'end end'])(
-  'a loss is counted once and gets the end of its work from these entries, as in a trimmed stream: %s',
-  async (order) => {
-    const { write, wait, counts, findings } = await bench();
-    const work = { endMs: 13_000, committedMs: 12_900 };
-    await wait(15);
-    for (const entry of order.split(' ')) {
-      write(entry === 'end' ? noteOf({}, { work, delayMs: END_DELAY_MS }) : noteOf());
-      await wait();
-    }
-    expect([await counts(), findings()]).toMatchObject([{ note: 1 }, [{ kind: 'lost', work }]]);
-  },
-);
-
-it.each([
-  { when: 'before the start is listed but not counted', endMs: 60_000, listed: 1 },
-  { when: 'that is too old to page is ignored', endMs: 3_600_000, listed: 0 },
-])('an end without its note, of a loss $when', async ({ endMs, listed }) => {
-  const { write, wait, counts, findings } = await bench();
-  write(noteOf({}, { work: { endMs }, delayMs: END_DELAY_MS }));
+it('the end of lost work amends its finding, and by itself counts and lists nothing', async () => {
+  const { write, wait, play, counts, findings, times } = await bench();
+  const work = { endMs: 13_000, committedMs: 12_900 };
+  const end = noteOf({}, { work, delayMs: END_DELAY_MS });
+  write(end);
   await wait();
-  expect([await counts(), findings().length]).toEqual([{}, listed]);
+  expect([await counts(), await times(), findings()]).toEqual([{}, {}, []]);
+  await play('note');
+  const published = await times();
+  write(end);
+  await wait();
+  expect([await counts(), await times(), findings()]).toMatchObject([{ note: 1 }, published, [{ work }]]);
 });
 
 it('a note adds no time of Redis to the end of work that the client has already reported without one', async () => {
