@@ -76,7 +76,11 @@ function grantedDuring(bars: readonly HoldBar[], finding: ShownFinding): HoldBar
     kind === 'overlap' ? (suspectUntilUs ?? 0) : (own?.endUs ?? 0) - EARLY_REMOVAL_MS * US_PER_MS;
   const isDuring = ({ serverId, grantUs }: HoldBar) =>
     own !== undefined && serverId === own.serverId && grantUs > own.grantUs && grantUs < untilUs;
-  return bars.filter((bar) => isNamed(bar, finding) || isDuring(bar));
+  // Match by the owner alone, because the trace and the watch give one grant different times.
+  const named = finding.others.flatMap(
+    ({ owner }) => bars.findLast(({ grant }) => grant.owner === owner) ?? [],
+  );
+  return [...new Set([...named, ...bars.filter(isDuring)])];
 }
 
 /** Sentences that say what a picture leaves out. @param all the holds of the timeline, of which `drawn` are a part */
