@@ -144,6 +144,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
   const emit: EmitEvent = (event) => (followers ?? context).emit(event);
   const view = new KeyspaceView(classifyKey, emit, new LockReader(recognizer), {
     shortestLeaseMs: context.shortestLeaseMs,
+    reportOf: (key) => heldKeys.reportOf(key, { readsOnlyHeld: settings.sampleMode === 'held' }),
     onTooMany: () => context.countDropped('interrupted'),
   });
   const server = context.servers.join(settings);

@@ -1,5 +1,7 @@
 import { lockId } from '../../../contract/lock-id.js';
-import type { Hold } from './hold.js';
+import type { Party } from '../../findings/finding.js';
+import type { KnownKey } from '../keys/known-key.js';
+import { type Hold, partyOf } from './hold.js';
 import type { HoldTable } from './hold-table.js';
 
 /** A lock that a client reports as held. */
@@ -125,6 +127,34 @@ export class HeldKeys implements ReportedLocks {
   resourceOf(key: Uint8Array): string | undefined {
     if (this.#table.activeCount === 0) return undefined;
     return this.#table.holdsOf(lockId(this.#store, key)).find(shouldRead)?.resource;
+  }
+
+  /**
+   * What clients have reported about the hold that a key showed when it was last read. Undefined if nothing. A busy lock
+   * soon evicts that hold from the table, so a later grant also proves its end.
+   * @param readsOnlyHeld the key is read only while a client of this exporter holds it
+   */
+  reportOf(key: KnownKey, { readsOnlyHeld = false } = {}): 'held' | 'released' | undefined {
+    const { name, owner, type, facts, hold: followed, lastSeen } = key;
+    const hold = this.#table.find(owner ?? '');
+    if (hold && !hold.is('returned')) return hold.state === 'ended' ? undefined : 'held';
+    if (hold && type === 'string') return 'released';
+    if (!readsOnlyHeld && (followed || facts.reports !== 'yes' || this.#table.lockCount === 0))
+      return undefined;
+    const holds = this.#table.holdsOf(lockId(this.#store, Buffer.from(name, 'latin1')));
+    const isLater = ({ grantUs = 0 }: Hold) => grantUs > lastSeen.serverUs;
+    if (type === 'string' && holds.some(isLater)) return 'released';
+    // Another reader may still hold the key, or a holder that has lost it may still work.
+    if (holds.some((one) => !one.is('settled') && !isLater(one))) return undefined;
+    return readsOnlyHeld || (hold && facts.holders <= 1) ? 'released' : undefined;
+  }
+
+  /** The holders that report this lock as theirs, and whose key was not seen gone. */
+  holdersOf(lock: string): Party[] {
+    return this.#table
+      .holdsOf(lock)
+      .filter((hold) => hold.state === 'live' && !hold.is('freed') && hold.goneSamples === 0)
+      .map(partyOf);
   }
 
   /** Counts the samples in a row that found a key gone. */

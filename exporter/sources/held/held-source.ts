@@ -16,7 +16,6 @@ export interface HeldSourceOptions extends HeldSamplerOptions {
 /** Source of mode `held`: samples only the keys that clients of this exporter hold, and scans nothing. */
 export class HeldSource implements SampleSource {
   readonly view: KeyspaceView;
-  readonly readsOnlyHeld = true;
   readonly #options: HeldSourceOptions;
   readonly #sampler: HeldSampler;
   readonly #part = new KeyspacePart();

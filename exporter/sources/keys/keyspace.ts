@@ -10,6 +10,7 @@ import {
   hadExpired,
   isOfOurClient,
   isRewritten,
+  mayOutlastWork,
   wasBrief,
   whyEnded,
   whyVanished,
@@ -62,6 +63,8 @@ export interface ViewHooks {
   readonly shortestLeaseMs?: (resource: string) => number | undefined;
   /** Called for each held lock over `MAX_INTERRUPTED`, which is not remembered until change notifications resume. */
   readonly onTooMany?: () => void;
+  /** What lock clients have reported about the hold that this key showed when it was last read. */
+  readonly reportOf?: (key: KnownKey) => 'held' | 'released' | undefined;
 }
 
 /**
@@ -400,6 +403,18 @@ export class KeyspaceView {
   find(name: string): KnownKey | undefined {
     const key = this.#keys.get(name);
     return key && isValid(key) ? key : undefined;
+  }
+
+  /**
+   * Whether a known key stands for a running hold. A key outlasts its hold until it is read again, and with a minimum
+   * hold time until it expires. It is `unsure` if such a release may have gone unseen, as before the watch subscribed.
+   */
+  holdStateOf(key: KnownKey): 'held' | 'released' | 'unsure' {
+    const { hold, facts } = key;
+    const reported = hold?.state === 'released' ? 'released' : this.#hooks.reportOf?.(key);
+    if (reported) return reported;
+    if (facts.hasMinimumHold && hold?.shortenedToMs !== undefined) return 'released';
+    return mayOutlastWork(key) ? 'unsure' : 'held';
   }
 
   /** Keys that the latest run of the periodic SCAN saw on one node. */

@@ -33,16 +33,17 @@ export class SnapshotBuilder {
   readonly libraries: Record<string, number> = {};
   readonly #totals = new Map<string, Totals>();
 
-  /** @param isHeld its client has not reported a release */
-  add(key: KnownKey, { isHeld = false }: { readonly isHeld?: boolean | undefined } = {}): void {
+  /** @param isHeld whether a key stands for a running hold. Called only for a key that may be the oldest */
+  add(key: KnownKey, isHeld = (one: KnownKey) => !mayOutlastWork(one)): void {
     const totals = this.#totalsOf(key.resource);
     const expiresMonoMs = expiryMonoMs(key);
     totals.keys += 1;
     const { library = 'unknown' } = key.facts;
     this.libraries[library] = (this.libraries[library] ?? 0) + 1;
-    const monoMs = isHeld || !mayOutlastWork(key) ? key.heldSince.monoMs : Number.POSITIVE_INFINITY;
-    totals.oldestMonoMs = Math.min(totals.oldestMonoMs, monoMs);
-    if (key.isRenewed) totals.oldestRenewedMonoMs = Math.min(totals.oldestRenewedMonoMs, monoMs);
+    const { monoMs } = key.heldSince;
+    if (monoMs < totals.oldestMonoMs && isHeld(key)) totals.oldestMonoMs = monoMs;
+    if (key.isRenewed && monoMs < totals.oldestRenewedMonoMs && isHeld(key))
+      totals.oldestRenewedMonoMs = monoMs;
     if (expiresMonoMs === null) totals.withoutExpiry += Number(!isUnreadCollection(key));
     else {
       totals.earliestMonoMs = Math.min(totals.earliestMonoMs, expiresMonoMs);

@@ -80,8 +80,6 @@ export type SampleOutcome =
 export interface SampleSource {
   /** State of the lock keys, which samples update. */
   readonly view: KeyspaceView;
-  /** The view has only locks that their clients still hold. Default false. */
-  readonly readsOnlyHeld?: boolean;
   /** Ms until the budget of server time allows another sample; 0: now. */
   waitMs(): number;
   /** Runs one sample. Stops between two steps once the signal is aborted. Rejects only for an internal error. */

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Timer } from '../../../contract/clock.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { SweptKey } from '../client/held-keys.js';
+import type { KnownKey } from '../keys/known-key.js';
 import { NotableKeys, type SampledLock, sampledLock, sweptKey } from '../keys/sampled-lock.js';
 import { SnapshotBuilder } from '../keys/snapshot.js';
 import { RepeatedSample, type StartSchedule } from '../schedule.js';
@@ -144,7 +145,7 @@ export class Sampler {
   }
 
   /**
-   * Lists up to `limit` locks of the current sample, of one resource or of all: first those without expiry, then the
+   * Lists up to `limit` held locks of the current sample, of one resource or of all: first those without expiry, then the
    * longest held. `matching` also counts the locks beyond the limit.
    */
   find(resource: string | undefined, limit: number): SampledLocks {
@@ -154,19 +155,21 @@ export class Sampler {
     let matching = 0;
     for (const key of source.view.values()) {
       if (resource !== undefined && key.resource !== resource) continue;
+      if (source.view.holdStateOf(key) === 'released') continue;
       matching += 1;
       notable.add(key);
     }
     return { matching, locks: notable.list().map((key) => sampledLock(key, store, clock.monoMs())) };
   }
 
-  /** Looks up keys in the current sample. @param keys as Redis stores them */
+  /** Looks up held locks in the current sample. @param keys as Redis stores them */
   findKeys(keys: readonly Buffer[]): SampledLocks {
     const { store, clock, source } = this.#options;
     if (this.#state.status !== 'ok') return { matching: 0, locks: [] };
     const locks = keys
       .map((key) => source.view.find(key.toString('latin1')))
       .filter((key) => key !== undefined)
+      .filter((key) => source.view.holdStateOf(key) !== 'released')
       .map((key) => sampledLock(key, store, clock.monoMs()));
     return { matching: locks.length, locks };
   }
@@ -218,9 +221,10 @@ export class Sampler {
   async #succeed(outcome: SampleOutcome & { kind: 'good' }, startMs: number): Promise<void> {
     const { clock, port, source } = this.#options;
     const summaries = new SnapshotBuilder();
+    const isHeld = (key: KnownKey) => source.view.holdStateOf(key) === 'held';
     let known = 0;
     for (const key of source.view.values()) {
-      summaries.add(key, { isHeld: source.readsOnlyHeld });
+      summaries.add(key, isHeld);
       known += 1;
       if (known % KEYS_PER_TURN === 0) await nextTurn();
     }

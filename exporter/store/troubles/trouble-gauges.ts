@@ -71,8 +71,8 @@ function oldestMutexes({ sources, uses, monoMs }: SampledStore) {
   for (const key of sources.view.values())
     if (
       key.heldSince.monoMs < (sinceMs.get(key.resource) ?? Infinity) &&
-      !key.hold?.isRewritten &&
-      uses.ofKey(key).use === 'mutex'
+      uses.ofKey(key).use === 'mutex' &&
+      sources.view.holdStateOf(key) === 'held'
     )
       sinceMs.set(key.resource, key.heldSince.monoMs);
   return [...sinceMs].map(([resource, ms]) => ({

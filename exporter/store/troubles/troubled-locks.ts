@@ -125,7 +125,8 @@ function mayBlock(key: KnownKey, { use, habit }: KeyUse, judge: LockJudge): bool
 export function runningMs(key: KnownKey, { sources, hasReturned, monoMs }: LockJudge): number {
   const heldMs = heldMsOf(key, sources, monoMs);
   const isTraced = tracedHolderOf(key, sources)?.address !== undefined;
-  return isOneRunningHold(key, heldMs, { isTraced }) && !hasReturned(key.owner ?? '') ? heldMs : 0;
+  const isHeld = sources.view.holdStateOf(key) === 'held' && !hasReturned(key.owner ?? '');
+  return isHeld && isOneRunningHold(key, heldMs, { isTraced }) ? heldMs : 0;
 }
 
 /** Whether the key has no TTL, although its library normally sets one. */
