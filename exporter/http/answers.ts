@@ -11,10 +11,12 @@ import {
   type FindingAnswer,
   type FindingsAnswer,
   type HotAnswer,
+  type LockNow,
   type StoreAnswers,
 } from '../store/queries/answers.js';
 import { type DiscoveryView, withoutWholeKeys } from '../store/queries/discovery-view.js';
 import { explainKey, type KeyExplanation } from '../store/queries/key-explanation.js';
+import type { LockName } from '../store/queries/lock-state.js';
 import { createTextDigest, type LocksAnswer, type LocksQuery } from '../store/queries/locks-answer.js';
 import { mergeFindings, mergeHot, mergeLocks } from '../store/queries/merge-answers.js';
 import type { Matcher } from '../store/queries/search.js';
@@ -34,6 +36,9 @@ export interface Answers {
   status(): Status;
   /** Locks without expiry come first, then the longest held. */
   locks(query: LocksQuery): LocksAnswer;
+  /** For each store, whether this lock is held. */
+  lockNow(name: LockName): readonly LockNow[];
+  /** The held locks that match a search: up to `limit` of each store. */
   heldLocksMatching(matches: Matcher, limit: number): LocksAnswer;
   /** How much of their leases the holders used in the last hour, for all resources or for one. */
   leaseUse(resource?: string): readonly LeaseUse[];
@@ -125,10 +130,11 @@ export function answersFrom(
           (one) => one.locks(query),
           (all) => mergeLocks(all, 'limit' in query ? query.limit : undefined),
         ),
+      lockNow: (name) => each.map((one) => one.lockNow(name)),
       heldLocksMatching: (matches, limit) =>
         ask(
           (one) => one.heldLocksMatching(matches, limit),
-          (all) => mergeLocks(all, limit),
+          (all) => mergeLocks(all, undefined),
         ),
       leaseUse: (resource) => each.flatMap((one) => one.leaseUse(resource)),
       findings: () => ask((one) => one.findings(), mergeFindings),

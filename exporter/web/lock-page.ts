@@ -6,7 +6,6 @@ import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import type { Answers } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
-import { revealedKey } from '../model/revealed.js';
 import { TROUBLES } from '../model/verdict.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
 import type { ShownLock } from '../store/queries/locks-answer.js';
@@ -20,21 +19,19 @@ import { entriesText, forgottenLines, timelineText } from '../text/timeline.js';
 import { clockText } from './axis.js';
 import { findingsSection } from './findings.js';
 import { frame, type Html, html, type Part } from './html.js';
-import { heldTable, waitersSection } from './locks.js';
+import { stateSection } from './locks.js';
 import { badge, header, overviewUrl, storesOf, withCode } from './parts.js';
 import { holdsFigure } from './picture.js';
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
 
 const LISTED_FINDINGS = 5;
-/** How many held locks to search for a lock id, when the key is not revealed and so cannot be looked up directly. */
-const MAX_LOCKS = 100;
 
 /**
- * The page of one lock: its holder now, its latest finding, and its holds as a picture.
+ * The page of one lock: whether it is held, its latest finding, and its holds as a picture.
  * @param owner the hold to show; by default the latest
  */
 export function lockPage(
-  answers: Pick<Answers, 'status' | 'timeline' | 'findings' | 'locks' | 'verdict' | 'commandOptions'>,
+  answers: Pick<Answers, 'status' | 'timeline' | 'findings' | 'lockNow' | 'verdict' | 'commandOptions'>,
   { lock, owner }: { readonly lock: string; readonly owner?: string | undefined },
   nowMs: number,
 ): string {
@@ -44,20 +41,20 @@ export function lockPage(
   const scene = { findings, stores: answers.status().stores, nowMs };
   const { troubles } = answers.verdict();
   const named = troubles.flatMap(locksOf).find((one) => one.lock === lock);
-  const key = revealedKey(timeline) ?? revealedKey(named ?? {});
-  const { locks } = answers.locks(key ? { keys: [key] } : { limit: MAX_LOCKS });
-  const held = locks.filter((one) => one.lock === lock);
+  const now = answers.lockNow({ lock });
+  const known = now.find(({ isKnown }) => isKnown) ?? now[0];
+  const held = known?.held;
   const [latest] = findings;
-  const name = revealedKeyText(timeline) || revealedKeyText(held[0] ?? named ?? {}) || lock;
+  const name = revealedKeyText(timeline) || revealedKeyText(held ?? named ?? {}) || lock;
   const body = html`${header(owner && html`<a href="/lock/${lock}">Its latest holds</a>`)}
 <main>
 <h1>Lock <code>${name}</code></h1>
-${troublesOf(lock, held[0], troubles).map((trouble) => troubleSection(trouble, answers))}
+${known && stateSection(known, storesOf(scene))}
+${troublesOf(lock, held, troubles).map((trouble) => troubleSection(trouble, answers))}
 ${latest && html`<section class="verdict ${judgeFinding(latest).answer}"><p><b>Latest finding:</b> <a href="/finding/${latest.id}">${rowOf(latest).title}</a>, ${heldBy(latest, nowMs)}</p><p><b>What to do:</b> ${withCode(judgeFinding(latest).advice)}</p></section>`}
-${held.length > 0 && html`<h2>Held now</h2>${heldTable(held, storesOf(scene))}${held.map(waitersSection)}`}
 ${holdsSection(holdsFigure(timeline, { owner }))}
 ${findings.length > 1 && findingsSection(scene, { linePer: 'finding', limit: LISTED_FINDINGS, rest: 'search for the lock' })}
-${entries.length === 0 ? html`<p>${held.length > 0 ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, evidenceOf(timeline), forgottenLines(timeline))}
+${entries.length === 0 ? html`<p>${held ? 'No grant or renewal of it is remembered.' : timelineText(timeline)}</p>` : foldedTimeline('Its history', entries, evidenceOf(timeline), forgottenLines(timeline))}
 ${timeline.keysRevealed === false && html`<p class="note">${withCode(REVEAL_HINT)}</p>`}
 </main>`;
   return frame({ title: `Lock ${lock}`, body });

@@ -1,5 +1,6 @@
 import { shortTime } from '../model/durations.js';
-import { blocksWork, type LockTrouble } from '../model/verdict.js';
+import { type Answer, blocksWork, type LockTrouble } from '../model/verdict.js';
+import type { LockNow } from '../store/queries/answers.js';
 import type { LocksAnswer, ShownLock } from '../store/queries/locks-answer.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
 import { type Html, html, type Part } from './html.js';
@@ -20,7 +21,7 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
  * @param rest the note to show below the list if it is truncated
  */
 export function heldSection(
-  { matching, locks, omitsShortHolds }: LocksAnswer,
+  { matching, locks, omitsShortHolds, truncated }: LocksAnswer,
   stores: Stores,
   rest: Part,
   options: TableOptions = {},
@@ -28,14 +29,17 @@ export function heldSection(
   const urgency = ({ troubles, waiters }: ShownLock) =>
     2 * Number(troubles.some(blocksWork)) + Number(Boolean(waiters));
   const rows = locks.toSorted((a, b) => urgency(b) - urgency(a));
+  const title = `${amount(matching, 'lock')} held now`;
+  const partialTitle = matching === 0 ? 'No lock seen held' : `At least ${title}`;
   return html`<section>
-<h2>${omitsShortHolds ? html`Held now <small>without short holds, which only the sidecars count</small>` : `${amount(matching, 'lock')} held now`}</h2>
+<h2>${omitsShortHolds || truncated ? partialTitle : title}${omitsShortHolds && html` <small>without short holds, which this exporter misses</small>`}</h2>
 ${rows.length > 0 && heldTable(rows, stores, options)}
 ${matching > Math.min(rows.length, options.limit ?? Infinity) && html`<p class="note">${rest}</p>`}
+${truncated && html`<p class="note">The last sample did not read every key, so locks may be missing.</p>`}
 </section>`;
 }
 
-export function heldTable(locks: readonly ShownLock[], stores: Stores, options?: TableOptions): Html {
+function heldTable(locks: readonly ShownLock[], stores: Stores, options?: TableOptions): Html {
   return table(
     locks,
     [
@@ -44,9 +48,14 @@ export function heldTable(locks: readonly ShownLock[], stores: Stores, options?:
         kind: 'wide',
         by: (lock) => revealedKeyText(lock) || lock.lock,
         cell: (lock) =>
-          html`<a class="mono" href="/lock/${lock.lock}?owner=${lock.owner}">${revealedKeyText(lock) || lock.lock}</a>${lock.troubles.filter(blocksWork).map((kind) => html` <span class="badge trouble">! ${TROUBLE_MARKS[kind]}</span>`)}`,
+          html`<a class="mono" href="/lock/${lock.lock}?owner=${lock.owner}">${revealedKeyText(lock) || lock.lock}</a>${lock.troubles.filter(blocksWork).map((kind) => html` <span class="badge trouble">! ${TROUBLE_MARKS[kind]}</span>`)}${lock.mayBeReleased && html` <span class="badge unknown">? may be released</span>`}`,
       },
-      { title: 'Resource', by: ({ resource }) => resource, cell: (lock) => placeLink(lock, stores) },
+      {
+        title: 'Resource',
+        kind: 'long',
+        by: ({ resource }) => resource,
+        cell: (lock) => placeLink(lock, stores),
+      },
       { title: 'Holder', kind: 'long', by: holderText, cell: holderText },
       { title: 'Held', kind: 'number', by: ({ heldMs }) => heldMs, cell: ({ heldMs }) => shortTime(heldMs) },
       {
@@ -73,8 +82,24 @@ export function heldTable(locks: readonly ShownLock[], stores: Stores, options?:
   );
 }
 
+const STATES: Readonly<Record<LockNow['state'], { readonly word: string; readonly tone: Answer }>> = {
+  held: { word: 'Held now', tone: 'safe' },
+  kept: { word: 'Released, but not free yet', tone: 'safe' },
+  free: { word: 'Free', tone: 'safe' },
+  unknown: { word: 'Cannot tell', tone: 'unknown' },
+};
+
+/** Says whether one lock is held, and by whom. @param name shown first, on a page about several locks */
+export function stateSection({ state, why, holders = [], held }: LockNow, stores: Stores, name?: Part): Html {
+  const { word, tone } = STATES[state];
+  const reported = holders.map((one) => shortPartyText(one)).join(', ');
+  return html`<section class="verdict ${tone}">${name && html`<p>${name}</p>`}
+<p><b>${word}.</b> ${why && withCode(why)} ${reported && `Its holder, as its client last reported: ${reported}.`}</p></section>
+${held && state === 'held' && [heldTable([held], stores), waitersSection(held)]}`;
+}
+
 /** The callers that wait for one lock. */
-export function waitersSection(lock: ShownLock): Part {
+function waitersSection(lock: ShownLock): Part {
   const { waiters, waiting } = lock;
   if (!waiters) return undefined;
   const unnamed = waiters - waiting.length;

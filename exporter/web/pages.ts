@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { type Express, type Response, urlencoded } from 'express';
 import type { Clock } from '../../contract/clock.js';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
@@ -5,6 +6,8 @@ import { REFUSALS } from '../../contract/wire/refusals.js';
 import type { AnswersOf } from '../http/answers.js';
 import { readStore } from '../http/api.js';
 import type { RefusalDetails } from '../http/refusals.js';
+import { BoundedMap } from '../model/bounded-map.js';
+import { copyOf } from '../model/cached.js';
 import { FOUND_PATH, foundPage, SETTINGS_PATH, settingsFile } from './found.js';
 import { frame, html, relativeTo, SECURITY_POLICY } from './html.js';
 import { findingPage, lockPage } from './lock-page.js';
@@ -16,12 +19,16 @@ const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
 
 const SORT = /^-?[a-z]{1,20}\.[a-z0-9-]{1,40}$/;
 
+/** Number of recent searches whose result pages can be opened again. */
+const MAX_SEARCHES = 200;
+
 const readForm = urlencoded({ extended: false, inflate: false, limit: '16kb' });
 
 /** The address of a page with a slash added, as some chat programs and proxies do. */
 const WITH_SLASH = /^\/((finding|lock)\/[^/]+|found|search)\/$/;
 
 const NO_FINDING = 'It was evicted, is from another exporter, or from before a restart without --state-dir.';
+const NO_SEARCH = 'The exporter remembers only its latest searches, and none after a restart.';
 const NO_LOCK =
   'A lock’s address has the hash of its key, because addresses end up in logs. To find a lock by its key, press Search.';
 
@@ -57,18 +64,24 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
       .set({ 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' })
       .send(text);
   });
-  app.get('/search', (_, response) => response.redirect(303, rootOf(response)));
-  app.post('/search', (request, response, next) =>
+  // The search is posted and then redirected, so that Back works. The address has a random id instead of the text,
+  // because a key in a URL would end up in logs.
+  const searches = new BoundedMap<unknown, string>(MAX_SEARCHES);
+  app.post('/search', (request, response) =>
     readForm(request, response, (error) => {
       const text: unknown = error ? undefined : request.body?.q;
       if (typeof text !== 'string' || text.trim() === '') return response.redirect(303, rootOf(response));
-      try {
-        send(response, searchPage(answersOf, text.trim().slice(0, MAX_SEARCH), clock.wallMs()));
-      } catch (failure) {
-        next(failure);
-      }
+      const id = randomUUID();
+      searches.set(id, copyOf(text.trim().slice(0, MAX_SEARCH)));
+      response.redirect(303, `${rootOf(response)}search?id=${id}`);
     }),
   );
+  app.get('/search', ({ query: { id } }, response) => {
+    const text = searches.get(id);
+    if (text !== undefined) send(response, searchPage(answersOf, text, clock.wallMs()));
+    else if (id === undefined) response.redirect(303, rootOf(response));
+    else send(response, errorPage('Search again', NO_SEARCH), 404);
+  });
   app.get('/lock/:id', (request, response) => {
     const { id } = request.params;
     const { owner } = request.query;

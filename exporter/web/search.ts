@@ -1,80 +1,108 @@
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
 import type { Answers, AnswersOf } from '../http/answers.js';
 import { groupBy } from '../model/basics.js';
+import type { LockNow } from '../store/queries/answers.js';
+import type { LocksAnswer } from '../store/queries/locks-answer.js';
 import { createMatcher } from '../store/queries/search.js';
 import { evictedText } from '../text/evicted.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
-import type { ShownTimeline } from '../text/timeline.js';
 import { findingsSection } from './findings.js';
 import { hotSection, SEARCHED_HOT } from './hot.js';
-import { frame, html, type Part } from './html.js';
-import { heldSection } from './locks.js';
+import { frame, type Html, html, type Part } from './html.js';
+import { heldSection, stateSection } from './locks.js';
 import { header, placeLink, type Scene, storesOf, withCode } from './parts.js';
 import { resourcesSection } from './resources.js';
 
 const MAX_RESULTS = 20;
 const LOCK_ID = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
 
-/** The resources, findings and locks of all stores whose key, resource or holder has the words of the text. */
+/**
+ * The lock with exactly this key or id, and then the resources, findings and locks of all stores whose key, resource or
+ * holder has the words of the text.
+ */
 export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): string {
   const answers = answersOf();
   const matches = createMatcher(text);
   const { stores } = answers.status();
   const { findings, keysRevealed, evicted } = answers.findings();
+  const now = answers.lockNow(LOCK_ID.test(text) ? { lock: text } : { key: Buffer.from(text) });
+  const exact = now.filter(({ isKnown }) => isKnown);
+  const isExact = ({ lock }: { readonly lock: string }) => now.some((one) => one.lock === lock);
   const scene: Scene = {
     stores,
     nowMs,
     verdict: answers.verdict(),
     optionsOf: answers.commandOptions,
-    findings: findings.filter(matches),
+    findings: [...findings.filter(isExact), ...findings.filter((one) => !isExact(one) && matches(one))],
     resources: answers.resources().resources.filter(matches),
   };
   const hot = answers.hot(SEARCHED_HOT);
-  const hotLocks = hot.locks.filter(matches);
+  const hotLocks = hot.locks.filter((one) => isExact(one) || matches(one));
   const held = answers.heldLocksMatching(matches, MAX_RESULTS);
-  const exact = stores.map(({ store }) => timelineOf(answersOf(store), text)).filter(isRemembered);
   const sections = [
-    exact.map(
-      (one) =>
-        html`<p class="found">The lock <a class="mono" href="/lock/${one.lock}">${revealedKeyText(one) || one.lock}</a>${stores.length > 1 && html` in ${placeLink({ store: one.store ?? undefined }, 'several')}`} has a history.</p>`,
-    ),
+    exact.map((one) => exactSection(one, answersOf(one.store), scene)),
     scene.resources.length > 0 ? [resourcesSection(scene)] : [],
     scene.findings.length > 0
       ? [findingsSection(scene, { linePer: 'finding', limit: MAX_RESULTS, rest: 'add a word to the search' })]
       : [],
-    held.matching > 0 ? [heldSection(held, storesOf(scene), 'Add a word to the search to see others.')] : [],
+    held.locks.every(isExact)
+      ? []
+      : [heldSection(held, storesOf(scene), `This list has only ${held.locks.length}. Add a word to see others.`)],
     hotLocks.length > 0 ? [hotSection({ ...hot, locks: hotLocks }, scene)] : [],
   ].flat();
+  // A bare number is a part of a key. Beside other results, only a text with a colon is taken for a key.
+  const mayBeKey =
+    sections.length === 0
+      ? !LOCK_ID.test(text) && /\D/.test(text)
+      : text.includes(':') && held.matching === 0;
   const body = html`${header(undefined, text)}
 <main>
 <h1>${sections.length > 0 ? 'Results for' : 'Nothing was found for'} <code>${text}</code></h1>
+${exact.length === 0 && mayBeKey && keyNotes(answers, text, now)}
+${exact.length === 0 && gapNote(held)}
 ${sections}
-${exact.length === 0 && held.matching === 0 && keyNotes(answers, text, sections.length > 0)}
 <p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key. ${evictedText(evicted, undefined, nowMs)}
 ${!keysRevealed && withCode(`${REVEAL_HINT} Until then, a part of a key finds nothing.`)}</p>
 </main>`;
   return frame({ title: 'Search · Redis locks', body });
 }
 
-/**
- * Explains why the searched key has no history. If the search has other results, the text counts as a key only if it
- * contains a colon.
- */
-function keyNotes(answers: Answers, text: string, hasResults: boolean): Part {
-  if (LOCK_ID.test(text) || text === '' || (hasResults && !text.includes(':'))) return undefined;
+function exactSection(now: LockNow, answers: Answers, scene: Scene): Html {
+  const { store, lock, held } = now;
+  const name = revealedKeyText(held ?? answers.timeline(lock)) || lock;
+  const where = scene.stores.length > 1 && html` in ${placeLink({ store }, 'several')}`;
+  return stateSection(
+    now,
+    storesOf(scene),
+    html`Lock <a class="mono" href="/lock/${lock}">${name}</a>${where}`,
+  );
+}
+
+/** Says why a search that lists no held lock may have missed one. */
+function gapNote({ sample, matching, omitsShortHolds, truncated }: LocksAnswer): Part {
+  if (matching > 0) return undefined;
+  const gaps = [
+    sample === 'off' && 'This exporter does not read Redis, so held locks are missing.',
+    sample !== 'off' && sample !== 'ok' && 'Redis cannot be read, so held locks are missing.',
+    sample === 'ok' &&
+      omitsShortHolds &&
+      'This exporter misses short holds, so a lock may be in use all the same.',
+    truncated && 'The last sample did not read every key.',
+  ].filter(Boolean);
+  return gaps.length > 0 && html`<p class="warn">${gaps.join(' ')}</p>`;
+}
+
+/** Says whether a key without a history is monitored, and whether it is free. */
+function keyNotes(answers: Answers, text: string, now: readonly LockNow[]): Part {
   const all = answers.explainKey(Buffer.from(text));
   const watching = all.filter(({ isWatched }) => isWatched);
-  const byText = groupBy(watching.length > 0 ? watching : all, (one) => one.text);
+  const byText = groupBy(watching.length > 0 ? watching : all, ({ store, text: sentence }) =>
+    now.some((one) => one.store === store && one.state === 'free')
+      ? `${sentence} If this is the whole key, the lock is free.`
+      : sentence,
+  );
   return [...byText].map(([sentence, same]) => {
     const where = same.length < all.length && `Store ${same.map(({ store }) => store).join(', ')}: `;
     return html`<p>${where}${withCode(sentence)}</p>`;
   });
-}
-
-function timelineOf(answers: Answers, text: string): ShownTimeline {
-  return LOCK_ID.test(text) ? answers.timeline(text) : answers.timelineOfKey(Buffer.from(text));
-}
-
-function isRemembered({ entries, findings = [] }: ShownTimeline): boolean {
-  return entries.length + findings.length > 0;
 }

@@ -1,5 +1,4 @@
 import type { Clock } from '../../../contract/clock.js';
-import { lockId } from '../../../contract/lock-id.js';
 import { traceUrl } from '../../config/values.js';
 import { kindRow } from '../../findings/kinds.js';
 import { type KeptFinding, wholeFinding } from '../../findings/list.js';
@@ -9,7 +8,6 @@ import { reportCounts } from '../../metrics/unpublished.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { chooseHot } from '../../model/hot-choice.js';
 import { asRevealed, keepKey, type ShownKey, withMasks } from '../../model/revealed.js';
-import { MASK } from '../../model/session-ids.js';
 import type { LockEvidence } from '../../text/hold-bars.js';
 import { judgeFindingPaging } from '../resources/paging.js';
 import type { Store } from '../store.js';
@@ -18,10 +16,11 @@ import { withRunningHolds } from '../troubles/running-holds.js';
 import { sampledStore } from '../troubles/sampled-store.js';
 import { findTroubles } from '../troubles/troubles.js';
 import { blindSpotsOf } from './blind-spots.js';
+import { findLock, type LockName, lockStateOf, missesShortHolds } from './lock-state.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { withOpenPage } from './open-pages.js';
 import { describeResources } from './resource-figures.js';
-import { heldKeysMatching, keyShownAs, type Matcher, unmasked } from './search.js';
+import { heldKeysMatching, lockShownAs, type Matcher, unmasked } from './search.js';
 import { judgeStore, type Verdict, type VerdictInput } from './verdict.js';
 
 export type StoreAnswers = ReturnType<typeof createAnswers>;
@@ -31,6 +30,7 @@ type AboutStores<Answer> = Omit<Answer, 'store'> & { readonly store: string | nu
 
 export type FindingsAnswer = AboutStores<ReturnType<StoreAnswers['findings']>>;
 export type FindingAnswer = NonNullable<ReturnType<StoreAnswers['finding']>>;
+export type LockNow = ReturnType<StoreAnswers['lockNow']>;
 export type HotAnswer = AboutStores<ReturnType<StoreAnswers['hot']>>;
 export type ShownHotLock = HotAnswer['locks'][number];
 
@@ -74,7 +74,7 @@ export function createAnswers(
   };
   const locks = (query: LocksQuery) =>
     masked({
-      ...(leavesHoldsUnread(state, 'keys' in query ? undefined : query.resource) && {
+      ...(missesShortHolds(state, 'keys' in query ? undefined : query.resource) && {
         omitsShortHolds: true as const,
       }),
       ...answerLocks(unmasked(state, query), store, sampling?.sampler, {
@@ -115,13 +115,9 @@ export function createAnswers(
       return reveal({ ...linked(wholeFinding(kept)), paging, ...holdEvidence(near) });
     },
     timeline: (lock: string) => timeline(lock),
-    timelineOfKey: (key: Buffer) => {
-      const name = keyShownAs(state, key.toString('latin1'));
-      // After a restart, only the masked key of a saved finding is known.
-      const [mask] = MASK.exec(name) ?? [];
-      const saved = mask && findings.shown().find(({ maskedKey }) => maskedKey?.includes(mask));
-      if (saved) return timeline(saved.lock);
-      return timeline(lockId(store, Buffer.from(name, 'latin1')), name);
+    timelineOfKey: (shown: Buffer) => {
+      const { lock, key } = lockShownAs(state, shown);
+      return timeline(lock, key);
     },
     resources: () => masked(withRunningHolds(describeResources(of, clock.monoMs()), sampledStore(state))),
     verdict: (
@@ -184,6 +180,11 @@ export function createAnswers(
         .filter(({ labels }) => state.coverage.all.get(labels.resource ?? '')?.showsUnpublished),
     ],
     locks,
+    lockNow: (name: LockName) => {
+      const found = findLock(state, name);
+      const [held] = found.key === undefined ? [] : locks({ keys: [Buffer.from(found.key, 'latin1')] }).locks;
+      return { store, lock: found.lock, isKnown: found.isKnown, held, ...lockStateOf(state, found, held) };
+    },
     heldLocksMatching: (matches: Matcher, limit: number) => {
       const { keys, matching } = heldKeysMatching(state, matches, limit);
       const answer = locks({ keys });
@@ -235,11 +236,4 @@ function withEvidence({ entries: recent, forgotten }: Timeline, findings: readon
     omitted: missing > 0 ? { after: older.size, entries: missing } : null,
     forgotten: 0,
   };
-}
-
-/** Whether short holds of this resource, or of any, are left to sidecars. */
-function leavesHoldsUnread({ coverage, clock }: Store['state'], resource: string | undefined): boolean {
-  return [...coverage.all].some(
-    ([name, record]) => (resource ?? name) === name && record.hasUntimedHolds(clock.monoMs()),
-  );
 }

@@ -37,7 +37,7 @@ interface LocksOptions {
 export type LocksAnswer = Omit<ReturnType<typeof answerLocks>, 'store'> & {
   /** Name of the monitored database. `null` if the response covers several; each lock then names its own. */
   readonly store: string | null;
-  /** Set if short holds are left to sidecars, so that more locks may be held than are listed. */
+  /** Set if the exporter misses short holds, so that more locks may be held than are listed. */
   readonly omitsShortHolds?: true;
 };
 export type ShownLock = LocksAnswer['locks'][number];
@@ -82,6 +82,8 @@ function troublesOf(locks: readonly SampledLock[], sampled: SampledStore) {
 function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) {
   const { lock, resource, type, leftMs, owner, ...seen } = known;
   const { ownerInfo, address, waiters, waiting } = partiesOfLock({ key, facts, ...known }, options);
+  const view = options.sampled?.sources.view;
+  const read = view?.get(key.toString('latin1'));
   const holder = owner === null ? undefined : options.holderOf(owner);
   return {
     lock,
@@ -89,6 +91,7 @@ function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) 
     type,
     leftMs,
     expired: leftMs === 0,
+    ...(read && view?.holdStateOf(read) === 'unsure' && { mayBeReleased: true as const }),
     owner,
     holder: holder ? { app: holder.app, instance: holder.instance, fence: holder.fence } : null,
     clients: options.clientsOf(lock),

@@ -18,28 +18,41 @@ interface Searched extends ShownKey {
 /** Tests an item against a search. Pass only fields that the API shows, or a search could reveal hidden ones. */
 export type Matcher = (item: Searched) => boolean;
 
-/** Matches an item if each word of the text occurs in one of its fields, ignoring case. */
+/** A shorter word is not compared with digests, because a few digits would match them by chance. */
+const MIN_DIGEST_DIGITS = 8;
+const MASKS = new RegExp(MASK, 'g');
+
+/** Matches an item if each word of the text occurs in one of its names, or begins one of its digests. Ignores case. */
 export function createMatcher(text: string): Matcher {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return (item) => {
     const { resource, id, lock, holder, other } = item;
-    const key = revealedKey(item)?.toString();
-    const all = [resource, id, lock, key, ...textsOf(holder), ...textsOf(other)].join('\n').toLowerCase();
-    return words.every((word) => all.includes(word));
+    const key = revealedKey(item)?.toString() ?? '';
+    const names = [
+      resource,
+      MASK.test(text) ? key : key.replace(MASKS, '\n'),
+      ...textsOf(holder),
+      ...textsOf(other),
+    ];
+    const all = names.join('\n').toLowerCase();
+    const beginsDigest = (word: string) =>
+      word.length >= MIN_DIGEST_DIGITS &&
+      [id, lock, holder?.owner, other?.owner].some((one) => one?.startsWith(word));
+    return words.every((word) => all.includes(word) || beginsDigest(word));
   };
 }
 
 function textsOf(party: Searched['holder']): (string | undefined)[] {
-  const { owner, app, instance, address, ownerInfo: { host, name, process, thread, job } = {} } = party ?? {};
+  const { app, instance, address, ownerInfo: { host, name, process, thread, job } = {} } = party ?? {};
   const details = [process && `process ${process}`, thread && `thread ${thread}`, job && `job ${job}`];
-  return [owner, app, instance, address, host, name, ...details];
+  return [app, instance, address, host, name, ...details];
 }
 
 /**
  * Finds the real key for a text that a user copied from the exporter's output, where session ids are masked and
  * serializer bytes removed. Returns the text itself if no known key matches.
  */
-export function keyShownAs(store: StoreState, text: string): string {
+function keyShownAs(store: StoreState, text: string): string {
   const { settings, findings, timelines, sampling } = store;
   if (MASK.test(text)) {
     const held = Array.from(sampling?.view.values() ?? [], ({ name }) => name);
@@ -55,6 +68,15 @@ export function keyShownAs(store: StoreState, text: string): string {
   return storedForms(text).find(isRemembered) ?? text;
 }
 
+/** The id and the real key of the lock that the exporter shows with this key. */
+export function lockShownAs(store: StoreState, shown: Buffer): { lock: string; key: string | undefined } {
+  const key = keyShownAs(store, shown.toString('latin1'));
+  // After a restart, only the masked key of a saved finding is known.
+  const [mask] = MASK.exec(key) ?? [];
+  const saved = mask && store.findings.shown().find(({ maskedKey }) => maskedKey?.includes(mask));
+  return saved ? { lock: saved.lock, key: undefined } : { lock: store.lockOf(key), key };
+}
+
 /** Finds the real key in a query for one masked key. A list is left as it is, because each search reads all keys. */
 export function unmasked(store: StoreState, query: LocksQuery): LocksQuery {
   const text = 'keys' in query && query.keys.length === 1 && query.keys[0]?.toString('latin1');
@@ -62,25 +84,26 @@ export function unmasked(store: StoreState, query: LocksQuery): LocksQuery {
 }
 
 /**
- * Searches all locks currently known in Redis. Lock ids are not searched, because that would mean hashing every key.
+ * Searches the held locks, but not their ids, because that would mean hashing every key. Revealed keys come shortest
+ * first, so that `777` finds `lock:order:777` before `lock:order:7770`.
  */
 export function heldKeysMatching(
   { sampling, ledger, settings }: StoreState,
   matches: Matcher,
   limit: number,
 ) {
-  const keys: Buffer[] = [];
-  let matching = 0;
-  for (const { name, resource, owner, facts } of sampling?.view.values() ?? []) {
+  const names: string[] = [];
+  for (const known of sampling?.view.values() ?? []) {
+    const { name, resource, owner, facts } = known;
     const holder = { ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
     const workerName = sampling?.names.ofProcess(facts.owner);
     const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
     const maskedKey = settings.showsSessionIds ? undefined : maskedKeyOf(name);
     const key = maskedKey ? { key: maskedKey } : keepKey(name);
     const revealed = settings.revealKeys && { ...key, holder: { ...holder, ownerInfo } };
-    if (!matches({ resource, holder, ...revealed })) continue;
-    matching += 1;
-    if (keys.length < limit) keys.push(Buffer.from(name, 'latin1'));
+    if (matches({ resource, holder, ...revealed }) && sampling?.view.holdStateOf(known) !== 'released')
+      names.push(name);
   }
-  return { keys, matching };
+  if (settings.revealKeys) names.sort((a, b) => a.length - b.length);
+  return { keys: names.slice(0, limit).map((name) => Buffer.from(name, 'latin1')), matching: names.length };
 }

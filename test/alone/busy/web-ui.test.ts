@@ -100,7 +100,11 @@ it('in the web UI, a search for a key leads by clicks to its finding, with the h
   await browser.follow('form button');
   expect(await browser.read('main')).toMatch(/bull:mail:4711:lock\s+mailer-1/);
   expect(await browser.read('main')).not.toContain('bull:mail:1:lock');
-  expect(await browser.url()).toBe(`${own.localUrl}/search`);
+  expect(await browser.url()).toMatch(/\/search\?id=[0-9a-f-]{36}$/);
+
+  // Going back requests the address again, without the form.
+  await browser.open(await browser.url());
+  expect(await browser.read('h1')).toBe('Results for MAIL:4711');
 
   await browser.follow('.group li span a');
   await browser.follow('a.mark.unsafe circle');
@@ -148,6 +152,8 @@ it('the web UI’s search escapes its query, and matches no hidden key or holder
     expect(await search(hiding, text)).toContain('Nothing was found');
   }
   expect(await search(hiding, '"><img src=x>')).not.toContain('<img');
+  const forgotten = await httpGet(`${hiding.localUrl}/search?id=gone`);
+  expect([forgotten.status, forgotten.body]).toEqual([404, expect.stringContaining('Search again')]);
   await redis.del('lock:payroll:secret-7');
 });
 

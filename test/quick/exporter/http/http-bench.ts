@@ -55,6 +55,7 @@ export function serveLocal(
     status: () => ({ store: 'orders' }),
     locks: (query) => ({ query }),
     heldLocksMatching: () => ({ locks: [] }),
+    lockNow: () => [],
     leaseUse: () => [],
     commandOptions: () => [],
     findings: () => ({ findings: [] }),

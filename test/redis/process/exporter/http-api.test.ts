@@ -121,7 +121,9 @@ describe('the JSON API and its reference documentation', () => {
     // That field needs sidecars, and has its own test.
     const { omitsShortHolds: _, ...fields } = documentedFields('locks');
     expectFields([whole], fields);
-    expectFields(whole.locks as Json[], documentedFields('A held lock'));
+    // And that one needs `holdAtLeastMs`.
+    const { mayBeReleased: __, ...ofLock } = documentedFields('A held lock');
+    expectFields(whole.locks as Json[], ofLock);
   });
 
   it('/api/v1/hot returns exactly the documented fields', async () => {

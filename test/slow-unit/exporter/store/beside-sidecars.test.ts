@@ -135,7 +135,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
     ).toEqual(Array(10).fill(null));
     expect(page()).not.toContain('Lease used, P99');
     expect(page()).toContain('without short holds');
-    expect(page()).not.toMatch(/\d locks? held now/);
+    expect(page()).not.toMatch(/<h2>\d+ locks? held now/);
   });
 
   it('shows hold times again 15 minutes after the last hold that it did not time', async () => {

@@ -103,6 +103,8 @@ export async function busyShop(...flags: string[]) {
     pass,
     hold,
     pod,
+    /** Starts one more exporter. It has not connected to Redis until the clock moves on. */
+    another: (...more: string[]) => start(chance.of('another'), more),
     sidecar: (name: string, ...more: string[]) => start(chance.of(name), ['--sample-mode', 'held', ...more]),
     clock,
     every,

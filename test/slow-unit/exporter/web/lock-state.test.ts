@@ -1,0 +1,165 @@
+import { describe, expect, it } from 'vitest';
+import { lockId } from '../../../../contract/lock-id.js';
+import { createMatcher } from '../../../../exporter/store/queries/search.js';
+import { lockPage } from '../../../../exporter/web/lock-page.js';
+import { overviewPage } from '../../../../exporter/web/overview.js';
+import { searchPage } from '../../../../exporter/web/search.js';
+import { MINUTE, SECOND } from '../../../simulation/clock.js';
+import type { SimulatedExporter } from '../../../simulation/exporter.js';
+import { sumOf } from '../../../support/exporter-process.js';
+import { busyShop } from '../../../unit/exporter/inference/busy-shop.js';
+
+const KEY = 'lock:order:777';
+const LONG = { leaseMs: 10 * MINUTE };
+const HIDING = '--reveal-keys=false';
+
+const stateIn = (page: string) => /<p><b>([\w ,]+)\.<\/b>/.exec(page)?.[1];
+const pageOf = ({ answers }: SimulatedExporter, key = KEY) =>
+  lockPage(answers(), { lock: lockId('default', key) }, 0);
+const search = ({ answers }: SimulatedExporter, text: string) => searchPage(answers, text, 0);
+
+/** The age of the oldest running hold in each view, in ms. */
+async function shownAges(exporter: SimulatedExporter): Promise<number[]> {
+  const [answers, metrics] = [exporter.answers(), await exporter.scrape()];
+  return [
+    ...answers.locks({ limit: 10 }).locks.flatMap((one) => (one.mayBeReleased ? [] : one.heldMs)),
+    ...answers.resources().resources.flatMap((one) => [one.oldestHoldMs, one.longestHold?.holdMs]),
+    ...answers.hot(10).locks.map(({ longestHoldMs }) => longestHoldMs),
+    ...['hold', 'mutex_hold'].map(
+      (name) => SECOND * (sumOf(metrics, `redis_lock_oldest_${name}_seconds`) ?? 0),
+    ),
+  ].map((ms) => ms ?? 0);
+}
+
+describe('a lock’s page', () => {
+  it.each([[[]], [[HIDING]]])('finds each of 150 holds after a restart, with flags %j', async (flags) => {
+    const { hold, pass, another } = await busyShop();
+    const keys = Array.from({ length: 150 }, (_, n) => `lock:order:${n}`);
+    for (const key of keys) hold(key, MINUTE, LONG);
+    const exporter = await another(...flags);
+    expect(stateIn(pageOf(exporter, 'lock:order:7'))).toBe('Cannot tell');
+    await pass(20 * SECOND);
+    expect(new Set(keys.map((key) => stateIn(pageOf(exporter, key))))).toEqual(new Set(['Held now']));
+    expect(stateIn(search(exporter, 'lock:order:149'))).toBe('Held now');
+    expect(search(exporter, 'lock:order:149').includes('>lock:order:149</a>')).toBe(flags.length === 0);
+    await pass(MINUTE);
+    expect(search(exporter, 'lock:order:149')).toMatch(/Free\.|the lock is free/);
+  });
+
+  it('says held, then free, and cannot tell while Redis does not answer', async () => {
+    const { pod, pass, exporter, network } = await busyShop(HIDING);
+    const take = pod('a', 'heard');
+    take(KEY, 20 * SECOND, LONG);
+    await pass(18 * SECOND);
+    expect(stateIn(pageOf(exporter))).toBe('Held now');
+    await pass(5 * SECOND);
+    const commands = network.commands;
+    expect(stateIn(pageOf(exporter))).toBe('Free');
+    expect(network.commands).toBe(commands);
+    network.stall(2 * MINUTE);
+    for (let look = 0; look < 20; look += 1) {
+      await pass(3 * SECOND);
+      expect(stateIn(pageOf(exporter))).toBe('Cannot tell');
+    }
+    expect(search(exporter, 'order:7')).toContain('Redis cannot be read');
+  });
+
+  it.each([
+    ['a sidecar', ['--sample-mode', 'held']],
+    ['an exporter that only samples', ['--sample-mode', 'sweep']],
+    ['an exporter that does not select the key', ['--ignore', 'lock:order:*']],
+  ])('in %s shows a reported hold, and never says free', async (_, flags) => {
+    const { pod, pass, exporter } = await busyShop(...flags);
+    pod('a', 'heard')(KEY, 10 * SECOND, LONG);
+    await pass(2 * SECOND);
+    expect(stateIn(pageOf(exporter))).toBe('Held now');
+    await pass(10 * SECOND);
+    expect(stateIn(pageOf(exporter))).toBe('Cannot tell');
+    expect(search(exporter, 'lock:order:778')).not.toMatch(/not monitored|is free/);
+  });
+});
+
+describe('a released hold', () => {
+  it.each(['held', 'sweep', 'watch'])('of a busy lock is not shown with --sample-mode %s', async (mode) => {
+    const { pod, pass, every, exporter } = await busyShop('--sample-mode', mode);
+    const pods = [pod('a', 'heard'), pod('b', 'heard')];
+    every(110, (n) => pods[n % 2]?.(KEY, 100));
+    for (let look = 0; look < 140; look += 1) {
+      await pass(500);
+      expect(Math.max(...(await shownAges(exporter)))).toBeLessThan(1500);
+    }
+  });
+
+  it('of another pod is not shown by a sidecar that has read it', async () => {
+    const { pod, pass, every, exporter, sidecar } = await busyShop('--sample-mode', 'held');
+    const pods = [pod('a', 'heard'), pod('b', 'heard', await sidecar('b'))];
+    every(310, (n) => pods[Math.min(1, n % 4)]?.(KEY, 300));
+    for (let look = 0; look < 200; look += 1) {
+      await pass(500);
+      expect(Math.max(...(await shownAges(exporter)))).toBeLessThan(2000);
+    }
+  });
+
+  it.each([
+    ['before', 'heard', 'Released, but not free yet'],
+    ['after', 'heard', 'Released, but not free yet'],
+    ['before', 'unheard', 'Cannot tell'],
+    ['after', 'unheard', 'Released, but not free yet'],
+  ] as const)(
+    'with holdAtLeastMs, taken %s the watch began and %s, is no hold',
+    async (when, reports, state) => {
+      const { pod, pass, another, network } = await busyShop();
+      // The exporter receives reports, but its connections to Redis come later.
+      if (when === 'before') network.cut(3 * SECOND);
+      const exporter = await another();
+      await pass(when === 'before' ? 1 : 5 * SECOND);
+      pod('a', reports, exporter)(KEY, 200, { ...LONG, holdAtLeastMs: 5 * MINUTE });
+      await pass(2 * MINUTE);
+      expect(Math.max(...(await shownAges(exporter)))).toBeLessThan(SECOND);
+      expect(stateIn(pageOf(exporter))).toBe(state);
+    },
+  );
+
+  it('with holdAtLeastMs is a hold while its work runs', async () => {
+    const { pod, pass, exporter } = await busyShop();
+    pod('a', 'heard')(KEY, 2 * MINUTE, { ...LONG, holdAtLeastMs: 5 * MINUTE });
+    await pass(MINUTE);
+    expect(stateIn(pageOf(exporter))).toBe('Held now');
+    expect(sumOf(await exporter.scrape(), 'redis_lock_oldest_hold_seconds')).toBeGreaterThan(30);
+  });
+});
+
+it('a sidecar that shows no hold says that it misses short ones', async () => {
+  const { pod, pass, exporter } = await busyShop('--sample-mode', 'held');
+  pod('a', 'heard')(KEY, 100);
+  await pass(10 * SECOND);
+  expect(overviewPage(exporter.answers(), {}, 0)).toMatch(/No lock seen held <small>without short holds/);
+  expect(search(exporter, 'lock:order:1')).toMatch(/Nothing was found.*misses short holds/s);
+});
+
+describe('the search', () => {
+  it.each([KEY, '777'])(
+    'for %s lists that lock before 120 longer keys, and says that it is cut',
+    async (text) => {
+      const { hold, pass, exporter } = await busyShop('--key-prefix', 'lock:');
+      for (let n = 0; n < 120; n += 1) hold(`${KEY}${n}`, MINUTE, LONG);
+      hold(KEY, MINUTE, LONG);
+      await pass(5 * SECOND);
+      const page = search(exporter, text);
+      expect(/href="\/lock\/(\w+)/.exec(page)?.[1]).toBe(lockId('default', KEY));
+      expect(page).toMatch(/121 locks held now.*This list has only 20/s);
+    },
+  );
+
+  it('matches a digest or a mask only from its beginning', () => {
+    const key = 'lock:session:[masked-5d1c0a777274]';
+    const item = {
+      resource: 'session',
+      key,
+      lock: '888a0123456789ab',
+      holder: { owner: 'abc999def0123456' },
+    };
+    const texts = ['888', '999', '777', '0123456789ab', '888a0123', 'abc999de', key];
+    expect(texts.filter((text) => createMatcher(text)(item))).toEqual(texts.slice(4));
+  });
+});
