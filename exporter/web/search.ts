@@ -47,7 +47,13 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
       : [],
     held.locks.every(isExact)
       ? []
-      : [heldSection(held, storesOf(scene), `This list has only ${held.locks.length}. Add a word to see others.`)],
+      : [
+          heldSection(
+            held,
+            storesOf(scene),
+            `This list has only ${held.locks.length}. Add a word to see others.`,
+          ),
+        ],
     hotLocks.length > 0 ? [hotSection({ ...hot, locks: hotLocks }, scene)] : [],
   ].flat();
   // A bare number is a part of a key. Beside other results, only a text with a colon is taken for a key.

@@ -1,6 +1,5 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { Party } from '../../findings/finding.js';
-import type { KnownKey } from '../keys/known-key.js';
 import { type Hold, partyOf } from './hold.js';
 import type { HoldTable } from './hold-table.js';
 
@@ -58,6 +57,17 @@ export interface SeenKey {
   readonly seenUs: number;
   /** Redis's clock at the key's expiry; `null`: without expiry. */
   readonly expiresUs: number | null;
+}
+
+/** The fields of a known key by which its hold is found among the reported ones. */
+interface ReadKey {
+  readonly name: string;
+  readonly type: string | null;
+  readonly owner: string | null;
+  readonly facts: Pick<SweptKey, 'reports'> & { readonly holders: number };
+  readonly lastSeen: { readonly serverUs: number };
+  /** Set if change notifications keep the key up to date. */
+  readonly hold: object | undefined;
 }
 
 /** A lock key as the periodic SCAN saw it. */
@@ -134,7 +144,7 @@ export class HeldKeys implements ReportedLocks {
    * soon evicts that hold from the table, so a later grant also proves its end.
    * @param readsOnlyHeld the key is read only while a client of this exporter holds it
    */
-  reportOf(key: KnownKey, { readsOnlyHeld = false } = {}): 'held' | 'released' | undefined {
+  reportOf(key: ReadKey, { readsOnlyHeld = false } = {}): 'held' | 'released' | undefined {
     const { name, owner, type, facts, hold: followed, lastSeen } = key;
     const hold = this.#table.find(owner ?? '');
     if (hold && !hold.is('returned')) return hold.state === 'ended' ? undefined : 'held';
