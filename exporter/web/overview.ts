@@ -1,4 +1,3 @@
-import { evictedText } from '../text/evicted.js';
 // The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
 // record of one lock that expired, was lost or had two holders.
 
@@ -7,6 +6,7 @@ import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
 import { byAnswer, type Verdict, worstOf } from '../store/queries/verdict.js';
+import { evictedText } from '../text/evicted.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';
