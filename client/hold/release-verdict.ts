@@ -10,7 +10,7 @@ export interface SettledHold {
   readonly fence: number | undefined;
   /** Local end of the lease, monotonic. */
   readonly leaseEndMs: number;
-  /** Lower bound of Redis's clock when the work finished; undefined unless it is the granting server's clock. */
+  /** Lower bound of Redis's clock when the work finished, by every clock that can have dated the latest grant. */
   readonly settledUs: number | undefined;
   /** The loss was reported already. */
   readonly wasLost: boolean;
@@ -70,7 +70,7 @@ function judgeNotOwned(answer: OkAnswer<ReleaseReply>, reply: NotOwned, hold: Se
 }
 
 /**
- * Whether anybody else had the lock during the work, by the reply of the server that granted it. Undefined if the reply
+ * Whether anybody else had the lock during the work, by the reply to its release. Undefined if the reply
  * does not show that: it names only the latest grant, and a holder without a fencing token leaves no trace.
  */
 export function hadOtherHolder(reply: ReleaseReply, hold: SettledHold): boolean | undefined {

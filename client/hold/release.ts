@@ -53,8 +53,9 @@ function workOf({ grant, writes }: HeldLock, settledMs: number): WorkEnd {
 
 /** The facts that the reply to a lost hold's release adds; undefined if there are none. */
 function shownBy(reply: ReleaseReply, hold: HeldLock, state: SettledHold): Partial<WorkEnd> | undefined {
-  if (!isOnOneServer(hold)) return { isServerInDoubt: true };
   const hadOther = hadOtherHolder(reply, state);
+  // A new master can show another holder, but it does not know all holders of the old one.
+  if (!isOnOneServer(hold)) return { isServerInDoubt: true, ...(hadOther && { hadOtherHolder: true }) };
   return hadOther === undefined ? undefined : { hadOtherHolder: hadOther };
 }
 
@@ -65,14 +66,15 @@ function endHold(
   answer: Answer<ReleaseReply>,
 ): ReleaseResult {
   const { serverClock, keepUntilMs, grant } = hold;
+  const earlierClockUs = serverClock.lowerBoundUs(settledMs) ?? 0;
   const server = serverClock.learn(answer);
   const settledUs = serverClock.lowerBoundUs(settledMs);
-  const comparableUs = isOnOneServer(hold) ? settledUs : undefined;
-  const isNamed = serverClock.redisRun?.id !== undefined;
+  // While a release was resent, the old master may have made the next grant, whose time is then by the old clock.
+  const hasTwoClocks = answer.ok && answer.mayBeResent && !isOnOneServer(hold);
   const state = {
     fence: hold.identity.fence,
     leaseEndMs: hold.term.leaseEndMs,
-    settledUs: comparableUs,
+    settledUs: hasTwoClocks ? Math.min(settledUs ?? 0, earlierClockUs) : settledUs,
     wasLost: hold.knownLoss !== undefined && !hold.isLostOnlyByMaxHold,
   };
   const { result, foundLost, gone, needsCleanUp } = judgeReleaseReply(answer, state);
@@ -106,7 +108,7 @@ function endHold(
   const stamp = server && {
     serverUs: server.serverUs,
     redisRun: server.redisRun,
-    settledUs: isNamed ? settledUs : comparableUs,
+    settledUs: server.redisRun.id !== undefined || isOnOneServer(hold) ? settledUs : undefined,
   };
   context.events.emit(hold.identity, fields, stamp);
   hold.ended();
