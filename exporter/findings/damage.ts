@@ -14,6 +14,8 @@ export interface Damage {
   readonly otherHolder?: 'seen' | 'none_seen' | 'unknown';
   /** Redis may have changed its master, and a replaced master goes on confirming locks. */
   readonly isMasterInDoubt?: true;
+  /** Ages count from the client's request. If Redis granted the lock noticeably later, this is the age at the grant. */
+  readonly grantDelayMs?: number;
   /** Redis showed that the holder had its lock until then, or 0. */
   readonly confirmedMs: number;
   /** The key was gone by then. */
@@ -26,6 +28,7 @@ export interface Damage {
 
 export interface Granted {
   readonly holder: { readonly grantUs?: number | undefined };
+  readonly damage?: Pick<Damage, 'grantDelayMs'> | undefined;
 }
 
 /** Whether the lock protected a write that the holder reported at this age of its hold. */
@@ -35,8 +38,9 @@ export function protectionAt({ confirmedMs, goneMs }: Damage, ageMs: number): Pr
 }
 
 /** Redis's clock at an age of the finding's hold. Undefined if the time of its grant is not known. */
-export function timeAt({ holder: { grantUs } }: Granted, ageMs: number): number | undefined {
-  return grantUs === undefined ? undefined : Math.round(grantUs + ageMs * US_PER_MS);
+export function timeAt({ holder: { grantUs }, damage }: Granted, ageMs: number): number | undefined {
+  const heldMs = Math.max(0, ageMs - (damage?.grantDelayMs ?? 0));
+  return grantUs === undefined ? undefined : Math.round(grantUs + heldMs * US_PER_MS);
 }
 
 /** Words the time that the holder worked without its lock, as in `at least 2s without the lock`. */

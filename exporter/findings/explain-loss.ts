@@ -14,7 +14,7 @@ import { type Cause, wasSeenRemoved } from './causes.js';
 import { protectionAt, timeAt } from './damage.js';
 import type { CauseFacts } from './finding.js';
 import { FAILOVER_ERRORS, ofIncident } from './incident-cause.js';
-import type { RecordedFinding, SeenAround, SeenOfLoss, ShownFinding } from './shown-finding.js';
+import type { RecordedFinding, SeenOfLoss, ShownFinding } from './shown-finding.js';
 import type { TimelineEntry } from './timeline.js';
 
 /**
@@ -24,30 +24,60 @@ import type { TimelineEntry } from './timeline.js';
 export const EARLY_REMOVAL_MS = 500;
 /** An old master may go on granting locks for this long after a failover, until the Sentinels demote it. */
 const TWO_MASTERS_MS = 30_000;
+/** A shorter time from the client's request to the grant is an ordinary round trip, and is ignored. */
+const LATE_GRANT_MS = 50;
 
 /**
  * Returns the finding as it is shown. One without `seen` keeps its cause and its suspect time, because an earlier run has
  * saved it, or `store/losses/outcome.ts` has judged it.
  */
 export function explainLoss(recorded: RecordedFinding, entries: readonly TimelineEntry[]): ShownFinding {
-  const { seen, ...finding } = recorded;
-  const { loss } = finding;
+  const { seen: _, ...shown } = explain(recorded, entries);
+  return shown;
+}
+
+function explain(finding: RecordedFinding, entries: readonly TimelineEntry[]): RecordedFinding {
+  const { loss, seen } = finding;
   if (!seen) return loss ? { ...finding, ...damageOf(finding, loss, entries) } : finding;
   const known = { ...finding, ...ofKey(finding, seen) };
   if (!loss) return known;
   // A client that has met its deadline cannot know that its key went earlier.
   const cause = endOfKey(known, loss, entries).isEarly && !wasSeenRemoved(known) ? 'deleted' : known.cause;
-  const incident = seen.around && !known.isFreed && ofIncident({ ...known, cause }, loss, seen.around);
+  const incident =
+    seen.around &&
+    !known.isFreed &&
+    ofIncident({ ...known, cause }, loss, seen.around, grantDelayOf(finding));
   const explained = { ...known, cause, ...incident };
-  const shown = { ...explained, ...damageOf(explained, loss, entries, seen.around) };
-  return { ...shown, suspectFromUs: suspectFromUsOf(shown) };
+  const shown = { ...explained, ...damageOf(explained, loss, entries) };
+  return { ...shown, suspectFromUs: suspectFromUsOf(shown, loss) };
 }
 
-function suspectFromUsOf(finding: ShownFinding): number | null {
+/**
+ * The hold's age at its grant. The client counts from its request, which may have waited for Redis, so its ages are
+ * greater by this time than those by Redis's clock. Only the end of the lease goes by the upper bound.
+ */
+function grantDelayOf(
+  { seen, loss, work, damage }: RecordedFinding,
+  bound: 'least' | 'most' = 'least',
+): number {
+  if (!seen || !loss) return damage?.grantDelayMs ?? 0;
+  const { leastMs = 0, mostMs = Infinity } = seen.grantDelay ?? {};
+  const delayMs = bound === 'most' && mostMs < Infinity ? mostMs : Math.min(leastMs, mostMs);
+  // The clock of another server, or one that was set, can give any result. A client takes no grant after its lease.
+  const isOneClock = !loss.isServerInDoubt && !work?.isServerInDoubt;
+  const isPossible = delayMs < Math.min(loss.leaseMs, renewedAtMs(loss) || loss.sinceGrantMs);
+  return isOneClock && isPossible && delayMs >= LATE_GRANT_MS ? rounded(delayMs) : 0;
+}
+
+function suspectFromUsOf(finding: ShownFinding, loss: LossFacts): number | null {
   const { kind, damage, suspectFromUs, suspectUntilUs } = finding;
   // The suspect time of an overlap is defined as the other holder's grant.
+  // The recorded time of the last renewal is late by the delay of the grant.
+  const isFromRenewal = damage?.grantDelayMs !== undefined && !isFoundByTimer(loss);
   const ageMs =
-    kind === 'lost' && damage ? damage[damage.isMasterInDoubt ? 'confirmedMs' : 'goneMs'] : undefined;
+    kind === 'lost' && damage
+      ? damage[damage.isMasterInDoubt || isFromRenewal ? 'confirmedMs' : 'goneMs']
+      : undefined;
   const goneUs = ageMs === undefined ? undefined : timeAt(finding, ageMs);
   const fromUs =
     goneUs !== undefined && goneUs < (suspectFromUs ?? Infinity) - EARLY_END_US ? goneUs : suspectFromUs;
@@ -61,7 +91,7 @@ export function reportedCause({ removal, measured }: CauseFacts): Cause {
 }
 
 /** What was seen of the key outranks what its client measured. */
-function ofKey(finding: ShownFinding, seen: SeenOfLoss): Partial<ShownFinding> {
+function ofKey(finding: RecordedFinding, seen: SeenOfLoss): Partial<ShownFinding> {
   const { isFreed, loss, kind, foundAtMs, suspectFromUs, publishedAs = [] } = finding;
   const { observed, freedAtMs } = seen;
   if (!isFreed) {
@@ -70,7 +100,10 @@ function ofKey(finding: ShownFinding, seen: SeenOfLoss): Partial<ShownFinding> {
   }
   const isUnnoticed = kind === 'lost' && loss?.by === 'deadline' && freedAtMs !== undefined;
   const freedUs = isUnnoticed
-    ? timeAt(finding, Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)))
+    ? timeAt(
+        { ...finding, damage: { grantDelayMs: grantDelayOf(finding) } },
+        Math.max(1, loss.sinceGrantMs - (foundAtMs - freedAtMs)),
+      )
     : undefined;
   const isSooner = freedUs !== undefined && freedUs < (suspectFromUs ?? Infinity);
   // The next run would page for a saved finding without `publishedAs`.
@@ -78,35 +111,41 @@ function ofKey(finding: ShownFinding, seen: SeenOfLoss): Partial<ShownFinding> {
 }
 
 /** The hold's ages at which its lease ended and its key was seen gone, and whether that was well before. */
-function endOfKey(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]) {
+function endOfKey(finding: RecordedFinding, loss: LossFacts, entries: readonly TimelineEntry[]) {
   const seenMs = seenGoneMs(finding, loss, entries);
   const expiry = entries.find((entry) => entry.kind === 'expired' && entry.owner === finding.holder.owner);
   // A renewal whose reply was lost may have kept the key for longer than the client knew.
-  const leaseEndMs = Math.max(lastLeaseFromMs(loss) + loss.leaseMs, (expiry && ageOf(expiry, finding)) ?? 0);
+  const leaseEndMs = Math.max(
+    Math.max(lastLeaseFromMs(loss), grantDelayOf(finding, 'most')) + loss.leaseMs,
+    (expiry && ageOf(expiry, finding)) ?? 0,
+  );
   return { seenMs, expiry, leaseEndMs, isEarly: !expiry && seenMs < leaseEndMs - EARLY_REMOVAL_MS };
 }
 
 /** A hold that was only given up has no damage. */
 function damageOf(
-  finding: ShownFinding,
+  finding: RecordedFinding,
   loss: LossFacts,
   entries: readonly TimelineEntry[],
-  around?: SeenAround,
 ): Pick<ShownFinding, 'damage'> {
   const { work, kind, cause, hasRestarted } = finding;
   const { seenMs, expiry, leaseEndMs, isEarly } = endOfKey(finding, loss, entries);
   if (loss.by === 'max_hold' && kind === 'lost' && !isEarly && !wasSeenRemoved(finding)) return {};
   const isWatched = expiry && expiry.source !== 'sweep' && !expiry.reason && !wasSeenRemoved(finding);
-  // A deletion just before the end of the lease looks like an expiry.
-  const keptMs = isWatched && isOneKey(loss.form) ? (ageOf(expiry, finding) ?? 0) - EARLY_REMOVAL_MS : 0;
-  const isInDoubt = mayHaveNewMaster(finding, loss, around);
+  const grantDelayMs = grantDelayOf(finding);
+  // A deletion just before the end of the lease looks like an expiry. The delay is an estimate, so it clears no write.
+  const keptMs =
+    isWatched && isOneKey(loss.form) ? (ageOf(expiry, finding) ?? 0) - grantDelayMs - EARLY_REMOVAL_MS : 0;
+  const isInDoubt = mayHaveNewMaster(finding, loss);
   // A process that started only after the last renewal cannot have been master before it.
   const sureMs = !isInDoubt || cause === 'restart' || hasRestarted ? renewedAtMs(loss) : 0;
   // A saved finding clears no further write, because the release that saved it may not have recorded a new master.
   const seenKeptMs = Math.min(keptMs, finding.damage?.confirmedMs ?? Infinity);
   const confirmedMs = isInDoubt ? sureMs : Math.max(sureMs, loss.checkedMs ?? 0, seenKeptMs);
   const noticedMs =
-    loss.by === 'max_hold' || (loss.by === 'deadline' && expiry) ? Infinity : loss.sinceGrantMs;
+    loss.by === 'max_hold' || (loss.by === 'deadline' && expiry)
+      ? Infinity
+      : loss.sinceGrantMs + (loss.by === 'deadline' ? grantDelayOf(finding, 'most') : 0);
   const goneMs = Math.max(confirmedMs, Math.min(leaseEndMs, noticedMs, seenMs));
   const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
   const endMs = work && rounded(endOfWorkMs(finding, loss, work.endMs));
@@ -116,6 +155,7 @@ function damageOf(
   return {
     damage: {
       ...phases,
+      ...(grantDelayMs > 0 && { grantDelayMs }),
       ...(endMs !== undefined && { endMs }),
       ...(work?.committedMs !== undefined && { commit: protectionAt(phases, work.committedMs) }),
       otherHolder: hasOther ? 'seen' : isAlone ? 'none_seen' : 'unknown',
@@ -125,24 +165,24 @@ function damageOf(
 }
 
 /** Nobody knows when an old master was replaced, so any change that was noticed around the hold counts. */
-function mayHaveNewMaster(
-  { cause, work, damage }: ShownFinding,
-  loss: LossFacts,
-  around?: SeenAround,
-): boolean {
-  if (loss.isServerChanged || loss.isServerInDoubt || work?.isServerInDoubt || damage?.isMasterInDoubt)
-    return true;
+function mayHaveNewMaster({ cause, work, damage, seen }: RecordedFinding, loss: LossFacts): boolean {
+  if (loss.isServerChanged || loss.isServerInDoubt || damage?.isMasterInDoubt) return true;
   if (cause === 'failover' || cause === 'server_changed' || FAILOVER_ERRORS.includes(loss.renewalError ?? ''))
     return true;
-  if (!around) return false;
-  const sinceMs = around.lostMs - around.transitMs - loss.sinceGrantMs - TWO_MASTERS_MS;
-  const hasNewRun = around.incidents.some(({ kind, seenMs }) => kind === 'restart' && seenMs >= sinceMs);
-  return hasNewRun || (around.failover?.untilMs ?? -Infinity) >= sinceMs;
+  // The damage that was saved with the end of the work has already judged the server that replied to the release.
+  if (!seen?.around) return work?.isServerInDoubt === true && damage?.endMs === undefined;
+  const { lostMs, transitMs, incidents, failover } = seen.around;
+  const sinceMs = lostMs - transitMs - loss.sinceGrantMs - TWO_MASTERS_MS;
+  const newRuns = incidents.filter(({ kind, seenMs }) => kind === 'restart' && seenMs >= sinceMs);
+  // A process that started after the loss was no master during the hold. It explains why the release met another server.
+  if (newRuns.some(({ atMs }) => atMs <= lostMs) || (work?.isServerInDoubt && newRuns.length === 0))
+    return true;
+  return (failover?.untilMs ?? -Infinity) >= sinceMs;
 }
 
 /** Whether a reply during the work, or a grant that this exporter knows, shows another holder before `workedMs`. */
 function showsOtherHolder(
-  finding: ShownFinding,
+  finding: RecordedFinding,
   { form }: LossFacts,
   entries: readonly TimelineEntry[],
   workedMs: number,
@@ -155,12 +195,12 @@ function showsOtherHolder(
     const { owner, outcome, latestFence = 0, fence = Infinity } = entry;
     if (owner === holder.owner) return entry.kind === 'lost' && outcome !== 'release' && latestFence > fence;
     const ageMs = outcome === 'acquired' && owner && form === undefined ? (ageOf(entry, finding) ?? 0) : 0;
-    return ageMs > 0 && ageMs < workedMs - EARLY_REMOVAL_MS;
+    return ageMs > grantDelayOf(finding) && ageMs < workedMs - EARLY_REMOVAL_MS;
   });
 }
 
 /** The hold's age when its key was first seen gone or with another holder. Infinite if that was not seen. */
-function seenGoneMs(finding: ShownFinding, loss: LossFacts, entries: readonly TimelineEntry[]): number {
+function seenGoneMs(finding: RecordedFinding, loss: LossFacts, entries: readonly TimelineEntry[]): number {
   const { kind, holder, serverId, suspectFromUs, failover } = finding;
   const isProof = (entry: TimelineEntry) =>
     (entry.kind === 'overlap' || entry.kind === 'ghost_holder') && entry.owner === holder.owner;
@@ -171,11 +211,13 @@ function seenGoneMs(finding: ShownFinding, loss: LossFacts, entries: readonly Ti
   // For a grant that was not replicated, it is only the last reply of the old master.
   if (kind !== 'lost' || (loss.by === 'deadline' && wasSeenRemoved(finding) && failover !== 'not_replicated'))
     ages.push(ageOf({ serverUs: suspectFromUs ?? undefined, serverId: serverId ?? undefined }, finding));
-  return Math.min(...ages.map((ageMs) => (ageMs !== undefined && ageMs > 0 ? ageMs : Infinity)));
+  return Math.min(
+    ...ages.map((ageMs) => (ageMs !== undefined && ageMs > grantDelayOf(finding) ? ageMs : Infinity)),
+  );
 }
 
 /** Whether a change that was seen in Redis shows the key gone, and its holder's own release cannot have caused it. */
-function showsRemoval(entry: TimelineEntry, finding: ShownFinding, loss: LossFacts): boolean {
+function showsRemoval(entry: TimelineEntry, finding: RecordedFinding, loss: LossFacts): boolean {
   const { kind, outcome, owner, source, atMs } = entry;
   if (source === undefined || source === 'client' || source === 'report' || owner === undefined) return false;
   const lateMs = Math.max((ageOf(entry, finding) ?? Infinity) - loss.sinceGrantMs, atMs - finding.foundAtMs);
@@ -193,15 +235,16 @@ export function isOneKey(form: string | undefined): boolean {
 /** The hold's age at a time of Redis. Undefined if that time is by another server's clock than the grant. */
 function ageOf(
   { serverUs, serverId }: Pick<TimelineEntry, 'serverUs' | 'serverId'>,
-  { holder }: ShownFinding,
+  finding: RecordedFinding,
 ): number | undefined {
+  const { holder } = finding;
   if (serverUs === undefined || holder.grantUs === undefined) return undefined;
   const isOtherClock =
     serverId !== undefined && holder.serverId !== undefined && serverId !== holder.serverId;
-  return isOtherClock ? undefined : (serverUs - holder.grantUs) / US_PER_MS;
+  return isOtherClock ? undefined : (serverUs - holder.grantUs) / US_PER_MS + grantDelayOf(finding);
 }
 
-function endOfWorkMs(finding: ShownFinding, loss: LossFacts, reportedMs: number): number {
+function endOfWorkMs(finding: RecordedFinding, loss: LossFacts, reportedMs: number): number {
   // A client's clock stops while its machine sleeps, and only `sinceGrantMs` includes that time.
   if (loss.by === 'deadline' && loss.sinceGrantMs > reportedMs) return loss.sinceGrantMs;
   // The client counts from its request, which may have waited for Redis.

@@ -26,11 +26,17 @@ type Explanation = Partial<
 /** How the loss appeared to the client: its key vanished within the lease, a renewal failed, or the work was too slow. */
 type Symptom = 'key_gone' | 'not_renewed' | 'slow_work';
 
-interface Facts extends Pick<SeenAround, 'stall' | 'failover' | 'incidents' | 'transitMs'> {
+interface Facts extends Pick<SeenAround, 'stall' | 'cutOff' | 'failover' | 'incidents' | 'transitMs'> {
   /** The hold's last lease, until it ended or the loss was noticed. */
   readonly lease: TimeSpan;
   /** Minus infinity while the work is not known to have ended. */
   readonly workEndMs: number;
+  /** The release of the lost hold got a reply. */
+  readonly isReleaseAnswered: boolean;
+  /** The time by which Redis granted the lock late, if that alone made the work seem too slow. */
+  readonly fatalDelayMs: number;
+  /** The Redis process that granted the lock has itself shown the key gone. */
+  readonly isOneProcess: boolean;
 }
 
 /** The explanations of each symptom. The first row that gives one decides. */
@@ -38,7 +44,10 @@ const EXPLANATIONS: readonly (readonly [Symptom, (facts: Facts) => Explanation |
   ['key_gone', (facts) => hasFailover(facts) && { cause: 'failover', failover: 'missing' }],
   [
     'key_gone',
-    (facts) => began(facts, 'restart', { beforeMs: ERROR_MS, afterMs: ERROR_MS }) && { cause: 'restart' },
+    (facts) =>
+      began(facts, 'restart', { beforeMs: ERROR_MS, afterMs: facts.isOneProcess ? 0 : ERROR_MS }) && {
+        cause: 'restart',
+      },
   ],
   ['key_gone', (facts) => began(facts, 'flush', { afterMs: ERROR_MS }) && { cause: 'flush' }],
   ['not_renewed', (facts) => hasFailover(facts) && { cause: 'failover', failover: 'expired' }],
@@ -47,9 +56,16 @@ const EXPLANATIONS: readonly (readonly [Symptom, (facts: Facts) => Explanation |
   ['not_renewed', (facts) => blame(facts, stallOfHalfTheLease(facts))],
   ['slow_work', (facts) => blame(facts, stallThatWorkAwaited(facts))],
   ['slow_work', (facts) => mention(stallThatMayHaveDelayedWork(facts))],
+  ['slow_work', (facts) => mention(cutOffThatMayHaveDelayedWork(facts))],
+  ['slow_work', ({ fatalDelayMs }) => fatalDelayMs > 0 && { stallMs: Math.round(fatalDelayMs) }],
 ];
 
-export function ofIncident(finding: ShownFinding, loss: LossFacts, around: SeenAround): Explanation {
+export function ofIncident(
+  finding: ShownFinding,
+  loss: LossFacts,
+  around: SeenAround,
+  grantDelayMs: number,
+): Explanation {
   const symptom = symptomOf(finding, loss);
   // Only slow work needs so exact a time. A new master whose clock is ahead also looks like a long transit, and must
   // not move a loss out of its failover.
@@ -57,7 +73,16 @@ export function ofIncident(finding: ShownFinding, loss: LossFacts, around: SeenA
   const grantMs = lostMs - loss.sinceGrantMs;
   const fromMs = grantMs + lastLeaseFromMs(loss);
   const lease = { fromMs, untilMs: Math.min(lostMs, fromMs + loss.leaseMs) };
-  const facts = { ...around, lease, workEndMs: grantMs + (finding.work?.endMs ?? -Infinity) };
+  const { work, cause } = finding;
+  const facts = {
+    ...around,
+    lease,
+    workEndMs: grantMs + (work?.endMs ?? -Infinity),
+    isReleaseAnswered: work?.hadOtherHolder !== undefined,
+    fatalDelayMs: work && work.endMs - grantDelayMs < loss.leaseMs ? grantDelayMs : 0,
+    // A report without the optional measurements does not say which server replied.
+    isOneProcess: cause === 'deleted' && loss.pauseMs !== undefined && !loss.isServerInDoubt,
+  };
   return EXPLANATIONS.map(([of, explain]) => of === symptom && explain(facts)).find(Boolean) || {};
 }
 
@@ -110,6 +135,13 @@ function stallOfHalfTheLease({ stall, lease }: Facts): Stall | undefined {
 function stallThatMayHaveDelayedWork({ stall, lease, workEndMs }: Facts): Stall | undefined {
   if (!stall || stall.fromMs > lease.untilMs || stall.untilMs < lease.untilMs) return undefined;
   return workEndMs - stall.untilMs > lease.untilMs - stall.fromMs ? undefined : stall;
+}
+
+/** The start of a sidecar's outage is vague. If it was noticed only after Redis had answered the release, it came later. */
+function cutOffThatMayHaveDelayedWork(facts: Facts): Stall | undefined {
+  const { cutOff, isReleaseAnswered, workEndMs } = facts;
+  if (!cutOff || (isReleaseAnswered && cutOff.seenMs > workEndMs + ERROR_MS)) return undefined;
+  return stallThatMayHaveDelayedWork({ ...facts, stall: cutOff });
 }
 
 /** The work is taken to have waited for Redis if it ended right after the stall. */

@@ -113,10 +113,11 @@ function adviseOnSlowWork(
   const isUnusual = usualHoldMs && usualHoldMs <= FAR_BELOW_LEASE * loss.leaseMs;
   const { isScoped = !isUnusual || provenBy === 'note' } = loss;
   const { why, change } = adviseOnLoss('slow_work', { ...loss, isScoped }, { time, workMs: work?.endMs });
-  const stall = stallMs
-    ? ` It is not known whether the work waited for Redis, which was silent for up to ${time(stallMs)}.`
-    : '';
-  return { why: why + stall, change };
+  if (!stallMs) return { why, change };
+  return {
+    why: `${why} It is not known whether the work waited for Redis, which was silent for up to ${time(stallMs)}.`,
+    change: `If the work waited for Redis: ${REMEDIES.outlastStall} If it did not: ${change}`,
+  };
 }
 
 const OTHER_HOLDER = {

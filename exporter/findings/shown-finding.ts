@@ -120,6 +120,8 @@ export interface SeenOfLoss extends CauseFacts {
   /** How change notifications or MONITOR showed the hold to end. */
   readonly observed?: { readonly cause: string | null; readonly failover?: FailoverEffect | undefined };
   readonly around?: SeenAround;
+  /** Bounds of the time from the client's request until Redis granted the lock. */
+  readonly grantDelay?: { readonly leastMs: number; readonly mostMs: number };
   /** Wall time at which a person freed the lock. */
   readonly freedAtMs?: number | undefined;
 }
@@ -130,6 +132,11 @@ export interface SeenAround {
   /** Time by which `lostMs` seems late, because the loss's note was on its way. */
   readonly transitMs: number;
   readonly stall?: Stall | undefined;
+  /**
+   * When a sidecar could not reach Redis, from its last good sample, and when it noticed that. It is no fact about Redis,
+   * because the sidecar may be cut off with its pod.
+   */
+  readonly cutOff?: (TimeSpan & { readonly seenMs: number }) | undefined;
   readonly failover?: TimeSpan | undefined;
   readonly incidents: readonly Incident[];
 }

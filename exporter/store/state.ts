@@ -1,5 +1,6 @@
 import type { Clock, Random } from '../../contract/clock.js';
 import { lockId } from '../../contract/lock-id.js';
+import { isUnanswered } from '../../contract/loss-advice.js';
 import type { Settings } from '../config/settings.js';
 import { reportedCause } from '../findings/explain-loss.js';
 import type { Finding, Loss } from '../findings/finding.js';
@@ -200,6 +201,15 @@ export class StoreState {
   /** Whether sampling is on, and does not work at the moment. */
   get isSamplingBroken(): boolean {
     return this.sampling !== undefined && this.sampling.sampler.state().status !== 'ok';
+  }
+
+  /** Monotonic time of a sidecar's last good sample, while it cannot reach Redis. Otherwise undefined. */
+  get cutOffSinceMs(): number | undefined {
+    const { reason = '', last } = this.sampling?.sampler.state() ?? {};
+    const isCutOff = this.settings.sampleMode === 'held' && (isUnanswered(reason) || reason === 'busy');
+    return isCutOff
+      ? this.clock.monoMs() - this.clock.wallMs() + (last?.takenAtMs ?? this.sinceAtMs)
+      : undefined;
   }
 
   /**

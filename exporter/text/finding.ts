@@ -145,9 +145,11 @@ function expiryFacts(finding: ShownFinding, hold: NonNullable<ShownFinding['hold
       `${held}, since ${timeText(sinceUs)}${isGrantSeen ? '' : ' or earlier'}`,
     Renewed: renewals !== null && `${atLeast}${countText(renewals, 'time')}`,
     [isGone ? 'Gone' : 'Expired']: goneUs !== undefined && timeText(goneUs),
+    // Only the damage of a reported loss says that nobody else was seen, because its client may know more.
     [failover === 'granted_twice' ? 'Other holder' : 'Next holder']: other
       ? `${holderWithDigest(other) || 'somebody'}${later === false ? '' : `, ${measuredTime(Math.max(0, later) / US_PER_MS)} later`}`
-      : `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
+      : !finding.loss &&
+        `none was seen${trace?.holder === 'came_back' ? ' before the holder came back' : ''}`,
     'Came back': trace && goneUs !== undefined && comebackText(trace, goneUs),
     // Omit the evidence from connections once the loss is proven. The holder was alive, so a closed one was somebody
     // else's.

@@ -33,7 +33,10 @@ function explain(facts: Partial<LossFacts>, seen: Partial<SeenAround>, endMs = 1
   } as const;
   const around = { lostMs: 110_000, transitMs: 0, incidents: [], ...seen };
   const finding = showFinding(lost, { id: '1', store: 'default', foundAtMs: 0 });
-  const shown = explainLoss({ ...finding, work: { endMs }, seen: { measured: loss, around } }, []);
+  const shown = explainLoss(
+    { ...finding, work: { endMs, hadOtherHolder: false }, seen: { measured: loss, around } },
+    [],
+  );
   const { cause, failover, stallMs, stalledNode, hasRestarted } = shown;
   return { cause, failover, stallMs, stalledNode, hasRestarted };
 }
@@ -46,6 +49,23 @@ it.each<[string, keyof typeof MEASURED, Partial<SeenAround>, endS?: number, rene
   ['a cut connection during a short stall', 'renewal_failed', { stall: span(104, 106) }],
   ['a cut connection well before a stall', 'renewal_failed', { stall: span(114, 120) }],
   ['a refused renewal during a stall', 'renewal_failed', { stall: span(101, 112) }, 110, 'no_permission'],
+  [
+    'slow work after its sidecar was cut off',
+    'slow_work',
+    { cutOff: { ...span(101, 108), seenMs: 107_000 } },
+    111,
+  ],
+  [
+    'a cut connection whose sidecar is cut off too',
+    'renewal_failed',
+    { cutOff: { ...span(101, 112), seenMs: 107_000 } },
+  ],
+  [
+    'slow work just before its sidecar was cut off',
+    'slow_work',
+    { cutOff: { ...span(108, 125), seenMs: 115_000 } },
+    111,
+  ],
   ['a deleted key before a failover', 'deleted', { failover: span(130, 135) }],
   ['a deleted key after a failover', 'deleted', { failover: span(80, 95) }],
 ])('%s is not blamed on Redis', (_, cause, seen, endS = 110, renewalError = undefined) => {
@@ -79,6 +99,21 @@ it.each([
     expect(explain(MEASURED.renewal_failed, seen)).toEqual({ cause: 'stall', ...more });
   },
 );
+
+it('a sidecar that could not reach Redis at the end of the lease says that the work may have waited', () => {
+  expect(explain({}, { cutOff: { ...span(100, 113), seenMs: 107_000 } }, 12_000)).toEqual({
+    cause: 'slow_work',
+    stallMs: 13_000,
+  });
+});
+
+it.each([
+  ['deleted', {}],
+  ['restart', { isServerInDoubt: true }],
+])('a restart just after a key was found missing gives the cause %s with %o', (cause, server) => {
+  const facts = { ...MEASURED.deleted, pauseMs: 0, ...server };
+  expect(explain(facts, { incidents: incident('restart', 111_000) })).toEqual({ cause });
+});
 
 it('names the node of a Cluster that stalled', () => {
   const stall = { ...span(102, 114), node: '10.0.0.7:6379' };

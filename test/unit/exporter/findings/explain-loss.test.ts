@@ -5,6 +5,7 @@ import { NOBODY } from '../../../../exporter/findings/finding.js';
 import {
   type RecordedFinding,
   type SeenAround,
+  type SeenOfLoss,
   showFinding,
 } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
@@ -86,20 +87,24 @@ interface Story {
   readonly loss?: Partial<LossFacts>;
   readonly work?: Partial<RecordedFinding['work']>;
   readonly around?: Partial<SeenAround>;
+  readonly grantDelay?: SeenOfLoss['grantDelay'];
   readonly entries?: TimelineEntry[];
   readonly more?: Partial<RecordedFinding>;
 }
 
 /** A hold that was renewed after 3 s, was lost after 8 s, and whose work ended after 12 s. */
-function explained({ loss: facts, work, around, entries = [], more }: Story) {
+function explained({ loss: facts, work, around, grantDelay, entries = [], more }: Story) {
   const loss = { ...RENEWED, ...facts };
   const holder = { ...NOBODY, owner: 'a', grantUs: GRANT_MS * 1000, serverId: 's1' };
   const finding = showFinding(
     { kind: 'lost', resource: 'stock', lock: '', holder, loss, goneUs: (GRANT_MS + 8000) * 1000 },
     { id: '1', store: 'default', foundAtMs: GRANT_MS + 8000 },
   );
-  const seen = { measured: loss, around: { ...AROUND, ...around } };
-  const shown = explainLoss({ ...finding, work: { ...work, endMs: 12_000 }, seen, ...more }, entries);
+  const seen = { measured: loss, around: { ...AROUND, ...around }, ...(grantDelay && { grantDelay }) };
+  const shown = explainLoss(
+    { ...finding, work: { ...work, endMs: work?.endMs ?? 12_000 }, seen, ...more },
+    entries,
+  );
   expect(explainLoss(shown, entries), 'after a restart').toEqual(shown);
   return shown;
 }
@@ -117,6 +122,12 @@ it.each<[string, number, Story]>([
     'a server that then restarted',
     3000,
     { loss: { by: 'renew', leaseMs: 6000, isServerChanged: true }, around: newRun(100_000, 99_000) },
+  ],
+  ['a server that restarted after the loss', 3000, { around: newRun(141_000, 140_000) }],
+  [
+    'a server that restarted between the loss and the release',
+    3000,
+    { work: { isServerInDoubt: true }, around: newRun(103_000, 102_000) },
   ],
   ['a master whose client then met another', 0, { loss: { checkedMs: 6000, isServerInDoubt: true } }],
   ['a master whose release reached another', 0, { work: { isServerInDoubt: true } }],
@@ -154,6 +165,29 @@ it.each<[string, string, Story]>([
   ['the release got no reply', 'unknown', {}],
 ])('if %s, the other holder is %s', (_, otherHolder, story) => {
   expect(explained(story).damage?.otherHolder).toBe(otherHolder);
+});
+
+/** Redis granted a lease of 5 s only after 3 s, and the work took 2.5 s. */
+const lateGrant = (grantDelay: Story['grantDelay'], ...entries: TimelineEntry[]) =>
+  explained({
+    loss: { sinceGrantMs: 5000 },
+    work: { endMs: 5500, committedMs: 5400, hadOtherHolder: false },
+    grantDelay,
+    entries,
+  });
+
+it.each([
+  ['a note', { leastMs: 3000, mostMs: Infinity }],
+  ['the client’s events', { leastMs: 3000, mostMs: 3000 }],
+])('a late grant that is known from %s proves no other holder and no unprotected write', (_, delay) => {
+  const shown = lateGrant(delay, at(2500, { kind: 'release' }), at(3000, OTHER_GRANT));
+  const damage = { otherHolder: 'none_seen', commit: 'unconfirmed', grantDelayMs: 3000 };
+  expect(shown).toMatchObject({ cause: 'slow_work', stallMs: 3000, damage });
+  expect(lateGrant(delay, at(1500, OTHER_GRANT)).damage?.otherHolder).toBe('seen');
+});
+
+it('takes no delay of a grant from a clock that is off by more than the lease', () => {
+  expect(lateGrant({ leastMs: 60_000, mostMs: Infinity })).toEqual(lateGrant(undefined));
 });
 
 it('gives no start for a suspect time that would begin after its end', () => {

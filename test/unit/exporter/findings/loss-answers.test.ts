@@ -7,7 +7,9 @@ const loss = { by: 'deadline', sinceGrantMs: 3000, leaseMs: 3000, loopDelayMs: 0
 it.each(['stall', 'slow_work'])(
   'the silence of Redis is worded as an upper bound for the cause %s',
   (cause) => {
-    expect(adviseOnReportedLoss({ loss, cause, stallMs: 7200 })?.why).toContain('for up to 7.2s');
+    const advice = adviseOnReportedLoss({ loss, cause, stallMs: 7200 });
+    expect(advice?.why).toContain('for up to 7.2s');
+    expect(advice?.change).toContain('twice that outage');
   },
 );
 
