@@ -2,6 +2,9 @@ import { bytesOf, SortedSet, type Value } from './keyspace.js';
 import { globOf, OK, type Reply, replyError, type Words } from './protocol.js';
 import type { Command, ModelRedis } from './server.js';
 
+/** Compares the ids of two stream entries. */
+const compareIds = new Intl.Collator('en', { numeric: true }).compare;
+
 const WRONG_TYPE = replyError('WRONGTYPE Operation against a key holding the wrong kind of value');
 
 /** The commands that read and write keys. */
@@ -65,10 +68,12 @@ export const DATA_COMMANDS: Readonly<Record<string, Command>> = {
       server.keys.put(key, new Map(entries), server.keys.peek(key)?.expiresMs);
       return id;
     }),
-  xrevrange: (server, [key = '', , from = '', , count]) =>
+  xrevrange: (server, [key = '', to = '', from = '', , count]) =>
     withHash(server, key, (stream) =>
       [...stream]
-        .filter(([id]) => from === '-' || id.localeCompare(from, 'en', { numeric: true }) >= 0)
+        .filter(
+          ([id]) => (from === '-' || compareIds(id, from) >= 0) && (to === '+' || compareIds(id, to) <= 0),
+        )
         .reverse()
         .slice(0, Number(count))
         .map(([id, fields]) => [id, JSON.parse(fields)]),

@@ -1,6 +1,7 @@
 // Compares what the exporters show with the truth of a story.
 import { expect } from 'vitest';
-import { EXTENT, type Page, readPage } from './page.js';
+import { timeAt } from '../../../../exporter/findings/damage.js';
+import { EXTENT, type Page } from './page.js';
 import type { Played } from './play.js';
 import type { Story } from './story.js';
 
@@ -8,6 +9,8 @@ import type { Story } from './story.js';
 const DELAY_MS = 150;
 /** The longest time in the model from a call to its reply, such as from the end of the work to that of its release. */
 const REPLY_MS = 3;
+/** The exporter takes a shorter delay of a grant for none. */
+const LATE_GRANT_MS = 50;
 /** An eviction this shortly before the end of a lease can be taken for its expiry. */
 const EXPIRY_ERROR_MS = 20;
 /** A key that goes this shortly before the end of its lease may have been released, or may have expired. */
@@ -15,13 +18,6 @@ const LEASE_END_MS = 500;
 
 export const EXPORTERS = ['sidecar', 'central'] as const;
 type Exporter = (typeof EXPORTERS)[number];
-
-/** The pages of the first pod's loss at one exporter. */
-export function pagesOf({ found, nowMs }: Played, exporter: Exporter): Page[] {
-  return found[exporter]
-    .filter(({ loss, holder }) => loss && holder.instance === 'a')
-    .map((finding) => readPage(finding, nowMs));
-}
 
 /** Each is run on every page of the loss. */
 export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: Exporter) => void> = {
@@ -51,6 +47,25 @@ export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: 
       expect(most.ms, damage).toBeGreaterThanOrEqual(trueMs - most.errorMs);
   },
 
+  'the end of the work and its last commit have their true times'({ damage, finding }, played, exporter) {
+    const { story, truth } = played;
+    if (story.failover) return;
+    // Without a reply to the release, a sidecar cannot tell a late grant from a pause before its reply was read.
+    const isUnsure = story.hasSidecars && exporter === 'sidecar' && truth.shownGrantMs === undefined;
+    const times = [
+      [finding.work?.endMs, truth.endMs],
+      [finding.work?.committedMs, truth.commitsMs.at(-1)],
+    ];
+    for (const [ageMs = Number.NaN, trueMs] of times) {
+      if (trueMs === undefined) continue;
+      const lateMs = (timeAt(finding, ageMs) ?? 0) / 1000 - trueMs;
+      expect(lateMs, damage).toBeGreaterThanOrEqual(-REPLY_MS);
+      expect(lateMs, damage).toBeLessThanOrEqual(
+        LATE_GRANT_MS + REPLY_MS + (isUnsure ? truth.grantDelayMs : 0),
+      );
+    }
+  },
+
   'text and picture agree'({ damage, bar, commit, marks }) {
     expect(EXTENT.exec(bar)?.[0], `the time in the picture of: ${damage}`).toBe(EXTENT.exec(damage)?.[0]);
     expect(marks.at(-1), `the last commit in the picture of: ${damage}`).toBe(commit);
@@ -67,36 +82,52 @@ export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: 
 
   'no second holder is denied'({ damage, otherHolder }, played, exporter) {
     if (isFailoverHidden(played, exporter)) return;
-    const { story, truth } = played;
+    const { truth } = played;
     if (truth.otherHolderMs < truth.endMs - REPLY_MS) expect(otherHolder, damage).not.toBe('none_seen');
-    if (truth.otherHolderMs < truth.endMs - DELAY_MS && !story.failover)
+    if (truth.otherHolderMs < truth.endMs - DELAY_MS && !isHiddenFromRelease(played))
       expect(otherHolder, damage).toBe('seen');
   },
 };
 
-/** Each is run once for a story. */
-export const STORY_CHECKS: Record<string, (played: Played) => void> = {
+/** Each is run once for a hold. */
+export const HOLD_CHECKS: Record<string, (played: Played) => void> = {
   'a loss has a finding'(played) {
     for (const exporter of EXPORTERS)
-      if (mustBeFound(played, exporter)) expect(pagesOf(played, exporter), exporter).not.toEqual([]);
+      if (mustBeFound(played, exporter)) expect(played.pages[exporter], exporter).not.toEqual([]);
   },
 
-  'no period ends before it begins'({ found }) {
-    for (const { kind, suspectFromUs, suspectUntilUs } of [...found.sidecar, ...found.central])
+  'no period ends before it begins'({ findings }) {
+    for (const { kind, suspectFromUs, suspectUntilUs } of findings)
       expect(suspectFromUs ?? -Infinity, kind).toBeLessThanOrEqual(suspectUntilUs ?? Infinity);
   },
 
-  // With one master, every release gets its reply.
-  'both exporters give one answer about other holders of the one master'(played) {
-    if (played.story.failover) return;
-    const answers = EXPORTERS.flatMap((exporter) => pagesOf(played, exporter).map((one) => one.otherHolder));
+  'both exporters give one answer about other holders, the end of the work and its last commit'(played) {
+    const { story, truth, pages } = played;
+    const isHidden = isHiddenFromRelease(played);
+    if (story.failover && isHidden) return;
+    const answers = [...pages.sidecar, ...pages.central].map(({ otherHolder, finding: { work } }) => ({
+      otherHolder: isHidden && truth.otherHolderMs < truth.endMs ? undefined : otherHolder,
+      endMs: work?.endMs,
+      committedMs: work?.committedMs,
+    }));
     expect(answers).toEqual(answers.map(() => answers[0]));
+  },
+
+  'a later restart changes no finding'({ pages, pagesBeforeRestart: before = pages }) {
+    const answerOf = ({ finding: { cause, damage, suspectFromUs }, ...page }: Page) => [
+      cause,
+      damage,
+      suspectFromUs,
+      page.damage,
+    ];
+    for (const exporter of EXPORTERS)
+      expect(pages[exporter].map(answerOf), exporter).toEqual(before[exporter].map(answerOf));
   },
 
   'no deletion on the one master is invented'(played) {
     if (played.story.failover || played.truth.isRemoved) return;
     for (const exporter of EXPORTERS)
-      expect(pagesOf(played, exporter).map(({ finding }) => finding.cause)).not.toContain('deleted');
+      expect(played.pages[exporter].map(({ finding }) => finding.cause)).not.toContain('deleted');
   },
 
   'a removal that the central exporter saw is the cause'(played) {
@@ -107,6 +138,15 @@ export const STORY_CHECKS: Record<string, (played: Played) => void> = {
       expect(finding.suspectFromUs).toBeLessThan((played.truth.goneMs + DELAY_MS) * 1000);
   },
 };
+
+/**
+ * Whether the release could not show a second holder. It got no reply, or one of an old master, or Redis had granted the
+ * lock once more after the work. Only an exporter that saw the second holder itself can then know of it.
+ */
+export function isHiddenFromRelease({ story, truth: { shownGrantMs = Infinity, endMs } }: Played): boolean {
+  if (story.failover) return !Number.isFinite(shownGrantMs) || shownGrantMs >= endMs - DELAY_MS;
+  return story.edges !== undefined && shownGrantMs >= endMs - REPLY_MS;
+}
 
 /** Whether the first pod is still cut off when the findings are read. */
 function isStillCutOff({ failover }: Story): boolean {
@@ -126,7 +166,9 @@ export function confirmationOf({ story, truth }: Played, exporter: Exporter): 'r
   const commitMs = truth.commitsMs.at(-1);
   if (story.failover || commitMs === undefined) return undefined;
   if (truth.confirmedMs > commitMs + REPLY_MS) return 'reply';
-  const isExpiredLater = truth.isExpired && truth.goneMs > commitMs + LEASE_END_MS + REPLY_MS;
+  // The exporter only estimates the delay of a grant, so it clears no write by that.
+  const isExpiredLater =
+    truth.isExpired && truth.goneMs > commitMs + LEASE_END_MS + REPLY_MS + truth.grantDelayMs;
   return exporter === 'central' && isExpiredLater ? 'expiry' : undefined;
 }
 
@@ -137,7 +179,7 @@ export function confirmationOf({ story, truth }: Played, exporter: Exporter): 'r
 export function findingOfSeenRemoval(played: Played): Page['finding'] | undefined {
   const { story, truth } = played;
   if (!story.hasNotifications || !truth.isRemoved) return undefined;
-  const finding = pagesOf(played, 'central')[0]?.finding;
+  const finding = played.pages.central[0]?.finding;
   if (!finding?.loss) return undefined;
   const { leaseMs, leaseAgeMs = 0, sinceGrantMs } = finding.loss;
   const leaseEndMs = (finding.holder.grantUs ?? 0) / 1000 + sinceGrantMs - leaseAgeMs + leaseMs;
@@ -157,6 +199,8 @@ function mustBeFound({ story, truth, isLost }: Played, exporter: Exporter): bool
   const isUnheard =
     !story.hasSidecars && story.failover?.kind === 'partition from everything' && isStillCutOff(story);
   if (story.failover) return isLost && exporter === 'sidecar' && !isUnheard;
+  // A release that is held up may get no reply, or find the lease over.
+  if (story.edges?.after.inMs === 0 && story.edges.after.kind !== 'nothing') return isLost;
   const isReleasedAtLeaseEnd = Math.abs(truth.endMs - Math.max(...truth.leaseEndsMs)) <= REPLY_MS;
   return isLost || (truth.goneMs < truth.endMs && !isReleasedAtLeaseEnd);
 }

@@ -5,36 +5,59 @@ import {
   confirmationOf,
   EXPORTERS,
   findingOfSeenRemoval,
+  HOLD_CHECKS,
+  isHiddenFromRelease,
   PAGE_CHECKS,
-  pagesOf,
-  STORY_CHECKS,
 } from './checks.js';
 import { COMMITS } from './page.js';
 import { type Played, play } from './play.js';
-import { type Story, storiesWithFailover, storiesWithOneMaster } from './story.js';
+import {
+  MAX_STORM,
+  type Story,
+  storiesWithEdges,
+  storiesWithFailover,
+  storiesWithOneMaster,
+  storiesWithStorm,
+} from './story.js';
 
 /** Runs every check on these stories, and returns the cases that they have met. */
 async function checkStories(stories: fc.Arbitrary<Story>, count: number): Promise<string[]> {
   const met = new Set<string>();
   await fc.assert(
     fc.asyncProperty(stories, async (story) => {
-      const played = await play(story);
-      for (const exporter of EXPORTERS)
-        for (const page of pagesOf(played, exporter))
-          for (const check of Object.values(PAGE_CHECKS)) check(page, played, exporter);
-      for (const check of Object.values(STORY_CHECKS)) check(played);
-      for (const name of casesOf(played)) met.add(name);
+      for (const played of await play(story)) {
+        for (const exporter of EXPORTERS)
+          for (const page of played.pages[exporter])
+            for (const [name, check] of Object.entries(PAGE_CHECKS))
+              run(`${exporter}: ${name}`, () => check(page, played, exporter));
+        for (const [name, check] of Object.entries(HOLD_CHECKS)) run(name, () => check(played));
+        for (const name of casesOf(played)) met.add(name);
+      }
     }),
-    { numRuns: runs(count) },
+    { numRuns: Math.max(1, runs(count)) },
   );
   return [...met];
+}
+
+function run(name: string, check: () => void): void {
+  try {
+    check();
+  } catch (cause) {
+    throw new Error(name, { cause });
+  }
 }
 
 function* casesOf(played: Played): Generator<string> {
   const { story, truth } = played;
   if (findingOfSeenRemoval(played)) yield 'seen removal';
   for (const exporter of EXPORTERS)
-    for (const { commit, otherHolder } of pagesOf(played, exporter)) {
+    for (const { commit, otherHolder, finding } of played.pages[exporter]) {
+      if (truth.grantDelayMs > 1000 && truth.goneMs > truth.endMs)
+        yield `${exporter}: lost only by a late grant`;
+      if (played.pagesBeforeRestart) yield `${exporter}: later restart`;
+      if (truth.shownGrantMs === undefined) yield `${exporter}: unanswered release`;
+      if (finding.work?.isServerInDoubt && !isHiddenFromRelease(played))
+        yield `${exporter}: shown by the new master`;
       yield `${exporter}: ${commit}`;
       yield `${exporter}: ${otherHolder}`;
       yield `${exporter}: confirmed by ${confirmationOf(played, exporter)}`;
@@ -62,10 +85,27 @@ test('with two live masters, no view clears an unprotected write or denies a sec
   expect(await checkStories(storiesWithFailover, 100)).toEqual(
     expect.arrayContaining([
       ...atBothExporters(['commit unconfirmed', 'commit without-lock', 'seen', 'unknown']),
-      ...atBothExporters(['confirmed by the old master']),
+      ...atBothExporters(['confirmed by the old master', 'shown by the new master']),
       'second holder: planned',
       'second holder: partition from Redis',
       'second holder: partition from everything',
     ]),
   );
 });
+
+test('an outage before the grant or after the work invents no holder, and hides none', async () => {
+  const cases = ['lost only by a late grant', 'later restart', 'unanswered release', 'seen', 'none_seen'];
+  expect(await checkStories(storiesWithEdges, 100)).toEqual(expect.arrayContaining(atBothExporters(cases)));
+});
+
+test.each([
+  ['many', storiesWithStorm, 3],
+  [MAX_STORM, storiesWithStorm.map((one) => ({ ...one, storm: { ...one.storm, keys: MAX_STORM } })), 1],
+])(
+  'in a storm of %s losses, both exporters know the end and the second holder of each',
+  async (_, stories, count) => {
+    expect(await checkStories(stories, count)).toEqual(
+      expect.arrayContaining(atBothExporters(['seen', 'none_seen'])),
+    );
+  },
+);

@@ -1,5 +1,6 @@
 import { findingPage } from '../../../../exporter/web/lock-page.js';
-import type { Finding } from './play.js';
+
+export type Finding = Parameters<typeof findingPage>[0];
 
 export const EXTENT = /(?:at least |up to |about )?[\d.]+m?s without the lock(?:, and up to [\d.]+m?s)?/;
 /** The sentences about the last commit, with the class of its mark in the picture. */

@@ -1,4 +1,6 @@
+import { expect } from 'vitest';
 import type { Lease } from '../../../../client/index.js';
+import { lockId } from '../../../../contract/lock-id.js';
 import { Chance } from '../../../simulation/chance.js';
 import { SECOND, VirtualClock } from '../../../simulation/clock.js';
 import { SimulatedExporter } from '../../../simulation/exporter.js';
@@ -8,58 +10,108 @@ import { redisOfExporter } from '../../../simulation/site/exporter-connections.j
 import { Site } from '../../../simulation/site/site.js';
 import { SIDECAR } from '../../company/company.js';
 import { type Outcome, Pod } from '../../pod.js';
-import type { Failover, Story } from './story.js';
-import { KEY, Truth } from './truth.js';
+import { type Finding, readPage } from './page.js';
+import { type Edges, type Failover, READ_MS, type Story } from './story.js';
+import { Truth } from './truth.js';
 
 /** Healthy holds come first, so that the central exporter has learned that it gets no reports. */
 const START_MS = 40 * SECOND;
 const AFTER_MS = 15 * SECOND;
 
-export type Played = Awaited<ReturnType<typeof play>>;
-export type Finding = Played['found']['central'][number];
+export type Played = Awaited<ReturnType<typeof play>>[number];
 
-/** Plays a story with the real client and the real exporters on the model of Redis. */
+/** Plays a story with the real client and the real exporters on the model of Redis. Returns each hold of the first pod. */
 export async function play(story: Story) {
-  const { leaseMs, watchdog, failover } = story;
+  const { leaseMs, watchdog, failover, edges, storm: { keys = 1, gapMs = 0, nth = 1 } = {} } = story;
   const clock = new VirtualClock();
   const site = new Site(clock, { hasSentinels: failover !== undefined });
   if (story.hasNotifications) site.first.config.notifications = 'KEA';
   const network = new Network(site.first);
-  const truth = new Truth(site);
-  const central = await startExporter(site, network, 'central', []);
+  const truths = Array.from({ length: keys }, (_, id) => new Truth(site, `lock:stock:${id + 1}`));
+  const [truth = expect.unreachable()] = truths;
+  const central = await startExporter(site, network, 'central', story);
   const sidecarOf = (host: string) =>
-    story.hasSidecars ? startExporter(site, network, host, SIDECAR) : central;
+    story.hasSidecars ? startExporter(site, network, host, story) : central;
   const sidecar = await sidecarOf('a');
   const first = startPod(site, 'a', sidecar, story);
   const second = startPod(site, 'b', await sidecarOf('b'), story);
+  const read = () => ({ sidecar: findingsOf(sidecar), central: findingsOf(central) });
 
-  let outcome: Outcome | undefined;
+  const outcomes = new Map<Truth, Outcome>();
+  let beforeRestart: ReturnType<typeof read> | undefined;
+  let quietMs = failover ? START_MS + scheduleFailover(site, failover, truth, second) : 0;
+  const afterWork = ({ after, nextHolderMs }: Edges) => {
+    clock.setTimer(() => void holdBriefly(second, truth.key), nextHolderMs);
+    quietMs = clock.monoMs() + after.inMs + after.ms;
+    if (after.inMs === 0) return disturb(site, after);
+    clock.setTimer(() => {
+      if (after.kind === 'restart' && after.inMs >= READ_MS) beforeRestart = read();
+      disturb(site, after);
+    }, after.inMs);
+  };
   for (let ms = 2 * SECOND; ms < START_MS - 3 * SECOND; ms += 3 * SECOND)
-    at(site, ms - START_MS, () => holdBriefly(first, 'lock:stock:2'));
-  at(site, 0, async () => {
-    const options = { leaseMs, waitMs: 1000, watchdog, maxHoldMs: 100 * SECOND };
-    outcome = await first.call(KEY, (client) =>
-      client.withLock(KEY, options, (lease) => work(story, first, lease, truth)),
-    );
-  });
-  for (const { does, atMs } of story.others)
-    at(site, atMs, () =>
-      does === 'second holder'
-        ? holdBriefly(second, KEY)
-        : truth.master.keys.peek(KEY) && truth.master.keys.remove(KEY, does),
-    );
-  const demotedMs = failover ? scheduleFailover(site, failover, truth, second) : 0;
-  const workMs = story.steps.reduce((sum, { ms }) => sum + ms, 0);
-  await clock.runUntil(START_MS + Math.max(workMs, demotedMs) + AFTER_MS);
+    at(site, ms - START_MS, () => holdBriefly(first, 'lock:stock:0'));
+  for (const [id, truth] of truths.entries()) {
+    const { key } = truth;
+    at(site, id * gapMs, async () => {
+      const options = { leaseMs, waitMs: edges ? 10_000 : 1000, watchdog, maxHoldMs: 100 * SECOND };
+      const calledMs = clock.wallMs();
+      if (edges) disturb(site, edges.before, first);
+      const outcome = await first.call(key, (client) =>
+        client.withLock(key, options, async (lease) => {
+          truth.beginWork(lease, calledMs);
+          await work(story, first, lease, truth);
+          if (edges) afterWork(edges);
+        }),
+      );
+      await truth.readRelease();
+      outcomes.set(truth, outcome);
+    });
+    for (const { does, atMs } of id % nth === 0 ? story.others : [])
+      at(site, id * gapMs + (edges?.before.ms ?? 0) + atMs, () =>
+        does === 'second holder'
+          ? holdBriefly(second, key)
+          : truth.master.keys.peek(key) && truth.master.keys.remove(key, does),
+      );
+  }
+  while (outcomes.size < keys && site.errors.length === 0) await clock.runUntil(clock.monoMs() + SECOND);
+  await clock.runUntil(Math.max(clock.monoMs(), quietMs) + AFTER_MS);
 
   for (const error of [...site.errors, ...network.modelErrors]) throw error;
-  if (outcome !== 'done' && outcome !== 'lost') throw new Error(`The call ended as ${outcome}`);
-  const found = { sidecar: findingsOf(sidecar), central: findingsOf(central) };
-  return { story, truth, found, isLost: outcome === 'lost', nowMs: clock.wallMs() };
+  const [found, nowMs] = [read(), clock.wallMs()];
+  return [...outcomes].map(([truth, outcome]) => {
+    if (outcome !== 'done' && outcome !== 'lost') throw new Error(`The call ended as ${outcome}`);
+    const lock = lockId('default', Buffer.from(truth.key));
+    const pagesOf = (all: readonly Finding[]) =>
+      all
+        .filter((one) => one.lock === lock && one.loss && one.holder.instance === 'a')
+        .map((one) => readPage(one, nowMs));
+    const pagesIn = ({ sidecar, central }: typeof found) => ({
+      sidecar: pagesOf(sidecar),
+      central: pagesOf(central),
+    });
+    const findings = [...found.sidecar, ...found.central].filter((one) => one.lock === lock);
+    const pagesBeforeRestart = beforeRestart && pagesIn(beforeRestart);
+    return { story, truth, findings, pages: pagesIn(found), pagesBeforeRestart, isLost: outcome === 'lost' };
+  });
+}
+
+/** Begins a disturbance now. A restart keeps the keys, and a cut includes the pod's sidecar. */
+function disturb(site: Site, { kind, ms }: Edges['before' | 'after'], pod?: Pod): void {
+  const server = site.first;
+  if (kind === 'pause') pod?.process.pause(ms);
+  if (kind === 'pause' || kind === 'nothing') return;
+  if (kind === 'cut') site.cutOff('a', 'Redis');
+  else site.setState(server, kind === 'stall' ? 'frozen' : 'down');
+  if (kind === 'restart') server.closeConnections();
+  site.clock.setTimer(() => {
+    if (kind === 'restart') server.restart('loaded');
+    if (kind === 'cut') site.heal();
+    else site.setState(server, 'up');
+  }, ms);
 }
 
 async function work({ steps, stops }: Story, { process }: Pod, lease: Lease, truth: Truth): Promise<void> {
-  truth.beginWork(lease);
   const stopped = new Promise((resolve) => stops && lease.signal.addEventListener('abort', resolve));
   for (const { does, ms } of steps) {
     const nowMs = process.wallMs();
@@ -86,7 +138,8 @@ function scheduleFailover(site: Site, failover: Failover, truth: Truth, second: 
     truth.promote(site.second);
     site.failOver(chance);
   });
-  if (secondHolderMs !== undefined) at(site, promotedMs + secondHolderMs, () => holdBriefly(second, KEY));
+  if (secondHolderMs !== undefined)
+    at(site, promotedMs + secondHolderMs, () => holdBriefly(second, truth.key));
 
   let demotedMs = promotedMs + lengthMs;
   if (kind !== 'planned') {
@@ -112,13 +165,13 @@ function holdBriefly(pod: Pod, key: string): Promise<Outcome> {
   );
 }
 
-async function startExporter(site: Site, network: Network, host: string, flags: readonly string[]) {
+async function startExporter(site: Site, network: Network, host: string, { failover, edges }: Story) {
   const exporter = new SimulatedExporter({
     clock: site.clock,
     network,
-    ...(site.hasSentinels && { redis: redisOfExporter(site, host) }),
+    ...((failover ?? edges) && { redis: redisOfExporter(site, host) }),
     chance: new Chance(`exporter ${host}`),
-    flags,
+    flags: host === 'central' ? [] : SIDECAR,
     onLog() {},
     onInternalError: (error) => site.errors.push(error),
   });
@@ -126,11 +179,12 @@ async function startExporter(site: Site, network: Network, host: string, flags: 
   return exporter;
 }
 
-function startPod(site: Site, name: string, exporter: SimulatedExporter, { hasSidecars }: Story): Pod {
+function startPod(site: Site, name: string, exporter: SimulatedExporter, { hasSidecars, edges }: Story): Pod {
   return new Pod({
     name,
     server: site.first,
     ...(site.hasSentinels && { connect: () => lockConnection(site, name) }),
+    ...(edges && { connect: (process) => lockConnection(site, name, process) }),
     chance: new Chance(name),
     report: (body) => (hasSidecars || site.reachesMonitoring(name) ? exporter.receive(body) : undefined),
   });

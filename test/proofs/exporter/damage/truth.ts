@@ -3,9 +3,7 @@ import type { Change, Entry, Value } from '../../../simulation/redis/keyspace.js
 import type { Server } from '../../../simulation/site/server.js';
 import type { Site } from '../../../simulation/site/site.js';
 
-export const KEY = 'lock:stock:1';
-
-/** What really happened to the first pod's hold, by its work and by the servers' keys. Times are wall times. */
+/** What really happened to the first pod's hold of one key, by its work and by the servers' keys. Times are wall times. */
 export class Truth {
   /** The master that counts. After a promotion it is the new one, whichever server a pod still uses. */
   master: Server;
@@ -20,25 +18,33 @@ export class Truth {
   /** The key expired during the work, at `goneMs`. */
   isExpired = false;
   endMs = Infinity;
+  /** From the call until the grant. */
+  grantDelayMs = 0;
+  /** The latest grant to another holder, as the reply to the release showed it. Undefined without a reply. */
+  shownGrantMs: number | undefined;
+  readonly key: string;
   readonly leaseEndsMs: number[] = [];
   readonly commitsMs: number[] = [];
   readonly #site: Site;
+  readonly #grantsMs: number[] = [];
   #hold: { readonly token: Value; readonly lease: Lease } | undefined;
 
-  constructor(site: Site) {
+  constructor(site: Site, key: string) {
+    this.key = key;
     this.#site = site;
     this.master = site.first;
     for (const server of [site.first, site.second])
       server.keys.observe((name, change, entry) => {
-        if (name === KEY) this.#onChange(server, change, entry);
+        if (name === key) this.#onChange(server, change, entry);
       });
   }
 
-  beginWork(lease: Lease): void {
+  beginWork(lease: Lease, calledMs: number): void {
     const { first, second } = this.#site;
-    const entry = first.keys.peek(KEY) ?? second.keys.peek(KEY);
+    const entry = first.keys.peek(this.key) ?? second.keys.peek(this.key);
     if (entry === undefined) throw new Error('No server has the key of a lock that was just granted');
     this.#hold = { token: entry.value, lease };
+    this.grantDelayMs = (this.#grantsMs.at(-1) ?? calledMs) - calledMs;
     this.leaseEndsMs.push(entry.expiresMs);
     this.#readMaster();
   }
@@ -46,6 +52,15 @@ export class Truth {
   endWork(): void {
     this.#readMaster();
     this.endMs = this.#site.clock.wallMs();
+  }
+
+  /** Call it after the release, whose result a further call shares. */
+  async readRelease(): Promise<void> {
+    const result = await this.#hold?.lease.release();
+    if (result === undefined || result.outcome === 'error' || result.outcome === 'unknown') return;
+    // In the model, a fencing token is the time of its grant in µs.
+    const fence = ('latestFence' in result && result.latestFence) || 0;
+    this.shownGrantMs = fence > (this.#hold?.lease.fence ?? 0) ? fence / 1000 : -Infinity;
   }
 
   promote(server: Server): void {
@@ -57,12 +72,13 @@ export class Truth {
   /** Also removes an expired key, which the model does only when somebody asks for it. */
   #readMaster(): void {
     if (this.#hold === undefined || this.endMs < Infinity) return;
-    if (this.master.keys.peek(KEY)?.value !== this.#hold.token) this.#lose(this.#site.clock.wallMs());
+    if (this.master.keys.peek(this.key)?.value !== this.#hold.token) this.#lose(this.#site.clock.wallMs());
   }
 
   #onChange(server: Server, change: Change, { value, expiresMs }: Entry): void {
-    if (this.#hold === undefined) return;
     const nowMs = this.#site.clock.wallMs();
+    if (change === 'created') this.#grantsMs.push(nowMs);
+    if (this.#hold === undefined) return;
     const isOwn = value === this.#hold.token;
     if (!isOwn && change === 'created') this.otherHolderMs = Math.min(this.otherHolderMs, nowMs);
     if (this.endMs <= nowMs) return;
