@@ -126,21 +126,26 @@ const OTHER_HOLDER = {
   unknown: 'It is not known whether anybody else had the lock.',
 } as const;
 
+interface OtherHolders {
+  readonly during: number;
+  readonly since: number;
+}
+
 /**
  * Says how many others had the lock, how long the holder worked without it, and which writes it reported.
- * @param otherHolders number of other holders that are known to have had the lock during the work
+ * @param others numbers of other holders that are known to have had the lock during the work, and since its grant
  */
 export function describeDamage(
   loss: LossFacts,
   finding: Granted & ReportedFacts,
-  otherHolders: number,
+  others: OtherHolders,
 ): string {
   const { work, damage } = finding;
   if (!damage && loss.by === 'max_hold')
     return work
       ? 'None is known, because the client stopped the work before its lease ended.'
       : 'None is known yet. The client has aborted the work’s signal, and the lock ends with its lease.';
-  const other = describeOthers(finding, otherHolders);
+  const other = describeOthers(finding, others);
   if (!work || damage?.endMs === undefined)
     return `${other} The end of the work is not known, so the holder may still be writing. Check the storage.`;
   const extent = `${other} The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
@@ -148,11 +153,21 @@ export function describeDamage(
   return `${extent} ${describeWrites(work, damage, finding)}`;
 }
 
-function describeOthers({ damage, others = [] }: ReportedFacts, count: number): string {
-  if (count > 1) return `At least ${count} other holders had the lock during this work.`;
+function describeOthers(
+  { damage, work, others = [] }: ReportedFacts,
+  { during, since }: OtherHolders,
+): string {
+  if (during > 1) return `At least ${during} other holders had the lock during this work.`;
+  const isSeen = damage?.otherHolder === 'seen';
   const text = OTHER_HOLDER[damage?.otherHolder ?? 'unknown'] ?? OTHER_HOLDER.unknown;
+  if (!work && since > Number(isSeen)) {
+    const later = since > 1 ? `At least ${since} other holders have` : 'Another holder has';
+    return isSeen
+      ? `${text} ${later} had it so far.`
+      : `${later} had the lock since, possibly during this work.`;
+  }
   // A reply of Redis shows only the latest grant. Holders can be counted only if they report to this exporter.
-  return damage?.otherHolder === 'seen' && !others[0]?.owner ? `${text} There may have been more.` : text;
+  return isSeen && !others[0]?.owner ? `${text} There may have been more.` : text;
 }
 
 /** A commit and an accepted fencing token that are reported within this time are taken for the same write. */

@@ -45,7 +45,8 @@ export class Outages {
     );
     const [times, total] = length > 1 ? [` ${length} times,`, ' in all'] : ['', ''];
     const duration = downMs >= 1000 ? ` for at least ${shortTime(downMs)}${total},` : '';
-    const end = this.#isDown ? 'and still cannot' : `most recently ${shortTime(nowMs - latest.untilMs)} ago`;
+    const ago = `${times || duration ? 'most recently ' : ''}${shortTime(nowMs - latest.untilMs)} ago`;
+    const end = this.#isDown ? 'and still cannot' : ago;
     return { statement: `Redis could not be read${times}${duration} ${end}`, advice: ADVICE };
   }
 }

@@ -67,6 +67,14 @@ export function countOtherHolders(finding: FindingWithEntries): number {
   );
 }
 
+/** The number of holders that got the lock after a finding's holder. 0 for a shared lock. */
+export function countLaterHolders(finding: FindingWithEntries): number {
+  const bars = allBars(finding.entries ?? [], evidenceOf(finding));
+  const own = finding.loss?.form === undefined ? barAbout(bars, finding) : undefined;
+  if (own === undefined) return 0;
+  return bars.filter((bar) => bar.grantUs > own.grantUs && bar.grant.owner !== own.grant.owner).length;
+}
+
 /** The holds among `bars` that were certainly granted during the work. Shared locks have only those that a finding names. */
 function grantedDuring(bars: readonly HoldBar[], finding: ShownFinding): HoldBar[] {
   const { kind, loss, suspectUntilUs } = finding;

@@ -19,7 +19,7 @@ import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
-import { countOtherHolders, type FindingWithEntries } from './excerpt.js';
+import { countLaterHolders, countOtherHolders, type FindingWithEntries } from './excerpt.js';
 import { libraryText, partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, plainText } from './plain.js';
 
@@ -69,7 +69,10 @@ function answersOf(finding: FindingWithEntries) {
   return {
     First: mayStillWork(finding) && STOP_THE_WORK,
     Why: advice.why,
-    Damage: describeDamage(finding.loss, finding, countOtherHolders(finding)),
+    Damage: describeDamage(finding.loss, finding, {
+      during: countOtherHolders(finding),
+      since: countLaterHolders(finding),
+    }),
     Change: advice.change,
   };
 }

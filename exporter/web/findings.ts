@@ -18,6 +18,8 @@ interface Listing {
   readonly linePer: 'resource' | 'finding';
   /** Maximum number of lines to show for each kind of finding. */
   readonly limit: number;
+  /** The same for findings with a second holder. Default: `limit`. */
+  readonly damageLimit?: number;
   /** Text or link that is shown after "N more:" when lines are left out. */
   readonly rest: Part;
   /** Says which findings the exporter has evicted. */
@@ -47,8 +49,10 @@ function titleOf(finding: ShownFinding): string {
     : title;
 }
 
-function kindGroup(group: Group, scene: Context, { linePer, limit, rest }: Listing): Html {
+function kindGroup(group: Group, scene: Context, listing: Listing): Html {
   const [latest] = group;
+  const { linePer, rest, damageLimit = listing.limit } = listing;
+  const limit = hadOtherHolder(latest) ? damageLimit : listing.limit;
   const lineOf = ({ id, store, resource }: ShownFinding) =>
     linePer === 'finding' ? id : JSON.stringify([store, resource]);
   const rows = [...groupBy(group, lineOf).values()];

@@ -33,7 +33,7 @@ import { leadingAnswer, verdictSection } from './verdict.js';
 
 /**
  * Maximum number of lines for each kind of finding: with a line per resource, with a line per finding, and after "show
- * more".
+ * more". Findings with a second holder get the last number at once, and no limit after that.
  */
 const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 
@@ -161,10 +161,14 @@ function worstSection(finding: FindingAnswer | undefined): Part {
 /** Chooses how to list findings: one line per resource, or one per finding if the page is filtered to one resource. */
 function listingOf(view: View): Parameters<typeof findingsSection>[1] {
   const linePer = view.resource === undefined ? 'resource' : 'finding';
-  if (view.all) return { linePer, limit: ROWS.all, rest: html`<a href="/api/v1/findings">all as JSON</a>` };
+  if (view.all) {
+    const rest = html`<a href="/api/v1/findings">all as JSON</a>`;
+    return { linePer, limit: ROWS.all, damageLimit: Infinity, rest };
+  }
   return {
     linePer,
     limit: ROWS[linePer],
+    damageLimit: linePer === 'finding' ? ROWS.all : ROWS.resource,
     rest: html`<a href="${overviewUrl({ ...view, all: true }, 'findings')}">show more</a>`,
   };
 }

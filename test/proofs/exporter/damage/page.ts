@@ -33,7 +33,9 @@ export function readPage(finding: Finding, nowMs: number) {
     bar,
     otherHolder: /^At least \d+ other holders had the lock/.test(damage)
       ? 'seen'
-      : Object.entries(OTHER_HOLDERS).find(([words]) => damage.startsWith(words))?.[1],
+      : damage.includes('possibly during this work')
+        ? 'unknown'
+        : Object.entries(OTHER_HOLDERS).find(([words]) => damage.startsWith(words))?.[1],
     commit: Object.entries(COMMITS).find(([words]) => damage.includes(words))?.[1],
     marks: [...bar.matchAll(/<text class="(commit[^"]*)"/g)].map(([, name]) => name),
     least: timeAfter('at least', damage),

@@ -95,6 +95,22 @@ it('the timeline of a busy lock begins with its last finding, and says that entr
   expect(omitted).toEqual({ after: 34, entries: 1002 - entries.length });
 });
 
+it.each([
+  [0, 1, 'It is not known whether anybody else had the lock.'],
+  [1, 1, 'Another holder has had the lock since, possibly during this work.'],
+  [5, 1, 'At least 5 other holders have had the lock since, possibly during this work.'],
+  [5, 9000, 'Another holder had the lock during this work. At least 5 other holders have had it so far.'],
+])(
+  'a finding whose work goes on counts %d later holders, if its loss was noticed after %d ms',
+  (count, sinceGrantMs, text) => {
+    const { answers, apply, grant, others } = busyLock();
+    apply(lost({ ...grant(), sinceGrantMs }));
+    others(count);
+    const finding = answers.finding(answers.findings().findings[0]?.id ?? '');
+    expect(finding && Object.fromEntries(findingFacts(finding, START_MS)).Damage).toContain(text);
+  },
+);
+
 it.each([3, 23, 200])('a finding accounts for %d other holders, and draws each with its end', (count) => {
   const { answers, apply, grant, others, endLate } = busyLock();
   const hold = grant();

@@ -28,7 +28,11 @@ it.each([
 ])('a fenced write %s is kept, and clears only its own commit', (_, fenced, isToCheck) => {
   const work = { endMs: 4000, committedMs: 3050, ...fenced };
   const damage = { confirmedMs: 0, goneMs: 3000, endMs: 4000, commit: 'without_lock' } as const;
-  const text = describeDamage({ ...loss, isScoped: true }, { holder: {}, work, damage }, 0);
+  const text = describeDamage(
+    { ...loss, isScoped: true },
+    { holder: {}, work, damage },
+    { during: 0, since: 0 },
+  );
   expect(text).toContain('do not undo');
   expect(text.includes('Check that commit')).toBe(isToCheck);
 });

@@ -7,7 +7,7 @@ it.each([
   ['g...g', undefined],
   ['gf...g..', 'for at least 3s, most recently 4s ago'],
   ['gc..f.g', 'for at least 4s, most recently 2s ago'],
-  ['gc.g', 'most recently 3s ago'],
+  ['gc.g', '3s ago'],
   ['gn.n.g', 'for at least 3s, most recently 2s ago'],
   ['f.gf..', '2 times, for at least 3s in all, and still cannot'],
   [`gf.g${'.'.repeat(900)}`, undefined],
