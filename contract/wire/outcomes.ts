@@ -50,26 +50,21 @@ export const ACQUIRE_FAILURE_REASONS = [
   ...ABORT_REASONS,
   ...REDIS_REASONS,
 ] as const;
-export type AcquireFailureReason = (typeof ACQUIRE_FAILURE_REASONS)[number];
 
 export const ACQUIRE_MODES = ['try', 'wait'] as const;
-export type AcquireMode = (typeof ACQUIRE_MODES)[number];
 
 export const ACQUIRE_OUTCOMES = ['acquired', 'contended', 'timeout', 'aborted', 'error', 'unknown'] as const;
 export type AcquireOutcome = (typeof ACQUIRE_OUTCOMES)[number];
 
 export const RENEW_OUTCOMES = ['renewed', 'expired', 'stolen', 'error', 'unknown'] as const;
-export type RenewOutcome = (typeof RENEW_OUTCOMES)[number];
 
 export const CHECK_OUTCOMES = ['held', 'expired', 'stolen', 'error'] as const;
-export type CheckOutcome = (typeof CHECK_OUTCOMES)[number];
 
 /** How the client detected the loss; `max_hold`: the client itself gave it up at `maxHoldMs`. */
 export const LOST_BY = ['deadline', 'renew', 'check', 'release', 'max_hold'] as const;
 export type LostBy = (typeof LOST_BY)[number];
 
 export const RELEASE_OUTCOMES = ['released', 'expired', 'stolen', 'error', 'unknown'] as const;
-export type ReleaseOutcome = (typeof RELEASE_OUTCOMES)[number];
 
 /** The two replies that say "you do not own this lock": the key is gone, or it holds another owner's token. */
 export const NOT_OWNED_OUTCOMES = ['expired', 'stolen'] as const;
