@@ -102,11 +102,11 @@ function gapNote({ sample, matching, omitsShortHolds, truncated }: LocksAnswer):
 function keyNotes(answers: Answers, text: string, now: readonly LockNow[]): Part {
   const all = answers.explainKey(Buffer.from(text));
   const watching = all.filter(({ isWatched }) => isWatched);
-  const byText = groupBy(watching.length > 0 ? watching : all, ({ store, text: sentence }) =>
-    now.some((one) => one.store === store && one.state === 'free')
-      ? `${sentence} If this is the whole key, the lock is free.`
-      : sentence,
-  );
+  const byText = groupBy(watching.length > 0 ? watching : all, ({ store, isWatched, text: sentence }) => {
+    const { state, why, db } = now.find((one) => one.store === store) ?? {};
+    if (state === 'free') return `${sentence} If this is the whole key, the lock is free in database ${db}.`;
+    return isWatched && why ? `${sentence} ${why}` : sentence;
+  });
   return [...byText].map(([sentence, same]) => {
     const where = same.length < all.length && `Store ${same.map(({ store }) => store).join(', ')}: `;
     return html`<p>${where}${withCode(sentence)}</p>`;

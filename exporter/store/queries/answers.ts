@@ -183,7 +183,15 @@ export function createAnswers(
     lockNow: (name: LockName) => {
       const found = findLock(state, name);
       const [held] = found.key === undefined ? [] : locks({ keys: [Buffer.from(found.key, 'latin1')] }).locks;
-      return { store, lock: found.lock, isKnown: found.isKnown, held, ...lockStateOf(state, found, held) };
+      const { lock, isKnown } = found;
+      return {
+        store,
+        db: state.settings.redisUrl.db,
+        lock,
+        isKnown,
+        held,
+        ...lockStateOf(state, found, held),
+      };
     },
     heldLocksMatching: (matches: Matcher, limit: number) => {
       const { keys, matching } = heldKeysMatching(state, matches, limit);

@@ -2,6 +2,7 @@ import { discovers } from '../../config/settings.js';
 import { shapeOf } from '../../libraries/key-shape.js';
 import { matcherOf } from '../../libraries/patterns.js';
 import type { StoreState } from '../state.js';
+import { notesOnlyText } from './lock-state.js';
 
 export interface KeyExplanation {
   readonly store: string;
@@ -19,6 +20,7 @@ const NO_HISTORY = ' Its clients report to other exporters, so short holds leave
 export function explainKey(store: StoreState, key: string): KeyExplanation {
   const { settings, sampling, ledger } = store;
   const explain = (isWatched: boolean, text: string) => ({ store: settings.store, isWatched, text });
+  if (settings.isNotesOnly) return explain(false, notesOnlyText(settings));
   const byClients = 'a lock is monitored if its client reports to this exporter';
   if (sampling === undefined || settings.sampleMode === 'held')
     return explain(false, `With \`--sample-mode ${settings.sampleMode}\`, ${byClients}.`);

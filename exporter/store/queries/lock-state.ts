@@ -63,6 +63,7 @@ export function lockStateOf(store: StoreState, found: FoundLock, held: ShownLock
   const { sampling, ledger, settings, clock } = store;
   const holders = ledger.heldKeys.holdersOf(found.lock);
   const unknown = (why: string): LockState => ({ state: 'unknown', why, holders });
+  if (settings.isNotesOnly) return unknown(notesOnlyText(settings));
   if (sampling === undefined)
     return holders.length > 0
       ? { state: 'held', holders }
@@ -94,8 +95,12 @@ export function lockStateOf(store: StoreState, found: FoundLock, held: ShownLock
   return doubt === undefined ? { state: 'free' } : unknown(doubt);
 }
 
+export function notesOnlyText({ redisUrl }: StoreState['settings']): string {
+  return `The exporter reads only the loss notes of database ${redisUrl.db}. To monitor its locks, list it under \`stores\`.`;
+}
+
 /** Why a lock may be held although the exporter knows of no hold. Undefined if it would know. */
-function whyMissed(store: StoreState, sampling: RedisSources, { lock, key, resource }: FoundLock) {
+function whyMissed(store: StoreState, sampling: RedisSources, { lock, key, resource, isKnown }: FoundLock) {
   const { settings, coverage, clock } = store;
   if (settings.sampleMode === 'held')
     return 'No client reports a hold here. This exporter misses short holds, and those of other exporters’ clients.';
@@ -104,6 +109,8 @@ function whyMissed(store: StoreState, sampling: RedisSources, { lock, key, resou
   if (like === undefined) return 'No monitored key has this id. Search for the whole key to learn more.';
   if (!sampling.selects(like))
     return 'No client reports a hold here, and no setting selects its key in Redis.';
+  if (!isKnown && !coverage.all.get(resource ?? '')?.key)
+    return `No lock of its resource has been seen in database ${settings.redisUrl.db}. Its service may use another database.`;
   const { last } = sampling.sampler.state();
   // A large database is never read in one sample. That is no gap for a lock that the watch has seen change.
   const changedAgoMs = clock.wallMs() - (store.timelines.read(lock).entries.at(-1)?.atMs ?? -Infinity);

@@ -269,17 +269,17 @@ function narrowed(input: VerdictInput): VerdictInput {
  * holds that the lock client gave up on purpose at `maxHoldMs`, because they are not losses.
  */
 function findingReasons({ findings, status: { store }, nowMs, kindOf }: VerdictInput): Reason[] {
-  const recent = findings
-    .filter((one) => nowMs - one.foundAtMs < RECENT_MS && !isGivenUp(one))
-    .sort(byGravity);
+  const all = findings.filter((one) => nowMs - one.foundAtMs < RECENT_MS);
+  const recent = all.filter((one) => !isGivenUp(one)).sort(byGravity);
   return [
     ...groupBy(recent, (one) => JSON.stringify([one.resource, judgeFinding(one).statement])).values(),
-  ].map((group) => {
+  ].map((group, at) => {
     const [latest] = group.sort((a, b) => kindRank(a.kind) - kindRank(b.kind) || b.foundAtMs - a.foundAtMs);
     const withOtherHolder = group.filter(hadOtherHolder).length;
     const { id, kind, foundAtMs, resource } = latest;
     const offered = firstToRead(latest, group);
-    const judged = { ...judgeFinding(offered), advice: firstAdvice(offered, group) };
+    // The first reason gives the next step, so it also names running work that belongs to another reason.
+    const judged = { ...judgeFinding(offered), advice: firstAdvice(offered, at === 0 ? all : group) };
     return {
       ...judged,
       code: codeOf(latest),

@@ -64,6 +64,26 @@ describe('a lock’s page', () => {
     expect(search(exporter, 'order:7')).toContain('Redis cannot be read');
   });
 
+  it('calls an unknown key free only in a database that has had locks of its resource', async () => {
+    const { hold, pass, exporter } = await busyShop();
+    await pass(20 * SECOND);
+    expect(search(exporter, KEY)).toContain('No lock of its resource has been seen in database 0.');
+    hold('lock:order:1', SECOND, LONG);
+    await pass(20 * SECOND);
+    expect(search(exporter, KEY)).toContain('the lock is free in database 0.');
+  });
+
+  it('gives as the next step to stop running work, even if a loss of another resource leads', async () => {
+    const { pod, pass, exporter, clock } = await busyShop();
+    const take = pod('a', 'heard');
+    take('lock:seat:1', 10 * MINUTE, { leaseMs: SECOND });
+    await pass(20 * SECOND);
+    take(KEY, 2 * SECOND, { leaseMs: SECOND });
+    await pass(20 * SECOND);
+    const page = overviewPage(exporter.answers(), {}, clock.wallMs());
+    expect(page).toMatch(/resource=order.*Next step:<.b> Stop the process of any lost work/s);
+  });
+
   it.each([
     ['a sidecar', ['--sample-mode', 'held']],
     ['an exporter that only samples', ['--sample-mode', 'sweep']],
