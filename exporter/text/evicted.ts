@@ -16,6 +16,11 @@ export function evictedText(
     'finding',
   );
   const ago = shortTime(nowMs - Math.max(...own.map(({ lastFoundAtMs }) => lastFoundAtMs)));
-  const others = sumBy(own, ({ withOtherHolder }) => withOtherHolder) || 'none';
-  return `The list is incomplete: the exporter has evicted ${findings}, the latest from ${ago} ago. A second holder was known for ${others} of them.`;
+  const others = sumBy(own, ({ withOtherHolder }) => withOtherHolder);
+  // A finding may be evicted before its second holder is known.
+  const known =
+    others > 0
+      ? `At least ${others} of them had a second holder.`
+      : 'A second holder is not ruled out for them.';
+  return `The list is incomplete: the exporter has evicted ${findings}, the latest from ${ago} ago. ${known}`;
 }

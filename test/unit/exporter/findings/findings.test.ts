@@ -211,7 +211,9 @@ it('a full list evicts losses without a second holder first, keeps a quiet resou
   expect([listed('quiet', 'none_seen'), listed('storm', 'seen'), listed('storm', 'none_seen')]).toEqual([
     1, 20, 10,
   ]);
-  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 61, withOtherHolder: 61 });
+  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 50, withOtherHolder: 50 });
+  for (let n = 0; n < 200; n += 1) add(`small${n}`, 1, { hadOtherHolder: false });
+  expect([listed('storm', 'seen'), listed('worse', 'seen'), findings.shown().length]).toEqual([20, 50, 140]);
 });
 
 it('a restored loss gets its damage, and keeps the cause and the suspect time that were saved', () => {
