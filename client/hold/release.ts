@@ -11,6 +11,9 @@ import { hadOtherHolder, judgeReleaseReply, type SettledHold } from './release-v
 /** A release is overdue after this many command timeouts. The margin covers timers that fire a little late. */
 const OVERDUE_TIMEOUTS = 1.1;
 
+/** A release that is sent within this time after the work did not wait for its connection. */
+const AT_ONCE_MS = 2;
+
 /** Values captured at the moment when the work finished. */
 interface Settled {
   /** Monotonic time at which the work finished. */
@@ -69,8 +72,10 @@ function endHold(
   const earlierClockUs = serverClock.lowerBoundUs(settledMs) ?? 0;
   const server = serverClock.learn(answer);
   const settledUs = serverClock.lowerBoundUs(settledMs);
-  // While a release was resent, the old master may have made the next grant, whose time is then by the old clock.
-  const hasTwoClocks = answer.ok && answer.mayBeResent && !isOnOneServer(hold);
+  // While a release waited for its connection or was resent, the old master may have made the next grant, whose time
+  // is then by the old clock.
+  const wasHeldUp = answer.sentMs - settledMs > AT_ONCE_MS || (answer.ok && answer.mayBeResent);
+  const hasTwoClocks = wasHeldUp && !isOnOneServer(hold);
   const state = {
     fence: hold.identity.fence,
     leaseEndMs: hold.term.leaseEndMs,

@@ -62,11 +62,11 @@ test('a release that finds the lock stolen emits a lost event before the release
 });
 
 test.each([
-  ['reports a loss if the same server granted the lock', false, ['lost by release']],
-  ['reports no loss after a reconnect, as clocks may differ', true, []],
+  ['on the connection of its grant', false],
+  ['after a reconnect', true],
 ])(
-  'a release that is sent in time, but finds the lock stolen and gets its reply after the lease, %s',
-  async (_, reconnects, losses) => {
+  'a release that is sent in time, but finds the lock stolen and gets its reply after the lease, reports a loss %s',
+  async (_, reconnects) => {
     const { grant, clock, server, redis, log } = makeBench();
     const lease = await grant();
     await clock.advance(100);
@@ -77,7 +77,7 @@ test.each([
     const released = lease.release();
     await clock.advance(300);
     expect(await released).toEqual({ outcome: 'stolen', latestFence: 42 });
-    expect(log.story).toEqual(['acquire acquired', ...losses, 'release stolen']);
+    expect(log.story).toEqual(['acquire acquired', 'lost by release', 'release stolen']);
     // The other has no name: the exporter would compare its clock with that of the first.
     expect('settledUs' in log.last('release')).toBe(!reconnects);
   },

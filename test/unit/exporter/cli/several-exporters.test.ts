@@ -8,6 +8,8 @@ const OF_HOLD = {
   lock: LOCK,
   holder: { owner: 'a'.repeat(16) },
   other: null,
+  others: [],
+  moreOthers: 0,
 };
 const HOT = {
   store: 'orders',
