@@ -82,7 +82,7 @@ it('a connection that is closed during the work is named by the error and the fi
   const get = async (path: string) => (await httpGet(sidecar.localUrl + path)).body;
   const { findings } = JSON.parse(await get('/api/v1/findings?resource=export'));
   expect(error.cause).toBeInstanceOf(Error);
-  for (const text of [error.message, await get(`/finding/${findings[0].id}`)]) {
+  for (const text of [error.message, (await get(`/finding/${findings[0].id}`)).split('</style>')[1]]) {
     expect(text).toMatch(/connection to Redis was closed during the work.*process\.exit\(\)/s);
     expect(text).not.toMatch(/outage|BLPOP/);
   }
