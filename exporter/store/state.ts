@@ -23,6 +23,7 @@ import type { Inference } from './inference-port.js';
 import { Incidents, type ServerIncidents } from './losses/incidents.js';
 import { LossDetails, type SeenInRedis } from './losses/loss-details.js';
 import { Losses } from './losses/losses.js';
+import { NoteBudgets } from './losses/note-budgets.js';
 import { Outages } from './outages.js';
 import { ClientDatabases } from './resources/client-databases.js';
 import { CountHistory } from './resources/count-history.js';
@@ -97,6 +98,7 @@ export class StoreState {
   readonly refused = new RefusedCallers();
   readonly timelines = new Timelines();
   readonly outages = new Outages();
+  readonly noteBudgets = new NoteBudgets();
   readonly findings: Findings;
   readonly findingLog: FindingLog;
 

@@ -6,7 +6,7 @@ import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
 import { byAnswer, type Verdict, worstOf } from '../store/queries/verdict.js';
-import { evictedText } from '../text/evicted.js';
+import { cutListText } from '../text/cut-list.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { plainText } from '../text/plain.js';
 import { leaseChart } from './chart.js';
@@ -63,8 +63,8 @@ export function overviewPage(
   const { resource } = view;
   const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
     items.filter((one) => resource === undefined || one.resource === resource);
-  const { findings: allFindings, keysRevealed, saving, evicted } = answers.findings();
-  const cut = evictedText(evicted, resource, nowMs);
+  const { findings: allFindings, keysRevealed, saving, ...cuts } = answers.findings();
+  const cut = cutListText(cuts, resource, nowMs);
   const { resources: allResources } = answers.resources();
   const own = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
   const only = view.incident && own.some(isInIncident) ? isInIncident : undefined;

@@ -4,7 +4,7 @@ import { groupBy } from '../model/basics.js';
 import type { LockNow } from '../store/queries/answers.js';
 import type { LocksAnswer } from '../store/queries/locks-answer.js';
 import { createMatcher } from '../store/queries/search.js';
-import { evictedText } from '../text/evicted.js';
+import { cutListText } from '../text/cut-list.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
 import { findingsSection } from './findings.js';
 import { hotSection, SEARCHED_HOT } from './hot.js';
@@ -24,7 +24,7 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
   const answers = answersOf();
   const matches = createMatcher(text);
   const { stores } = answers.status();
-  const { findings, keysRevealed, evicted } = answers.findings();
+  const { findings, keysRevealed, ...cuts } = answers.findings();
   const now = answers.lockNow(LOCK_ID.test(text) ? { lock: text } : { key: Buffer.from(text) });
   const exact = now.filter(({ isKnown }) => isKnown);
   const isExact = ({ lock }: { readonly lock: string }) => now.some((one) => one.lock === lock);
@@ -67,7 +67,7 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
 ${exact.length === 0 && mayBeKey && keyNotes(answers, text, now)}
 ${exact.length === 0 && gapNote(held)}
 ${sections}
-<p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key. ${evictedText(evicted, undefined, nowMs)}
+<p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key. ${cutListText(cuts, undefined, nowMs)}
 ${!keysRevealed && withCode(`${REVEAL_HINT} Until then, a part of a key finds nothing.`)}</p>
 </main>`;
   return frame({ title: 'Search · Redis locks', body });

@@ -89,11 +89,13 @@ export function createAnswers(
     findings: () => {
       const saving = of.stateFile?.state ?? ('off' as const);
       const evicted = findings.list.evicted();
+      const spentBudgets = state.noteBudgets.spent(clock.monoMs());
       return reveal({
         store,
         sinceAtMs,
         total: findings.total,
         ...(evicted.length > 0 && { evicted }),
+        ...(spentBudgets.length > 0 && { spentBudgets }),
         saving,
         findings: findings.shown().map(linked),
       });

@@ -29,12 +29,14 @@ export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswe
   };
   const findings = all.filter((one) => !isRepeat(one));
   const evicted = answers.flatMap((one) => one.evicted ?? []);
+  const spentBudgets = [...new Set(answers.flatMap((one) => one.spentBudgets ?? []))];
   const savings = answers.map(({ saving }) => saving);
   return {
     ...commonFields(answers),
     sinceAtMs: Math.min(...answers.map(({ sinceAtMs }) => sinceAtMs)),
     total: sumBy(answers, ({ total }) => total) - (all.length - findings.length),
     ...(evicted.length > 0 && { evicted }),
+    ...(spentBudgets.length > 0 && { spentBudgets }),
     saving: savings.find((one) => one !== 'ok' && one !== 'off') ?? (savings.includes('off') ? 'off' : 'ok'),
     findings: findings.sort((a, b) => b.foundAtMs - a.foundAtMs),
   };

@@ -54,8 +54,8 @@ describe('the JSON API and its reference documentation', () => {
   });
 
   it('/api/v1/findings returns exactly the documented fields', async () => {
-    // That field needs a full list.
-    const { evicted: _evicted, ...ofList } = documentedFields('findings');
+    // These fields need a storm, and have their own tests.
+    const { evicted: _evicted, spentBudgets: _spent, ...ofList } = documentedFields('findings');
     expectFields([await get('findings')], ofList);
     const [shown, traced] = [await findings(), await tracedLoss()];
     const { expire, answers, store } = makeStore();
