@@ -263,7 +263,9 @@ it('in a Cluster, the exporter keeps reading loss notes after their slot migrate
   const toId = await to.cluster('MYID');
   await to.cluster('SETSLOT', slot, 'IMPORTING', await from.cluster('MYID'));
   await from.cluster('SETSLOT', slot, 'MIGRATING', toId);
-  await from.call('MIGRATE', '127.0.0.1', Number(to.options.port), NOTES_KEY, 0, 60_000);
+  // The slot also has the key of the resource's budget, until that expires.
+  const keys = await from.cluster('GETKEYSINSLOT', slot, 10);
+  await from.call('MIGRATE', '127.0.0.1', Number(to.options.port), '', 0, 60_000, 'KEYS', ...keys);
   for (const node of [to, from, third]) await node.cluster('SETSLOT', slot, 'NODE', toId);
   await lose('lock:stock:2');
   await noted('lock:stock:2');
