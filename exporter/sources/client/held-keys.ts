@@ -140,7 +140,7 @@ export class HeldKeys implements ReportedLocks {
   }
 
   /**
-   * What clients have reported about the hold that a key showed when it was last read. Undefined if nothing. A busy lock
+   * Returns the state that clients have reported for the hold in a key's last reading, if any. A busy lock
    * soon evicts that hold from the table, so a later grant also proves its end.
    * @param readsOnlyHeld the key is read only while a client of this exporter holds it
    */

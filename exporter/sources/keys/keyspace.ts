@@ -63,7 +63,7 @@ export interface ViewHooks {
   readonly shortestLeaseMs?: (resource: string) => number | undefined;
   /** Called for each held lock over `MAX_INTERRUPTED`, which is not remembered until change notifications resume. */
   readonly onTooMany?: () => void;
-  /** What lock clients have reported about the hold that this key showed when it was last read. */
+  /** Returns the state that lock clients have reported for the hold in the key's last reading. */
   readonly reportOf?: (key: KnownKey) => 'held' | 'released' | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Change, Entry, Value } from '../../../simulation/redis/keyspace.js
 import type { Server } from '../../../simulation/site/server.js';
 import type { Site } from '../../../simulation/site/site.js';
 
-/** What really happened to the first pod's hold of one key, by its work and by the servers' keys. Times are wall times. */
+/** True history of the first pod's hold of one key, from its work and the servers' keys. Times are wall times. */
 export class Truth {
   /** The master that counts. After a promotion it is the new one, whichever server a pod still uses. */
   master: Server;
