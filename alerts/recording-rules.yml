@@ -49,9 +49,6 @@ groups:
         or sum by (cluster, namespace, job, store, resource, instance) (round(increase(redis_lock_lost_total{detected_by!="max_hold"}[15m] offset 75s)) unless on (cluster, namespace, job, store, resource, instance) last_over_time(redis_lock_resource_source_info{source="client"}[30m]))
         or label_replace(round(increase(redis_lock_overruns_total[15m] offset 75s)), "proof", "overrun", "", "")
       ) - resource:redis_lock_lost_reported:increase30m
-  # Overlaps in the last 15 minutes.
-  - record: resource:redis_lock_overlaps:increase15m
-    expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]))
   # Releases that found their lock gone in the last 15 minutes.
   - record: resource:redis_lock_release_not_owned:increase15m
     expr: |-
@@ -105,31 +102,8 @@ groups:
         unless on (cluster, namespace, store) redis_lock_notes_up{databases="own"})
       or 1 + 0 * (resource:redis_lock_loss_would_page:level and on (cluster, namespace) redis_lock_notes_up{databases!="clients"} == 0)
       or 2 + 0 * (resource:redis_lock_loss_would_page:level)
-  # Number of series in one scrape of all exporters.
-  - record: job:redis_lock_samples:sum
-    expr: sum by (cluster, namespace, job) (scrape_samples_post_metric_relabeling{job="redis-lock",role!="application"})
-  # Attempts at each hot lock, over all exporters.
-  - record: resource_lock:redis_lock_hot_attempts:sum
-    expr: |-
-      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_attempts
-        or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      ))[30s:30s])
 - name: redis-lock-recording-holds
   rules:
-  # P99 of the wait for a lock.
-  - record: resource:redis_lock_acquire_wait_seconds:p99_rate5m
-    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_acquire_wait_seconds_bucket[5m])))
-  # P99 of the hold time.
-  - record: resource:redis_lock_hold_seconds:p99_rate5m
-    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_seconds_bucket[5m])))
-  # P99 of the hold time divided by the lease, without renewed locks.
-  - record: resource:redis_lock_hold_lease_ratio:p99_rate5m
-    expr: histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_hold_lease_ratio_bucket{renewed="false"}[5m])))
   # Holds per second, by the largest share of a lease that they used.
   - record: resource_le:redis_lock_lease_peak_use_ratio_bucket:rate5m
     expr: |-
@@ -162,41 +136,42 @@ groups:
         or 0 * redis_lock_resource_source_info{source=~"trace_always|watch"}
           unless on (cluster, namespace, job, store, instance) redis_lock_watching{reason="overloaded"}
       )
-  # Mean renewals of a hold.
-  - record: resource:redis_lock_renewals_per_hold:mean5m
-    expr: |-
-      sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_sum[5m]))
-      /
-      (sum by (cluster, namespace, job, store, resource) (rate(redis_lock_renewals_per_hold_count[5m])) > 0)
   # Mean number of locks held. If the resource has one lock, that is the share of the time for which it is held.
   - record: resource:redis_lock_busy:share_rate5m
     expr: sum by (cluster, namespace, job, store, resource) (rate(redis_lock_hold_seconds_sum[5m]))
 - name: redis-lock-verdict
   rules:
-  # Share of the time for which each hot lock is held, over all exporters. In the rules for hot locks, the last term estimates the final minute of a sidecar that has just stopped.
+  # A sidecar stops before it can publish its last minute. The next rules estimate that from the minute before, and from this share of the minute in which its pod still took locks.
+  - record: instance:redis_lock_hot_last_minute:ratio
+    expr: |-
+      last_over_time((clamp_max(((
+        max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
+        and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
+        unless on (cluster, namespace, job, store, instance) redis_lock_store_info
+      ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1))[30s:30s])
+  # Share of the time for which each hot lock is held, over all exporters.
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
-      last_over_time((clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_busy_ratio and redis_lock_hot_attempts
-        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
-        or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      ), 1))[30s:30s])
+      clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+          or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)))[30s:30s])
+        or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
+      ), 1)
+  # Attempts at each hot lock, over all exporters.
+  - record: resource_lock:redis_lock_hot_attempts:sum
+    expr: |-
+      sum by (cluster, namespace, job, store, resource, lock) (
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_attempts))[30s:30s])
+        or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
+      )
   # Holds of each hot lock in a minute, over all exporters.
   - record: resource_lock:redis_lock_hot_holds:sum
     expr: |-
-      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_holds and redis_lock_hot_attempts
-        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)
-        or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      ))[30s:30s])
+      sum by (cluster, namespace, job, store, resource, lock) (
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds and redis_lock_hot_attempts
+          or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)))[30s:30s])
+        or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
+      )
   # Share of the attempts at each hot lock that found it held.
   - record: resource_lock:redis_lock_hot_contended_ratio:mean
     expr: |-
@@ -223,38 +198,56 @@ groups:
   # Calls that gave up in a minute, unless one long hold caused that.
   - record: resource_lock:redis_lock_hot_gave_up_calls:unstalled
     expr: |-
-      last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_gave_up_calls
-        or last_over_time(redis_lock_hot_gave_up_calls[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      ))[30s:30s])
-      unless resource_lock:redis_lock_hot_advice:level == 3
-  # Resources whose lock clients report to sidecars or shards.
-  - record: resource:redis_lock_split_over_sidecars:group
-    expr: |-
-      group by (cluster, namespace, job, store, resource) (
-        last_over_time(redis_lock_resource_source_info{source="client"}[15m])
-        and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m])
+      sum by (cluster, namespace, job, store, resource, lock) (
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_gave_up_calls))[30s:30s])
+        or last_over_time(redis_lock_hot_gave_up_calls[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
       )
-  # Resources whose sidecars disagree, such as about a high failure rate. Their status comes from the sum over all sidecars.
-  - record: resource:redis_lock_verdict_overruled:group
+      unless resource_lock:redis_lock_hot_advice:level == 3
+  # The reasons that the exporters report. Each has a number, and the highest is the most urgent.
+  - record: resource_reason:redis_lock_verdict:max
     expr: |-
-      group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"})
-      and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe|safe_since_start"}
-  # Share of the reported calls that timed out or had an error. It is computed separately for waiting and non-waiting calls, and the higher share counts. Needs at least 20 calls.
-  - record: resource:redis_lock_reported_failures:max_ratio5m
+      max by (cluster, namespace, job, store, resource, reason) (
+        # A new sidecar does not shorten the time without a loss.
+        clamp_max(redis_lock_verdict{reason=~"safe_since_start"}, 100) and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m)
+        or redis_lock_verdict
+        # An exporter that cannot see the locks is ignored if another can.
+        unless (redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"} and on (cluster, namespace, store, resource) redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"})
+        unless (redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""} and on (cluster, namespace, store) redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"})
+        # If sidecars disagree about a share, their sum decides.
+        unless (redis_lock_verdict{reason=~"failing_calls|near_lease"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) redis_lock_verdict{reason=~"safe.*"})
+      )
+  # The reasons in the figures of the alerts, which also cover applications and pods that are gone.
+  - record: resource:redis_lock_verdict_of_figures:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource, mode) (
-          increase(redis_lock_acquire_failures_total{reason!~"contended|signal|shed|closed"}[5m])
-          unless (increase(redis_lock_acquire_failures_total{reason=~"wait_limit|deadline"}[5m])
-            and on (cluster, namespace, job, store, resource) resource_team_kind:redis_lock_resource_info:group{kind=~"leader|cron|try"})
-        )
-        / (sum by (cluster, namespace, job, store, resource, mode) (increase(redis_lock_acquire_total{mode!="unknown"}[5m])) >= 20)
+        550 * sgn(resource_kind:redis_lock_event:recent{kind="overlap"}) # overlap
+        or 540 * sgn(resource_kind:redis_lock_event:recent{kind="split_brain"}) # split_brain
+        or 530 * sgn(resource_kind:redis_lock_event:recent{kind="duplicate"}) # duplicate
+        or 520 * sgn(resource_kind:redis_lock_event:recent{kind=~"lost|failover|overrun"} or resource:redis_lock_release_not_owned:increase15m > 0) # lost
+        or 510 * sgn(resource_kind:redis_lock_event:recent{kind="fence_regression"}) # fence_regression
+        or 470 * sgn(resource:redis_lock_max_hold_reached:increase15m > 0) # stuck
+        or 425 * sgn(resource_lock:redis_lock_hot_advice:level == 6) unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"} # saturated
+        or 420 * sgn(max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[10m]) > 0.5) # failing_calls
       )
+  # The reasons in the firing alerts.
+  - record: resource_alertname:redis_lock_verdict:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource, alertname) (
+        400 * ALERTS{alertname=~"RedisLock.+",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry",alertstate="firing"} # paging
+        or 208 * ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing"} # saturation_ticket
+        or 206 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} # failure_ticket
+        or 204 * ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"} # lease_ticket
+        or 202 * ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"} # other_ticket
+      )
+  # Resources whose P99 of the lease used is high in the sum over their sidecars.
+  - record: resource:redis_lock_near_lease:over_sidecars
+    expr: |-
+      sgn(sum by (cluster, namespace, job, store, resource) (
+        delta(redis_lock_lease_peak_use_ratio_count[15m])
+        - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
+      ) > (1 - 0.99) * sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m])))
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
+      and on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_source_info{source="client"}[15m]) and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[15m]))
   # Jobs with an exporter that is down. A stopped sidecar is ignored for 1m, because service discovery may still list it.
   - record: job:redis_lock_exporter_down:group
     expr: |-
@@ -263,146 +256,23 @@ groups:
         and on (cluster, namespace, job, instance) last_over_time(redis_lock_exporter_build_info[1d])
         unless on (cluster, namespace, job, instance) last_over_time(redis_lock_store_info{mode="held"}[1m])
       )
-  # Part of the status that dashboards show: the status that the exporters report. An exporter that cannot see the locks is ignored if another can.
-  - record: resource:redis_lock_verdict_of_exporters:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        redis_lock_verdict{reason!~"only_scanned|sampling_off|starting|no_lock"}
-          unless (redis_lock_verdict{reason=~"failing_calls|near_lease|safe_since_start"} and on (cluster, namespace, job, store, instance) redis_lock_store_info{mode="held"} and on (cluster, namespace, job, store, resource) resource:redis_lock_verdict_overruled:group)
-        or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource!=""}
-          unless on (cluster, namespace, store, resource) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
-        or redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock",resource=""}
-          unless on (cluster, namespace, store) (redis_lock_verdict unless ignoring (reason) redis_lock_verdict{reason=~"only_scanned|sampling_off|starting|no_lock"})
-      )
-  # Part of the status that dashboards show: events that page. Their timestamps show them after one scrape, while increase() needs two.
-  - record: resource:redis_lock_verdict_of_events:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # overlap
-        550 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overlap"}[15m]) > time() - 900)
-        # split_brain
-        or 540 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="split_brain"}[15m]) > time() - 900)
-        # duplicate
-        or 530 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="duplicate"}[15m]) > time() - 900)
-        # lost
-        or 520 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover|overrun"}[15m]) > time() - 900)
-        # fence_regression
-        or 510 * group by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="fence_regression"}[15m]) > time() - 900)
-      )
-  # Part of the status that dashboards show: counters of lost locks and other damage, also from exporters that have since stopped.
-  - record: resource:redis_lock_verdict_of_damage:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # overlap
-        550 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_overlaps_total[15m]) > 0)
-        # split_brain
-        or 540 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0)
-        # duplicate
-        or 530 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0)
-        # lost
-        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by!="max_hold"}[15m]) > 0)
-        # lost
-        or 520 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_release_not_owned_total[15m]) > 0)
-        # fence_regression
-        or 510 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_fence_regressions_total[15m]) > 0)
-      )
-  # Part of the status that dashboards show: counters of lesser problems. `stuck` is ignored for leaders, and the others for scheduled jobs.
-  - record: resource:redis_lock_verdict_of_warnings:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # stuck
-        470 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]) > 0)
-      )
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[15m])
-      or max by (cluster, namespace, job, store, resource) (
-        # likely_split_brain
-        370 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0)
-        # abandoned
-        or 355 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_abandoned_total[15m]) > 0)
-        # zombie_renewal
-        or 350 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_zombie_renewals_total[15m]) > 0)
-        # missing_events
-        or 345 * group by (cluster, namespace, job, store, resource) (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0
-          or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0
-          or increase(redis_lock_exporter_events_rejected_total[15m]) > 0)
-      )
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-  # Part of the status that dashboards show: saturated keys, and problems that show only in the sum over all sidecars.
-  - record: resource:redis_lock_verdict_of_sums:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # saturated
-        425 * group by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_advice:level == 6
-          unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"})
-      )
-      or max by (cluster, namespace, job, store, resource) (
-        # failing_calls
-        420 * group by (cluster, namespace, job, store, resource) (max_over_time(resource:redis_lock_reported_failures:max_ratio5m[10m]) > 0.5)
-        # near_lease
-        or 210 * group by (cluster, namespace, job, store, resource) (sum by (cluster, namespace, job, store, resource) (
-            delta(redis_lock_lease_peak_use_ratio_count[15m])
-            - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
-          ) > (1 - 0.99) * sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m]))
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m]))
-      )
-      and on (cluster, namespace, job, store, resource) resource:redis_lock_split_over_sidecars:group
-  # Part of the status that dashboards show: "No loss seen" as the starting point where sidecars disagree. The rule that sums the sidecars can raise it.
-  - record: resource:redis_lock_verdict_of_overruled:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # safe_since_start
-        110 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_source_info{source="client"}[1m] offset 14m))
-        # safe
-        or 100 * group by (cluster, namespace, job, store, resource) (resource:redis_lock_verdict_overruled:group)
-      )
-  # Part of the status that dashboards show: firing pages about the state of a resource, open tickets, and exporters that are down or gone.
-  - record: resource:redis_lock_verdict_of_monitoring:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        # paging
-        400 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.*",alertstate="firing",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry"})
-        # exporter_down
-        or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or redis_lock_verdict and on (cluster, namespace, job) job:redis_lock_exporter_down:group)
-        # not_read
-        or 380 * group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info)
-        # saturation_ticket
-        or 208 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockHotLockSaturated",alertstate="firing"})
-        # failure_ticket
-        or 206 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"})
-        # lease_ticket
-        or 204 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"})
-        # other_ticket
-        or 202 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname=~"RedisLock.+",alertstate="firing",page="false",severity!="info"})
-      )
-  # The verdict of each resource. Each reason has a number, and the highest is the most urgent.
+  # The verdict of each resource: its most urgent reason.
   - record: resource:redis_lock_verdict:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        label_replace(resource:redis_lock_verdict_of_exporters:max, "part", "0", "", "")
-        or label_replace(resource:redis_lock_verdict_of_events:max, "part", "1", "", "")
-        or label_replace(resource:redis_lock_verdict_of_damage:max, "part", "2", "", "")
-        or label_replace(resource:redis_lock_verdict_of_warnings:max, "part", "3", "", "")
-        or label_replace(resource:redis_lock_verdict_of_sums:max, "part", "4", "", "")
-        or label_replace(resource:redis_lock_verdict_of_overruled:max, "part", "5", "", "")
-        or label_replace(resource:redis_lock_verdict_of_monitoring:max, "part", "6", "", "")
+        resource_reason:redis_lock_verdict:max or resource_alertname:redis_lock_verdict:max or resource:redis_lock_verdict_of_figures:max
+        or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group) # exporter_down
+        or 380 * last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info # not_read
+        or last_over_time(redis_lock_verdict{reason=~"likely_split_brain|abandoned|zombie_renewal|missing_events"}[15m]) unless redis_lock_verdict offset 15m # doubts of pods that are gone
+        or 210 * resource:redis_lock_near_lease:over_sidecars # near_lease
       )
   # The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.
   - record: resource:redis_lock_status:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         resource:redis_lock_verdict:max > 373
-        or max by (cluster, namespace, job, store, resource) (
-          # failure_warning
-          373 * group by (cluster, namespace, job, store, resource) (ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"}
-            and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0)
-        )
-        or max by (cluster, namespace, job, store, resource) (
-          # lease_warning
-          372 * group by (cluster, namespace, job, store, resource) (redis_lock_verdict{reason="near_lease"} unless on (cluster, namespace, job, store, resource) resource:redis_lock_verdict_overruled:group
-            or resource:redis_lock_verdict_of_sums:max == 210)
-        )
-        unless on (cluster, namespace, job, store, resource) redis_lock_verdict{reason="no_expiry"}
+        or 373 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0 # failure_warning
+        or 372 * sgn(resource_reason:redis_lock_verdict:max{reason="near_lease"} or resource:redis_lock_near_lease:over_sidecars) unless on (cluster, namespace, job, store, resource) resource_reason:redis_lock_verdict:max{reason="no_expiry"} # lease_warning
         or resource:redis_lock_verdict:max
       )
 - name: redis-lock-report

@@ -59,7 +59,9 @@ export class AlertmanagerModel {
   #before: readonly Labels[] = [];
 
   constructor(config: string) {
-    this.#config = parse(config);
+    const { route, ...rest } = parse(config);
+    const defaults = { group_by: [], group_wait: '30s', group_interval: '5m', repeat_interval: '4h' };
+    this.#config = { inhibit_rules: [], ...rest, route: { ...defaults, ...route } };
   }
 
   isMuted(alert: Labels, { firing, silences }: AlertState): boolean {

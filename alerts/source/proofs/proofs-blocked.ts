@@ -206,22 +206,6 @@ const REFUSING_PROOFS: readonly Proof[] = [
     },
     silent: { 'it ends within three minutes': [full(() => 0, ONSET + 3), UP, policyLine({})] },
   },
-  {
-    ...REFUSING,
-    alert: 'RedisWasDown',
-    variant: 'refusing',
-    why: 'It follows the page about refusals, and goes on for 25 minutes after them.',
-    lines: [full(RISING), policyLine({})],
-    notYet: ONSET + 3,
-    firesAt: ONSET + 5,
-    stillAt: END + 25,
-    goneAt: END + 28,
-    labels: { severity: 'info', page: 'false', subject: 'redis', signal: 'state' },
-    says: 'Redis could not be read, or refused every lock, for minutes, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts.',
-    silent: {
-      'Redis still grants a lock now and then, so nobody was paged': [full(() => 119), UP, policyLine({})],
-    },
-  },
 ];
 
 /** Alerts on work that hangs behind a lock. */

@@ -42,16 +42,6 @@ export const IS_GAUGE = { traffic: 'it depends on a state, not on traffic' };
 export const REDIS_PROOFS: readonly Proof[] = [
   redisDown(),
   {
-    ...redisDown(),
-    alert: 'RedisWasDown',
-    lookedUp: {},
-    why: 'As RedisDown, but it goes on for 25 minutes after the first good sample in minute 85.',
-    stillAt: 108,
-    goneAt: 111,
-    labels: { severity: 'info', page: 'false', signal: 'state', subject: 'redis' },
-    says: 'Redis could not be read, or refused every lock, for minutes, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts.',
-  },
-  {
     alert: 'SampleStale',
     why: 'The last good sample was taken in minute 70; it is too old from minute 76 on, for 5 minutes.',
     lines: [gauge('redis_lock_sample_timestamp_seconds', AT_STORE, (now) => Math.min(now, ONSET) * 60)],

@@ -30,7 +30,7 @@ export function mutes(
   return equal && rule.source_matchers.every(fits(source)) && rule.target_matchers.every(fits(target));
 }
 
-const SHIPPED: readonly Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules;
+const SHIPPED: readonly Inhibition[] = parse(readAlertsFile('alertmanager.yml')).inhibit_rules ?? [];
 
 /** Whether one firing alert mutes another. The rules default to the shipped ones. */
 export function inhibits(

@@ -12,11 +12,11 @@ groups:
       or time() * group without (detected_by, certain, absorbed) (
         label_replace(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0, "kind", "lost", "", "")
         or label_replace(increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0, "kind", "failover", "", "")
-        or label_replace(increase(redis_lock_overruns_total[15m]) > 0, "kind", "overrun", "", "")
-        or label_replace(increase(redis_lock_overlaps_total[15m]) > 0, "kind", "overlap", "", "")
-        or label_replace(increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0, "kind", "split_brain", "", "")
-        or label_replace(increase(redis_lock_fence_regressions_total[15m]) > 0, "kind", "fence_regression", "", "")
-        or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0, "kind", "duplicate", "", "")
+        or label_replace(redis_lock_overruns_total > redis_lock_overruns_total offset 15m, "kind", "overrun", "", "")
+        or label_replace(redis_lock_overlaps_total > redis_lock_overlaps_total offset 15m, "kind", "overlap", "", "")
+        or label_replace(redis_lock_split_brains_total{certain="true"} > redis_lock_split_brains_total offset 15m, "kind", "split_brain", "", "")
+        or label_replace(redis_lock_fence_regressions_total > redis_lock_fence_regressions_total offset 15m, "kind", "fence_regression", "", "")
+        or label_replace(redis_lock_duplicate_executions_total{absorbed="false"} > redis_lock_duplicate_executions_total offset 15m, "kind", "duplicate", "", "")
       )
   # Time of the last recent event of each kind in each resource, over all exporters.
   - record: resource_kind:redis_lock_event:recent
@@ -41,7 +41,7 @@ groups:
   # Resources with an overrun: a configured or discovered mutex expired, and the exporter infers that its holder was alive.
   - record: resource:redis_lock_overrun:recent
     expr: |-
-      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or increase(redis_lock_overruns_total[15m]) > 0) > 0
+      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or redis_lock_overruns_total > redis_lock_overruns_total offset 15m) > 0
       and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
   # For the annotation seen_by: the exporters and applications to which an event was reported.
@@ -63,47 +63,42 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Resources with the setting page: false. The alerts that read this rule do not page for them.
-  - record: resource:redis_lock_no_page:for_events
-    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_events
+  # Every resource and store. One that any exporter gives page: false has that label.
+  - record: resource:redis_lock_page:info
     expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          instance_kind:redis_lock_event:recent
+      group by (cluster, namespace, job, store, resource, page) (
+        last_over_time(redis_lock_resource_info{page="false"}[30m])
+        or on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (
+          last_over_time(redis_lock_resource_info[30m])
+          or last_over_time(redis_lock_store_info[30m])
+          or redis_lock_up
+          or redis_lock_acquire_total
         )
       )
-  # The team of each store that this group may alert on. The label is missing where there is none.
-  - record: store:redis_lock_team:for_events
+  # Adds the team, where there is one. Every alert joins this series. A resource that only an application knows has no team, and pages.
+  - record: resource:redis_lock_owner:info
     expr: |-
-      group by (cluster, namespace, job, store, team) (
-        label_replace(
-          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
+      label_replace(
+        resource:redis_lock_page:info * on (cluster, namespace, job, store, resource) group_left (team) topk by (cluster, namespace, job, store, resource) (1, label_replace(
+          (redis_lock_resource_info{team!=""} or redis_lock_store_info{team!=""})
+          or on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{team!=""}[30m]) or last_over_time(redis_lock_store_info{team!=""}[30m])),
           "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store) (
-          instance_kind:redis_lock_event:recent
-        )
+        ))
+        or on (cluster, namespace, job, store, resource) resource:redis_lock_page:info
+        or on (cluster, namespace, job, store, resource) group without (kind) (resource_kind:redis_lock_event:recent)
+        or on (cluster, namespace, job, store, resource) group without (kind, resource) (resource_kind:redis_lock_event:recent),
+        "page", "true", "page", ""
       )
   - alert: RedisLockOverlap
     expr: |-
-      (
-        max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
-        unless resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 25m
+      (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+    keep_firing_for: 20m
     labels:
       severity: critical
-      page: "true"
       subject: ownership
       signal: event
-    annotations: &RedisLockOverlap
+    annotations:
       summary: "Two holders of one Redis lock: mutual exclusion was violated"
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run:
@@ -111,13 +106,13 @@ groups:
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='overlap',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: &ofResource redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: &findings_url https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockOverlap.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: &dashboard_url https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
   - alert: RedisLockSplitBrain
     expr: |-
       (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -132,52 +127,75 @@ groups:
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='split_brain',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: &ofStore redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: &findings_url1 https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockSplitBrain.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: &dashboard_url1 https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+  - alert: RedisLockOverrun
+    expr: |-
+      (
+        resource:redis_lock_overrun:recent > 0
+        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+    keep_firing_for: 20m
+    labels:
+      severity: critical
+      subject: foreign
+      signal: event
+    annotations:
+      summary: A Redis lock was lost while its work went on
+      description: |-
+        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
+        {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
+        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      library: &library "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      command: *ofResource
+      findings_url: *findings_url
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
+      dashboard_url: *dashboard_url
   - alert: RedisLockLost
     expr: |-
       (
         resource:redis_lock_lost:recent > 0
         unless ignoring (time_slot) resource:redis_lock_lost_in_incident:recent
-        unless resource:redis_lock_no_page:for_events
+        unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
-      page: "true"
       subject: ownership
       signal: event
       after_incident: "false"
-    annotations: &RedisLockLost
+    annotations:
       summary: A Redis lock was lost while its work went on
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: &library "{{ range query (printf \"topk(1, redis_lock_resource_library_info{library!='redis-lock-exporter',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label \"library\" . }}{{ end }}"
+      library: *library
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockLost
     expr: |-
       (
         resource:redis_lock_lost_in_incident:recent > 0
         and ignoring (time_slot) resource:redis_lock_lost:recent
-        unless ignoring (time_slot) resource:redis_lock_no_page:for_events
+        unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
       )
-      * ignoring (team, time_slot) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
-      page: "true"
       subject: ownership
       signal: event
       after_incident: "true"
-    annotations: &RedisLockLost1
+    annotations:
       summary: A Redis lock was lost while its work went on
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost while its holder could not use Redis, or around a restart, failover or flush. Check what its holder wrote afterwards. If only one pod is affected, check its network. Run:
@@ -187,16 +205,16 @@ groups:
       command: *ofStore
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}&incident
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockFailover
     expr: |-
       (
         count without (resource, kind) (
           resource_kind:redis_lock_event:recent{kind="failover"}
-          unless ignoring (kind) resource:redis_lock_no_page:for_events
+          unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
         ) > 0
       )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -214,17 +232,17 @@ groups:
       command: *ofStore
       findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}&incident
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockMassLost
     expr: |-
       (
         count without (resource) (
           resource:redis_lock_loss_time:recent
           >= ignoring (resource) group_left () max without (resource) (resource:redis_lock_loss_time:recent) - 300
-          unless resource:redis_lock_no_page:for_events
+          unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
         ) >= 5
       )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 30m
     labels:
       severity: critical
@@ -240,23 +258,46 @@ groups:
       resources: '{{ range $i, $_ := query (printf "group by (resource) (resource:redis_lock_loss_time:recent{cluster=%q,namespace=%q,job=%q,store=%q})" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "resource" }}{{ if $i }}, {{ end }}{{ label "resource" . }}{{ end }}'
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='lost',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-  - alert: RedisLockFenceRegression
+      dashboard_url: *dashboard_url1
+  - alert: RedisLockFailover
     expr: |-
       (
-        max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
-        unless resource:redis_lock_no_page:for_events
+        count without (resource, kind) (
+          resource_kind:redis_lock_event:recent{kind="failover"}
+          and on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
+        ) > 0
+        unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+    keep_firing_for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations:
+      summary: A Redis failover lost locks that were held
+      description: |-
+        Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
+        {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
+        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: *findings_url1
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+      dashboard_url: *dashboard_url1
+  - alert: RedisLockFenceRegression
+    expr: |-
+      (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
-      page: "true"
       subject: fencing
       signal: event
-    annotations: &RedisLockFenceRegression
+    annotations:
       summary: Fencing tokens of a Redis lock went backwards
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run:
@@ -264,23 +305,22 @@ groups:
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='fence_regression',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRegression.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockDuplicateExecution
     expr: |-
       (
         max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
-        unless resource:redis_lock_no_page:for_events
+        unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 20m
     labels:
       severity: critical
-      page: "true"
       subject: fencing
       signal: event
-    annotations: &RedisLockDuplicateExecution
+    annotations:
       summary: A business action under a Redis lock ran twice
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: an action ran twice and nothing made the second one harmless. Reconcile the data now. Run:
@@ -288,34 +328,9 @@ groups:
         {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (instance:redis_lock_reporter:recent{kind='duplicate',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockDuplicateExecution.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockOverrun
-    expr: |-
-      (
-        resource:redis_lock_overrun:recent > 0
-        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
-        unless resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 40m
-    labels:
-      severity: critical
-      page: "true"
-      subject: foreign
-      signal: event
-    annotations: &RedisLockOverrun
-      summary: A Redis lock was lost while its work went on
-      description: |-
-        Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
-        {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
-        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) "__other__" }} --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'{{ end }}{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      library: *library
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockLost.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Pages for expired locks, in resources where the exporter cannot see whether the holder was still working.
 - name: redis-lock-alerts-expiries
   interval: 5s
@@ -337,43 +352,28 @@ groups:
         # Also resources whose lock clients report to another exporter, because that exporter pages for their losses.
         or (max_over_time(redis_lock_resource_info[2m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_source_info{source="client"}[2m]) unless on (cluster, namespace, job, store, resource, instance) max_over_time(redis_lock_resource_source_info{source="client"}[2m]))
       )
-  # Resources with the setting page: false. The alerts that read this rule do not page for them.
-  - record: resource:redis_lock_no_page:for_expiries
-    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_expiries
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_expired:max_increase15m
-        )
-      )
   - alert: RedisLockLocksExpired
     expr: |-
       (
         resource:redis_lock_expired:max_increase15m > 2.5
         unless last_over_time(resource:redis_lock_shows_late_holders:group[30m])
-        unless resource:redis_lock_no_page:for_expiries
+        unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+    for: 5s
     keep_firing_for: 15m
     labels:
       severity: critical
-      page: "true"
       subject: foreign
       signal: event
-    annotations: &RedisLockLocksExpired
+    annotations:
       summary: Redis locks expired instead of being released
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: several locks ended at their expiry. Their holders were killed, or worked on without the lock. Check whether they are alive. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       library: *library
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Alerts about a Redis that is down, or refuses writes or logins.
 - name: redis-lock-alerts-redis
   interval: 30s
@@ -383,13 +383,6 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m]))
       and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{page="true"}[30m])
-  # Exists while Redis refuses writes, also if it still grants some locks.
-  - record: store_reason:redis_lock_refusing_seconds:max
-    expr: |-
-      max by (cluster, namespace, job, store, reason) (
-        redis_lock_refusing_seconds
-        or (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-      )
   # 0 if Redis has refused the login or the commands of an exporter within 2m.
   - record: store:redis_lock_accepted:max2m
     expr: max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m]))
@@ -398,25 +391,10 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store) (max_over_time(redis_lock_up[2m]))
       unless on (cluster, namespace, job, store) store:redis_lock_accepted:max2m == 0
-  # The team of each store that this group may alert on. The label is missing where there is none.
-  - record: store:redis_lock_team:for_redis
-    expr: |-
-      group by (cluster, namespace, job, store, team) (
-        label_replace(
-          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store) (
-          store_reason:redis_lock_refusing_seconds:max2m
-          or store_reason:redis_lock_refusing_seconds:max
-          or store:redis_lock_up:max2m
-          or store:redis_lock_accepted:max2m
-        )
-      )
   - alert: RedisLockRedisRefusing
     expr: |-
       (store_reason:redis_lock_refusing_seconds:max2m >= 120)
-      * ignoring (team, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5s
     keep_firing_for: 3m
     labels:
@@ -428,16 +406,20 @@ groups:
       summary: Redis refuses locks
       description: "Store {{ $labels.store }}: for {{ $value | humanizeDuration }}, Redis has refused writes ({{ $labels.reason }}) and granted no lock. Remove that cause in Redis."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
+  # Exists while Redis refuses writes, also if it still grants some locks.
   - alert: RedisLockRedisRefusing
     expr: |-
       (
-        store_reason:redis_lock_refusing_seconds:max >= 0
-        unless store_reason:redis_lock_refusing_seconds:max2m >= 120
+        max by (cluster, namespace, job, store, reason) (
+          redis_lock_refusing_seconds
+          or (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+        ) >= 0
+        unless on (cluster, namespace, job, store, reason) store_reason:redis_lock_refusing_seconds:max2m >= 120
       )
-      * ignoring (team, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 3m
     keep_firing_for: 3m
     labels:
@@ -449,13 +431,13 @@ groups:
       summary: Redis refuses locks
       description: "Store {{ $labels.store }}: Redis refuses writes ({{ $labels.reason }}), so calls for a lock fail. Remove that cause in Redis."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockRedisDown
     expr: |-
       (store:redis_lock_up:max2m == 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 2m
     labels:
       severity: critical
@@ -467,34 +449,13 @@ groups:
       description: "Store {{ $labels.store }}: no sample succeeded for 4m or longer: callers very likely get no locks, and held ones cannot be extended. Check Redis, and the network to it."
       reasons: '{{ range $i, $_ := query (printf "group by (reason) (redis_lock_up{cluster=%q,namespace=%q,job=%q,store=%q} == 0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ label "reason" . }}{{ end }}'
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisDown.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-  - alert: RedisLockRedisWasDown
-    expr: |-
-      (
-        store:redis_lock_up:max2m == 0
-        or max without (reason) (store_reason:redis_lock_refusing_seconds:max2m) >= 120
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
-    for: 2m
-    keep_firing_for: 25m
-    labels:
-      severity: info
-      page: "false"
-      subject: redis
-      signal: state
-    annotations:
-      summary: "Redis was down a moment ago: alerts on what that left behind are muted"
-      description: "Store {{ $labels.store }}: Redis could not be read, or refused every lock, for minutes, now or within the last 25m. Calls that failed meanwhile are still in the windows of other alerts. There is nothing to do."
-      command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisWasDown.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockExporterRefused
     expr: |-
       (store:redis_lock_accepted:max2m == 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_redis)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     labels:
       severity: warning
@@ -506,9 +467,9 @@ groups:
       description: "Store {{ $labels.store }}: Redis is running, but refuses an exporter. That exporter cannot read the locks, so silence does not mean that they are safe. Check its password and ACL permissions."
       reasons: "{{ range $i, $_ := query (printf \"group by (reason) (max_over_time(redis_lock_up{reason=~'no_auth|no_permission',cluster=%q,namespace=%q,job=%q,store=%q}[2m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterRefused.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
 # Locks that keep failing, or block their callers.
 - name: redis-lock-alerts-states
   interval: 30s
@@ -549,102 +510,57 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_keys_without_expiry[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry="required"}[30m])
-  # Resources with the setting page: false. The alerts that read this rule do not page for them.
-  - record: resource:redis_lock_no_page:for_states
-    expr: group by (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_states
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_acquire_failures:max_ratio5m
-          or resource_reason:redis_lock_troubled_keys:max
-          or resource:redis_lock_hold_lease_ratio:p99_5m
-          or resource:redis_lock_required_expiry_missing:max2m
-        )
-      )
   - alert: RedisLockAcquireFailing
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
         unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
-        unless resource:redis_lock_no_page:for_states
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",severity="critical"}
+        )
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     keep_firing_for: 5m
     labels:
       severity: critical
-      page: "true"
       subject: acquire
       signal: state
-    annotations: &RedisLockAcquireFailing
+    annotations:
       summary: Most calls to acquire a Redis lock fail
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 5m timed out, failed or had an unknown outcome. Contended tries are not among them. Look for a hanging holder, a hot lock or a slow Redis."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockAcquireFailing
-    expr: |-
-      (
-        resource:redis_lock_acquire_failures:max_ratio5m > 0.5
-        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
-        and resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
-    for: 5m
-    keep_firing_for: 5m
-    labels:
-      severity: critical
-      page: "false"
-      subject: acquire
-      signal: state
-    annotations: *RedisLockAcquireFailing
+      dashboard_url: *dashboard_url
   - alert: RedisLockDeadlock
     expr: |-
-      (
-        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0
-        unless resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1m
     keep_firing_for: 3m
     labels:
       severity: critical
-      page: "true"
       subject: renewal
       signal: state
-    annotations: &RedisLockDeadlock
+    annotations:
       summary: Threads are in a deadlock over Redis locks
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: each thread of a cycle holds one lock and waits for the next, so none of them goes on. `redis-lock-exporter findings` names the keys and the threads. Restart one of their processes."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockDeadlock.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockDeadlock
-    expr: |-
-      (
-        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0
-        and resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
-    for: 1m
-    keep_firing_for: 3m
-    labels:
-      severity: critical
-      page: "false"
-      subject: renewal
-      signal: state
-    annotations: *RedisLockDeadlock
+      dashboard_url: *dashboard_url
   - alert: RedisLockAcquireFailing
     expr: |-
-      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      (
+        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",sign="dead_waiters"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -657,13 +573,19 @@ groups:
       summary: Most calls to acquire a Redis lock fail
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a fair lock is free, but nobody gets it until the dead waiters in its queue have timed out. Wait for that, or clear the queue as the runbook says."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailing.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockLocksExpired
     expr: |-
-      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="wrong_token"}) > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      (
+        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="wrong_token"}) > 0
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLocksExpired",alertstate="firing",sign="wrong_token"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -676,86 +598,73 @@ groups:
       summary: Redis locks expired instead of being released
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: unlocks return 0 because their token does not match, so locks stay until they expire. No lock was lost. Fix the token that the application unlocks with."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockHoldBeyondLease
     expr: |-
-      (
-        resource:redis_lock_hold_lease_ratio:p99_5m > 1.001
-        unless resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      (resource:redis_lock_hold_lease_ratio:p99_5m > 1.001)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     keep_firing_for: 10m
     labels:
       severity: critical
-      page: "true"
       subject: lease
       signal: state
-    annotations: &RedisLockHoldBeyondLease
+    annotations:
       summary: Work under a Redis lock outlives its lease, again and again
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of hold time is {{ $value | humanizePercentage }} of the lease (locks without watchdog): the end of the work is not protected. Raise the lease, or renew the lock."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldBeyondLease.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockHoldBeyondLease
-    expr: |-
-      (
-        resource:redis_lock_hold_lease_ratio:p99_5m > 1.001
-        and resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
-    for: 5m
-    keep_firing_for: 10m
-    labels:
-      severity: critical
-      page: "false"
-      subject: lease
-      signal: state
-    annotations: *RedisLockHoldBeyondLease
+      dashboard_url: *dashboard_url
   - alert: RedisLockWithoutExpiry
     expr: |-
-      (
-        resource:redis_lock_required_expiry_missing:max2m > 0
-        unless resource:redis_lock_no_page:for_states
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      (resource:redis_lock_required_expiry_missing:max2m > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     labels:
       severity: critical
-      page: "true"
       subject: expiry
       signal: state
-    annotations: &RedisLockWithoutExpiry
+    annotations:
       summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
       description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a key has no expiry, and the policy of this resource requires one. Such keys: {{ $value | printf "%.0f" }}. Fix the code that sets the key.'
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
+  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - alert: RedisLockWithoutExpiry
     expr: |-
       (
-        resource:redis_lock_required_expiry_missing:max2m > 0
-        and resource:redis_lock_no_page:for_states
+        (
+          max by (cluster, namespace, job, store, resource) (
+            max_over_time(redis_lock_reporting_keys_without_expiry[2m])
+            or max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])
+            and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
+          )
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
+        ) > 0
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_states)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     labels:
-      severity: critical
+      severity: warning
       page: "false"
       subject: expiry
       signal: state
-    annotations: *RedisLockWithoutExpiry
+    annotations:
+      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}. Give it a lease.'
+      command: *ofResource
+      findings_url: *findings_url
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+      dashboard_url: *dashboard_url
 # Tickets about holds that ended badly.
 - name: redis-lock-alerts-holders
   interval: 30s
   rules:
-  # Locks that were probably lost in the last 15m, in the resource with the most.
-  - record: store:redis_lock_likely_lost:max_increase15m
-    expr: max by (cluster, namespace, job, store) (increase(redis_lock_likely_lost_total[15m]))
   # Releases that found their lock gone in the last 15m.
   - record: resource_cause:redis_lock_release_not_owned:increase15m
     expr: sum by (cluster, namespace, job, store, resource, cause) (increase(redis_lock_release_not_owned_total[15m]))
@@ -784,39 +693,15 @@ groups:
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|unknown"}[30m])
       unless on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_holders
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource_cause:redis_lock_release_not_owned:increase15m
-          or resource:redis_lock_ghost_holders:increase15m
-          or resource:redis_lock_taken_over:increase15m
-          or resource:redis_lock_fence_rejections:increase15m
-          or resource:redis_lock_expired:max_ratio1h
-        )
-      )
-  # The team of each store that this group may alert on. The label is missing where there is none.
-  - record: store:redis_lock_team:for_holders
-    expr: |-
-      group by (cluster, namespace, job, store, team) (
-        label_replace(
-          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store) (
-          store:redis_lock_likely_lost:max_increase15m
-          or resource:redis_lock_expired:max_increase15m
-        )
-      )
+  # Locks that were probably lost in the last 15m, in the resource with the most.
   - alert: RedisLockLikelyLost
     expr: |-
-      (store:redis_lock_likely_lost:max_increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_holders)
+      (
+        max by (cluster, namespace, job, store) (increase(redis_lock_likely_lost_total[15m])) > 0
+        unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+    for: 5s
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -827,13 +712,13 @@ groups:
       summary: Redis locks were probably lost
       description: "Store {{ $labels.store }}: locks probably ended while their holders were still at work, but there is no proof. The findings name the locks, their holders and the cause. Check what those holders wrote. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLikelyLost.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockReleaseNotOwned
     expr: |-
       (resource_cause:redis_lock_release_not_owned:increase15m > 0)
-      * ignoring (team, cause) group_left (team) topk without (team) (1, resource:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -846,13 +731,13 @@ groups:
       library: *library
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (increase(redis_lock_release_not_owned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m]) > 0 unless on (instance, store, resource) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~'client|application'}))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockReleaseNotOwned.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockGhostHolder
     expr: |-
       (resource:redis_lock_ghost_holders:increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -864,13 +749,13 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Stop that work if you can. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (increase(redis_lock_ghost_holders_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m]) > 0 unless on (instance, store, resource) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~'client|application'}))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockGhostHolder.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockAbandonedTakenOver
     expr: |-
       (resource:redis_lock_taken_over:increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -882,13 +767,13 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (increase(redis_lock_abandoned_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m]) > 0 unless on (instance, store, resource) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~'client|application'}))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAbandonedTakenOver.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockFenceRejections
     expr: |-
       (resource:redis_lock_fence_rejections:increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -900,16 +785,16 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a write was refused because a later fencing token had been seen. The data is safe; the lock in front of it is not. Find out why the holder was late. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       seen_by: "{{ range $i, $_ := query (printf \"group by (instance, role, pod) (increase(redis_lock_fence_rejections_total{cluster=%q,namespace=%q,job=%q,store=%q,resource=%q}[15m]) > 0 unless on (instance, store, resource) (redis_lock_resource_source_info unless ignoring (source) redis_lock_resource_source_info{source=~'client|application'}))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) | sortByLabel \"instance\" }}{{ if lt $i 10 }}{{ if $i }}, {{ end }}{{ or .Labels.role \"exporter\" }} {{ label \"instance\" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}{{ else if eq $i 10 }} and more{{ end }}{{ end }}"
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockForeignExpired
     expr: |-
       (
         resource:redis_lock_expired:max_ratio1h > 0.05
         unless resource:redis_lock_alerted_losses:increase60m
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 15m
     labels:
       severity: warning
@@ -920,9 +805,9 @@ groups:
       summary: Many Redis locks end at their expiry, not by a release
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock. Compare the hold times with the lease."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockLocksExpired
     expr: |-
       (
@@ -933,7 +818,7 @@ groups:
           unless resource:redis_lock_overrun:recent
         ) > 0
       )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_holders)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1m
     keep_firing_for: 15m
     labels:
@@ -946,9 +831,9 @@ groups:
       description: "Store {{ $labels.store }}: several locks ended at their expiry, with no sign of a live holder. That is normal if their processes were killed, as in a deploy. Otherwise, check the holders. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
       resources: '{{ range $i, $_ := query (printf "group by (resource) (resource:redis_lock_expired:max_increase15m{cluster=%q,namespace=%q,job=%q,store=%q} > 2.5)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "resource" }}{{ if $i }}, {{ end }}{{ label "resource" . }}{{ end }}'
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
 # Tickets about leases that are nearly used up.
 - name: redis-lock-alerts-leases
   interval: 30s
@@ -1022,40 +907,22 @@ groups:
     expr: |-
       resource:redis_lock_last_hold_lease_ratio:max <= 1.001
       and min_over_time(resource:redis_lock_last_hold_lease_ratio:max[25h] offset 30m) <= 1.001
-  # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
-  - record: resource:redis_lock_last_hold_lease_ratio:open
-    expr: |-
-      resource:redis_lock_last_hold_lease_ratio:max
-      or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
-  # The team of each resource whose ticket may outlast its exporters.
-  - record: resource:redis_lock_team:kept_for_leases
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        and on (cluster, namespace, job, store, resource) (resource:redis_lock_lease_used:repeated or resource:redis_lock_last_hold_lease_ratio:max)
-      )
-  # The team of each resource that this group may alert on. The label is missing where there is none.
+  # The team for tickets that outlast the exporters of their resource.
   - record: resource:redis_lock_team:for_leases
     expr: |-
       group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_team:kept_for_leases[1530m])
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_lease_used:open
-          or resource:redis_lock_lease_peak_use_ratio:p99_15m
-          or resource:redis_lock_last_hold_lease_ratio:open
-        )
+        resource:redis_lock_owner:info or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_owner:info[25h:5m])
       )
   - alert: RedisLockHoldNearLease
     expr: |-
-      (resource:redis_lock_lease_used:open > 0.8)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      (
+        resource:redis_lock_lease_used:open > 0.8
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_team:for_leases)
     for: 15m
     labels:
       severity: warning
@@ -1067,14 +934,14 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the slowest 1 % of the holds use {{ $value | humanizePercentage }} of their lease before the release or the next renewal: one pause and the lock is lost. This ticket stays open until a later P99 shows the cure, or for a day if the lock is too quiet for one. Raise the lease. If the lock has a watchdog, look for a blocked process or a slow Redis."
       command: &ofResource1 redis-lock-exporter report --prometheus=URL --days=2 --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}' --resource='{{ reReplaceAll "'" "'\\''" (or $labels.resource ``) }}'
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHoldNearLease.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockLeaseNearlyUsedUp
     expr: |-
       (
         resource:redis_lock_lease_peak_use_ratio:p99_15m > 0.8
         unless resource:redis_lock_hold_lease_ratio:p99_15m > 0.8
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 15m
     labels:
       severity: warning
@@ -1085,13 +952,25 @@ groups:
       summary: Renewals of a Redis lock come nearly too late
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of the largest share of a lease used before it was extended is {{ $value | humanizePercentage }}; a healthy watchdog shows about 35%. Look for a blocked process or a slow Redis."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLeaseNearlyUsedUp.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
+  # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
   - alert: RedisLockLastHoldNearLease
     expr: |-
-      (resource:redis_lock_last_hold_lease_ratio:open > 0.8)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_leases)
+      (
+        (
+          resource:redis_lock_last_hold_lease_ratio:max
+          or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
+        ) > 0.8
+        unless on (cluster, namespace, job, store, resource) (
+          (resource:redis_lock_owner:info and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
+            or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|HoldNearLease)",alertstate="firing"})
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_team:for_leases)
+    for: 5s
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1104,7 +983,7 @@ groups:
       library: *library
       command: *ofResource1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLastHoldNearLease.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Tickets about locks that stay, and jobs that do not run.
 - name: redis-lock-alerts-schedules
   interval: 30s
@@ -1130,36 +1009,13 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m]))
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[30m])
-  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
-  - record: resource:redis_lock_expiry_missing:max2m
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        max_over_time(redis_lock_reporting_keys_without_expiry[2m])
-        or max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])
-        and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
-      )
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
   # Lock keys whose clients have stopped sending events.
   - record: resource:redis_lock_orphan_keys:sum_max2m
     expr: sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_orphan_keys[2m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_schedules
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_last_acquired_timestamp_seconds:remembered
-          or resource:redis_lock_expiry_missing:max2m
-          or resource:redis_lock_orphan_keys:sum_max2m
-        )
-      )
   - alert: RedisLockNotAcquired
     expr: |-
       (time() - resource:redis_lock_last_acquired_timestamp_seconds:remembered > 1.25 * resource:redis_lock_cron_interval_seconds:max)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     labels:
       severity: warning
@@ -1170,30 +1026,13 @@ groups:
       summary: A scheduled job has not taken its Redis lock within its interval
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: no grant for {{ $value | humanizeDuration }}, longer than the interval of its schedule: the job did not run, or ran without its lock. Check its scheduler."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotAcquired.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockWithoutExpiry
-    expr: |-
-      (resource:redis_lock_expiry_missing:max2m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
-    for: 5m
-    labels:
-      severity: warning
-      page: "false"
-      subject: expiry
-      signal: state
-    annotations:
-      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}. Give it a lease.'
-      command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockOrphanKeys
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_schedules)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1204,9 +1043,9 @@ groups:
       summary: Redis holds locks of clients that are gone
       description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: keys belong to clients that have fallen silent. Such keys: {{ $value | printf "%.0f" }}. Nobody will release them; each blocks its lock until it expires. Wait for that, or free them as the runbook says.'
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockOrphanKeys.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Tickets about renewals, and holds that do not end.
 - name: redis-lock-alerts-renewals
   interval: 30s
@@ -1215,12 +1054,6 @@ groups:
   - record: resource:redis_lock_max_hold_reached:increase15m
     expr: |-
       sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]))
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
-  - record: resource:redis_lock_renewals_per_hold:p99_15m
-    expr: |-
-      histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
-      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
   # Hanging locks at each exporter: held too long (except by leaders) or never released. While scrapes fail, the highest recent value is used.
   - record: instance:redis_lock_hanging_keys:sum
@@ -1242,11 +1075,6 @@ groups:
         or
         instance:redis_lock_hanging_keys:sum
       )
-  # Rise in the number of hanging locks within 3m, where some hung before. Leaders are left out.
-  - record: resource:redis_lock_hanging_keys:delta3m
-    expr: |-
-      resource:redis_lock_hanging_keys:sum - resource:redis_lock_hanging_keys:sum offset 3m
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
   # Renewals that failed in the last 15m, at the exporters that count renewals.
   - record: resource:redis_lock_failed_renewals:increase15m
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
@@ -1258,27 +1086,10 @@ groups:
   # Renewals of released locks in the last 5m.
   - record: resource:redis_lock_zombie_renewals:increase5m
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_zombie_renewals_total[5m]))
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_renewals
-    expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_max_hold_reached:increase15m
-          or resource:redis_lock_renewals_per_hold:p99_15m
-          or resource:redis_lock_hanging_keys:sum
-          or resource:redis_lock_hanging_keys:delta3m
-          or resource:redis_lock_failed_renewals:ratio15m
-          or resource:redis_lock_zombie_renewals:increase5m
-        )
-      )
   - alert: RedisLockWatchdogRunaway
     expr: |-
       (resource:redis_lock_max_hold_reached:increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1291,13 +1102,20 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a hold reached maxHoldMs, so its client stopped renewing the lock and aborted its signal. The work may still be running, and is unprotected once the key expires. Raise maxHoldMs if it needs that long. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'{{ if ne (or $labels.resource ``) \"__other__\" }} --resource='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.resource ``) }}'{{ end }}"
       library: *library
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
+  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
   - alert: RedisLockWatchdogRunaway
     expr: |-
-      (resource:redis_lock_renewals_per_hold:p99_15m > 100)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      (
+        (
+          histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
+          and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+        ) > 100
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1309,13 +1127,19 @@ groups:
       summary: A Redis lock is held far longer than usual
       description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the P99 of renewals per hold is {{ $value | printf "%.0f" }}. Find the work that takes so long.'
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockWatchdogRunaway
     expr: |-
-      (resource:redis_lock_hanging_keys:sum > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      (
+        resource:redis_lock_hanging_keys:sum > 0
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockWatchdogRunaway",alertstate="firing",sign="oldest_hold"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 2m
     keep_firing_for: 3m
     labels:
@@ -1328,13 +1152,23 @@ groups:
       summary: A Redis lock is held far longer than usual
       description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a holder hangs, was killed or never unlocked, so work that needs its lock waits or is dropped. `redis-lock-exporter findings` names key, holder and waiters. Such locks: {{ $value | printf "%.0f" }}. Check whether the holder is alive.'
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
+  # Rise in the number of hanging locks within 3m, where some hung before. Leaders are left out.
   - alert: RedisLockWatchdogRunaway
     expr: |-
-      (resource:redis_lock_hanging_keys:delta3m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      (
+        (
+          resource:redis_lock_hanging_keys:sum - resource:redis_lock_hanging_keys:sum offset 3m
+          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+        ) > 0
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockWatchdogRunaway",alertstate="firing",sign="further_hold"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1m
     labels:
       severity: warning
@@ -1346,13 +1180,13 @@ groups:
       summary: A Redis lock is held far longer than usual
       description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: one more lock hangs, beside those of the open ticket. `redis-lock-exporter findings` names them all. Further locks: {{ $value | printf "%.0f" }}. Check whether their holders are alive.'
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockRenewalFailures
     expr: |-
       (resource:redis_lock_failed_renewals:ratio15m > 0.05)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1363,13 +1197,13 @@ groups:
       summary: Many renewals of a Redis lock fail
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the renewals failed or found the lock gone; each one brings a live hold closer to its end. Check Redis, and the network to it."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRenewalFailures.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockZombieRenewal
     expr: |-
       (resource:redis_lock_zombie_renewals:increase5m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_renewals)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1380,9 +1214,9 @@ groups:
       summary: A Redis lock is renewed although its holder released it
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was renewed after its holder had released it or said goodbye. A watchdog is still running and blocks the lock forever. Restart its process."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockZombieRenewal.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Tickets about callers that fail or wait.
 - name: redis-lock-alerts-calls
   interval: 30s
@@ -1411,73 +1245,60 @@ groups:
       / ((sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_total[15m])) + sum by (cluster, namespace, job, store, resource) (rate(redis_lock_acquire_retries_total[15m]))) > 0)
       and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total[15m])) >= 20
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|try"}[30m])
-  # Attempts at each hot lock that lock clients report, over all exporters.
-  - record: resource_lock:redis_lock_hot_attempts:max2m
+  # Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.
+  - record: resource_lock:redis_lock_hot_busy_ratio:max2m
     expr: |-
-      max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_attempts
-      )[2m:30s])
-  # Hot locks whose refused callers do not wait: a call makes about one attempt, or none retries.
-  - record: resource_lock:redis_lock_hot_attempts:without_waiting
-    expr: |-
-      sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_attempts[15m]))
+      max_over_time(resource_lock:redis_lock_hot_busy_ratio:sum[2m]) and max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m])
+      unless max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
+      # Callers wait if they retry, and make more than about one attempt for each call.
+      and on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
+      unless on (cluster, namespace, job, store, resource, lock) sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_attempts[15m]))
       <= 1.25 * (
         sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_holds[15m]))
         + sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_gave_up_calls[15m]))
       )
-      or resource_lock:redis_lock_hot_attempts:max2m
-      unless on (cluster, namespace, job, store, resource) sum by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_retries_total[15m])) > 0
-  # Share of the time for which each saturated lock is held, if its callers wait. Leaders and scheduled jobs are left out.
-  - record: resource_lock:redis_lock_hot_busy_ratio:max2m
-    expr: |-
-      clamp_max(max_over_time(sum by (cluster, namespace, job, store, resource, lock) (
-        redis_lock_hot_busy_ratio and redis_lock_hot_attempts
-        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
-        or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () clamp_max(((
-          max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
-          and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
-          unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-        ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1)
-      )[2m:30s]), 1)
-      and on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:max2m
-      unless on (cluster, namespace, job, store, resource, lock) resource_lock:redis_lock_hot_attempts:without_waiting
-      unless on (cluster, namespace, job, store, resource, lock) max_over_time(resource_lock:redis_lock_hot_advice:level[2m]) < 6
-      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-  # Mean busy share of a lock's saturated minutes, if they were at least 24 of the last 30.
-  - record: resource_lock:redis_lock_hot_busy_ratio:saturated30m
-    expr: |-
-      avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
-      and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
   # Share of the attempts that go to the hottest lock. Needs at least 100 attempts at 5 locks. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_hot_attempts:max_share
     expr: |-
-      max by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_attempts:max2m)
-      / (sum by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_attempts:max2m) >= 100)
-      and count by (cluster, namespace, job, store, resource) (resource_lock:redis_lock_hot_attempts:max2m) >= 5
+      max by (cluster, namespace, job, store, resource) (max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m]))
+      / (sum by (cluster, namespace, job, store, resource) (max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m])) >= 100)
+      and count by (cluster, namespace, job, store, resource) (max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m])) >= 5
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-  # The team of each resource that this group may alert on. The label is missing where there is none.
-  - record: resource:redis_lock_team:for_calls
+  # Mean busy share of a lock's saturated minutes, if they were at least 24 of the last 30.
+  - alert: RedisLockHotLockSaturated
     expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        label_replace(
-          redis_lock_resource_info{team!=""} or on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_acquire_failures:max_ratio15m
-          or resource:redis_lock_acquire_wait_seconds:p99_15m
-          or resource:redis_lock_contended:ratio15m
-          or resource_lock:redis_lock_hot_busy_ratio:saturated30m
-          or resource:redis_lock_hot_attempts:max_share
-        )
+      (
+        (
+          avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
+          and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
+        ) > 0.8
       )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+    keep_firing_for: 30m
+    labels:
+      severity: warning
+      page: "false"
+      subject: hot
+      signal: state
+    annotations:
+      summary: One Redis lock is held nearly all the time
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} was held {{ $value | humanizePercentage }} of the time for most of half an hour. Waits grow without bound as this comes near 100%. Shorten its holds, or split it. If it is a batch whose callers are meant to queue, set kind: cron."
+      command: *ofResource1
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
+      dashboard_url: *dashboard_url
   - alert: RedisLockAcquireFailureRateHigh
     expr: |-
       (
         resource:redis_lock_acquire_failures:max_ratio15m > 0.2
         unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m) > 0.2)
+        unless on (cluster, namespace, job, store, resource) (
+          (resource:redis_lock_owner:info and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+            or ALERTS{alertname=~"RedisLock(AcquireFailing|HotLockSaturated)",alertstate="firing"})
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"}
+        )
       )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 20m
     keep_firing_for: 5m
     labels:
@@ -1490,11 +1311,11 @@ groups:
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the calls to acquire within 15m timed out, failed or had an unknown outcome. Calls that wait are counted apart from those that do not, and this is the higher share. Refused calls are not failures. Look for a hanging holder or a hot lock. If callers retry or stand by on purpose, set kind: try."
       command: *ofResource1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireFailureRateHigh.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockAcquireWaitHigh
     expr: |-
       (resource:redis_lock_acquire_wait_seconds:p99_15m > 5)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 15m
     labels:
       severity: warning
@@ -1505,13 +1326,13 @@ groups:
       summary: Callers wait long for a Redis lock
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: the slowest 1 % of the callers wait {{ $value | humanizeDuration }} or longer for the lock. Shorten the holds, or split the lock."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockAcquireWaitHigh.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockContentionHigh
     expr: |-
       (resource:redis_lock_contended:ratio15m > 0.5)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 30m
     labels:
       severity: info
@@ -1522,29 +1343,13 @@ groups:
       summary: A Redis lock is mostly found held
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the attempts found the lock held by another. Split the lock, or give it kind: try if that is intended."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockContentionHigh.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
-  - alert: RedisLockHotLockSaturated
-    expr: |-
-      (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0.8)
-      * ignoring (team, lock) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
-    keep_firing_for: 30m
-    labels:
-      severity: warning
-      page: "false"
-      subject: hot
-      signal: state
-    annotations:
-      summary: One Redis lock is held nearly all the time
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: lock {{ $labels.lock }} was held {{ $value | humanizePercentage }} of the time for most of half an hour. Waits grow without bound as this comes near 100%. Shorten its holds, or split it. If it is a batch whose callers are meant to queue, set kind: cron."
-      command: *ofResource1
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSaturated.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
   - alert: RedisLockHotLockSkew
     expr: |-
       (resource:redis_lock_hot_attempts:max_share > 0.6)
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_calls)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 30m
     labels:
       severity: info
@@ -1555,9 +1360,9 @@ groups:
       summary: One Redis lock draws most of the attempts
       description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: one lock draws {{ $value | humanizePercentage }} of the attempts at the hot locks of this resource. Its neighbours are idle; a finer key would spread the load. Split it before it is saturated."
       command: *ofResource
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}{{ if ne (or $labels.resource ``) "__other__" }}&resource={{ (or $labels.resource ``) | urlquery }}{{ end }}
+      findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockHotLockSkew.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-resource?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}&var-resource={{ (or $labels.resource ``) | urlquery }}
+      dashboard_url: *dashboard_url
 # Tickets about locks that are not fully monitored.
 - name: redis-lock-alerts-coverage
   interval: 30s
@@ -1573,54 +1378,10 @@ groups:
   # 1 if a sample within 2m did not reach every key.
   - record: store:redis_lock_sample_truncated:max2m
     expr: max by (cluster, namespace, job, store) (max_over_time(redis_lock_sample_truncated[2m]))
-  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
-  - record: store:redis_lock_watching:max_share3m
-    expr: |-
-      max by (cluster, namespace, job, store) (
-        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
-        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
-        or 0 * count_over_time(redis_lock_watching[3m])
-      )
-  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
-  - record: store:redis_lock_tracing:max_share3m
-    expr: |-
-      max by (cluster, namespace, job, store) (
-        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason="ok"}[3m]))
-        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
-        or 0 * count_over_time(redis_lock_tracing[3m])
-      )
-  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
-  - record: store:redis_lock_unfollowed_expiries:max_increase15m
-    expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
-  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
-  - record: resource:redis_lock_loss_would_page:max_share10m
-    expr: |-
-      max by (cluster, namespace, job, store, resource) (
-        sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
-        / (sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m])) > 0)
-        or 0 * count_over_time(redis_lock_loss_would_page[10m])
-      )
-  # The team of each store that this group may alert on. The label is missing where there is none.
-  - record: store:redis_lock_team:for_coverage
-    expr: |-
-      group by (cluster, namespace, job, store, team) (
-        label_replace(
-          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store) (
-          store:redis_lock_sample_age_seconds:min
-          or store:redis_lock_sample_truncated:max2m
-          or store:redis_lock_watching:max_share3m
-          or store:redis_lock_tracing:max_share3m
-          or store:redis_lock_unfollowed_expiries:max_increase15m
-          or resource:redis_lock_loss_would_page:max_share10m
-        )
-      )
   - alert: RedisLockSampleStale
     expr: |-
       (store:redis_lock_sample_age_seconds:min > 300)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     labels:
       severity: warning
@@ -1631,13 +1392,13 @@ groups:
       summary: The last sample of Redis is old
       description: "Store {{ $labels.store }}: the last good sample is {{ $value | humanizeDuration }} old. Keys without expiry, orphans, ghosts and expiries are not seen. Read the log of the exporter."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleStale.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockSampleTruncated
     expr: |-
       (store:redis_lock_sample_truncated:max2m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 15m
     labels:
       severity: warning
@@ -1649,16 +1410,25 @@ groups:
       description: "Store {{ $labels.store }}: for a long time no sample read every key itself. What it did not reach is not monitored. Read the log of the exporter."
       reasons: '{{ range $i, $_ := query (printf "group by (reason) (max_over_time(redis_lock_sample_incomplete{cluster=%q,namespace=%q,job=%q,store=%q}[2m]))" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ label "reason" . }}{{ end }}'
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
+  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
   - alert: RedisLockNotWatched
     expr: |-
       (
-        store:redis_lock_watching:max_share3m < 0.5
-        unless store:redis_lock_up:max2m == 0
+        max by (cluster, namespace, job, store) (
+          sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
+          / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
+          or 0 * count_over_time(redis_lock_watching[3m])
+        ) < 0.5
+        unless on (cluster, namespace, job, store) store:redis_lock_up:max2m == 0
+        unless on (cluster, namespace, job, store) (
+          ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotWatched",alertstate="firing"}
+        )
       )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1671,16 +1441,25 @@ groups:
       description: "Store {{ $labels.store }}: for 5m or longer, some or all selected locks were only scanned now and then, most of the time. A lost lock would probably not page. Read the log of the exporter."
       reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_watching{reason!~'ok|learned',cluster=%q,namespace=%q,job=%q,store=%q}[3m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
+  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
   - alert: RedisLockNotTraced
     expr: |-
       (
-        store:redis_lock_tracing:max_share3m < 0.5
-        unless store:redis_lock_up:max2m == 0
+        max by (cluster, namespace, job, store) (
+          sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason="ok"}[3m]))
+          / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
+          or 0 * count_over_time(redis_lock_tracing[3m])
+        ) < 0.5
+        unless on (cluster, namespace, job, store) store:redis_lock_up:max2m == 0
+        unless on (cluster, namespace, job, store) (
+          ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
+        )
       )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1693,13 +1472,17 @@ groups:
       description: "Store {{ $labels.store }}: for 5m or longer, the trace was off or had fallen back most of the time. A late holder may look like a dead one. Read the log of the exporter."
       reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_tracing{reason!~'ok',cluster=%q,namespace=%q,job=%q,store=%q}[3m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
+  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - alert: RedisLockNotTraced
     expr: |-
-      (store:redis_lock_unfollowed_expiries:max_increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      (
+        max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
+        unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1711,13 +1494,24 @@ groups:
       description: "Store {{ $labels.store }}: locks expired, and the trace did not wait for their holders. A loss among them would not have paged. Read the log of the exporter. Run: redis-lock-exporter findings --store='{{ reReplaceAll \"'\" \"'\\\\''\" (or $labels.store ``) }}'"
       reasons: '{{ range $i, $_ := query (printf "group by (reason) (increase(redis_lock_trace_unfollowed_expiries_total{cluster=%q,namespace=%q,job=%q,store=%q}[15m]) > 0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "reason" }}{{ if $i }}, {{ end }}{{ label "reason" . }}{{ end }}'
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
+  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
   - alert: RedisLockCannotPage
     expr: |-
-      (count without (resource) (resource:redis_lock_loss_would_page:max_share10m < 0.5) > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_coverage)
+      (
+        count without (resource) (max by (cluster, namespace, job, store, resource) (
+          sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
+          / (sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m])) > 0)
+          or 0 * count_over_time(redis_lock_loss_would_page[10m])
+        ) < 0.5) > 0
+        unless on (cluster, namespace, job, store) (
+          ALERTS{alertname=~"RedisLock(NotWatched|NotTraced|RedisDown)",alertstate="firing",signal="state"}
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockCannotPage",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 1h
     labels:
       severity: warning
@@ -1729,9 +1523,9 @@ groups:
       description: 'Store {{ $labels.store }}: for 1h or longer, a loss would not have paged in resources that are meant to page. Such resources: {{ $value | printf "%.0f" }}. The web UI has the fix for each.'
       reasons: "{{ range $i, $_ := query (printf \"group by (reason) (count_over_time(redis_lock_loss_would_page{reason!~'ok|settings',cluster=%q,namespace=%q,job=%q,store=%q}[10m]))\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if $i }}, {{ end }}{{ label \"reason\" . }}{{ end }}"
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockCannotPage.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
 # Tickets about the exporters themselves.
 - name: redis-lock-alerts-exporter
   interval: 30s
@@ -1749,36 +1543,10 @@ groups:
     expr: |-
       sum by (cluster, namespace, job, store) (min_over_time(redis_lock_unsure_holders[2m]))
       / (sum by (cluster, namespace, job, store) (max_over_time(redis_lock_holders[2m])) >= 5)
-  # 0 if an exporter failed to save its findings at any time in the last 2m.
-  - record: instance_reason:redis_lock_state_file_up:max2m
-    expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
-  # Stores that had a central exporter within 24h, and now have only sidecars or shards.
-  - record: store:redis_lock_central_absent:recent
-    expr: |-
-      group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
-      and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info[5m])
-      unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
-      # RedisLockExporterDown covers an exporter that is still a target.
-      unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
-  # The team of each store that this group may alert on. The label is missing where there is none.
-  - record: store:redis_lock_team:for_exporter
-    expr: |-
-      group by (cluster, namespace, job, store, team) (
-        label_replace(
-          redis_lock_store_info{team!=""} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{team!=""}[30m]),
-          "team", "$1", "exported_team", "(.+)"
-        )
-        or on (cluster, namespace, job, store) (
-          store:redis_lock_unreported_handovers:max_increase15m
-          or store:redis_lock_unsure_holders:ratio
-          or instance_reason:redis_lock_state_file_up:max2m
-          or store:redis_lock_central_absent:recent
-        )
-      )
   - alert: RedisLockEventsMissing
     expr: |-
       (store:redis_lock_unreported_handovers:max_increase15m > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1789,13 +1557,13 @@ groups:
       summary: Redis locks change hands, but no client reports
       description: "Store {{ $labels.store }}: locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them. Check the address to which the clients post."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockUnsureHolders
     expr: |-
       (store:redis_lock_unsure_holders:ratio > 0.1)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 15m
     labels:
       severity: warning
@@ -1806,9 +1574,9 @@ groups:
       summary: The exporter does not know whether many holds are still live
       description: "Store {{ $labels.store }}: nothing can be said about {{ $value | humanizePercentage }} of the holds: their clients did not send their full list since a restart or a gap. Check that the clients reach the exporter."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockUnsureHolders.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockEventsDropped
     expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_producer_dropped_total{reason!="shutdown"}[30m])) > 0
     for: 5m
@@ -1821,7 +1589,7 @@ groups:
       summary: Lock clients dropped events they could not deliver
       description: "Job {{ $labels.job }}: clients dropped events (reason {{ $labels.reason }}). Counts of this time are too low, losses among them. Check that the clients reach the exporter."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsDropped.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+      dashboard_url: &dashboard_url2 https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
   - alert: RedisLockEventsRejected
     expr: sum by (cluster, namespace, job, reason) (increase(redis_lock_exporter_events_rejected_total[30m])) > 0
     for: 5m
@@ -1834,7 +1602,7 @@ groups:
       summary: The exporter refuses events that break the contract
       description: "Job {{ $labels.job }}: events were refused (reason {{ $labels.reason }}). An emitter of another version, or one written by hand, has a fault. Compare the versions of clients and exporter."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsRejected.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+      dashboard_url: *dashboard_url2
   - alert: RedisLockSeqGaps
     expr: sum by (cluster, namespace, job) (increase(redis_lock_exporter_seq_gaps_total[30m])) > 0
     for: 10m
@@ -1847,7 +1615,7 @@ groups:
       summary: Batches of lock events were lost on the way
       description: "Job {{ $labels.job }}: batches never arrived although their client kept sending. Let each client post to one exporter."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockSeqGaps.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+      dashboard_url: *dashboard_url2
   - alert: RedisLockLabelOverflow
     expr: sum by (cluster, namespace, job, label) (increase(redis_lock_exporter_label_overflow_total[30m])) > 0
     for: 15m
@@ -1860,7 +1628,7 @@ groups:
       summary: 'Too many names: lock metrics are folded into "__other__"'
       description: 'Job {{ $labels.job }}: events or sampled resources were counted under "__other__" or a shortened name (label {{ $labels.label }}). Resources without series of their own are not alerted on by name. Look for ids in the names.'
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLabelOverflow.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+      dashboard_url: *dashboard_url2
   - alert: RedisLockReloadFailed
     expr: max by (cluster, namespace, job, instance) (max_over_time(redis_lock_exporter_config_last_reload_successful[2m])) == 0
     for: 10m
@@ -1873,11 +1641,12 @@ groups:
       summary: A redis-lock-exporter refused its new settings
       description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings. Fix the faults that its log names."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
+      dashboard_url: &dashboard_url3 https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
+  # An exporter has failed to save its findings throughout the last 2m.
   - alert: RedisLockFindingsNotSaved
     expr: |-
-      (instance_reason:redis_lock_state_file_up:max2m == 0)
-      * ignoring (team, instance, reason) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+      (max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0)
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1888,9 +1657,9 @@ groups:
       summary: A redis-lock-exporter cannot save its findings
       description: "Store {{ $labels.store }}: the exporter {{ $labels.instance }} cannot save findings in --state-dir ({{ $labels.reason }}), so a restart would forget them. Locks are still monitored. Its log names the file to fix."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFindingsNotSaved.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
+      dashboard_url: *dashboard_url1
   - alert: RedisLockExporterDown
     expr: max by (cluster, namespace, job, instance) (max_over_time(up{job="redis-lock",role!="application"}[2m])) == 0
     for: 5m
@@ -1903,7 +1672,7 @@ groups:
       summary: A redis-lock-exporter cannot be scraped
       description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): Prometheus has not reached it for 7m or longer. Its locks are not monitored; the applications are not affected. Read the end of its log."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterDown.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
+      dashboard_url: *dashboard_url3
   - alert: RedisLockExporterAbsent
     expr: absent_over_time(up{job="redis-lock",role!="application"}[5m]) == 1
     for: 10m
@@ -1916,11 +1685,20 @@ groups:
       summary: A redis-lock-exporter is missing from the targets of Prometheus
       description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}
+      dashboard_url: *dashboard_url2
+  # Stores that had a central exporter within 24h, and now have only sidecars or shards.
   - alert: RedisLockExporterAbsent
     expr: |-
-      (store:redis_lock_central_absent:recent > 0)
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_exporter)
+      (
+        (
+          group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
+          and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info[5m])
+          unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
+          # RedisLockExporterDown covers an exporter that is still a target.
+          unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
+        ) > 0
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
     for: 10m
     labels:
       severity: warning
@@ -1932,140 +1710,6 @@ groups:
       summary: A redis-lock-exporter is missing from the targets of Prometheus
       description: "Store {{ $labels.store }}: its central exporter is no longer among the targets. Nobody scans this Redis or reads its loss notes, so a lock that is lost by a pod that then dies does not page. Start the central exporter again."
       command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
+      findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-# Copies of the paging alerts about events. They open tickets instead, for resources with the setting page: false.
-- name: redis-lock-alerts-no-page
-  interval: 30s
-  rules:
-  - alert: RedisLockOverlap
-    expr: |-
-      (
-        max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0
-        and resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 25m
-    labels:
-      severity: critical
-      page: "false"
-      subject: ownership
-      signal: event
-    annotations: *RedisLockOverlap
-  - alert: RedisLockLost
-    expr: |-
-      (
-        resource:redis_lock_lost:recent > 0
-        unless ignoring (time_slot) resource:redis_lock_lost_in_incident:recent
-        and resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 20m
-    labels:
-      severity: critical
-      page: "false"
-      subject: ownership
-      signal: event
-      after_incident: "false"
-    annotations: *RedisLockLost
-  - alert: RedisLockLost
-    expr: |-
-      (
-        resource:redis_lock_lost_in_incident:recent > 0
-        and ignoring (time_slot) resource:redis_lock_lost:recent
-        and ignoring (time_slot) resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team, time_slot) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 20m
-    labels:
-      severity: critical
-      page: "false"
-      subject: ownership
-      signal: event
-      after_incident: "true"
-    annotations: *RedisLockLost1
-  - alert: RedisLockFailover
-    expr: |-
-      (
-        count without (resource, kind) (
-          resource_kind:redis_lock_event:recent{kind="failover"}
-          and ignoring (kind) resource:redis_lock_no_page:for_events
-        ) > 0
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, store:redis_lock_team:for_events)
-    keep_firing_for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: ownership
-      signal: event
-    annotations:
-      summary: A Redis failover lost locks that were held
-      description: |-
-        Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
-        {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
-        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
-      command: *ofStore
-      findings_url: https://exporter.example.com/?store={{ (or $labels.store ``) | urlquery }}
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-      dashboard_url: https://grafana.example.com/d/redis-lock-overview?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-store={{ (or $labels.store ``) | urlquery }}
-  - alert: RedisLockFenceRegression
-    expr: |-
-      (
-        max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0
-        and resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 20m
-    labels:
-      severity: critical
-      page: "false"
-      subject: fencing
-      signal: event
-    annotations: *RedisLockFenceRegression
-  - alert: RedisLockDuplicateExecution
-    expr: |-
-      (
-        max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
-        and resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 20m
-    labels:
-      severity: critical
-      page: "false"
-      subject: fencing
-      signal: event
-    annotations: *RedisLockDuplicateExecution
-  - alert: RedisLockOverrun
-    expr: |-
-      (
-        resource:redis_lock_overrun:recent > 0
-        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
-        and resource:redis_lock_no_page:for_events
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_events)
-    keep_firing_for: 40m
-    labels:
-      severity: critical
-      page: "false"
-      subject: foreign
-      signal: event
-    annotations: *RedisLockOverrun
-  - alert: RedisLockLocksExpired
-    expr: |-
-      (
-        resource:redis_lock_expired:max_increase15m > 2.5
-        unless last_over_time(resource:redis_lock_shows_late_holders:group[30m])
-        and resource:redis_lock_no_page:for_expiries
-      )
-      * ignoring (team) group_left (team) topk without (team) (1, resource:redis_lock_team:for_expiries)
-    keep_firing_for: 15m
-    labels:
-      severity: critical
-      page: "false"
-      subject: foreign
-      signal: event
-    annotations: *RedisLockLocksExpired
+      dashboard_url: *dashboard_url1
