@@ -31,26 +31,12 @@ receivers:
       - routing_key_file: /etc/alertmanager/secrets/pagerduty-pages
         send_resolved: true
         <<: *pagerduty
-  - name: example-page-events
-    pagerduty_configs:
-      - routing_key_file: /etc/alertmanager/secrets/pagerduty-example
-        send_resolved: false
-        <<: *pagerduty
-  - name: example-page-states
-    pagerduty_configs:
-      - routing_key_file: /etc/alertmanager/secrets/pagerduty-example
-        send_resolved: true
-        <<: *pagerduty
-  - name: lock-ticket-events
-    pagerduty_configs:
-      - routing_key_file: /etc/alertmanager/secrets/pagerduty-tickets
-        send_resolved: false
-        <<: *pagerduty
   - name: lock-tickets
     pagerduty_configs:
       - routing_key_file: /etc/alertmanager/secrets/pagerduty-tickets
-        send_resolved: true
+        send_resolved: false
         <<: *pagerduty
-  - name: lock-notes
-  - name: nobody
+  # All alerts that are not about locks.
   - name: other
+    pagerduty_configs:
+      - routing_key_file: /etc/alertmanager/secrets/pagerduty-pages

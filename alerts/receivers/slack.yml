@@ -22,30 +22,14 @@ receivers:
       - api_url_file: /etc/alertmanager/secrets/slack-pages
         send_resolved: true
         <<: *slack
-  - name: example-page-events
-    slack_configs:
-      - api_url_file: /etc/alertmanager/secrets/slack-example
-        send_resolved: false
-        <<: *slack
-  - name: example-page-states
-    slack_configs:
-      - api_url_file: /etc/alertmanager/secrets/slack-example
-        send_resolved: true
-        <<: *slack
-  - name: lock-ticket-events
-    slack_configs:
-      - api_url_file: /etc/alertmanager/secrets/slack-tickets
-        send_resolved: false
-        <<: *slack
   - name: lock-tickets
     slack_configs:
       - api_url_file: /etc/alertmanager/secrets/slack-tickets
-        send_resolved: true
-        <<: *slack
-  - name: lock-notes
-    slack_configs:
-      - api_url_file: /etc/alertmanager/secrets/slack-tickets
         send_resolved: false
         <<: *slack
-  - name: nobody
+  # All alerts that are not about locks.
   - name: other
+    slack_configs:
+      - api_url_file: /etc/alertmanager/secrets/slack-pages
+        send_resolved: true
+        text: "{{ range .Alerts }}{{ .Annotations.summary }} {{ .Annotations.description }}\n{{ end }}"
