@@ -6,6 +6,7 @@ import { Network } from '../../simulation/redis/network.js';
 import { SCRAPE_MS } from '../../simulation/scrapes.js';
 import { lockConnection } from '../../simulation/site/client-connection.js';
 import { redisOfExporter } from '../../simulation/site/exporter-connections.js';
+import type { Server } from '../../simulation/site/server.js';
 import { Site } from '../../simulation/site/site.js';
 import { type Layout, SIDECAR } from '../company/company.js';
 import { Pod } from '../pod.js';
@@ -64,12 +65,15 @@ export class Night {
   readonly #metrics: readonly string[];
   readonly #clock = new VirtualClock();
   readonly #site: Site;
+  /** The master to which a lock client last connected. In a failover, the clients move after the Sentinels have chosen. */
+  #masterInUse: Server;
 
   /** @param metrics the metrics to keep */
   constructor(plan: Plan, metrics: readonly string[]) {
     this.#plan = plan;
     this.#metrics = metrics;
     this.#site = new Site(this.#clock, plan);
+    this.#masterInUse = this.#site.first;
   }
 
   /** @throws the first internal error of an exporter, or gap in the model */
@@ -77,7 +81,7 @@ export class Night {
     const central = await this.#startExporter('central', []);
     const pods: Pod[] = [];
     for (const name of PODS) pods.push(await this.#startPod(name, central));
-    const traffic = new Traffic(this.#site, pods, this.#plan.chance.of('traffic'));
+    const traffic = new Traffic(this.#site, pods, this.#plan.chance.of('traffic'), () => this.#masterInUse);
     traffic.start();
     void this.#disturb(traffic);
     await this.#runUntil(this.#plan.endMs);
@@ -112,10 +116,14 @@ export class Night {
   async #startPod(name: string, central: SimulatedExporter): Promise<Pod> {
     const site = this.#site;
     const sidecar = this.#plan.layout === 'sidecars' ? await this.#startExporter(name, SIDECAR) : undefined;
+    const redis = lockConnection(site, name);
+    redis.on('ready', () => {
+      this.#masterInUse = site.master;
+    });
     return new Pod({
       name,
       server: site.first,
-      connect: () => lockConnection(site, name),
+      connect: () => redis,
       chance: this.#plan.chance.of(`pod ${name}`),
       report:
         sidecar?.receive ?? ((body) => (site.reachesMonitoring(name) ? central.receive(body) : undefined)),

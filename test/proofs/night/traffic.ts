@@ -2,6 +2,7 @@ import type { Lease } from '../../../client/index.js';
 import { sleep } from '../../../exporter/model/sleep.js';
 import type { Chance } from '../../simulation/chance.js';
 import { MINUTE, SECOND } from '../../simulation/clock.js';
+import type { Server } from '../../simulation/site/server.js';
 import type { Site } from '../../simulation/site/site.js';
 import type { Pod } from '../pod.js';
 
@@ -91,7 +92,7 @@ export const SETTINGS = JSON.stringify({
 
 /** What really happened, by the pods and by Redis's keys. No exporter contributes to it. */
 export interface Truth {
-  /** Resources in which a call ended with a lost lock, or work ended while the master no longer had its key. */
+  /** Resources in which a call ended with a lost lock, or work ended while the master in use no longer had its key. */
   readonly lost: Set<string>;
   /** Resources in which two holders worked under one key at the same time. */
   readonly overlapped: Set<string>;
@@ -112,12 +113,14 @@ export class Traffic {
   readonly #site: Site;
   readonly #pods: readonly Pod[];
   readonly #chance: Chance;
+  readonly #masterInUse: () => Server;
   /** The keys of running work. */
   readonly #working: string[] = [];
   #isQuick = false;
 
-  constructor(site: Site, pods: readonly Pod[], chance: Chance) {
+  constructor(site: Site, pods: readonly Pod[], chance: Chance, masterInUse: () => Server) {
     this.#site = site;
+    this.#masterInUse = masterInUse;
     this.#pods = pods;
     this.#chance = chance;
   }
@@ -204,8 +207,7 @@ export class Traffic {
   }
 
   async #observe(resource: string, key: string, work: () => Promise<void>): Promise<void> {
-    const site = this.#site;
-    const holder = () => site.master.keys.peek(`lock:${key}`)?.value;
+    const holder = () => this.#masterInUse().keys.peek(`lock:${key}`)?.value;
     const token = holder();
     if (this.#working.includes(key)) this.truth.overlapped.add(resource);
     this.#working.push(key);
