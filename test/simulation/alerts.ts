@@ -3,11 +3,9 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { GROUP_NAMES } from '../../alerts/source/alert-groups.js';
 import { groupsText } from '../../alerts/source/rule-text.js';
-import { groupBy } from '../../exporter/model/basics.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
 import { promtool } from '../support/promtool.js';
 import { makeTempDir } from '../support/temp-dir.js';
-import { inhibits } from '../unit/alerts/inhibition.js';
 import { groupsOf } from '../unit/alerts/shipped.js';
 import { HOUR, SECOND, START_MS } from './clock.js';
 import { labelsOf, SCRAPE_MS, type Scrapes } from './scrapes.js';
@@ -25,8 +23,6 @@ export interface Firing {
   readonly resource: string | undefined;
   readonly fromMs: number;
   untilMs: number;
-  /** The shipped inhibition rules muted it all the time, so it notified nobody. */
-  isMuted: boolean;
 }
 
 const GROUP_ORDER = GROUP_NAMES.map((name) => `redis-lock-starter-${name}`);
@@ -48,26 +44,14 @@ export async function alertsOf(scrapes: Scrapes, rules: string): Promise<Firing[
   while (starts.length > 0) {
     const batch = starts.splice(0, Math.min(MAX_PIECES_AT_ONCE, availableParallelism()));
     const results = await Promise.all(batch.map((first) => evaluate(scrapes, rules, first)));
-    const byScrape = groupBy(results.flat(), ({ scrape }) => scrape);
     for (const { scrape, labels } of results.flat()) {
-      const isMuted = (byScrape.get(scrape) ?? []).some((other) =>
-        inhibits(labelsOf(other.labels), labelsOf(labels)),
-      );
       const atMs = scrape * SCRAPE_MS;
       const running = latest.get(labels);
       if (running?.untilMs === atMs - SCRAPE_MS) {
         running.untilMs = atMs;
-        running.isMuted &&= isMuted;
       } else {
         const { alertname = '', page, resource } = labelsOf(labels);
-        const firing = {
-          alert: alertname,
-          pages: page === 'true',
-          resource,
-          fromMs: atMs,
-          untilMs: atMs,
-          isMuted,
-        };
+        const firing = { alert: alertname, pages: page === 'true', resource, fromMs: atMs, untilMs: atMs };
         firings.push(firing);
         latest.set(labels, firing);
       }

@@ -211,11 +211,7 @@ function linesOf(pages: readonly Omit<Page, 'minute'>[]): string[] {
 }
 
 function names({ path, alerts }: Page, resource: string): boolean {
-  const team = teamOf(resource);
-  return (
-    path === (team === 'example' ? '/page/example' : '/page') &&
-    alerts.some((labels) => labels.resource === resource && labels.team === team)
-  );
+  return path === '/page' && alerts.some((one) => one.resource === resource && one.team === teamOf(resource));
 }
 
 async function post(

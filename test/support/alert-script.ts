@@ -12,8 +12,8 @@ import { waitFor } from './wait-for.js';
 const KEEP_FACTOR = 300;
 /** Divides the waits of the routes. */
 const ROUTE_FACTOR = 30;
-/** Shortened, the first two would turn a failed scrape into an alert, and the last would end before what it mutes. */
-const UNCHANGED = ['exporterDownFor', 'exporterAbsentFor', 'redisWasDownKeep'];
+/** Shortened, these would turn a failed scrape into an alert. */
+const UNCHANGED = ['exporterDownFor', 'exporterAbsentFor'];
 /** `increase()` extrapolates, and after fewer scrapes of 0 it can count one event twice. */
 export const ZERO_SCRAPES = 3;
 

@@ -38,6 +38,8 @@ export interface MonitoringOptions {
   readonly thresholds?: Thresholds;
   /** Seconds that an hour of the daily figures takes. Needs `thresholds`. */
   readonly hour?: number | undefined;
+  /** Loads the default rules instead of all. */
+  readonly isStarter?: boolean;
   /** Replaces the text of `alertmanager.yml`. */
   readonly routes?: string | undefined;
   /** Divides the times of Alertmanager's routes. */
@@ -76,15 +78,19 @@ export async function startMonitoring(options: MonitoringOptions): Promise<Monit
   }
 }
 
-function scraping({ target, scrapeMs, thresholds, hour }: MonitoringOptions, alertmanager: string) {
+function scraping(
+  { target, scrapeMs, thresholds, hour, isStarter }: MonitoringOptions,
+  alertmanager: string,
+) {
   // A test with short hours waits until every group has run, also that of the report.
   const sooner = (text: string) => (hour ? text.replace('interval: 10m', `interval: ${hour}s`) : text);
-  const files = Object.fromEntries(
+  const all = Object.fromEntries(
     [...ruleFiles(thresholds, DEFAULT_OPTIONS, hour)].map(([name, text]) => [
       name,
       thresholds ? sooner(text) : readShipped(name),
     ]),
   );
+  const files = isStarter ? { 'rules.yml': readShipped('starter-rules.yml') } : all;
   const interval = `${scrapeMs}ms`;
   const config = {
     global: { scrape_interval: interval, scrape_timeout: interval, evaluation_interval: interval },

@@ -12,8 +12,8 @@ import { waitFor } from '../../support/wait-for.js';
 const LONG_MS = 600_000;
 const SCRAPE_MS = 2000;
 
-// The whole chain with the shipped rules and routes. Each part is a process of its own.
-it('two real holders of one lock cause one RedisLockOverlap page with labels and links, and the related loss alerts are muted', async () => {
+// The whole chain with the default rules and the shipped routes. Each part is a process of its own.
+it('two real holders of one lock cause one RedisLockOverlap page with labels and links, and no other alert', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const site = await startLockSite(redis, 'orders', [
@@ -23,7 +23,7 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
     '100%',
   ]);
   onTestFinished(() => site.stop());
-  const monitoring = await startMonitoring({ target: site.target, scrapeMs: SCRAPE_MS });
+  const monitoring = await startMonitoring({ target: site.target, scrapeMs: SCRAPE_MS, isStarter: true });
   onTestFinished(() => monitoring.stop());
   const desk = new AlertDesk(monitoring);
   const [late, next] = await Promise.all([site.holder(), site.holder()]);
@@ -45,17 +45,9 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
   expect(granted).toMatchObject({ ok: true });
   // The end of the work is uncertain by a round trip, so a shorter overlap could not be proven on a busy machine.
   await sleep(3000);
-  await desk.together(async () => {
-    const release = late.ask({ op: 'release', hold });
-    await late.process.resume();
-    expect(await release).toMatchObject({ result: { outcome: 'stolen' } });
-    for (const name of ['Lost', 'ReleaseNotOwned', 'LastHoldNearLease'])
-      await desk.muted(/Overlap$/, `RedisLock${name}`, 'stock');
-    // A takeover counts only if the exporter read the key in the last 250 ms of its lease, which a busy machine can
-    // prevent. The count is final now that the late holder has reported. If it is 0, the alert must not fire at all.
-    if (await site.exporter.value('redis_lock_abandoned_total', { taken_over: 'true' }))
-      await desk.muted(/Overlap$/, 'RedisLockAbandonedTakenOver', 'stock');
-  });
+  const release = late.ask({ op: 'release', hold });
+  await late.process.resume();
+  expect(await release).toMatchObject({ result: { outcome: 'stolen' } });
 
   const page = await desk.notified('/page firing RedisLockOverlap orders stock');
   expect(page.labels).toEqual({
@@ -65,10 +57,8 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
     signal: 'event',
     subject: 'ownership',
   });
-  expect(page.annotations).toEqual({
-    summary: 'Two holders of one Redis lock: mutual exclusion was violated',
-    description: `Lock resource stock in store orders: a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run: redis-lock-exporter findings --store='orders' --resource='stock'`,
-    seen_by: `exporter ${site.target}`,
+  expect(page.annotations).toMatchObject({
+    description: expect.stringContaining('a second holder got the lock while the first still worked'),
     command: "redis-lock-exporter findings --store='orders' --resource='stock'",
     findings_url: 'https://exporter.example.com/?store=orders&resource=stock',
     runbook_url: 'https://runbooks.example.com/redis-lock/RedisLockOverlap.md',

@@ -1,235 +1,135 @@
-import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { toSeconds } from '../../../alerts/source/routing.js';
-import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
+import { beginAlerts, endAlerts, quickRoutes, untilFlushed } from '../../support/alert-hours.js';
+import { startAlertmanager } from '../../support/alertmanager-server.js';
+import { ALERTS_GUIDE, foreignConfig, guideBlock, type Route } from '../../support/guide-route.js';
 import { spawnChild } from '../../support/processes.js';
 import { requireBinary } from '../../support/require-binary.js';
-import { type Inhibition, labelsOf, mutes, outlivedMutes } from '../../unit/alerts/inhibition.js';
-import { ALERTS, groupsOf, readAlertsFile, shippedAlerts } from '../../unit/alerts/shipped.js';
+import { makeTempDir } from '../../support/temp-dir.js';
+import { startWebhookReceiver } from '../../support/webhook-receiver.js';
+import { groupsOf, readAlertsFile } from '../../unit/alerts/shipped.js';
+import { codeBlocks } from '../../unit/docs/examples.js';
 
-const FILE = `${ALERTS}/alertmanager.yml`;
+const SHIPPED = readAlertsFile('alertmanager.yml');
+const BLOCK = guideBlock('alertname=~"RedisLock');
+const LOST = { alertname: 'RedisLockLost', severity: 'critical', page: 'true', signal: 'event' };
+const TICKET = { alertname: 'RedisLockHoldNearLease', severity: 'warning', page: 'false', signal: 'state' };
 
-interface Route {
-  receiver: string;
-  group_by?: string[];
-  group_wait?: string;
-  routes?: Route[];
-}
+const dir = makeTempDir('amtool');
+afterAll(() => dir.remove());
 
-interface AlertmanagerFile {
-  route: Route;
-  inhibit_rules: Inhibition[];
-  receivers: { name: string; webhook_configs?: { send_resolved: boolean }[] }[];
-}
-
-const config = () => parse(readAlertsFile('alertmanager.yml')) as AlertmanagerFile;
-
-describe('the example Alertmanager configuration', () => {
+describe('the shipped Alertmanager configuration', () => {
   it('is accepted by amtool', async () => {
-    const { code, output } = await amtool(['check-config', FILE]);
-    expect(output).toContain('SUCCESS');
-    expect(code).toBe(0);
+    expect(await amtool(SHIPPED, 'check-config alertmanager.yml')).toContain('SUCCESS');
   });
 
-  it('sends "resolved" notifications for alerts about ongoing states, but not for one-off events', () => {
-    const resolved = Object.fromEntries(
-      config().receivers.map(({ name, webhook_configs = [] }) => [name, webhook_configs[0]?.send_resolved]),
-    );
-    expect(resolved).toEqual({
-      'lock-page-events': false,
-      'lock-page-states': true,
-      'example-page-events': false,
-      'example-page-states': true,
-      'lock-ticket-events': false,
-      'lock-tickets': true,
-      'lock-notes': false,
-      nobody: undefined,
-      other: undefined,
-    });
-  });
-});
-
-describe('Alertmanager routes', () => {
-  // A route inherits what it does not set.
-  const leaves = ({ routes = [], ...route }: Route): Route[] => [
-    route,
-    ...routes.flatMap((child) => leaves({ ...route, ...child })),
-  ];
-  const routes = leaves(config().route);
-
-  it('keep rule evaluation plus group_wait of a page under 15 s, and wait long enough for an inhibiting alert', () => {
-    const evaluation = toSeconds(groupsOf('alert-rules.yml')[0]?.interval ?? '1m');
-    expect(evaluation).toBe(THRESHOLDS.durations.evaluation);
-    for (const { receiver, group_wait = '30s' } of routes.filter(({ receiver }) => /page/.test(receiver))) {
-      expect(evaluation + toSeconds(group_wait), receiver).toBeLessThan(15);
-      expect(toSeconds(group_wait), receiver).toBeGreaterThan(evaluation);
-    }
+  it.each([
+    ['alertname=RedisLockLost page=true signal=event', 'lock-page-events'],
+    ['alertname=RedisLockLost page=true signal=event after_incident=true', 'lock-page-events'],
+    ['alertname=RedisLockLost page=false signal=event after_incident=true', 'lock-tickets'],
+    ['alertname=RedisLockRedisDown page=true signal=state', 'lock-page-states'],
+    ['alertname=RedisLockContentionHigh page=false severity=info', 'lock-tickets'],
+    ['alertname=NodeDown page=true severity=critical', 'other'],
+  ])('sends %s to %s', async (labels, receiver) => {
+    expect(await routeOf(SHIPPED, labels)).toBe(receiver);
   });
 
-  it('delay ticket and info notifications by more than the slower rule evaluation interval, so that an inhibiting alert can arrive first', () => {
-    const waits = routes
-      .filter(({ receiver }) => /ticket|note/.test(receiver))
-      .map(({ group_wait = '30s' }) => toSeconds(group_wait));
-    expect(waits).toHaveLength(5);
-    expect(Math.min(...waits)).toBeGreaterThan(THRESHOLDS.durations.slowEvaluation);
-  });
-
-  it('group event alerts by resource and alert name, except losses of one incident, which share a group', () => {
-    const shared = routes.filter(
-      ({ receiver, group_by }) =>
-        receiver.endsWith('-events') && !(group_by?.includes('resource') && group_by.includes('alertname')),
-    );
-    const group_by = ['cluster', 'namespace', 'store', 'after_incident', 'team'];
-    expect(shared).toMatchObject([
-      { receiver: 'lock-page-events', matchers: ['after_incident="true"'], group_by },
-      { receiver: 'example-page-events', group_by },
+  it('delivers with every receiver, and says "resolved" only for lasting pages and other alerts', () => {
+    const receivers: { name: string; webhook_configs: [{ send_resolved: boolean }] }[] =
+      parse(SHIPPED).receivers;
+    expect(receivers.map(({ name, webhook_configs: [hook] }) => [name, hook.send_resolved])).toEqual([
+      ['lock-page-states', true],
+      ['lock-page-events', false],
+      ['lock-tickets', false],
+      ['other', true],
     ]);
   });
 
-  it.each([
-    ['RedisLockLost', 'true', 'lock-page-events'],
-    ['RedisLockLost', 'false', 'lock-ticket-events'],
-    ['RedisLockFailover', 'true', 'lock-page-events'],
-    ['RedisLockMassLost', 'true', 'lock-page-events'],
-    ['RedisLockSplitBrain', 'true', 'lock-page-events'],
-    ['RedisLockRedisDown', 'true', 'lock-page-states'],
-    ['RedisLockAcquireFailing', 'true', 'lock-page-states'],
-    ['RedisLockAcquireFailing', 'false', 'lock-tickets'],
-    ['RedisLockReleaseNotOwned', 'false', 'lock-ticket-events'],
-    ['RedisLockLastHoldNearLease', 'false', 'lock-ticket-events'],
-    ['RedisLockExporterDown', 'false', 'lock-tickets'],
-    ['RedisLockContentionHigh', 'false', 'lock-notes'],
-    ['RedisLockRedisWasDown', 'false', 'nobody'],
-  ])('send the alert %s with page=%s to the receiver %s', async (alert, page, receiver) => {
-    const rule = shippedAlerts().find(({ alert: name, labels }) => name === alert && labels.page === page);
-    const { severity = '', signal = '' } = rule?.labels ?? {};
-    expect(await route({ alertname: alert, severity, page, signal })).toBe(receiver);
-  });
-
-  it.each([
-    ['example', 'event', 'example-page-events'],
-    ['example', 'state', 'example-page-states'],
-    ['without-a-route', 'event', 'lock-page-events'],
-  ])('send a page of the team %s with signal=%s to the receiver %s', async (team, signal, receiver) => {
-    expect(
-      await route({ alertname: 'RedisLockLost', severity: 'critical', page: 'true', signal, team }),
-    ).toBe(receiver);
-  });
-
-  it('send an alert that is not about locks to the fallback receiver', async () => {
-    expect(await route({ alertname: 'NodeDown', severity: 'critical', page: 'true' })).toBe('other');
+  it('pages a team through a copy of the first route, and leaves its tickets with the others', async () => {
+    const config = parse(SHIPPED);
+    const copy = JSON.parse(JSON.stringify(config.route.routes[0]).replaceAll('lock-page', 'shop-page'));
+    copy.matchers.push('team="shop"');
+    config.route.routes.unshift(copy);
+    config.receivers.push({ name: 'shop-page-events' }, { name: 'shop-page-states' });
+    const to = (labels: string) =>
+      routeOf(stringify(config), `alertname=RedisLockLost signal=event ${labels}`);
+    expect(await to('page=true team=shop')).toBe('shop-page-events');
+    expect(await to('page=true team=jobs')).toBe('lock-page-events');
+    expect(await to('page=false team=shop')).toBe('lock-tickets');
   });
 });
 
-describe('Alertmanager inhibition rules', () => {
-  const { inhibit_rules } = config();
-  const alerts = shippedAlerts();
-  const muted = (source: string, target: string) =>
-    inhibit_rules.some((rule) => mutes(rule, labelsOf(alerts, source), labelsOf(alerts, target)));
+describe('the route in docs/alerts.md', () => {
+  const check = codeBlocks(ALERTS_GUIDE, 'sh').find((block) => block.includes('routes test')) ?? '';
+  const commands = [...check.matchAll(/^amtool (.*)\n# prints (.*)$/gm)];
 
-  it.each([
-    ['Overlap', 'Lost'],
-    ['Overlap', 'ReleaseNotOwned'],
-    ['Overlap', 'GhostHolder'],
-    ['Overlap', 'AbandonedTakenOver'],
-    ['Lost', 'ReleaseNotOwned'],
-    ['Lost', 'GhostHolder'],
-    ['MassLost', 'AbandonedTakenOver'],
-    ['Failover', 'LikelyLost'],
-    ['Failover', 'ReleaseNotOwned'],
-    ['Overrun', 'LocksExpired'],
-    ['Overrun', 'Lost'],
-    ...['Lost', 'Overrun'].flatMap((source) =>
-      ['HoldBeyondLease', 'LastHoldNearLease', 'ForeignExpired'].map((target) => [source, target]),
-    ),
-    ['Overrun', 'ReleaseNotOwned'],
-    ['Lost', 'LocksExpired'],
-    ['RedisDown', 'NotWatched'],
-    ['RedisDown', 'NotTraced'],
-    ...['NotWatched', 'NotTraced', 'RedisDown'].map((blind) => [blind, 'CannotPage']),
-    ['HoldBeyondLease', 'HoldNearLease'],
-    ['HoldNearLease', 'LeaseNearlyUsedUp'],
-    ['HoldNearLease', 'LastHoldNearLease'],
-    ['AcquireFailing', 'AcquireFailureRateHigh'],
-    ['AcquireFailureRateHigh', 'ContentionHigh'],
-    ['HotLockSaturated', 'HotLockSkew'],
-    ['HotLockSaturated', 'AcquireFailureRateHigh'],
-    ['RedisDown', 'AcquireFailing'],
-    ['RedisDown', 'AcquireWaitHigh'],
-    ['RedisDown', 'RenewalFailures'],
-    ['RedisDown', 'SampleStale'],
-    ['RedisWasDown', 'AcquireFailing'],
-    ['RedisWasDown', 'AcquireFailureRateHigh'],
-  ])('the alert %s mutes the alert %s', (source, target) => {
-    expect(muted(source, target)).toBe(true);
+  it('has at most nine lines, which leaves one for the text of a Slack receiver', () => {
+    expect(BLOCK.trim().split('\n').length).toBeLessThan(10);
   });
 
-  it.each([
-    ['Overlap', []],
-    ['SplitBrain', []],
-    ['Failover', []],
-    ['Overrun', []],
-    ['Lost', ['Overlap', 'Overrun']],
-    ['FenceRegression', []],
-    ['DuplicateExecution', ['Overlap']],
-  ])('the list of alerts that can mute the alert %s is exactly %j', (target, sources) => {
-    const names = new Set(alerts.map(({ alert }) => alert.replace('RedisLock', '')));
-    expect([...names].filter((source) => source !== target && muted(source, target))).toEqual(sources);
-  });
-
-  it.each([
-    ['Lost', 'Overlap'],
-    ['MassLost', 'HoldBeyondLease'],
-    ['LocksExpired', 'Overrun'],
-    ['Lost', 'Overrun'],
-    ['RedisDown', 'Lost'],
-    ['RedisWasDown', 'RedisDown'],
-    ['ReleaseNotOwned', 'Lost'],
-    ['AcquireFailing', 'HoldNearLease'],
-    ['ExporterDown', 'ExporterAbsent'],
-  ])('the alert %s does not mute the alert %s', (source, target) => {
-    expect(muted(source, target)).toBe(false);
-  });
-
-  it('the alert ExporterRefused mutes no other alert', () => {
-    const names = alerts.map(({ alert }) => alert.replace('RedisLock', ''));
-    expect(names.filter((target) => muted('ExporterRefused', target))).toEqual([]);
-  });
-
-  it('an inhibiting alert outlasts the alerts it mutes, so that they do not notify late', () => {
-    expect(outlivedMutes(alerts, inhibit_rules)).toEqual([]);
-  });
-
-  it.each([
-    ['Lost', 'RedisLockLost ends before RedisLockReleaseNotOwned'],
-    ['MassLost', 'RedisLockMassLost ends before RedisLockAbandonedTakenOver'],
-    ['RedisWasDown', 'RedisLockRedisWasDown ends before RedisLockAcquireFailureRateHigh'],
-  ])(
-    'the check for inhibitions that end too early fails if keep_firing_for of %s is cut to 9m',
-    (name, fault) => {
-      const shorter = alerts.map((rule) =>
-        rule.alert === `RedisLock${name}` ? { ...rule, keep_firing_for: '9m' } : rule,
-      );
-      expect(outlivedMutes(shorter, inhibit_rules)).toContain(fault);
-    },
-  );
-
-  it('no rule mutes an alert of another cluster, namespace or store', () => {
-    for (const { equal } of config().inhibit_rules) {
-      expect(equal).toEqual(expect.arrayContaining(['cluster', 'namespace', 'store']));
+  it('passes the guide’s check in first place, and fails it behind a route for a severity', async () => {
+    expect(commands).toHaveLength(2);
+    for (const [, command = '', printed] of commands) {
+      expect(await amtool(foreignConfig('first'), command)).toBe(printed);
+      expect(await amtool(foreignConfig('last'), command)).toBe('critical');
     }
   });
+
+  it('leaves other alerts to the user’s routes', async () => {
+    expect(await routeOf(foreignConfig(), 'alertname=NodeDown page=true severity=critical')).toBe('critical');
+  });
 });
 
-async function route(labels: Record<string, string>): Promise<string> {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
-  const { output } = await amtool(['config', 'routes', 'test', `--config.file=${FILE}`, ...pairs]);
-  return output.trim();
-}
+describe.each([
+  { name: 'the shipped routes', config: SHIPPED, paths: ['/page', '/ticket'] },
+  { name: 'the guide’s route', config: foreignConfig(), paths: ['/YOUR-PAGER', '/YOUR-TICKETS'] },
+])('with $name', ({ config, paths: [page, ticket] }) => {
+  it('a page is due within 15 s of its scrape', () => {
+    const [{ group_wait = '' }]: [Route] = parse(config).route.routes;
+    const evaluation = groupsOf('starter-rules.yml')[0]?.interval ?? '';
+    expect(toSeconds(evaluation) + toSeconds(group_wait)).toBeLessThan(15);
+  });
 
-async function amtool(args: readonly string[]): Promise<{ code: number | null; output: string }> {
-  const child = await spawnChild(requireBinary('amtool', 'prometheus-alertmanager'), { args });
+  it('each resource has its own page and ticket, and its next loss pages while another’s alert is open', async () => {
+    const pager = await startWebhookReceiver();
+    onTestFinished(() => pager.stop());
+    const manager = await startAlertmanager(quickRoutes(config, pager.url), ['--log.level=debug']);
+    onTestFinished(() => manager.stop());
+    const alerts = [LOST, TICKET].flatMap((labels) =>
+      ['cart', 'mail'].map((resource) => ({ ...labels, namespace: 'shop', store: 'main', resource })),
+    );
+    await beginAlerts(manager, alerts, 4);
+    await untilFlushed(manager, 4);
+    await endAlerts(manager, alerts.slice(0, 1));
+    await untilFlushed(manager, 3);
+    await beginAlerts(manager, alerts.slice(0, 1), 4);
+    await untilFlushed(manager, 4);
+
+    const sent = pager.notifications.map((one) => `${one.path} ${one.alerts.map((a) => a.labels.resource)}`);
+    expect(sent.sort()).toEqual([
+      `${page} cart`,
+      `${page} cart`,
+      `${page} mail`,
+      `${ticket} cart`,
+      `${ticket} mail`,
+    ]);
+    // A pager opens one incident for each group key.
+    expect(new Set(pager.notifications.map(({ groupKey }) => groupKey)).size).toBe(4);
+  });
+});
+
+const routeOf = (config: string, labels: string) =>
+  amtool(config, `config routes test --config.file=alertmanager.yml ${labels}`);
+
+/** Runs amtool in a folder where `alertmanager.yml` has this text, and returns what it prints. */
+async function amtool(config: string, command: string): Promise<string> {
+  writeFileSync(join(dir.path, 'alertmanager.yml'), config);
+  const program = requireBinary('amtool', 'prometheus-alertmanager');
+  const child = await spawnChild(program, { args: command.split(/ +/), cwd: dir.path });
   child.endInput();
-  const { code } = await child.exited;
-  return { code, output: child.stdout.lines.join('\n') };
+  expect((await child.exited).code, child.stderr.text()).toBe(0);
+  return child.stdout.lines.join('\n').trim();
 }

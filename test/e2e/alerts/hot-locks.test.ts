@@ -107,7 +107,7 @@ it.concurrent('the busiest locks appear in the dashboard; a lock that draws most
 
   const [busy] = await ask('redis_lock_hot_busy_ratio{resource="throne"} > 0.8');
   expect(busy).toBeDefined();
-  const note = await desk.notified('/note firing RedisLockHotLockSkew hot shop');
+  const note = await desk.notified('/ticket firing RedisLockHotLockSkew hot shop');
   expect(note.labels).toEqual({
     ...alertLabels('HotLockSkew', 'hot', 'shop'),
     severity: 'info',

@@ -14,6 +14,9 @@ const listed = (resource: string) => ({
 const overrun = (resource: string) => ({ [of(resource, 'overruns_total')]: 1 });
 const loss = (resource: string) => ({
   [of(resource, 'lost_total', { role: 'application', detected_by: 'release' })]: 1,
+});
+/** Series that a loss raises too, and that open tickets without one. */
+const lateRelease = (resource: string) => ({
   [of(resource, 'release_not_owned_total', { role: 'application', cause: 'expired' })]: 1,
   [of(resource, 'release_total')]: 1,
   [of(resource, 'last_hold_lease_ratio')]: 1.5,
@@ -28,7 +31,7 @@ const expiries = (resource: string, count: number) => ({
 });
 
 it.concurrent('one lost lock sends one notification, in whichever order its sources report it', async (context) => {
-  // The overrun stops holding when the loss is reported, and mutes it only while it is kept firing.
+  // The overrun stops holding when the loss is reported, and explains it only while it is kept firing.
   const script = await AlertScript.start(context, { durations: { eventKeep: 3600 } });
   const { desk } = script;
   const reported = (resource: string) => ({
@@ -37,17 +40,11 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
   });
   await script.set(Object.assign({}, ...RESOURCES.map(reported)));
 
-  await desk.together(async () => {
-    await script.add({
-      ...overrun('overrun-first'),
-      ...loss('loss-first'),
-      ...overrun('together'),
-      ...loss('together'),
-    });
-    for (const resource of ['loss-first', 'together']) {
-      await desk.muted(/Lost/, 'RedisLockReleaseNotOwned', resource);
-      await desk.muted(/Lost/, 'RedisLockLastHoldNearLease', resource);
-    }
+  await script.add({
+    ...overrun('overrun-first'),
+    ...loss('loss-first'),
+    ...overrun('together'),
+    ...loss('together'),
   });
   const overrunPage = await desk.notified('/page firing RedisLockOverrun shop overrun-first');
   const lossPage = await desk.notified('/page firing RedisLockLost shop loss-first');
@@ -57,10 +54,11 @@ it.concurrent('one lost lock sends one notification, in whichever order its sour
     );
   await desk.notified('/page firing RedisLockLost shop together');
 
+  // The rule groups run only a second apart here, so the pages are stored before the tickets' series rise.
+  await desk.expectNothingElse();
+
   await script.add({ ...loss('overrun-first'), ...overrun('loss-first') });
-  await desk.muted(/Overrun/, 'RedisLockLost', 'overrun-first');
-  await desk.muted(/Overrun|Lost/, 'RedisLockReleaseNotOwned', 'overrun-first');
-  await desk.muted(/Overrun|Lost/, 'RedisLockLastHoldNearLease', 'overrun-first');
+  await script.add(Object.assign({}, ...RESOURCES.map(lateRelease)));
   await script.add(Object.assign({}, ...RESOURCES.map((resource) => expiries(resource, 3))));
 
   await script.add({ [of(ODD_NAME, 'fence_rejections_total')]: 1 });

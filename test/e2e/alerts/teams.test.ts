@@ -1,29 +1,21 @@
 import { expect, it } from 'vitest';
 import { startStillExporter } from '../../support/alert-exporter.js';
 import { AlertScript, ZERO_SCRAPES } from '../../support/alert-script.js';
+import { foreignConfig } from '../../support/guide-route.js';
 import { httpPost } from '../../support/http.js';
-import { readShipped } from '../../support/monitoring.js';
 import { EXAMPLE_EVENTS, exampleBatch } from '../../unit/contract/examples.js';
 
 const HOLD_MS = 60_000;
 const SETTINGS = `store: orders
 first-increment-hold: ${HOLD_MS}ms
 resources:
-  stock: { team: example }
+  stock: { team: shop }
   "invoice*": { team: billing }
 `;
 
-/** Copies each route and receiver of the team `example` for another team, as the guide says. */
-function withTeam(team: string): string {
-  return readShipped('alertmanager.yml').replace(
-    /^ +- \{ matchers: \['team="example"'\].*\n|^ {2}- name: example-.*\n(?: {4}.*\n)+/gm,
-    (lines) => lines + lines.replaceAll('example', team),
-  );
-}
-
-it('the losses of two teams reach two receivers, and one without a team reaches the default one', async (context) => {
+it('with the guide’s routes, a team’s loss reaches its own pager, and any other loss the common one', async (context) => {
   const exporter = await startStillExporter(context, SETTINGS);
-  const script = await AlertScript.start(context, { page: exporter.metrics, routes: withTeam('billing') });
+  const script = await AlertScript.start(context, { page: exporter.metrics, routes: foreignConfig() });
   const lost = { ...EXAMPLE_EVENTS.lost[0], latestFence: undefined, latestGrantUs: undefined };
   for (const [at, resource] of ['stock', 'invoices', 'mail'].entries()) {
     const batch = exampleBatch();
@@ -42,10 +34,10 @@ it('the losses of two teams reach two receivers, and one without a team reaches 
 
   const { desk } = script;
   const pages = await Promise.all([
-    desk.notified('/page/example firing RedisLockLost orders stock'),
-    desk.notified('/page/billing firing RedisLockLost orders invoices'),
-    desk.notified('/page firing RedisLockLost orders mail'),
+    desk.notified('/SHOP-PAGER firing RedisLockLost orders stock'),
+    desk.notified('/YOUR-PAGER firing RedisLockLost orders invoices'),
+    desk.notified('/YOUR-PAGER firing RedisLockLost orders mail'),
   ]);
-  expect(pages.map(({ labels }) => labels.team)).toEqual(['example', 'billing', undefined]);
+  expect(pages.map(({ labels }) => labels.team)).toEqual(['shop', 'billing', undefined]);
   await desk.expectNothingElse();
 });

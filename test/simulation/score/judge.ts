@@ -212,9 +212,8 @@ class Judge {
     least?: 'page',
   ): boolean {
     return this.#firings.some(
-      ({ alert, pages, resource, fromMs, untilMs, isMuted }) =>
+      ({ alert, pages, resource, fromMs, untilMs }) =>
         alerts.includes(alert) &&
-        !isMuted &&
         (pages || least !== 'page') &&
         (resource === undefined || isResourceOf(app, resource)) &&
         fromMs <= until &&
