@@ -14,7 +14,7 @@ const timesIn = (text: string) =>
 describe('Alertmanager routes sped up for live tests', () => {
   it('have every duration divided by the speed factor, and nothing else changed', () => {
     const fast = scaleRouting(shipped, 30);
-    expect(timesIn(shipped)).toHaveLength(4);
+    expect(timesIn(shipped)).toHaveLength(6);
     for (const [index, seconds] of timesIn(shipped).entries())
       expect(timesIn(fast)[index]).toBeCloseTo(seconds / 30, 3);
     const withoutTimes = (text: string) =>
