@@ -1,80 +1,117 @@
-// Which alert explains which. An explained alert does not open while its source fires, and its `for` begins when the
-// source has ended. Most clauses read `ALERTS`, so a source that is deleted or not recorded hides nothing.
+// Which alert explains which, so that one cause notifies once, with any configuration of Alertmanager. An explained
+// alert does not open while its source fires, and its `for` begins when the source has ended.
 
-import { OWNERS } from './policy.js';
 import { duration, indent, RESOURCE, STORE } from './promql.js';
 import { recent } from './recent-events.js';
-import type { AlertSpec, RuleOptions } from './rule.js';
+import { type AlertSpec, figureOf, type RuleOptions } from './rule.js';
+import type { Thresholds } from './thresholds.js';
 
-/** A name, and the labels that tell its rules apart, such as `NotTraced signal=state`. */
-type Pick = string;
+type Labels = Readonly<Record<string, string>>;
 
-interface Row {
-  readonly alerts: readonly Pick[];
-  /** Sources about the same resource. An explained alert explains nothing, so its own sources stand here too. */
+/** The sources of one alert. An explained alert explains nothing, so a row also lists the sources of its sources. */
+export interface Explanation {
+  readonly alert: string;
+  /** Limits the row to those rules of the alert that have these labels. */
+  readonly only?: Labels;
+  /** Alerts about the same resource. */
   readonly resource?: readonly string[];
-  /** Sources about the whole store. They never explain the page for a loss. */
-  readonly store?: readonly string[];
-  /** A recorded source about the same resource. Unlike an alert, it is never stored later than the alert's own figure. */
-  readonly figure?: string;
-  /** What the sources must have besides their names. */
-  readonly only?: string;
-  /** Seconds for which the sources about the store still count after their end. */
-  readonly after?: number;
+  /** Alerts about the whole store. They never explain the page for a loss. */
+  readonly store?: StoreSources;
+  /**
+   * A recorded event of the same resource. Its alert would not do: it stays open long enough to hide a later loss, and
+   * some rulers store `ALERTS` an evaluation late.
+   */
+  readonly event?: string;
 }
 
-const LOSS = ['Overlap', 'Overrun', 'Lost'];
-/** A release may find the lock gone five minutes after the second holder came. A later loss pages. */
-const OVERLAP = `last_over_time(${recent('overlap')}[5m])`;
-const OUTAGE = { store: ['RedisDown', 'RedisRefusing'], only: 'page="true"' };
+interface StoreSources {
+  readonly names: readonly string[];
+  /** The matcher that selects among the rules with these names. */
+  readonly having: string;
+  /** Seconds for which they still count after their end, until their effects have left the alert's window. */
+  readonly afterS?: number;
+}
 
-const TABLE: readonly Row[] = [
-  { alerts: ['Lost'], figure: OVERLAP, resource: ['Overrun'] },
-  { alerts: ['DuplicateExecution'], figure: OVERLAP },
-  { alerts: ['LocksExpired severity=critical', 'LocksExpired sign=wrong_token'], resource: LOSS },
-  {
-    alerts: ['LikelyLost', 'Failover severity=warning'],
-    store: ['SplitBrain', 'Failover', 'MassLost'],
-    only: 'page="true"',
-  },
-  { alerts: ['AcquireFailing'], ...OUTAGE, after: 60 },
-  { alerts: ['AcquireFailureRateHigh'], resource: ['AcquireFailing', 'HotLockSaturated'], ...OUTAGE },
-  { alerts: ['HoldNearLease'], ...OUTAGE, store: [...OUTAGE.store, 'MassLost'], after: 300 },
-  { alerts: ['LastHoldNearLease'], resource: [...LOSS, 'HoldNearLease'], store: ['MassLost'] },
-  {
-    alerts: ['WatchdogRunaway sign=oldest_hold', 'WatchdogRunaway sign=further_hold'],
-    resource: ['Deadlock'],
-  },
-  { alerts: ['NotWatched', 'NotTraced signal=state'], ...OUTAGE },
-  { alerts: ['NotTraced signal=event'], store: ['NotTraced'], only: 'signal="state"' },
-  { alerts: ['CannotPage'], store: ['NotWatched', 'NotTraced', 'RedisDown'], only: 'signal="state"' },
-];
+/** The one table. The first row that fits an alert counts. */
+export function explanations({ durations }: Thresholds): Explanation[] {
+  const { afterOutagePage, afterOutageTicket, afterOutageRun, eventPageKeep, lateRelease } = durations;
+  const within = (seconds: number, events: string) => `last_over_time(${events}[${duration(seconds)}])`;
+  const pages = (...names: string[]) => ({ names, having: 'page="true"' });
+  const states = (...names: string[]) => ({ names, having: 'signal="state"' });
+  const overlap = within(lateRelease, recent('overlap'));
+  const loss = ['Overlap', 'Overrun', 'Lost'];
+  const massLoss = pages('MassLost');
+  const outage = pages('RedisDown', 'RedisRefusing');
+  const lateOutage = { ...outage, afterS: afterOutageTicket };
+  const stall = { ...lateOutage, names: [...outage.names, 'MassLost'] };
+  const failing = ['AcquireFailing', 'AcquireFailureRateHigh'];
+  return [
+    // Every detector sees the same bad hold. Of an overrun and a reported loss, the earlier one pages.
+    { alert: 'Overrun', event: within(eventPageKeep, recent('lost')) },
+    { alert: 'Lost', event: overlap, resource: ['Overrun'] },
+    { alert: 'DuplicateExecution', event: overlap },
+    { alert: 'HoldBeyondLease', resource: loss },
+    { alert: 'LocksExpired', only: { severity: 'critical' }, resource: loss },
+    { alert: 'LocksExpired', only: { sign: 'wrong_token' }, resource: loss },
+    { alert: 'ForeignExpired', resource: [...loss, 'LocksExpired'] },
+    { alert: 'ReleaseNotOwned', resource: loss, store: pages('Failover', 'MassLost') },
+    { alert: 'GhostHolder', resource: loss, store: massLoss },
+    { alert: 'AbandonedTakenOver', resource: loss, store: massLoss },
+    { alert: 'FenceRejections', resource: ['FenceRegression', 'DuplicateExecution'] },
+    { alert: 'LikelyLost', store: pages('SplitBrain', 'Failover', 'MassLost') },
+    { alert: 'Failover', only: { severity: 'warning' }, store: pages('SplitBrain', 'Failover', 'MassLost') },
+    // Without Redis, nobody gets or keeps a lock.
+    {
+      alert: 'AcquireFailing',
+      only: { severity: 'critical' },
+      store: { ...outage, afterS: afterOutagePage },
+    },
+    { alert: 'AcquireFailureRateHigh', resource: ['AcquireFailing', 'HotLockSaturated'], store: outage },
+    { alert: 'AcquireWaitHigh', resource: ['AcquireFailing'], store: lateOutage },
+    { alert: 'ContentionHigh', resource: [...failing, 'AcquireWaitHigh'], store: outage },
+    { alert: 'RenewalFailures', resource: ['Deadlock'], store: { ...stall, afterS: afterOutageRun } },
+    { alert: 'NotAcquired', store: { ...outage, afterS: afterOutageRun } },
+    { alert: 'EventsMissing', store: lateOutage },
+    // A lease that is too short is one ticket, whether its holds are renewed or not, and frequent or rare.
+    { alert: 'HoldNearLease', store: stall },
+    { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: stall },
+    { alert: 'LastHoldNearLease', resource: [...loss, 'HoldNearLease'], store: massLoss },
+    { alert: 'WatchdogRunaway', only: { sign: 'oldest_hold' }, resource: ['Deadlock'] },
+    { alert: 'WatchdogRunaway', only: { sign: 'further_hold' }, resource: ['Deadlock'] },
+    { alert: 'HotLockSkew', resource: ['HotLockSaturated'] },
+    // An exporter that is blind for one reason is one ticket.
+    { alert: 'SampleStale', store: lateOutage },
+    { alert: 'SampleTruncated', store: outage },
+    { alert: 'NotWatched', store: outage },
+    { alert: 'NotTraced', only: { signal: 'state' }, store: outage },
+    { alert: 'NotTraced', store: states('NotTraced') },
+    { alert: 'CannotPage', store: states('NotWatched', 'NotTraced', 'SampleStale', 'RedisDown') },
+  ];
+}
 
-const labelsOf = ({ severity, signal, labels }: AlertSpec): Record<string, string> => ({
-  severity,
-  signal,
-  ...labels,
-});
+function labelsOf({ severity, signal, labels }: AlertSpec): Labels {
+  return { severity, signal, ...labels };
+}
 
-function rowOf(spec: AlertSpec): Row | undefined {
-  const fits = (pick: Pick) => {
-    const [name, label, value] = pick.split(/[ =]/);
-    return name === spec.name && (!label || labelsOf(spec)[label] === value);
-  };
-  return TABLE.find(({ alerts }) => alerts.some(fits));
+export function explanationOf(spec: AlertSpec, thresholds: Thresholds): Explanation | undefined {
+  const labels = labelsOf(spec);
+  return explanations(thresholds).find(
+    ({ alert, only = {} }) =>
+      alert === spec.name && Object.entries(only).every(([name, value]) => labels[name] === value),
+  );
 }
 
 /** The names of the alerts that explain this one. */
-export function sourcesOf(spec: AlertSpec): string[] {
-  const { resource = [], store = [] } = rowOf(spec) ?? {};
-  return [...resource, ...store];
+export function sourcesOf(spec: AlertSpec, thresholds: Thresholds): string[] {
+  const { resource = [], store } = explanationOf(spec, thresholds) ?? {};
+  return [...resource, ...(store?.names ?? [])];
 }
 
-/** Puts every source before what it explains, so that both are judged in the same evaluation. */
-export function sourcesFirst(specs: readonly AlertSpec[]): AlertSpec[] {
+/** Puts every source before the alerts that it explains, so that both are judged in the same evaluation. */
+export function sourcesFirst(specs: readonly AlertSpec[], thresholds: Thresholds): AlertSpec[] {
   const ordered = new Set<AlertSpec>();
   const add = (spec: AlertSpec) => {
-    const names = sourcesOf(spec).filter((name) => name !== spec.name);
+    const names = sourcesOf(spec, thresholds).filter((name) => name !== spec.name);
     for (const source of specs) if (names.includes(source.name)) add(source);
     ordered.add(spec);
   };
@@ -82,40 +119,44 @@ export function sourcesFirst(specs: readonly AlertSpec[]): AlertSpec[] {
   return [...ordered];
 }
 
-/** The condition of an alert, with the clause for its sources. */
-export function unlessExplained(spec: AlertSpec, all: readonly AlertSpec[], options: RuleOptions): string {
-  const row = rowOf(spec);
+/** Returns the condition of an alert, followed by the clause for its sources. */
+export function unlessExplained(spec: AlertSpec, thresholds: Thresholds): string {
+  const row = explanationOf(spec, thresholds);
   if (!row) return spec.expr;
-  const firing = (names: readonly string[], more?: string, after?: number) => {
-    const name = names.length > 1 ? `=~"RedisLock(${names.join('|')})"` : `="RedisLock${names[0]}"`;
-    const now = `ALERTS{alertname${name},alertstate="firing"${more ? `,${more}` : ''}}`;
-    return withoutFixed(after ? `last_over_time(${now}[${duration(after)}])` : now, options);
-  };
   const on = `on (${spec.scope === 'resource' ? RESOURCE : STORE})`;
-  const ofStore = row.store && firing(row.store, row.only, row.after);
+  const ofStore = row.store && firing(row.store.names, row.store.having, row.store.afterS);
   const sources = [
-    ...(ofStore ? [spec.scope === 'resource' ? `${OWNERS} and on (${STORE}) ${ofStore}` : ofStore] : []),
-    ...(row.figure ? [row.figure] : []),
-    ...(row.resource ? [firing(row.resource)] : []),
-  ];
-  const explained = sources.length > 1 ? `(${sources.join('\n  or ')})` : sources[0];
-  // An alert that may last for days stays open. It would otherwise say "resolved", and come back as news.
-  if (spec.signal === 'event' && !spec.outlastsExporters) return `${spec.expr}\nunless ${on} ${explained}`;
-  const own = Object.entries(labelsOf(spec))
-    .filter(([label, value]) =>
-      all.some((other) => other.name === spec.name && labelsOf(other)[label] !== value),
-    )
-    .map(([label, value]) => `${label}="${value}"`);
-  return `${spec.expr}\nunless ${on} (\n  ${indent(`${explained}\nunless ${on} ${firing([spec.name], own.at(-1))}`)}\n)`;
+    ofStore && (spec.scope === 'resource' ? `${figureOf(spec)} and on (${STORE}) ${ofStore}` : ofStore),
+    row.event,
+    row.resource && firing(row.resource),
+  ].filter((source) => source !== undefined);
+  const anySource = sources.length > 1 ? `(\n  ${sources.join('\n  or ')}\n)` : sources.join('');
+  // An event has notified once it is open, so it does not matter when it ends.
+  const lasts = spec.signal === 'state' || spec.outlastsExporters;
+  if (!lasts) return `${spec.expr}\nunless ${on} ${anySource}`;
+  // An open alert stays open. It would otherwise say "resolved", and come back as news.
+  const own = Object.entries(row.only ?? {}).map(([name, value]) => `${name}="${value}"`);
+  const clause = `${anySource}\nunless ${on} ${firing([spec.name], own.join(','))}`;
+  return `${spec.expr}\nunless ${on} (\n  ${indent(clause)}\n)`;
 }
 
-/** `rules --label cluster=NAME` gives that label to alerts whose series lack it, and the clause must match both kinds. */
-function withoutFixed(alerts: string, { labels = {} }: RuleOptions): string {
-  return ['cluster', 'namespace']
-    .filter((name) => name in labels)
-    .reduce(
-      (text, name) =>
-        `(${text} or label_replace(${text}, "${name}", "", "${name}", ${JSON.stringify(labels[name])}))`,
-      alerts,
-    );
+function firing(names: readonly string[], having?: string, afterS?: number): string {
+  const name = names.length > 1 ? `=~"RedisLock(${names.join('|')})"` : `="RedisLock${names[0]}"`;
+  const now = `ALERTS{alertname${name},alertstate="firing"${having ? `,${having}` : ''}}`;
+  return afterS ? `last_over_time(${now}[${duration(afterS)}])` : now;
+}
+
+const FIRING = /last_over_time\(ALERTS\{[^}]*\}\[\w+\]\)|ALERTS\{[^}]*\}/g;
+
+/**
+ * `rules --label cluster=NAME` gives that label to alerts whose series lack it, so a clause must match series with and
+ * without it. The Helm chart rewrites its rules in the same way.
+ */
+export function withoutFixedLabels(expr: string, { labels = {} }: RuleOptions): string {
+  return ['cluster', 'namespace'].reduce((text, name) => {
+    const value = labels[name]?.replaceAll(/[\\.+*?()|[\]{}^$]/g, '\\$&');
+    if (value === undefined) return text;
+    const removal = `"${name}", "", "${name}", ${JSON.stringify(value)}`;
+    return text.replaceAll(FIRING, (alerts) => `(${alerts} or label_replace(${alerts}, ${removal}))`);
+  }, expr);
 }

@@ -1,7 +1,8 @@
-import { bridged, duration, indent, policy, RESOURCE } from './promql.js';
+import { bridged, duration, indent, RESOURCE } from './promql.js';
 import type { AlertSpec, RecordingRule } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
+const INTERVAL = 'resource:redis_lock_interval_seconds:max';
 const LAST_GRANT = 'resource:redis_lock_last_acquired_timestamp_seconds:remembered';
 
 /** Alerts when a scheduled job has not acquired its lock for longer than its interval allows. */
@@ -9,8 +10,8 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
   const { durations, limits } = thresholds;
   const interval = {
     comment: 'Seconds between two runs of each scheduled job, as its settings state.',
-    record: 'resource:redis_lock_cron_interval_seconds:max',
-    expr: `${intervals(durations)}\nand ${policy('kind="cron"', durations.policyWindow)}`,
+    record: INTERVAL,
+    expr: `max by (${RESOURCE}) (${bridged('resource_interval_seconds', durations.bridge)})`,
   };
   return {
     name: 'NotAcquired',
@@ -19,8 +20,8 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
     signal: 'state',
     scope: 'resource',
     severity: 'warning',
-    reads: [lastGrantRule(thresholds), interval],
-    expr: `time() - ${LAST_GRANT} > ${limits.notAcquiredIntervals} * ${interval.record}`,
+    reads: [interval, lastGrantRule(thresholds)],
+    expr: `time() - ${LAST_GRANT} > ${limits.notAcquiredIntervals} * ${INTERVAL}`,
     threshold: `over ${limits.notAcquiredIntervals} intervals`,
     pending: durations.notAcquiredFor,
     summary: 'A scheduled job has not taken its Redis lock within its interval',
@@ -36,7 +37,6 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
  */
 function lastGrantRule({ durations }: Thresholds): RecordingRule {
   const { pageWindow, grantMemory } = durations;
-  const interval = intervals(durations);
   const ends = ['handovers', 'released', 'expired'].map(
     (how) => `increase(redis_lock_observed_${how}_total[${duration(pageWindow)}])`,
   );
@@ -52,10 +52,6 @@ function lastGrantRule({ durations }: Thresholds): RecordingRule {
   return {
     comment: 'Time of the last grant of each scheduled job. The value is kept when exporters restart.',
     record: LAST_GRANT,
-    expr: `(\n  ${indent(`${latest}\nor\n0 * ${interval} + time()`)}\n)\nand\n${interval}`,
+    expr: `${latest}\nand ${INTERVAL}\nor 0 * ${INTERVAL} + time()`,
   };
-}
-
-function intervals({ bridge }: Thresholds['durations']): string {
-  return `max by (${RESOURCE}) (${bridged('resource_interval_seconds', bridge)})`;
 }

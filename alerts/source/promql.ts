@@ -1,7 +1,7 @@
 import { indent, unfiltered } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 
-/** Labels that every aggregation keeps, so that routing and inhibition go on matching. */
+/** Labels that every aggregation keeps, so that routes and joins go on matching. */
 export const JOB = 'cluster, namespace, job';
 export const INSTANCE = `${JOB}, instance`;
 export const STORE = `${JOB}, store`;

@@ -231,8 +231,8 @@ function readFields(node: unknown, subject: string, problems: string[]): Record<
 function toPolicy(fields: Record<string, unknown>, subject: string, problems: string[]): ResourcePolicy {
   const { interval: intervalMs, 'page-on': pageOn, 'hold-limit': holdLimitMs, ...others } = fields;
   // An invalid kind is undefined here. It may be a misspelling of cron, so the interval is not reported as well.
-  if ('interval' in fields && others.kind !== undefined && others.kind !== 'cron')
-    problems.push(`${subject} interval is allowed only with kind cron`);
+  if ('interval' in fields && others.kind !== undefined && others.kind !== 'try' && others.kind !== 'cron')
+    problems.push(`${subject} interval is allowed only with kind try or cron`);
   if (holdLimitMs !== undefined && others.kind === 'leader')
     problems.push(`${subject} hold-limit is not allowed with kind leader, which is held permanently`);
   return {

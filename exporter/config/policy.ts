@@ -92,10 +92,10 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
       'or discovered mutex pages if it expires while its holder is alive.',
   },
   interval: {
-    type: { ...INTERVAL, range: `${INTERVAL.range}; only with kind cron` },
+    type: { ...INTERVAL, range: `${INTERVAL.range}; only with kind try or cron` },
     default: '–',
     description:
-      'The longest expected time between two acquires. After a longer time, the job counts as not run.',
+      'The longest expected time between two acquires. After a quarter more, a ticket says that the job did not run.',
   },
   'hold-limit': {
     type: { ...HOLD_LIMIT, range: `${HOLD_LIMIT.range}; not with kind leader` },

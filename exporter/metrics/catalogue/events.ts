@@ -37,6 +37,18 @@ interface MeasuredEnd {
   readonly leaseMs: number | undefined;
   readonly renewals: number;
   readonly peakUse: number | undefined;
+  readonly lost?: boolean;
+}
+
+/** The least use above the bucket that ends at the whole lease. */
+const BEYOND_LEASE = 1.002;
+
+/**
+ * Rounds up the lease use of a hold whose lease ran out. Work that stops at its signal ends a moment later, and would
+ * otherwise look like slow work that ended just in time.
+ */
+function publishedUse(use: number, { lost, peakUse = 0 }: MeasuredEnd): number {
+  return lost && peakUse >= 1 ? Math.max(use, BEYOND_LEASE) : use;
 }
 
 /**
@@ -144,8 +156,8 @@ export const EVENT_FAMILIES = {
     ...OR_WATCHED,
     buckets: PEAK_USE_RATIO,
     help: 'Largest share of a lease that a hold used before a renewal or the end of its work. A value above 1 means that the lease ran out.',
-    onAny: atEnd(({ peakUse }, series) => {
-      if (peakUse !== undefined) series.get().observe(peakUse);
+    onAny: atEnd((end, series) => {
+      if (end.peakUse !== undefined) series.get().observe(publishedUse(end.peakUse, end));
     }),
   },
   release_total: {
@@ -216,9 +228,10 @@ export const EVENT_FAMILIES = {
     ...RATIO,
     ...OR_WATCHED,
     help: 'Largest share of a lease that the most recently released hold used. Use it for locks that are too rare for a quantile.',
-    onAny: atEnd(({ renewals, peakUse, holdMs, leaseMs }, series) => {
+    onAny: atEnd((end, series) => {
+      const { renewals, peakUse, holdMs, leaseMs } = end;
       if (leaseMs !== undefined && peakUse !== undefined)
-        series.get().set(renewals > 0 ? peakUse : holdMs / leaseMs);
+        series.get().set(publishedUse(renewals > 0 ? peakUse : holdMs / leaseMs, end));
     }),
   },
   renewals_total: {

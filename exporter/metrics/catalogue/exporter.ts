@@ -272,7 +272,7 @@ export const POLICY_FAMILIES = {
     created: 'lazy',
     unit: 'seconds',
     labels: RESOURCE,
-    help: 'Longest time between two acquisitions that a cron resource’s policy allows.',
+    help: 'Longest time between two acquisitions that the policy of a scheduled job allows.',
   },
 } as const satisfies FamilyTable;
 

@@ -11,6 +11,12 @@
 {{- $text := .Files.Get (printf "rules/%s/alert-rules.yml" (join "-" $form) | clean) -}}
 {{- $text = include "rle.withJobAndLinks" (dict "text" $text "Values" .Values) -}}
 {{- with include "rle.interval" $alerts }}{{ $text = regexReplaceAll "(?m)^(  interval:) .*$" $text (print "${1} " .) }}{{ end -}}
+{{- /* An alert that explains another may have got these labels from the values, and must match series without them. */ -}}
+{{- range $name, $given := pick ($alerts.labels | default dict) "cluster" "namespace" -}}
+{{- $removal := printf "%q, \"\", %q, %s" $name $name (include "rle.text" $given | trim | regexQuoteMeta | toRawJson) -}}
+{{- $both := printf "(${0} or label_replace(${0}, %s))" (replace "$" "$$" $removal) -}}
+{{- $text = regexReplaceAll `last_over_time\(ALERTS\{[^}]*\}\[\w+\]\)|ALERTS\{[^}]*\}` $text $both -}}
+{{- end -}}
 {{- $labels := "\n    labels:" -}}
 {{- $text = replace $labels (print $labels (include "rle.fixedLabels" $alerts)) $text -}}
 {{- set $files "alert-rules.yml" $text | toJson -}}

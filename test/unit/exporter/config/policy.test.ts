@@ -80,7 +80,7 @@ describe('the "resources" section of the settings file', () => {
     ['resources:\n  stock: { knd: mutex }\n', 'has an unknown field "knd" (did you mean kind?)'],
     ['resources:\n  stock: { page: yes }\n', 'page must be true or false'],
     ['resources:\n  stock: { kind: [cron] }\n', 'kind must be one value'],
-    ['resources:\n  stock: { interval: 1h }\n', '"stock" interval is allowed only with kind cron'],
+    ['resources:\n  stock: { interval: 1h }\n', '"stock" interval is allowed only with kind try or cron'],
     ['resources:\n  stock: { kind: cron, interval: 5s }\n', 'interval must be from 1m to 800h'],
     ['resources:\n  1: { kind: cron }\n', 'the name of a resource must be text'],
     ['resources:\n  mail: *job\n', '"mail" must be a map of kind'],
@@ -94,12 +94,11 @@ describe('the "resources" section of the settings file', () => {
       'resources:\n  scheduler: { kind: leader, interval: 1h, pge: true }\n  1: { page: yes }\n  job: { kind: crn, interval: 1h }\n  try: { kind: try, interval: 5s }\n';
     expect(policiesOf(yaml)).toEqual([
       'c.yaml:2 resources: "scheduler" has an unknown field "pge" (did you mean page?)',
-      'c.yaml:2 resources: "scheduler" interval is allowed only with kind cron',
+      'c.yaml:2 resources: "scheduler" interval is allowed only with kind try or cron',
       expect.stringMatching(/^c\.yaml:3 resources: the name of a resource must be text/),
       'c.yaml:3 resources: "1" page must be true or false',
       'c.yaml:4 resources: "job" kind must be mutex, try, cron, leader or unknown',
       'c.yaml:5 resources: "try" interval must be from 1m to 800h',
-      'c.yaml:5 resources: "try" interval is allowed only with kind cron',
     ]);
   });
 
