@@ -1,6 +1,6 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-# Pages about lost locks and the damage that they do. They are evaluated together, because some inhibit others.
+# Pages about lost locks and the damage that they do. They are evaluated together, because some explain others.
 - name: redis-lock-alerts-events
   interval: 5s
   rules:
@@ -12,11 +12,11 @@ groups:
       or time() * group without (detected_by, certain, absorbed) (
         label_replace(increase(redis_lock_lost_total{detected_by!="max_hold",detected_by!="failover"}[15m]) > 0, "kind", "lost", "", "")
         or label_replace(increase(redis_lock_lost_total{detected_by="failover"}[15m]) > 0, "kind", "failover", "", "")
-        or label_replace(redis_lock_overruns_total > redis_lock_overruns_total offset 15m, "kind", "overrun", "", "")
-        or label_replace(redis_lock_overlaps_total > redis_lock_overlaps_total offset 15m, "kind", "overlap", "", "")
-        or label_replace(redis_lock_split_brains_total{certain="true"} > redis_lock_split_brains_total offset 15m, "kind", "split_brain", "", "")
-        or label_replace(redis_lock_fence_regressions_total > redis_lock_fence_regressions_total offset 15m, "kind", "fence_regression", "", "")
-        or label_replace(redis_lock_duplicate_executions_total{absorbed="false"} > redis_lock_duplicate_executions_total offset 15m, "kind", "duplicate", "", "")
+        or label_replace(increase(redis_lock_overruns_total[15m]) > 0, "kind", "overrun", "", "")
+        or label_replace(increase(redis_lock_overlaps_total[15m]) > 0, "kind", "overlap", "", "")
+        or label_replace(increase(redis_lock_split_brains_total{certain="true"}[15m]) > 0, "kind", "split_brain", "", "")
+        or label_replace(increase(redis_lock_fence_regressions_total[15m]) > 0, "kind", "fence_regression", "", "")
+        or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]) > 0, "kind", "duplicate", "", "")
       )
   # Time of the last recent event of each kind in each resource, over all exporters.
   - record: resource_kind:redis_lock_event:recent
@@ -41,7 +41,7 @@ groups:
   # Resources with an overrun: a configured or discovered mutex expired, and the exporter infers that its holder was alive.
   - record: resource:redis_lock_overrun:recent
     expr: |-
-      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or redis_lock_overruns_total > redis_lock_overruns_total offset 15m) > 0
+      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind="overrun"}[15m]) > time() - 900 or increase(redis_lock_overruns_total[15m]) > 0) > 0
       and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
       and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="mutex"}[30m])
   # For the annotation seen_by: the exporters and applications to which an event was reported.
@@ -63,39 +63,29 @@ groups:
         redis_lock_store_info{mode="sweep"} or on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[15m]),
         "pod", "deploy/$1", "pod", "(.+)-[0-9a-f]{6,10}-?[0-9a-z]{5}"
       ))
-  # Every resource and store. One that any exporter gives page: false has that label.
-  - record: resource:redis_lock_page:info
+  # One series for each team, and one for each resource to which any exporter gives page: false.
+  - record: resource:redis_lock_setting:info
     expr: |-
-      group by (cluster, namespace, job, store, resource, page) (
-        last_over_time(redis_lock_resource_info{page="false"}[30m])
-        or on (cluster, namespace, job, store, resource) group by (cluster, namespace, job, store, resource) (
-          last_over_time(redis_lock_resource_info[30m])
-          or last_over_time(redis_lock_store_info[30m])
-          or redis_lock_up
-          or redis_lock_acquire_total
-        )
-      )
-  # Adds the team, where there is one. Every alert joins this series. A resource that only an application knows has no team, and pages.
+      group by (cluster, namespace, job, store, resource, team) (label_replace(
+        redis_lock_resource_info{team!=""} or redis_lock_store_info{team!=""}
+        or on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{team!=""}[30m]) or last_over_time(redis_lock_store_info{team!=""}[30m])),
+        "team", "$1", "exported_team", "(.+)"
+      ))
+      or group by (cluster, namespace, job, store, resource, page) (last_over_time(redis_lock_resource_info{page="false"}[30m]))
+  # The labels team and page of each resource or store that has one of them. Every alert joins this.
   - record: resource:redis_lock_owner:info
     expr: |-
-      label_replace(
-        resource:redis_lock_page:info * on (cluster, namespace, job, store, resource) group_left (team) topk by (cluster, namespace, job, store, resource) (1, label_replace(
-          (redis_lock_resource_info{team!=""} or redis_lock_store_info{team!=""})
-          or on (cluster, namespace, job, store, resource) (last_over_time(redis_lock_resource_info{team!=""}[30m]) or last_over_time(redis_lock_store_info{team!=""}[30m])),
-          "team", "$1", "exported_team", "(.+)"
-        ))
-        or on (cluster, namespace, job, store, resource) resource:redis_lock_page:info
-        or on (cluster, namespace, job, store, resource) group without (kind) (resource_kind:redis_lock_event:recent)
-        or on (cluster, namespace, job, store, resource) group without (kind, resource) (resource_kind:redis_lock_event:recent),
-        "page", "true", "page", ""
-      )
+      resource:redis_lock_setting:info{team!=""} * on (cluster, namespace, job, store, resource) group_left (page) resource:redis_lock_setting:info{team=""}
+      or on (cluster, namespace, job, store, resource) resource:redis_lock_setting:info
   - alert: RedisLockOverlap
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -115,10 +105,12 @@ groups:
   - alert: RedisLockSplitBrain
     expr: |-
       (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       or last_over_time((
         (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       )[20m:30s])
     labels:
       severity: critical
@@ -140,15 +132,17 @@ groups:
     expr: |-
       (
         resource:redis_lock_overrun:recent > 0
-        unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+        unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_overrun:recent > 0
-          unless ignoring (kind) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
+          unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m])
         )
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -170,18 +164,24 @@ groups:
       (
         resource:redis_lock_lost:recent > 0
         unless ignoring (time_slot) resource:redis_lock_lost_in_incident:recent
-        unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
-          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
+        unless on (cluster, namespace, job, store, resource) (
+          last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"}
+        )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_lost:recent > 0
           unless ignoring (time_slot) resource:redis_lock_lost_in_incident:recent
-          unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
-            or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
+          unless on (cluster, namespace, job, store, resource) (
+            last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+            or ALERTS{alertname="RedisLockOverrun",alertstate="firing"}
+          )
         )
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -205,18 +205,24 @@ groups:
       (
         resource:redis_lock_lost_in_incident:recent > 0
         and ignoring (time_slot) resource:redis_lock_lost:recent
-        unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
-          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
+        unless on (cluster, namespace, job, store, resource) (
+          last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+          or ALERTS{alertname="RedisLockOverrun",alertstate="firing"}
+        )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_lost_in_incident:recent > 0
           and ignoring (time_slot) resource:redis_lock_lost:recent
-          unless on (cluster, namespace, job, store, resource) (last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
-            or ALERTS{alertname="RedisLockOverrun",alertstate="firing"})
+          unless on (cluster, namespace, job, store, resource) (
+            last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
+            or ALERTS{alertname="RedisLockOverrun",alertstate="firing"}
+          )
         )
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -242,7 +248,8 @@ groups:
           unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
         ) > 0
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       or last_over_time((
         (
           count without (resource, kind) (
@@ -250,7 +257,8 @@ groups:
             unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
           ) > 0
         )
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       )[20m:30s])
     labels:
       severity: critical
@@ -278,7 +286,8 @@ groups:
           unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
         ) >= 5
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource:redis_lock_loss_time:recent) ^ 0
       or last_over_time((
         (
           count without (resource) (
@@ -287,7 +296,8 @@ groups:
             unless on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
           ) >= 5
         )
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource:redis_lock_loss_time:recent) ^ 0
       )[30m:30s])
     labels:
       severity: critical
@@ -315,7 +325,8 @@ groups:
         ) > 0
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       or last_over_time((
         (
           count without (resource, kind) (
@@ -324,7 +335,8 @@ groups:
           ) > 0
           unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
         )
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource_kind:redis_lock_event:recent) ^ 0
       )[15m:30s])
     labels:
       severity: warning
@@ -345,10 +357,12 @@ groups:
   - alert: RedisLockFenceRegression
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -371,13 +385,15 @@ groups:
         max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       or last_over_time((
         (
           max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
           unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m])
         )
-        * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team, page)
+          label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -422,7 +438,8 @@ groups:
         unless last_over_time(resource:redis_lock_shows_late_holders:group[30m])
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m) ^ 0, "page", "true", "page", "")
     for: 5s
     labels:
       severity: critical
@@ -445,6 +462,13 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, reason) (max_over_time(redis_lock_refusing_seconds[2m]))
       and on (cluster, namespace, job, store) last_over_time(redis_lock_resource_info{page="true"}[30m])
+  # Exists while Redis refuses writes, also if it still grants some locks.
+  - record: store_reason:redis_lock_refusing_seconds:max
+    expr: |-
+      max by (cluster, namespace, job, store, reason) (
+        redis_lock_refusing_seconds
+        or (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
+      )
   # 0 if Redis has refused the login or the commands of an exporter within 2m.
   - record: store:redis_lock_accepted:max2m
     expr: max by (cluster, namespace, job, store) (max_over_time(redis_lock_up{reason=~"no_auth|no_permission"}[2m]))
@@ -456,7 +480,8 @@ groups:
   - alert: RedisLockRedisRefusing
     expr: |-
       (store_reason:redis_lock_refusing_seconds:max2m >= 120)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store_reason:redis_lock_refusing_seconds:max2m) ^ 0
     for: 5s
     labels:
       severity: critical
@@ -470,17 +495,14 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockRedisRefusing.md
       dashboard_url: *dashboard_url1
-  # Exists while Redis refuses writes, also if it still grants some locks.
   - alert: RedisLockRedisRefusing
     expr: |-
       (
-        max by (cluster, namespace, job, store, reason) (
-          redis_lock_refusing_seconds
-          or (max_over_time(redis_lock_refusing_seconds[2m]) unless on (cluster, namespace, instance) up{job="redis-lock"} == 1)
-        ) >= 0
-        unless on (cluster, namespace, job, store, reason) store_reason:redis_lock_refusing_seconds:max2m >= 120
+        store_reason:redis_lock_refusing_seconds:max >= 0
+        unless store_reason:redis_lock_refusing_seconds:max2m >= 120
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store_reason:redis_lock_refusing_seconds:max) ^ 0
     for: 3m
     labels:
       severity: warning
@@ -497,7 +519,8 @@ groups:
   - alert: RedisLockRedisDown
     expr: |-
       (store:redis_lock_up:max2m == 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_up:max2m) ^ 0
     for: 2m
     labels:
       severity: critical
@@ -515,7 +538,8 @@ groups:
   - alert: RedisLockExporterRefused
     expr: |-
       (store:redis_lock_accepted:max2m == 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_accepted:max2m) ^ 0
     for: 5m
     labels:
       severity: warning
@@ -576,11 +600,12 @@ groups:
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
         unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
+          resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",severity="critical"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m) ^ 0, "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -596,7 +621,8 @@ groups:
   - alert: RedisLockDeadlock
     expr: |-
       (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0, "page", "true", "page", "")
     for: 1m
     labels:
       severity: critical
@@ -611,14 +637,9 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockAcquireFailing
     expr: |-
-      (
-        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0
-        unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
-          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",sign="dead_waiters"}
-        )
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0
     for: 1m
     labels:
       severity: warning
@@ -642,7 +663,8 @@ groups:
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLocksExpired",alertstate="firing",sign="wrong_token"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0
     for: 1m
     labels:
       severity: warning
@@ -659,8 +681,15 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockHoldBeyondLease
     expr: |-
-      (resource:redis_lock_hold_lease_ratio:p99_5m > 1.001)
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        resource:redis_lock_hold_lease_ratio:p99_5m > 1.001
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockHoldBeyondLease",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m) ^ 0, "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -676,7 +705,8 @@ groups:
   - alert: RedisLockWithoutExpiry
     expr: |-
       (resource:redis_lock_required_expiry_missing:max2m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team, page) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team, page)
+        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m) ^ 0, "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -689,37 +719,13 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
       dashboard_url: *dashboard_url
-  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
-  - alert: RedisLockWithoutExpiry
-    expr: |-
-      (
-        (
-          max by (cluster, namespace, job, store, resource) (
-            max_over_time(redis_lock_reporting_keys_without_expiry[2m])
-            or max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])
-            and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
-          )
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
-        ) > 0
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-    for: 5m
-    labels:
-      severity: warning
-      page: "false"
-      subject: expiry
-      signal: state
-    annotations:
-      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
-      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}. Give it a lease.'
-      command: *ofResource
-      findings_url: *findings_url
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
-      dashboard_url: *dashboard_url
 # Tickets about holds that ended badly.
 - name: redis-lock-alerts-holders
   interval: 30s
   rules:
+  # Locks that were probably lost in the last 15m, in the resource with the most.
+  - record: store:redis_lock_likely_lost:max_increase15m
+    expr: max by (cluster, namespace, job, store) (increase(redis_lock_likely_lost_total[15m]))
   # Releases that found their lock gone in the last 15m.
   - record: resource_cause:redis_lock_release_not_owned:increase15m
     expr: sum by (cluster, namespace, job, store, resource, cause) (increase(redis_lock_release_not_owned_total[15m]))
@@ -748,14 +754,14 @@ groups:
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|unknown"}[30m])
       unless on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m]))
-  # Locks that were probably lost in the last 15m, in the resource with the most.
   - alert: RedisLockLikelyLost
     expr: |-
       (
-        max by (cluster, namespace, job, store) (increase(redis_lock_likely_lost_total[15m])) > 0
+        store:redis_lock_likely_lost:max_increase15m > 0
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_likely_lost:max_increase15m) ^ 0
     for: 5s
     labels:
       severity: warning
@@ -771,12 +777,16 @@ groups:
       dashboard_url: *dashboard_url1
   - alert: RedisLockReleaseNotOwned
     expr: |-
-      (resource_cause:redis_lock_release_not_owned:increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      or last_over_time((
-        (resource_cause:redis_lock_release_not_owned:increase15m > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      )[15m:30s])
+      (
+        resource_cause:redis_lock_release_not_owned:increase15m > 0
+        unless on (cluster, namespace, job, store, resource) (
+          resource_cause:redis_lock_release_not_owned:increase15m and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(Failover|MassLost)",alertstate="firing",page="true"}
+          or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m) ^ 0
+    for: 5s
     labels:
       severity: warning
       page: "false"
@@ -793,12 +803,16 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockGhostHolder
     expr: |-
-      (resource:redis_lock_ghost_holders:increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      or last_over_time((
-        (resource:redis_lock_ghost_holders:increase15m > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      )[15m:30s])
+      (
+        resource:redis_lock_ghost_holders:increase15m > 0
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_ghost_holders:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+          or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m) ^ 0
+    for: 5s
     labels:
       severity: warning
       page: "false"
@@ -814,12 +828,16 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockAbandonedTakenOver
     expr: |-
-      (resource:redis_lock_taken_over:increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      or last_over_time((
-        (resource:redis_lock_taken_over:increase15m > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      )[15m:30s])
+      (
+        resource:redis_lock_taken_over:increase15m > 0
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_taken_over:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+          or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m) ^ 0
+    for: 5s
     labels:
       severity: warning
       page: "false"
@@ -835,12 +853,13 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockFenceRejections
     expr: |-
-      (resource:redis_lock_fence_rejections:increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      or last_over_time((
-        (resource:redis_lock_fence_rejections:increase15m > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-      )[15m:30s])
+      (
+        resource:redis_lock_fence_rejections:increase15m > 0
+        unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(FenceRegression|DuplicateExecution)",alertstate="firing"}
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m) ^ 0
+    for: 5s
     labels:
       severity: warning
       page: "false"
@@ -854,26 +873,6 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockFenceRejections.md
       dashboard_url: *dashboard_url
-  - alert: RedisLockForeignExpired
-    expr: |-
-      (
-        resource:redis_lock_expired:max_ratio1h > 0.05
-        unless resource:redis_lock_alerted_losses:increase60m
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
-    for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: foreign
-      signal: state
-    annotations:
-      summary: Many Redis locks end at their expiry, not by a release
-      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock. Compare the hold times with the lease."
-      command: *ofResource
-      findings_url: *findings_url
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
-      dashboard_url: *dashboard_url
   - alert: RedisLockLocksExpired
     expr: |-
       (
@@ -884,7 +883,8 @@ groups:
           unless resource:redis_lock_overrun:recent
         ) > 0
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource:redis_lock_expired:max_increase15m) ^ 0
     for: 1m
     labels:
       severity: warning
@@ -899,6 +899,31 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLocksExpired.md
       dashboard_url: *dashboard_url1
+  - alert: RedisLockForeignExpired
+    expr: |-
+      (
+        resource:redis_lock_expired:max_ratio1h > 0.05
+        unless resource:redis_lock_alerted_losses:increase60m
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|LocksExpired)",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockForeignExpired",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h) ^ 0
+    for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: foreign
+      signal: state
+    annotations:
+      summary: Many Redis locks end at their expiry, not by a release
+      description: "Lock resource {{ $labels.resource }} in store {{ $labels.store }}: {{ $value | humanizePercentage }} of the locks ended at their expiry: their holders crashed, or worked on without the lock. Compare the hold times with the lease."
+      command: *ofResource
+      findings_url: *findings_url
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockForeignExpired.md
+      dashboard_url: *dashboard_url
 # Tickets about leases that are nearly used up.
 - name: redis-lock-alerts-leases
   interval: 30s
@@ -972,22 +997,27 @@ groups:
     expr: |-
       resource:redis_lock_last_hold_lease_ratio:max <= 1.001
       and min_over_time(resource:redis_lock_last_hold_lease_ratio:max[25h] offset 30m) <= 1.001
-  # The team for tickets that outlast the exporters of their resource.
-  - record: resource:redis_lock_team:for_leases
+  # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
+  - record: resource:redis_lock_last_hold_lease_ratio:open
     expr: |-
-      group by (cluster, namespace, job, store, resource, team) (
-        resource:redis_lock_owner:info or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_owner:info[25h:5m])
-      )
+      resource:redis_lock_last_hold_lease_ratio:max
+      or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
+  # The team for tickets that outlast the exporters of their resource.
+  - record: resource:redis_lock_owner:kept
+    expr: |-
+      resource:redis_lock_setting:info{team!=""}
+      or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_setting:info{team!=""}[25h:5m])
   - alert: RedisLockHoldNearLease
     expr: |-
       (
         resource:redis_lock_lease_used:open > 0.8
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_owner:info and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
+          resource:redis_lock_lease_used:open and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_team:for_leases)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:kept or 0 * resource:redis_lock_lease_used:open) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -1005,8 +1035,16 @@ groups:
       (
         resource:redis_lock_lease_peak_use_ratio:p99_15m > 0.8
         unless resource:redis_lock_hold_lease_ratio:p99_15m > 0.8
+        unless on (cluster, namespace, job, store, resource) (
+          (
+            resource:redis_lock_lease_peak_use_ratio:p99_15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
+            or ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"}
+          )
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLeaseNearlyUsedUp",alertstate="firing"}
+        )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -1020,21 +1058,20 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockLeaseNearlyUsedUp.md
       dashboard_url: *dashboard_url
-  # Lease used by a recent run near its lease, or else by the nearest repeated one within 25h.
   - alert: RedisLockLastHoldNearLease
     expr: |-
       (
-        (
-          resource:redis_lock_last_hold_lease_ratio:max
-          or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
-        ) > 0.8
+        resource:redis_lock_last_hold_lease_ratio:open > 0.8
         unless on (cluster, namespace, job, store, resource) (
-          (resource:redis_lock_owner:info and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
-            or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|HoldNearLease)",alertstate="firing"})
+          (
+            resource:redis_lock_last_hold_lease_ratio:open and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+            or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|HoldNearLease)",alertstate="firing"}
+          )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_team:for_leases)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:kept or 0 * resource:redis_lock_last_hold_lease_ratio:open) ^ 0
     for: 5s
     labels:
       severity: warning
@@ -1052,34 +1089,44 @@ groups:
 - name: redis-lock-alerts-schedules
   interval: 30s
   rules:
+  # Seconds between two runs of each scheduled job, as its settings state.
+  - record: resource:redis_lock_interval_seconds:max
+    expr: max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m]))
   # Time of the last grant of each scheduled job. The value is kept when exporters restart.
   - record: resource:redis_lock_last_acquired_timestamp_seconds:remembered
     expr: |-
-      (
-        max by (cluster, namespace, job, store, resource) (
-          label_replace(max_over_time(redis_lock_last_acquired_timestamp_seconds[5m]) <= time(), "source", "reported", "", "")
-          or
-          label_replace(0 * (increase(redis_lock_observed_handovers_total[5m]) + increase(redis_lock_observed_released_total[5m]) + increase(redis_lock_observed_expired_total[5m]) > 0) + time(), "source", "sampled", "", "")
-          or
-          label_replace(last_over_time(resource:redis_lock_last_acquired_timestamp_seconds:remembered[30m]), "source", "remembered", "", "")
-        )
+      max by (cluster, namespace, job, store, resource) (
+        label_replace(max_over_time(redis_lock_last_acquired_timestamp_seconds[5m]) <= time(), "source", "reported", "", "")
         or
-        0 * max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m])) + time()
+        label_replace(0 * (increase(redis_lock_observed_handovers_total[5m]) + increase(redis_lock_observed_released_total[5m]) + increase(redis_lock_observed_expired_total[5m]) > 0) + time(), "source", "sampled", "", "")
+        or
+        label_replace(last_over_time(resource:redis_lock_last_acquired_timestamp_seconds:remembered[30m]), "source", "remembered", "", "")
       )
-      and
-      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m]))
-  # Seconds between two runs of each scheduled job, as its settings state.
-  - record: resource:redis_lock_cron_interval_seconds:max
+      and resource:redis_lock_interval_seconds:max
+      or 0 * resource:redis_lock_interval_seconds:max + time()
+  # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
+  - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
-      max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m]))
-      and on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[30m])
+      max by (cluster, namespace, job, store, resource) (
+        max_over_time(redis_lock_reporting_keys_without_expiry[2m])
+        or max_over_time(redis_lock_troubled_keys{reason="no_expiry"}[2m])
+        and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m])
+      )
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{expiry=~"required|none"}[30m])
   # Lock keys whose clients have stopped sending events.
   - record: resource:redis_lock_orphan_keys:sum_max2m
     expr: sum by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_orphan_keys[2m]))
   - alert: RedisLockNotAcquired
     expr: |-
-      (time() - resource:redis_lock_last_acquired_timestamp_seconds:remembered > 1.25 * resource:redis_lock_cron_interval_seconds:max)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        time() - resource:redis_lock_last_acquired_timestamp_seconds:remembered > 1.25 * resource:redis_lock_interval_seconds:max
+        unless on (cluster, namespace, job, store, resource) (
+          resource:redis_lock_last_acquired_timestamp_seconds:remembered and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[20m])
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockNotAcquired",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered) ^ 0
     for: 5m
     labels:
       severity: warning
@@ -1093,10 +1140,29 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotAcquired.md
       dashboard_url: *dashboard_url
+  - alert: RedisLockWithoutExpiry
+    expr: |-
+      (resource:redis_lock_expiry_missing:max2m > 0)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m) ^ 0
+    for: 5m
+    labels:
+      severity: warning
+      page: "false"
+      subject: expiry
+      signal: state
+    annotations:
+      summary: "A Redis lock has no expiry: if its holder dies, it is held forever"
+      description: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock has no expiry, so it blocks everybody if its holder dies. Such keys: {{ $value | printf "%.0f" }}. Give it a lease.'
+      command: *ofResource
+      findings_url: *findings_url
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockWithoutExpiry.md
+      dashboard_url: *dashboard_url
   - alert: RedisLockOrphanKeys
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1119,6 +1185,12 @@ groups:
     expr: |-
       sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lost_total{detected_by="max_hold"}[15m]))
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
+  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
+  - record: resource:redis_lock_renewals_per_hold:p99_15m
+    expr: |-
+      histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
+      and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
   # Hanging locks at each exporter: held too long (except by leaders) or never released. While scrapes fail, the highest recent value is used.
   - record: instance:redis_lock_hanging_keys:sum
     expr: |-
@@ -1139,6 +1211,11 @@ groups:
         or
         instance:redis_lock_hanging_keys:sum
       )
+  # Rise in the number of hanging locks within 3m, where some hung before. Leaders are left out.
+  - record: resource:redis_lock_hanging_keys:delta3m
+    expr: |-
+      resource:redis_lock_hanging_keys:sum - resource:redis_lock_hanging_keys:sum offset 3m
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
   # Renewals that failed in the last 15m, at the exporters that count renewals.
   - record: resource:redis_lock_failed_renewals:increase15m
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewal_failures_total[15m]) and on (cluster, namespace, job, store, resource, instance) increase(redis_lock_renewals_total[15m]))
@@ -1153,10 +1230,12 @@ groups:
   - alert: RedisLockWatchdogRunaway
     expr: |-
       (resource:redis_lock_max_hold_reached:increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m) ^ 0
       or last_over_time((
         (resource:redis_lock_max_hold_reached:increase15m > 0)
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m) ^ 0
       )[15m:30s])
     labels:
       severity: warning
@@ -1172,17 +1251,11 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
       dashboard_url: *dashboard_url
-  # P99 of the renewals of a hold. Needs at least 20 holds in 15m. Leaders are left out.
   - alert: RedisLockWatchdogRunaway
     expr: |-
-      (
-        (
-          histogram_quantile(0.99, sum by (cluster, namespace, job, store, resource, le) (rate(redis_lock_renewals_per_hold_bucket[15m])))
-          and sum by (cluster, namespace, job, store, resource) (increase(redis_lock_renewals_per_hold_count[15m])) >= 20
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-        ) > 100
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (resource:redis_lock_renewals_per_hold:p99_15m > 100)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1206,7 +1279,8 @@ groups:
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockWatchdogRunaway",alertstate="firing",sign="oldest_hold"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum) ^ 0
     for: 2m
     labels:
       severity: warning
@@ -1221,20 +1295,17 @@ groups:
       findings_url: *findings_url
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockWatchdogRunaway.md
       dashboard_url: *dashboard_url
-  # Rise in the number of hanging locks within 3m, where some hung before. Leaders are left out.
   - alert: RedisLockWatchdogRunaway
     expr: |-
       (
-        (
-          resource:redis_lock_hanging_keys:sum - resource:redis_lock_hanging_keys:sum offset 3m
-          unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="leader"}[30m])
-        ) > 0
+        resource:redis_lock_hanging_keys:delta3m > 0
         unless on (cluster, namespace, job, store, resource) (
           ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockWatchdogRunaway",alertstate="firing",sign="further_hold"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m) ^ 0
     for: 1m
     labels:
       severity: warning
@@ -1251,8 +1322,18 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockRenewalFailures
     expr: |-
-      (resource:redis_lock_failed_renewals:ratio15m > 0.05)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        resource:redis_lock_failed_renewals:ratio15m > 0.05
+        unless on (cluster, namespace, job, store, resource) (
+          (
+            resource:redis_lock_failed_renewals:ratio15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[20m])
+            or ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
+          )
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockRenewalFailures",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1269,7 +1350,8 @@ groups:
   - alert: RedisLockZombieRenewal
     expr: |-
       (resource:redis_lock_zombie_renewals:increase5m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1324,6 +1406,11 @@ groups:
         sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_holds[15m]))
         + sum by (cluster, namespace, job, store, resource, lock) (sum_over_time(redis_lock_hot_gave_up_calls[15m]))
       )
+  # Mean busy share of a lock's saturated minutes, if they were at least 24 of the last 30.
+  - record: resource_lock:redis_lock_hot_busy_ratio:saturated30m
+    expr: |-
+      avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
+      and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
   # Share of the attempts that go to the hottest lock. Needs at least 100 attempts at 5 locks. Leaders and scheduled jobs are left out.
   - record: resource:redis_lock_hot_attempts:max_share
     expr: |-
@@ -1331,24 +1418,15 @@ groups:
       / (sum by (cluster, namespace, job, store, resource) (max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m])) >= 100)
       and count by (cluster, namespace, job, store, resource) (max_over_time(resource_lock:redis_lock_hot_attempts:sum[2m])) >= 5
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
-  # Mean busy share of a lock's saturated minutes, if they were at least 24 of the last 30.
   - alert: RedisLockHotLockSaturated
     expr: |-
-      (
-        (
-          avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
-          and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
-        ) > 0.8
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0.8)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m) ^ 0
       or last_over_time((
-        (
-          (
-            avg_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m])
-            and count_over_time((resource_lock:redis_lock_hot_busy_ratio:max2m > 0.8)[30m:1m]) >= 24
-          ) > 0.8
-        )
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0.8)
+        * on (cluster, namespace, job, store, resource) group_left (team)
+          topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m) ^ 0
       )[30m:30s])
     labels:
       severity: warning
@@ -1367,12 +1445,15 @@ groups:
         resource:redis_lock_acquire_failures:max_ratio15m > 0.2
         unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m) > 0.2)
         unless on (cluster, namespace, job, store, resource) (
-          (resource:redis_lock_owner:info and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
-            or ALERTS{alertname=~"RedisLock(AcquireFailing|HotLockSaturated)",alertstate="firing"})
+          (
+            resource:redis_lock_acquire_failures:max_ratio15m and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+            or ALERTS{alertname=~"RedisLock(AcquireFailing|HotLockSaturated)",alertstate="firing"}
+          )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailureRateHigh",alertstate="firing"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m) ^ 0
     for: 20m
     labels:
       severity: warning
@@ -1387,8 +1468,18 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockAcquireWaitHigh
     expr: |-
-      (resource:redis_lock_acquire_wait_seconds:p99_15m > 5)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        resource:redis_lock_acquire_wait_seconds:p99_15m > 5
+        unless on (cluster, namespace, job, store, resource) (
+          (
+            resource:redis_lock_acquire_wait_seconds:p99_15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
+            or ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing"}
+          )
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireWaitHigh",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -1404,8 +1495,18 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockContentionHigh
     expr: |-
-      (resource:redis_lock_contended:ratio15m > 0.5)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        resource:redis_lock_contended:ratio15m > 0.5
+        unless on (cluster, namespace, job, store, resource) (
+          (
+            resource:redis_lock_contended:ratio15m and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+            or ALERTS{alertname=~"RedisLock(AcquireFailing|AcquireFailureRateHigh|AcquireWaitHigh)",alertstate="firing"}
+          )
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockContentionHigh",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m) ^ 0
     for: 30m
     labels:
       severity: info
@@ -1421,8 +1522,15 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockHotLockSkew
     expr: |-
-      (resource:redis_lock_hot_attempts:max_share > 0.6)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        resource:redis_lock_hot_attempts:max_share > 0.6
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname="RedisLockHotLockSaturated",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockHotLockSkew",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store, resource) group_left (team)
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share) ^ 0
     for: 30m
     labels:
       severity: info
@@ -1451,10 +1559,44 @@ groups:
   # 1 if a sample within 2m did not reach every key.
   - record: store:redis_lock_sample_truncated:max2m
     expr: max by (cluster, namespace, job, store) (max_over_time(redis_lock_sample_truncated[2m]))
+  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
+  - record: store:redis_lock_watching:max_share3m
+    expr: |-
+      max by (cluster, namespace, job, store) (
+        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
+        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
+        or 0 * count_over_time(redis_lock_watching[3m])
+      )
+  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
+  - record: store:redis_lock_tracing:max_share3m
+    expr: |-
+      max by (cluster, namespace, job, store) (
+        sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason="ok"}[3m]))
+        / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
+        or 0 * count_over_time(redis_lock_tracing[3m])
+      )
+  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
+  - record: store:redis_lock_unfollowed_expiries:max_increase15m
+    expr: max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m]))
+  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
+  - record: resource:redis_lock_loss_would_page:max_share10m
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
+        / (sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m])) > 0)
+        or 0 * count_over_time(redis_lock_loss_would_page[10m])
+      )
   - alert: RedisLockSampleStale
     expr: |-
-      (store:redis_lock_sample_age_seconds:min > 300)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        store:redis_lock_sample_age_seconds:min > 300
+        unless on (cluster, namespace, job, store) (
+          last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockSampleStale",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_sample_age_seconds:min) ^ 0
     for: 5m
     labels:
       severity: warning
@@ -1470,8 +1612,15 @@ groups:
       dashboard_url: *dashboard_url1
   - alert: RedisLockSampleTruncated
     expr: |-
-      (store:redis_lock_sample_truncated:max2m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        store:redis_lock_sample_truncated:max2m > 0
+        unless on (cluster, namespace, job, store) (
+          ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockSampleTruncated",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_sample_truncated:max2m) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -1486,22 +1635,18 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockSampleTruncated.md
       dashboard_url: *dashboard_url1
-  # Share of the last 3m in which an exporter was watching the locks. The highest share among the exporters counts.
   - alert: RedisLockNotWatched
     expr: |-
       (
-        max by (cluster, namespace, job, store) (
-          sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching{reason=~"ok|learned"}[3m]))
-          / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_watching[3m])) > 0)
-          or 0 * count_over_time(redis_lock_watching[3m])
-        ) < 0.5
-        unless on (cluster, namespace, job, store) store:redis_lock_up:max2m == 0
+        store:redis_lock_watching:max_share3m < 0.5
+        unless store:redis_lock_up:max2m == 0
         unless on (cluster, namespace, job, store) (
           ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
           unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotWatched",alertstate="firing"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_watching:max_share3m) ^ 0
     for: 5m
     labels:
       severity: warning
@@ -1516,22 +1661,18 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotWatched.md
       dashboard_url: *dashboard_url1
-  # Share of the last 3m in which an exporter was tracing the locks. The highest share among the exporters counts.
   - alert: RedisLockNotTraced
     expr: |-
       (
-        max by (cluster, namespace, job, store) (
-          sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing{reason="ok"}[3m]))
-          / (sum by (cluster, namespace, job, store, instance) (count_over_time(redis_lock_tracing[3m])) > 0)
-          or 0 * count_over_time(redis_lock_tracing[3m])
-        ) < 0.5
-        unless on (cluster, namespace, job, store) store:redis_lock_up:max2m == 0
+        store:redis_lock_tracing:max_share3m < 0.5
+        unless store:redis_lock_up:max2m == 0
         unless on (cluster, namespace, job, store) (
           ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
           unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_tracing:max_share3m) ^ 0
     for: 5m
     labels:
       severity: warning
@@ -1546,20 +1687,21 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
       dashboard_url: *dashboard_url1
-  # Expiries in the last 15m after which the exporter did not keep reading MONITOR to see whether the holder came back.
   - alert: RedisLockNotTraced
     expr: |-
       (
-        max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
+        store:redis_lock_unfollowed_expiries:max_increase15m > 0
         unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_unfollowed_expiries:max_increase15m) ^ 0
       or last_over_time((
         (
-          max by (cluster, namespace, job, store) (increase(redis_lock_trace_unfollowed_expiries_total[15m])) > 0
+          store:redis_lock_unfollowed_expiries:max_increase15m > 0
           unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
         )
-        * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+        * on (cluster, namespace, job, store) group_left (team)
+          topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_unfollowed_expiries:max_increase15m) ^ 0
       )[15m:30s])
     labels:
       severity: warning
@@ -1574,21 +1716,17 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockNotTraced.md
       dashboard_url: *dashboard_url1
-  # Share of the last 10m in which a loss would have paged, at the exporter with the highest share. Time with paging turned off on purpose counts too.
   - alert: RedisLockCannotPage
     expr: |-
       (
-        count without (resource) (max by (cluster, namespace, job, store, resource) (
-          sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page{reason=~"ok|settings"}[10m]))
-          / (sum by (cluster, namespace, job, store, resource, instance) (count_over_time(redis_lock_loss_would_page[10m])) > 0)
-          or 0 * count_over_time(redis_lock_loss_would_page[10m])
-        ) < 0.5) > 0
+        count without (resource) (resource:redis_lock_loss_would_page:max_share10m < 0.5) > 0
         unless on (cluster, namespace, job, store) (
-          ALERTS{alertname=~"RedisLock(NotWatched|NotTraced|RedisDown)",alertstate="firing",signal="state"}
+          ALERTS{alertname=~"RedisLock(NotWatched|NotTraced|SampleStale|RedisDown)",alertstate="firing",signal="state"}
           unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockCannotPage",alertstate="firing"}
         )
       )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * resource:redis_lock_loss_would_page:max_share10m) ^ 0
     for: 1h
     labels:
       severity: warning
@@ -1620,10 +1758,28 @@ groups:
     expr: |-
       sum by (cluster, namespace, job, store) (min_over_time(redis_lock_unsure_holders[2m]))
       / (sum by (cluster, namespace, job, store) (max_over_time(redis_lock_holders[2m])) >= 5)
+  # 0 if an exporter has failed to save its findings throughout the last 2m.
+  - record: instance_reason:redis_lock_state_file_up:max2m
+    expr: max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m]))
+  # Stores that had a central exporter within 24h, and now have only sidecars or shards.
+  - record: store:redis_lock_central_absent:recent
+    expr: |-
+      group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
+      and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info[5m])
+      unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
+      # RedisLockExporterDown covers an exporter that is still a target.
+      unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
   - alert: RedisLockEventsMissing
     expr: |-
-      (store:redis_lock_unreported_handovers:max_increase15m > 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (
+        store:redis_lock_unreported_handovers:max_increase15m > 0
+        unless on (cluster, namespace, job, store) (
+          last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
+          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockEventsMissing",alertstate="firing"}
+        )
+      )
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_unreported_handovers:max_increase15m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1640,7 +1796,8 @@ groups:
   - alert: RedisLockUnsureHolders
     expr: |-
       (store:redis_lock_unsure_holders:ratio > 0.1)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_unsure_holders:ratio) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -1719,11 +1876,11 @@ groups:
       description: "Exporter {{ $labels.instance }} (job {{ $labels.job }}): the last reload failed, so the old settings are still in force. Stores that were added are not monitored, and the exporter may not start again with these settings. Fix the faults that its log names."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockReloadFailed.md
       dashboard_url: &dashboard_url3 https://grafana.example.com/d/redis-lock-exporter?{{ with $labels.cluster }}var-cluster={{ . | urlquery }}&{{ end }}{{ with $labels.namespace }}var-namespace={{ . | urlquery }}&{{ end }}var-job={{ (or $labels.job ``) | urlquery }}&var-instance={{ (or $labels.instance ``) | urlquery }}
-  # An exporter has failed to save its findings throughout the last 2m.
   - alert: RedisLockFindingsNotSaved
     expr: |-
-      (max by (cluster, namespace, job, store, instance, reason) (max_over_time(redis_lock_state_file_up[2m])) == 0)
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (instance_reason:redis_lock_state_file_up:max2m == 0)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * instance_reason:redis_lock_state_file_up:max2m) ^ 0
     for: 10m
     labels:
       severity: warning
@@ -1763,19 +1920,11 @@ groups:
       description: "Job {{ $labels.job }}: this job has no exporter among its targets: service discovery lost it, or it was never set up. No lock is monitored, and no client is heard. Check the scrape configuration."
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockExporterAbsent.md
       dashboard_url: *dashboard_url2
-  # Stores that had a central exporter within 24h, and now have only sidecars or shards.
   - alert: RedisLockExporterAbsent
     expr: |-
-      (
-        (
-          group by (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]))
-          and on (cluster, namespace, job, store) last_over_time(redis_lock_store_info[5m])
-          unless on (cluster, namespace, job, store) last_over_time(redis_lock_store_info{mode="sweep"}[5m])
-          # RedisLockExporterDown covers an exporter that is still a target.
-          unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
-        ) > 0
-      )
-      * on (cluster, namespace, job, store, resource) group_left (team) topk without (team, page) (1, resource:redis_lock_owner:info)
+      (store:redis_lock_central_absent:recent > 0)
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_central_absent:recent) ^ 0
     for: 10m
     labels:
       severity: warning
