@@ -755,11 +755,6 @@ groups:
     expr: |-
       resource:redis_lock_last_hold_lease_ratio:max
       or max_over_time(resource:redis_lock_last_hold_lease_ratio:repeated[25h])
-  # The team for tickets that outlast the exporters of their resource.
-  - record: resource:redis_lock_owner:kept
-    expr: |-
-      resource:redis_lock_setting:info{team!=""}
-      or on (cluster, namespace, job, store, resource) last_over_time(resource:redis_lock_setting:info{team!=""}[25h:5m])
   - alert: RedisLockHoldNearLease
     expr: |-
       (
@@ -770,7 +765,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:kept or 0 * resource:redis_lock_lease_used:open) ^ 0
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open) ^ 0
     for: 15m
     labels:
       severity: warning
@@ -796,7 +791,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:kept or 0 * resource:redis_lock_last_hold_lease_ratio:open) ^ 0
+        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open) ^ 0
     for: 5s
     keep_firing_for: 15m
     labels:
