@@ -7,7 +7,7 @@ import { RESOURCE_LINK } from './links.js';
 import { NOTHING } from './meaning.js';
 import { recorded } from './metrics.js';
 import type { PanelSource, Section } from './panel-source.js';
-import { FAILURE_RATE, perPoint, REFUSED_SHARE, RULE_STEP, total } from './recorded-sums.js';
+import { perPoint, RULE_STEP, total } from './recorded-sums.js';
 import { BUSY } from './steps.js';
 import { table } from './table-panel.js';
 import { mutexesOfTeam, ofTeam } from './teams.js';
@@ -39,7 +39,7 @@ export function busyLocks(): Section {
           'Good: near 0. Share of the calls that timed out or had an error, without standbys. If it rises with steady traffic, holds get longer.',
         unit: 'percentunit',
         softMax: 0.05,
-        queries: [{ legend: NAMED, expr: worst(FAILURE_RATE) }],
+        queries: [{ legend: NAMED, expr: worst(recorded(RECORDED.failureRate)) }],
       }),
       timeseries({
         ...graph,
@@ -48,7 +48,7 @@ export function busyLocks(): Section {
           'Good: steady, if these callers may skip their work. Share of the calls that were turned away at once, without standbys. No alert pages for them.',
         unit: 'percentunit',
         softMax: 0.05,
-        queries: [{ legend: NAMED, expr: worst(REFUSED_SHARE) }],
+        queries: [{ legend: NAMED, expr: worst(recorded(RECORDED.outcomes, 'outcome="refused"')) }],
       }),
     ],
   };

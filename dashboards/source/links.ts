@@ -21,7 +21,7 @@ const TOOLTIPS: Readonly<Record<DashboardUid, string>> = {
 /** The dashboard that shows one resource. */
 const DETAIL: DashboardUid = 'redis-lock-resource';
 
-/** Variables that every link keeps. */
+/** Variables that links keep. */
 const KEPT = ['datasource', 'cluster', 'namespace', 'job', 'instance', 'team', 'web_ui'];
 
 const kept = (names: readonly string[]) => names.map((name) => `\${${name}:queryparam}`).join('&');
@@ -39,18 +39,22 @@ const WEB_UI = {
 /**
  * Builds the links to the other dashboards, which keep the variables and the time range. Links to and from the detail
  * dashboard drop the variable `resource`: the detail cannot show All, and an overview that is still filtered to one
- * resource could wrongly look healthy.
+ * resource could wrongly look healthy. Links to the overview also drop `instance`, because it has no control there.
  */
 export function links(from: DashboardUid): readonly Link[] {
   const others = Object.entries(DASHBOARD_TITLES).filter(([uid]) => uid !== from);
   const dashboards = others.map(([uid, title]) => {
-    const dropsResource = from === DETAIL || uid === DETAIL;
+    const dropped = [
+      ...(from === DETAIL || uid === DETAIL ? ['resource'] : []),
+      ...(uid === 'redis-lock-overview' ? ['instance'] : []),
+    ];
+    const names = [...KEPT, 'store', 'resource'].filter((name) => !dropped.includes(name));
     return {
       title: title.replace('Redis locks / ', ''),
       tooltip: TOOLTIPS[uid as DashboardUid],
-      url: dropsResource ? `/d/${uid}?${kept([...KEPT, 'store'])}` : `/d/${uid}`,
+      url: dropped.length > 0 ? `/d/${uid}?${kept(names)}` : `/d/${uid}`,
       icon: 'dashboard',
-      includeVars: !dropsResource,
+      includeVars: dropped.length === 0,
       keepTime: true,
       targetBlank: false,
     };

@@ -1,9 +1,6 @@
 // Queries on the recording rules. The rules have already summed over all pods, so these queries cost the same for any
 // number of pods, and the dashboard's variable `Instance` does not affect them.
 
-import { RECORDED } from '../../exporter/model/across-exporters.js';
-import { recorded } from './metrics.js';
-
 /** Subquery step of {@link total}. A fixed step makes the sum independent of how often the rules are evaluated. */
 export const TOTAL_STEP_S = 30;
 
@@ -19,7 +16,3 @@ export function perPoint(how: 'avg' | 'max' | 'min', selector: string, offset = 
 export function total(selector: string, range: string, offset = ''): string {
   return `${TOTAL_STEP_S} * sum_over_time(${selector}[${range}:${TOTAL_STEP_S}s]${offset})`;
 }
-
-/** The share of each resource's calls in five minutes that failed, and that were refused. Standbys are in neither. */
-export const FAILURE_RATE = recorded(RECORDED.failureRate);
-export const REFUSED_SHARE = recorded(RECORDED.outcomes, 'outcome="refused"');

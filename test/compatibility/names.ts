@@ -3,9 +3,6 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import type { Rule, RuleGroup } from '../../alerts/source/rule.js';
 
-/** Grafana's value of `hide` for a variable that users do not see. */
-const HIDDEN = 2;
-
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
@@ -118,9 +115,12 @@ function ruleNames(rule: Rule): string[] {
 function dashboardNames(file: string): string[] {
   const { uid, templating } = JSON.parse(file) as {
     uid: string;
-    templating: { list: { name: string; hide?: number }[] };
+    templating: { list: { name: string; skipUrlSync?: boolean }[] };
   };
-  return templating.list.filter(({ hide }) => hide !== HIDDEN).map(({ name }) => `dashboard ${uid} ${name}`);
+  // Only the variables that a link can set are public.
+  return templating.list
+    .filter(({ skipUrlSync }) => !skipUrlSync)
+    .map(({ name }) => `dashboard ${uid} ${name}`);
 }
 
 function fieldsOf({ properties = {}, items, anyOf = [], oneOf = [] }: Schema, path: string): string[] {

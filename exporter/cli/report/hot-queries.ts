@@ -151,7 +151,7 @@ export class LockQueries {
   /** A figure over all exporters, from the scraped series. */
   #total(figure: Figure): string {
     const select = selecting(this.#matchers);
-    const scope = { by: BY_LOCK, select, isMeasuredOnly: true } as const;
+    const scope = { by: BY_LOCK, select };
     if (figure === 'longest') return `max by (${BY_LOCK}) (${select(GAUGES[figure])})`;
     return figure === 'contended' ? hotMean(GAUGES[figure], scope) : hotTotal(GAUGES[figure], scope);
   }

@@ -1,6 +1,6 @@
 import { describe, it } from 'vitest';
 import { PROMETHEUS_REASONS, REASONS, type ReasonCode } from '../../../exporter/model/reasons.js';
-import { expectOfRules, type Shown, shows } from './shown.js';
+import { expectOfRules, type Shown, shows, WITHOUT_ALERTS } from './shown.js';
 
 type Series = Readonly<Record<string, string>>;
 
@@ -93,7 +93,7 @@ describe('the overview while a ticket is open', () => {
       { 'Resources / Status': { stock: REASONS.lost.text } },
     ],
   ])('%s', async (_, series, shown) => {
-    await expectOfRules(inputOf(series), shows(shown), ['recording-rules.yml']);
+    await expectOfRules(inputOf(series), shows(shown), WITHOUT_ALERTS);
   });
 });
 
@@ -120,7 +120,7 @@ describe('the overview after a job has got a longer lease', () => {
       [COUNT]: all,
     };
     const shown = shows({ Status: SAFE, 'Resources / Lease used': { stock: 0.31 } });
-    await expectOfRules(inputOf({ ...sidecar, ...holds }), shown, ['recording-rules.yml']);
+    await expectOfRules(inputOf({ ...sidecar, ...holds }), shown, WITHOUT_ALERTS);
   });
 });
 

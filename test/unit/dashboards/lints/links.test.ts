@@ -18,7 +18,8 @@ const VARIABLES = [
 
 /**
  * A link leads to a dashboard of ours and takes the variables and the time along. Only the resource is not carried to and from the
- * detail: that can't show all of them, and an overview of one looks as if all were well.
+ * detail: that can't show all of them, and an overview of one looks as if all were well. Nor is the instance carried to the
+ * overview, which would not show that filter.
  */
 const lint: Lint = (dashboard) => [...topLinks(dashboard), ...cellLinks(dashboard)];
 
@@ -34,7 +35,8 @@ function topLinks({ uid, links: all }: ClassicDashboard): string[] {
   const wrong = links.flatMap(({ title, url = '', includeVars, keepTime }, index) => {
     const carried = includeVars ? VARIABLES : keptIn(url);
     const toOrFrom = [uid, led[index]].includes(DETAIL);
-    const expected = toOrFrom ? VARIABLES.filter((name) => name !== 'resource') : VARIABLES;
+    const dropped = [toOrFrom && 'resource', led[index] === 'redis-lock-overview' && 'instance'];
+    const expected = VARIABLES.filter((name) => !dropped.includes(name));
     return [
       ...(others.includes(led[index] ?? '') ? [] : [`${uid} / ${title}: leads nowhere`]),
       ...(carried.join() === expected.join() && keepTime

@@ -1,5 +1,6 @@
+import { expect, it } from 'vitest';
 import type { Variable } from '../../../../dashboards/source/grafana-types.js';
-import { listVariableQueries, shippedDashboards } from '../../../support/panel-queries.js';
+import { listQueries, listVariableQueries, shippedDashboards } from '../../../support/panel-queries.js';
 import { parsePromql } from '../../../support/promql.js';
 import { anyDashboard, dashboardWith, describeLint, type Lint } from '../lint.js';
 
@@ -13,19 +14,17 @@ const CHAIN = ['cluster', 'namespace', 'job', 'instance', 'store', 'resource'];
  */
 const lint: Lint = (dashboard) => {
   const { uid, templating } = dashboard;
-  const names = templating.list.filter(({ hide }) => !hide).map(({ name }) => name);
+  const names = templating.list.filter(({ skipUrlSync }) => !skipUrlSync).map(({ name }) => name);
   const expected = ['datasource', ...CHAIN.slice(0, -1), 'team', 'resource', 'web_ui'];
   const order = names.join() === expected.join() ? [] : [`${uid}: variables ${names.join()}`];
   return [...order, ...templating.list.flatMap((variable) => faultsOf(uid, variable)), ...chain(dashboard)];
 };
 
 function faultsOf(uid: string, variable: Variable): string[] {
-  if (variable.hide) {
-    const { skipUrlSync, refresh, allValue, includeAll, current } = variable;
+  if (variable.skipUrlSync) {
+    const { hide, refresh, allValue, includeAll, current } = variable;
     const isWhole = includeAll && allValue === undefined && current?.value.toString() === '$__all';
-    return skipUrlSync && refresh === 2 && isWhole
-      ? []
-      : [`${uid} / ${variable.name}: a hidden list may be stale`];
+    return hide && refresh === 2 && isWhole ? [] : [`${uid} / ${variable.name}: a hidden list may be stale`];
   }
   if (variable.type === 'datasource') {
     const free = variable.query === 'prometheus' && variable.current?.value === 'default';
@@ -64,6 +63,19 @@ const chain: Lint = (dashboard) =>
       .map((name) => `${where}: not narrowed down by $${name}`);
   });
 
+const OVERVIEW = shippedDashboards().find(({ uid }) => uid === 'redis-lock-overview');
+
+it('the overview has controls only for the place, the team and the resource', () => {
+  const shown = OVERVIEW?.templating.list.filter(({ hide }) => !hide).map(({ name }) => name);
+  expect(shown).toEqual(['datasource', 'cluster', 'namespace', 'store', 'team', 'resource']);
+});
+
+it.each(shippedDashboards())('$uid defines every variable that its queries use', (dashboard) => {
+  const used = listQueries([dashboard]).flatMap(({ expr }) => expr.match(/(?<=\$)[a-z]\w*/g) ?? []);
+  const defined = dashboard.templating.list.map(({ name }) => name);
+  expect(used.filter((name) => !defined.includes(name))).toEqual([]);
+});
+
 function changed(name: string, change: Partial<Variable>, dashboard = anyDashboard()) {
   const list = dashboard.templating.list.map((variable) =>
     variable.name === name ? { ...variable, ...change } : variable,
@@ -84,8 +96,8 @@ describeLint('all dashboards have the same chained, multi-value template variabl
     fault: 'matches names',
   },
   {
-    what: 'a hidden variable kept in the URL',
-    dashboard: changed('job', { hide: 2 }),
+    what: 'a hidden list that is read only once',
+    dashboard: changed('others', { refresh: 1 }, OVERVIEW),
     fault: 'may be stale',
   },
   {
