@@ -5,7 +5,10 @@ import { askHistory, replayRule, writeHistory } from '../../support/history.js';
 
 const STEP_S = 30;
 
-/** Replays the alerts of plain `rules` on a history, and returns those about a resource with the minute they first fire. */
+/**
+ * Replays the alerts of plain `rules` on a history, and returns those about a resource with the minute they first fire.
+ * It writes no `ALERTS`, so an alert that another one would explain is returned too.
+ */
 export async function defaultAlerts(url: string, startS: number, endS: number) {
   const steps = { start: startS + 70, end: endS, step: STEP_S };
   const fired: { name: string; resource: string; minute: number }[] = [];
