@@ -210,16 +210,6 @@ groups:
         or 425 * sgn(resource_lock:redis_lock_hot_advice:level == 6) unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"} # saturated
         or 420 * sgn(max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[10m]) > 0.5) # failing_calls
       )
-  # The reasons in the firing alerts.
-  - record: resource_alertname:redis_lock_verdict:max
-    expr: |-
-      max by (cluster, namespace, job, store, resource, alertname) (
-        400 * ALERTS{alertname=~"RedisLock.+",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry",alertstate="firing"} # paging
-        or 208 * ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing"} # saturation_ticket
-        or 206 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} # failure_ticket
-        or 204 * ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"} # lease_ticket
-        or 202 * ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"} # other_ticket
-      )
   # The reasons that a stopped exporter can no longer report. Scheduled jobs are left out.
   - record: resource:redis_lock_verdict_of_stopped:max
     expr: |-
@@ -252,11 +242,16 @@ groups:
   - record: resource:redis_lock_verdict:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        resource_reason:redis_lock_verdict:max or resource_alertname:redis_lock_verdict:max or resource:redis_lock_verdict_of_figures:max
+        resource_reason:redis_lock_verdict:max or resource:redis_lock_verdict_of_figures:max
+        or 400 * ALERTS{alertname=~"RedisLock.+",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry",alertstate="firing"} # paging
+        or 208 * ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing"} # saturation_ticket
+        or 206 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} # failure_ticket
+        or 204 * ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"} # lease_ticket
+        or 202 * ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"} # other_ticket
         or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group) # exporter_down
         or resource:redis_lock_verdict_of_stopped:max
         or 210 * resource:redis_lock_near_lease:over_sidecars # near_lease
-        or 190 * group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max unless on (job) resource:redis_lock_owner:info) # no_rules
+        or 190 * group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max and on (job) redis_lock_up unless on (job) (store:redis_lock_up:max2m or store:redis_lock_accepted:max2m)) # no_rules
       )
   # The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.
   - record: resource:redis_lock_status:max

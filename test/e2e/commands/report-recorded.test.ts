@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { reportRules } from '../../../alerts/source/report-rules.js';
+import { readBy } from '../../../alerts/source/rule.js';
 import { fetchAnswer } from '../../../exporter/cli/ask.js';
 import type { ResourceReport } from '../../../exporter/cli/report/review.js';
 import type { ReportedHotLock } from '../../../exporter/cli/report/series.js';
@@ -120,9 +121,7 @@ beforeAll(async () => {
   prometheus = await startHistory();
   const { url } = prometheus;
   await writeHistory(url, [...Object.keys(RULES).flatMap(fleet), ...crowd('crowd'), ...crowd('raw crowd')]);
-  const hotRules = recordingsOf('recording-rules.yml').filter(({ record }) =>
-    Object.values<string>(HOT_RULES).includes(record),
-  );
+  const hotRules = readBy(Object.values(HOT_RULES), recordingsOf('recording-rules.yml'));
   for (const rule of [...hotRules, ...reportRules().rules]) {
     const steps = {
       start: secondOf(FIRST) + 40,

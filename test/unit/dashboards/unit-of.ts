@@ -2,6 +2,7 @@ import type { SyntaxNode } from '@lezer/common';
 import { parser } from '@prometheus-io/lezer-promql';
 import { TOTAL_STEP_S } from '../../../dashboards/source/recorded-sums.js';
 import { SHOWN_MINUTE } from '../../../exporter/model/across-exporters.js';
+import { STATUS_RULE, VERDICT_RULE } from '../../../exporter/model/reasons.js';
 import { substitute } from '../../support/panel-queries.js';
 import { familyOf, ruleOf } from './families.js';
 
@@ -61,6 +62,8 @@ function measure(node: SyntaxNode, text: string): Measure {
 }
 
 function ofSeries(name: string): Measure {
+  // These are ranks, whatever they are computed from.
+  if (name === VERDICT_RULE || name === STATUS_RULE) return NOTHING;
   const rule = name.includes(':') ? ruleOf(name) : undefined;
   if (rule !== undefined) return measureOf(rule);
   const family = familyOf(name);
