@@ -153,7 +153,9 @@ export class LockQueries {
     const select = selecting(this.#matchers);
     const scope = { by: BY_LOCK, select };
     if (figure === 'longest') return `max by (${BY_LOCK}) (${select(GAUGES[figure])})`;
-    return figure === 'contended' ? hotMean(GAUGES[figure], scope) : `sum by (${BY_LOCK}) (${hotParts(GAUGES[figure], scope)})`;
+    return figure === 'contended'
+      ? hotMean(GAUGES[figure], scope)
+      : `sum by (${BY_LOCK}) (${hotParts(GAUGES[figure], scope)})`;
   }
 
   #most(figure: Figure, join: 'max' | 'sum' = 'max'): string {
