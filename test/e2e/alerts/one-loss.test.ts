@@ -32,7 +32,7 @@ const expiries = (resource: string, count: number) => ({
 
 it.concurrent('one lost lock sends one notification, in whichever order its sources report it', async (context) => {
   // The overrun stops holding when the loss is reported, and explains it only while it is kept firing.
-  const script = await AlertScript.start(context, { durations: { eventKeep: 3600 } });
+  const script = await AlertScript.start(context, { durations: { eventKeep: 3600, eventPageKeep: 3600 } });
   const { desk } = script;
   const reported = (resource: string) => ({
     ...listed(resource),
