@@ -23,8 +23,6 @@ tests:
         exp_samples:
           - labels: '{alertname="RedisLockLost"}'
             value: 1
-          - labels: '{alertname="RedisLockReleaseNotOwned"}'
-            value: 1
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 45m
         exp_samples: []
@@ -42,8 +40,6 @@ tests:
         eval_time: 7m
         exp_samples:
           - labels: '{alertname="RedisLockLost"}'
-            value: 1
-          - labels: '{alertname="RedisLockReleaseNotOwned"}'
             value: 1
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 45m

@@ -22,8 +22,6 @@ tests:
         exp_samples:
           - labels: '{alertname="RedisLockAcquireFailing"}'
             value: 1
-          - labels: '{alertname="RedisLockAcquireFailureRateHigh"}'
-            value: 1
   - name: "the failures have no series yet"
     interval: 1m
     input_series:
@@ -49,8 +47,6 @@ tests:
         eval_time: 30m
         exp_samples:
           - labels: '{alertname="RedisLockAcquireFailing"}'
-            value: 1
-          - labels: '{alertname="RedisLockAcquireFailureRateHigh"}'
             value: 1
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 70m

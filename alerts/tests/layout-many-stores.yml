@@ -41,10 +41,6 @@ tests:
         exp_samples:
           - labels: '{alertname="RedisLockRedisDown", store="a"}'
             value: 1
-          - labels: '{alertname="RedisLockRedisWasDown", store="a"}'
-            value: 1
-          - labels: '{alertname="RedisLockSampleStale", store="a"}'
-            value: 1
           - labels: '{alertname="RedisLockLost", store="b"}'
             value: 1
       - expr: 'count by (store, page) (ALERTS{alertname="RedisLockLost"})'

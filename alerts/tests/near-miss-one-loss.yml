@@ -1,10 +1,10 @@
 # The watch sees an overrun in minute 20, and the application reports the same loss ten minutes later. RedisLockOverrun
-# mutes RedisLockLost in Alertmanager, so no alert on that loss may be left firing when it ends.
+# explains both reports, so no other alert may open, also when it ends.
 rule_files:
   - ../alert-rules.yml
 evaluation_interval: 1m
 tests:
-  - name: an overrun outlasts the later reports of its loss
+  - name: an overrun explains the later reports of its loss
     interval: 1m
     input_series:
       - series: redis_lock_resource_listed{job="redis-lock", instance="exporter", store="main", resource="stock"}
@@ -23,7 +23,7 @@ tests:
       - expr: count(ALERTS{alertstate="firing"})
         eval_time: 31m
         exp_samples:
-          - { labels: '{}', value: 3 }
-      - expr: count_over_time((ALERTS unless on () ALERTS{alertname="RedisLockOverrun"})[100m:1m])
+          - { labels: '{}', value: 1 }
+      - expr: count_over_time(ALERTS{alertname!="RedisLockOverrun"}[100m])
         eval_time: 100m
         exp_samples: []

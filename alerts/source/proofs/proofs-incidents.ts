@@ -23,7 +23,7 @@ const IN_INCIDENT = {
     ...inIncident(),
     ...atSidecar(1, eventTime('lost', ONSET + 0.4)),
   ],
-  'an overlap follows': [...inIncident(), eventTime('overlap', ONSET + 0.9)],
+  'another kind of event follows': [...inIncident(), eventTime('fence_regression', ONSET + 0.9)],
 };
 
 const ON_ITS_OWN = {

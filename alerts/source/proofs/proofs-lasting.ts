@@ -51,7 +51,7 @@ export const LASTING_TICKET = testFile(
   'The second run near its lease within 25 hours keeps the ticket open for 25 hours.',
   [
     test('fires, and not before its time', [slow(1), slow(25), [49 * HOUR, 0.3]], {
-      1: true,
+      1.25: true,
       2: false,
       24: false,
       26: true,

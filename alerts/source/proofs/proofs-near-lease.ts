@@ -173,7 +173,7 @@ const RARE_RUN: Proof = {
   why: 'A hold of 0.81 leases of a lock that is rarely held.',
   lines: holdLines([healthy(0.1), run(0.81, { seconds: 1 })]),
   notYet: 69,
-  firesAt: 70,
+  firesAt: 71,
   stillAt: 97,
   goneAt: 101,
   says: saysOfRun('81%'),

@@ -12,7 +12,6 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     alert: 'Overlap',
     kind: 'overlap',
     counter: 'redis_lock_overlaps_total',
-    keepMinutes: 25,
     labels: { severity: 'critical', subject: 'ownership' },
     says: 'a second holder got the lock while the first still worked.',
   }),
@@ -126,7 +125,8 @@ function event(given: EventCase): Proof {
     why: `One event is enough. It is seen for the window of 15 minutes, and kept for another ${keep}.`,
     lines: [line(once()), ...policy],
     notYet: ONSET - 1,
-    firesAt: ONSET,
+    // A ticket waits for one more evaluation, in which a page may explain it.
+    firesAt: given.kind ? ONSET : ONSET + 1,
     stillAt: ONSET + 12 + keep,
     goneAt: ONSET + 16 + keep,
     labels: { signal: 'event', ...given.labels },

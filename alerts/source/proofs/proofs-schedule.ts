@@ -61,7 +61,7 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
     firesAt: 127,
     silent: {
       'granted again after 49 minutes': [granted(ONSET, 119), granted(119, undefined, 2, 119), ...CRON],
-      'no cron job': [granted(ONSET), INTERVAL, policyLine({ kind: 'mutex' })],
+      'no interval': [granted(ONSET), policyLine({ kind: 'try' })],
       'no exporter for 40 minutes: the job may have run': away(40),
       'each run has a sidecar of its own, which ends with it': [
         ...[5, 45, 85, 125].map((minute, run) => granted(minute, minute + 2, run + 2, minute)),
@@ -75,6 +75,7 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
       ],
     },
     alsoFires: {
+      'a job that all pods try': [granted(ONSET), INTERVAL, policyLine({ kind: 'try' })],
       'another pod heard of a grant long ago': [granted(ONSET), granted(20, undefined, 2), ...CRON],
       'the exporter restarts ten minutes after the grant': [granted(ONSET, 80), ...CRON],
       'no exporter for 20 minutes': away(20),

@@ -4,10 +4,12 @@ import type { KnownFamily } from '../../unit/alerts/known-families.js';
 import { LINTS } from '../../unit/alerts/lints/all.js';
 import { type Pack, withRecorded } from '../../unit/alerts/lints/lint.js';
 import { WITH_FIRST_LOSS } from '../../unit/alerts/lints/seeded-words.js';
-import { shippedAlerts } from '../../unit/alerts/shipped.js';
+import { RULE_TESTS } from '../../unit/alerts/rule-tests.js';
+import { alertOfTest, shippedAlerts } from '../../unit/alerts/shipped.js';
 import { shippedPack } from '../../unit/alerts/shipped-pack.js';
 import { findKillers, survivors } from './mutant-search.js';
-import { MEMORY, partMutants, thresholdMutants } from './mutations.js';
+import { MEMORY, partMutants, rulesOf, thresholdMutants } from './mutations.js';
+import { failedCases } from './promtool-batch.js';
 
 describe('mutation testing of the alert rules', () => {
   it('every changed threshold fails a rule test', async () => {
@@ -20,6 +22,16 @@ describe('mutation testing of the alert rules', () => {
     const mutants = partMutants(shippedAlerts());
     expect(mutants.length).toBeGreaterThan(250);
     expect(await survivors(mutants, 'parts')).toEqual([]);
+  });
+
+  it('the pages pass their tests while nothing is changed', async () => {
+    const cases = [...RULE_TESTS].flatMap(([name, test]) => {
+      const alert = alertOfTest(name);
+      return alert && /^RedisLock(Overrun|Overlap|WithoutExpiry)$/.test(alert)
+        ? [{ name, test, rules: [...MEMORY, ...rulesOf(shippedAlerts(), alert)] }]
+        : [];
+    });
+    expect(await failedCases(cases)).toEqual([]);
   });
 
   it('finds which test kills a mutant even when the saved list of killing tests is stale', async () => {

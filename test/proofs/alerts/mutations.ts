@@ -1,4 +1,6 @@
-import { alertRecordingRules, alertRules } from '../../../alerts/source/alert-rules.js';
+import { alertRecordingRules, alertRules, alertSpecs } from '../../../alerts/source/alert-rules.js';
+import { unlessExplained } from '../../../alerts/source/explained.js';
+import { ownerRules, withOwner } from '../../../alerts/source/policy.js';
 import {
   type AlertRule,
   DEFAULT_OPTIONS,
@@ -110,7 +112,11 @@ function lookFor(name: string): Mutant['look'] {
 
 /** Each rule without a part of it: `for`, an annotation, a floor, an exemption, a matcher, a label of an aggregation. */
 export function partMutants(shipped: readonly AlertRule[]): Mutant[] {
-  return [...alertPartMutants(shipped), ...MEMORY.flatMap((rule) => memoryPartMutants(rule, shipped))];
+  // The owners have tests of their own, in hosted.test.ts.
+  const figures = MEMORY.filter(
+    (rule) => !ownerRules(THRESHOLDS).some(({ record }) => record === rule.record),
+  );
+  return [...alertPartMutants(shipped), ...figures.flatMap((rule) => memoryPartMutants(rule, shipped))];
 }
 
 function memoryPartMutants(rule: RecordingRule, shipped: readonly AlertRule[]): Mutant[] {
@@ -133,7 +139,7 @@ function alertPartMutants(shipped: readonly AlertRule[]): Mutant[] {
     partsRemoved(rule)
       .filter(([part]) => !(`${rule.alert}: ${part}` in UNTOLD))
       .map(([part, changed, look]) => ({
-        name: `${rule.alert} (${rulesOf(shipped, rule.alert).indexOf(rule)}): ${part}`,
+        name: `${rule.alert} (${shipped.filter(({ alert }) => alert === rule.alert).indexOf(rule)}): ${part}`,
         alert: rule.alert,
         page: pageFor(rule, part),
         rules: [
@@ -213,8 +219,16 @@ function withoutLabel(expr: string, label: string): string {
   });
 }
 
-function rulesOf(rules: readonly AlertRule[], alert: string): AlertRule[] {
-  return rules.filter((rule) => rule.alert === alert);
+const SPECS = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS);
+
+/** The rules of one alert, with their explanations and their owner. */
+export function rulesOf(rules: readonly AlertRule[], alert: string): AlertRule[] {
+  return SPECS.flatMap((spec, n) => {
+    const rule = rules[n];
+    if (rule?.alert !== alert) return [];
+    const condition = unlessExplained({ ...spec, expr: rule.expr }, THRESHOLDS);
+    return [{ ...rule, expr: withOwner(condition, spec, THRESHOLDS) }];
+  });
 }
 
 function without(record: Readonly<Record<string, string>>, name: string): Record<string, string> {

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { alertSpecs, isStarter } from '../../../alerts/source/alert-rules.js';
 import { type AlertSpec, DEFAULT_OPTIONS, type Need } from '../../../alerts/source/rule.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
 import { CATALOGUE } from '../../../exporter/metrics/catalogue/catalogue.js';
-import { alertsOf, readAlertsFile } from './shipped.js';
+import { readAlertsFile } from './shipped.js';
 
 const HEADINGS: Readonly<Record<Need, string>> = {
   exporter: 'Any exporter',
@@ -96,6 +95,6 @@ it.each([...AFTER_A_RUSH, ...AFTER_A_RUN])('the runbook of %s begins with a repo
 });
 
 it('the threshold example in alerts/README.md matches the shipped alert rule', () => {
-  const [example] = parse(/```yaml\n(.*?)```/s.exec(index)?.[1] ?? '');
-  expect(alertsOf('starter-rules.yml').find(({ alert }) => alert === example.alert)).toMatchObject(example);
+  const [, example = 'none'] = /```text\n(.*?)```/s.exec(index) ?? [];
+  expect(readAlertsFile('starter-rules.yml')).toContain(example.replace(/^(?=.)/gm, '  '));
 });

@@ -13,7 +13,7 @@ export function longestWindow(expr: string): number {
   const windows = parsePromql(expr.replaceAll(EARLIER_FIGURE, 'earlier'))
     .selectors()
     // The window of a policy, or of a resource's sources, only bridges gaps.
-    .filter(({ name }) => !/^redis_lock_resource_|shows_late_holders/.test(name))
+    .filter(({ name }) => !/^redis_lock_resource_|_owner:|shows_late_holders/.test(name))
     // A lock that came near its lease twice has a problem of its own, whose ticket is meant to outlast a page.
     .filter(({ name }) => !name.endsWith(':repeated'))
     .map(({ name, range = '0s' }) => {

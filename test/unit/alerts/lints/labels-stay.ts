@@ -4,7 +4,7 @@ import { expressions, type Lint, type Pack, withAlert } from './lint.js';
 
 const ALWAYS = ['cluster', 'namespace', 'job'];
 
-/** Routing and inhibition match on cluster, namespace, job and, where the family has it, store: no aggregation drops them. */
+/** Routes and joins match on cluster, namespace, job and, where the family has it, store: no aggregation drops them. */
 export const labelsStay: Lint = {
   name: 'labels-stay',
   check: (pack) =>

@@ -10,7 +10,8 @@ export const texts: Lint = {
       return [
         ...(/^RedisLock[A-Z]/.test(alert) ? [] : ['name without RedisLock']),
         ...(['critical', 'warning', 'info'].includes(labels.severity ?? '') ? [] : ['severity']),
-        ...(['true', 'false'].includes(labels.page ?? '') ? [] : ['page']),
+        // A page about a resource gets the label from its owner.
+        ...(['true', 'false'].includes(labels.page ?? '') || labels.severity === 'critical' ? [] : ['page']),
         ...(Object.values(labels).some((value) => value.includes('{{')) ? ['a template in a label'] : []),
         ...(summary !== '' && !summary.includes('{{') ? [] : ['summary is not static']),
         ...(/\$labels\.(store|job) \}\}/.test(description) ? [] : ['description without its store or job']),

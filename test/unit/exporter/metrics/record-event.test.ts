@@ -60,6 +60,23 @@ interface Case {
 }
 
 const CASES: Case[] = [
+  ...[
+    { name: 'work that stopped at its signal counts as beyond its lease', lost: true, use: 1.002 },
+    { name: 'work that ended at the last moment counts as in time', lost: false, use: 1 },
+  ].map(({ name, lost, use }) => ({
+    name,
+    event: { ...RELEASE, renewals: 2, peakUse: 1, lost },
+    moves: {
+      ...RELEASED,
+      lease_peak_use_ratio_sum: use,
+      lease_peak_use_ratio_count: 1,
+      'hold_lease_ratio_sum{renewed="true"}': 0.5,
+      'hold_lease_ratio_count{renewed="true"}': 1,
+      last_hold_lease_ratio: use,
+      renewals_per_hold_sum: 2,
+      renewals_per_hold_count: 1,
+    },
+  })),
   {
     name: 'a grant counts one call, its wait and the time of receipt',
     event: { ...ACQUIRE, outcome: 'acquired', owner: HOLD.owner },

@@ -88,7 +88,7 @@ groups:
       subject: ownership
       signal: event
     annotations:
-      summary: "Two holders of one Redis lock: mutual exclusion was violated"
+      summary: Two holders had one Redis lock
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a second holder got the lock while the first still worked. Treat what both wrote as suspect. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overlap',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
@@ -134,7 +134,7 @@ groups:
       subject: foreign
       signal: event
     annotations:
-      summary: A Redis lock was lost while its work went on
+      summary: A Redis lock was lost
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind='overrun',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
@@ -163,7 +163,7 @@ groups:
       signal: event
       after_incident: "false"
     annotations:
-      summary: A Redis lock was lost while its work went on
+      summary: A Redis lock was lost
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q,resource=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``) (or $labels.resource ``)) }}{{ if $i }};{{ end }}
@@ -193,7 +193,7 @@ groups:
       signal: event
       after_incident: "true"
     annotations:
-      summary: A Redis lock was lost while its work went on
+      summary: A Redis lock was lost
       description: |-
         Lock resource {{ $labels.resource }} in store {{ $labels.store }}: a lock was lost while its holder could not use Redis, or around a restart, failover or flush. Check what its holder wrote afterwards. If only one pod is affected, check its network. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
@@ -221,7 +221,7 @@ groups:
       signal: event
       after_incident: "true"
     annotations:
-      summary: A Redis failover lost locks that were held
+      summary: A Redis failover lost locks
       description: |-
         Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
@@ -278,7 +278,7 @@ groups:
       subject: ownership
       signal: event
     annotations:
-      summary: A Redis failover lost locks that were held
+      summary: A Redis failover lost locks
       description: |-
         Store {{ $labels.store }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
         {{- range $i, $_ := query (printf "topk(11, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
