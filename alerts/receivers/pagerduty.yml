@@ -12,7 +12,7 @@ receivers:
         <<: &pagerduty
           description: '{{ template "redis_lock.title" . }}'
           severity: '{{ if eq .CommonLabels.page "true" }}critical{{ else }}warning{{ end }}'
-          source: '{{ template "redis_lock.source" index .Alerts 0 }}'
+          source: '{{ or .CommonLabels.store .CommonLabels.job "redis-lock" }}'
           component: '{{ .CommonLabels.resource }}'
           class: '{{ .CommonLabels.alertname }}'
           details:

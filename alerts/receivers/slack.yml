@@ -32,4 +32,4 @@ receivers:
     slack_configs:
       - api_url_file: /etc/alertmanager/secrets/slack-pages
         send_resolved: true
-        text: "{{ range .Alerts }}{{ .Annotations.summary }} {{ .Annotations.description }}\n{{ end }}"
+        text: '{{ range .Alerts }}{{ print .Annotations.summary "\n" .Annotations.description "\n" | reReplaceAll "<" "&lt;" }}{{ end }}'

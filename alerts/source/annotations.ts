@@ -1,13 +1,16 @@
-// Builds the annotations of an alert. The description has a few sentences and a command to run. Other details that a
-// template queries from Prometheus, such as the library, each get their own annotation.
+// Builds the annotations of an alert. The description has a few sentences and a command to run, and the summary of a
+// loss names its service and cause. Other details that a template queries from Prometheus each get their own annotation.
 
-import { duration } from './promql.js';
+import { DEFAULT_STORE } from '../../contract/wire/constants.js';
+import { duration, STORE } from './promql.js';
 import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
 import { EXPORTERS_TO_QUERY, REPORTERS, unlessOnlyReading } from './witnesses.js';
 
-/** Maximum number of exporters that an annotation lists, so that it stays readable when a failover hits every pod. */
-const MAX_NAMED = 10;
+/** Maximum number of names in a list, so that a page stays readable when a failover hits every pod. */
+const MAX_NAMED = 3;
+/** Maximum number of sidecars that the command in a description asks. */
+const MAX_ASKED = 10;
 /** Name of the exporter's container in the Helm chart and in the Kubernetes manifests. */
 const CONTAINER = 'redis-lock-exporter';
 
@@ -24,8 +27,8 @@ export function annotationsOf(
   const run =
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
-    summary: spec.summary,
-    description: `${SUBJECTS[spec.scope]}: ${spec.says} ${spec.next}${run}`,
+    summary: summaryOf(spec, eventWindow),
+    description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}`,
     ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
     ...(namesLibrary(spec) && { library: LIBRARY }),
     ...(spec.seenBy && { seen_by: seenBy(spec, scope, eventWindow) }),
@@ -40,9 +43,49 @@ export function namesLibrary({ signal, scope, needs, coversStore }: AlertSpec): 
   return signal === 'event' && scope === 'resource' && needs !== 'client' && !coversStore;
 }
 
+/** Whether the alert is the page for a lost lock, whose summary names the resource, the service and the cause. */
+export function describesLoss({ events = [] }: AlertSpec): boolean {
+  return events.some((kind) => kind === 'overlap' || kind === 'overrun' || kind === 'failover');
+}
+
+/**
+ * The title of an alert. Service and cause must not be labels, because a corrected cause would then be a new alert.
+ * They are looked up for as long as the page stays open, because the holder's pod may be gone.
+ */
+function summaryOf(spec: AlertSpec, eventWindow: number): string {
+  const { summary, scope, events, keep = 0 } = spec;
+  if (!describesLoss(spec)) return summary;
+  const window = eventWindow + keep;
+  const latest = (kind: string) =>
+    lookUp(
+      `topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{${kind},%s}[${duration(window)}])) > time() - ${window}`,
+      scope,
+    );
+  const service = '{{ with .Labels.holder_service }} in service {{ . }}{{ end }}';
+  if (scope === 'store')
+    return `${summary}${firstOf(`${latest(kindIn(['failover']))} | sortByLabel "resource"`, `{{ label "resource" . }}${service}`, ': ')}`;
+  // The page for an overrun also stands for the loss that is proven later.
+  const kind = events?.includes('overlap') ? kindIn(events) : 'kind!="overlap"';
+  return `[{{ $labels.resource }}] ${summary}{{ range ${latest(kind)} }}${service}{{ with .Labels.cause_text }}. Likely cause: {{ . }}{{ end }}{{ end }}`;
+}
+
+/** Template that lists the first series that a query has found. @param before precedes a list that is not empty */
+function firstOf(found: string, item: string, before = ''): string {
+  return `{{ range $i, $_ := ${found} }}{{ if lt $i ${MAX_NAMED} }}{{ if $i }}, ${before && `{{ else }}${before}`}{{ end }}${item}{{ else if eq $i ${MAX_NAMED} }} and more{{ end }}{{ end }}`;
+}
+
+/** The first words of a description. That of an event in a resource leaves the store to the command at its end. */
+function subjectOf({ scope, signal }: AlertSpec): string {
+  return scope === 'resource' && signal === 'event' ? OF_RESOURCE : SUBJECTS[scope];
+}
+
+const OF_RESOURCE = 'Lock resource {{ $labels.resource }}';
+/** Most users have one Redis, and give it no name. */
+const IF_NAMED = `{{ if ne $labels.store "${DEFAULT_STORE}" }}`;
+
 const SUBJECTS: Readonly<Record<Scope, string>> = {
-  resource: 'Lock resource {{ $labels.resource }} in store {{ $labels.store }}',
-  store: 'Store {{ $labels.store }}',
+  resource: `${OF_RESOURCE}${IF_NAMED} in store {{ $labels.store }}{{ end }}`,
+  store: `${IF_NAMED}Store {{ $labels.store }}{{ else }}Redis{{ end }}`,
   job: 'Job {{ $labels.job }}',
   instance: 'Exporter {{ $labels.instance }} (job {{ $labels.job }})',
 };
@@ -83,10 +126,13 @@ function seenBy({ seenBy: source, events = [] }: AlertSpec, scope: Scope, window
     typeof source === 'object'
       ? `increase(redis_lock_${source.counter}{%s}[${duration(window)}]) > 0 ${unlessOnlyReading('instance, store, resource')}`
       : `${REPORTERS}{${kindIn(events)},%s}`;
-  const found = `${lookUp(`group by (instance, role, pod) (${reporters})`, scope)} | sortByLabel "instance"`;
+  // The only exporter of a store is left out. An application has another `role`, and stays. The fourth argument of
+  // `lookUp` is the store.
+  const exporters = `count by (${STORE}, role) (last_over_time(redis_lock_store_info{store=%[4]q}[${duration(window)}]))`;
+  const named = `group by (instance, role, pod) (${reporters} unless on (${STORE}, role) ${exporters} == 1)`;
   const name =
     '{{ or .Labels.role "exporter" }} {{ label "instance" . }}{{ with .Labels.pod }} in pod {{ . }}{{ end }}';
-  return `{{ range $i, $_ := ${found} }}{{ if lt $i ${MAX_NAMED} }}{{ if $i }}, {{ end }}${name}{{ else if eq $i ${MAX_NAMED} }} and more{{ end }}{{ end }}`;
+  return firstOf(`${lookUp(named, scope)} | sortByLabel "instance"`, name);
 }
 
 /**
@@ -97,7 +143,7 @@ function seenBy({ seenBy: source, events = [] }: AlertSpec, scope: Scope, window
 function commandPerExporter(command: string, events: AlertSpec['events'], scope: Scope): string {
   if (events === undefined) return ` ${command}`;
   const exporters = lookUp(
-    `topk(${MAX_NAMED + 1}, max without (resource, kind) (${EXPORTERS_TO_QUERY}{${kindIn(events)},%s})) or on () vector(0)`,
+    `topk(${MAX_ASKED + 1}, max without (resource, kind) (${EXPORTERS_TO_QUERY}{${kindIn(events)},%s})) or on () vector(0)`,
     scope,
   );
   // `html` escapes quotes, so that a label value cannot break out of the shell quoting. Real namespaces, pod names and

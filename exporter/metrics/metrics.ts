@@ -88,7 +88,7 @@ export function createMetrics(options: MetricsOptions) {
     setProducers: (producers: number) => own.exporter_producers.series().set(producers),
     /** Renders `/metrics` in chunks. A metric that fails to render is left out, and the failure is counted. */
     render: (view?: PageView): AsyncIterable<string> => {
-      for (const store of stores.values()) store.removeOutdated();
+      for (const store of stores.values()) store.prepareScrape();
       own.exporter_resources.series().set(sum(({ names }) => names.distinct));
       const onRenderError = (family: string) => count('exporter_render_errors_total', 1, family);
       return renderPage({ families: families(), processRegistry, onRenderError }, clock, view);

@@ -6,6 +6,7 @@
 // An event "pages" while it is recent enough to fire an alert that wakes the on-call.
 
 import type { Clock } from '../../contract/clock.js';
+import type { KeptFinding } from '../findings/list.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
@@ -32,6 +33,7 @@ import {
 } from './families.js';
 import { LastEvents, pagingEventOf } from './last-events.js';
 import { createPublishers } from './publishers.js';
+import { RecentLosses } from './recent-losses.js';
 import { type Policies, ResourceInfo } from './resource-info.js';
 import { ResourceMetrics } from './resource-metrics.js';
 import { readTotals } from './totals.js';
@@ -71,6 +73,12 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
   });
   const nowS = () => clock.wallMs() / MS_PER_SECOND;
   const lastEvents = new LastEvents(ledger[LAST_EVENT_METRIC], clock, options.onPagingEvent);
+  const recentLosses = new RecentLosses({
+    paging: () => lastEvents.recent(),
+    nameOf: (resource) => names.shownAs(resource),
+    wallMs: () => clock.wallMs(),
+  });
+  let findings: () => readonly KeptFinding[] = () => [];
   const markEvent = (resource: string, kind: EventKind, atWallMs?: number) => {
     const name = names.shownAs(resource);
     info.show(name);
@@ -168,11 +176,16 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     /**
      * Removes the series of a resource, and frees its slot under `resourceCap`. If one of its events still pages, the
-     * event's timestamp, the policy gauges and the slot stay until `removeOutdated` removes them.
+     * event's timestamp, the policy gauges and the slot stay until `prepareScrape` removes them.
      */
     remove,
-    /** Finishes the removal of resources whose events no longer page. */
-    removeOutdated: () => {
+    /** Sets where the service and the cause of a loss are read. */
+    readFindingsFrom: (source: typeof findings) => {
+      findings = source;
+    },
+    /** Describes the recent losses, and finishes the removal of resources whose events no longer page. */
+    prepareScrape: () => {
+      ledger.recent_loss_rank.publish(recentLosses.rows(findings));
       for (const resource of info.kept) if (lastEvents.recentOf(resource).length === 0) remove(resource);
     },
     /** Sets the time of a resource's last event that pages, and counts nothing. @param atWallMs default: now */

@@ -154,6 +154,7 @@ export class StoreState {
         usualHoldMs(coverage.all.get(resource)?.habits.whole, coverage.all.get(resource)),
       onEvicted: onFindingEvicted,
     });
+    metrics.readFindingsFrom(() => this.findings.list.all());
   }
 
   /** The keys that `--discover` has added to the settings. */

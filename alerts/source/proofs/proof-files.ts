@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { GROUP_NAMES } from '../alert-groups.js';
-import { namesLibrary } from '../annotations.js';
+import { describesLoss, namesLibrary } from '../annotations.js';
 import type { AlertSpec } from '../rule.js';
 import {
   type Line,
@@ -164,13 +164,14 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
       one.labels?.after_incident === after_incident,
   );
   if (!spec) throw new Error(`no alert fits the proof ${proofFileName(proof)}`);
-  const { says } = scopeOf(proof);
+  const isOfResource = proof.scope === 'resource';
+  const says = isOfResource && signal === 'event' ? 'Lock resource stock' : scopeOf(proof).says;
   const scope = spec.coversStore ? 'store' : proof.scope;
   const { dashboard } = scopeOf({ ...proof, scope });
   const found = spec.isReadLater ? REPORT : FINDINGS[scope];
   const command = signal === 'event' ? found?.command : undefined;
   return {
-    summary: spec.summary,
+    summary: `${isOfResource && describesLoss(spec) ? '[stock] ' : ''}${spec.summary}`,
     description: `${says}: ${proof.says} ${spec.next}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
     ...(namesLibrary(spec) && { library: '' }),

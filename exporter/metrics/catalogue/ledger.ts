@@ -93,6 +93,13 @@ export const LEDGER_FAMILIES = {
     labels: [...RESOURCE, 'kind'],
     help: 'Time of the last event that pages, by the exporter’s clock. It appears with the first event, without delay. The kinds are lost (except at maxHoldMs or with detected_by="failover"), failover, overrun, overlap, split_brain (if certain), fence_regression and duplicate (if not absorbed). A loss in a restart, failover, flush or outage of Redis also has the kind incident. Two exporters may show the same event.',
   },
+  recent_loss_rank: {
+    ...GAUGE,
+    sources: ['client', 'trace', 'watch'],
+    unit: 'rank',
+    labels: [...RESOURCE, 'kind', 'holder_service', 'cause', 'cause_text'],
+    help: 'Describes the latest loss of the last 15 minutes, for the text of its page. One series for each resource and kind (lost, failover, overrun or overlap). holder_service is the app of the holder’s lock client, and cause is that of the finding. Each is absent if unknown, and so is an app that looks like personal data. The series with the greatest value is the one to show. The value is the loss’s Unix time, plus up to 90 for what this exporter knows about it, and it rises with each correction.',
+  },
   // The `hot_*` gauges cover at most ten locks at a time. The help of `hot_busy_ratio` says how they are chosen.
   hot_attempts: {
     ...HOT,

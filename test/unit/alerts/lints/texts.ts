@@ -1,6 +1,8 @@
 import { type Lint, withAlert } from './lint.js';
 
-/** Who is told what: labels and annotations that every alert has, values only in annotations, no template in `summary`. */
+const LOSS = /^RedisLock(Lost|Overrun|Overlap|Failover)$/;
+
+/** Who is told what: labels and annotations that every alert has, values only in annotations, a template in `summary` only for a loss. */
 export const texts: Lint = {
   name: 'texts',
   check: ({ alerts }) =>
@@ -13,8 +15,8 @@ export const texts: Lint = {
         // A page about a resource gets the label from its owner.
         ...(['true', 'false'].includes(labels.page ?? '') || labels.severity === 'critical' ? [] : ['page']),
         ...(Object.values(labels).some((value) => value.includes('{{')) ? ['a template in a label'] : []),
-        ...(summary !== '' && !summary.includes('{{') ? [] : ['summary is not static']),
-        ...(/\$labels\.(store|job) \}\}/.test(description) ? [] : ['description without its store or job']),
+        ...(summary !== '' && summary.includes('{{') === LOSS.test(alert) ? [] : ['summary']),
+        ...(/\$labels\.(store|job) \}\}| --store=/.test(description) ? [] : ['description without its store or job']),
         // RedisLockMassLost counts five resources at least.
         ...(/"%\.0f" \}\} (?!resources)\w/.test(description)
           ? ['a count before its noun, as in "about 1 holds"']
