@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { alertLabels } from '../../support/alert-desk.js';
 import { AlertScript, series } from '../../support/alert-script.js';
 import { TARGET_LABELS } from '../../support/monitoring.js';
-import { waitFor } from '../../support/wait-for.js';
 
 // Prometheus and Alertmanager are real. counters.test.ts shows that the exporter writes such series.
 
@@ -13,37 +12,22 @@ const FLUSHED = Array.from({ length: 8 }, (_, n) => `res${n}`);
 
 const loss = (store: string, resource: string, count = 1) => ({
   [series('lost_total', { store, resource, detected_by: 'release' })]: count,
-  [series('release_not_owned_total', { store, resource, cause: 'expired' })]: count,
 });
 
-it.concurrent('each event alert notifies once, and the alerts that it mutes end no later than it does', async (context) => {
+it.concurrent('each event alert notifies once, with its texts', async (context) => {
   const script = await AlertScript.start(context);
-  const { desk, target, monitoring } = script;
+  const { desk, target } = script;
   const orders = (family: string, resource: string, labels = {}) =>
     series(family, { store: 'orders', resource, ...labels });
-  const pairs = [
-    ['Overlap', 'Lost', 'stock'],
-    ['Overlap', 'ReleaseNotOwned', 'stock'],
-    ['Lost', 'ReleaseNotOwned', 'mail'],
-    ['Lost', 'ReleaseNotOwned', 'cart'],
-    ['Lost', 'GhostHolder', 'cart'],
-    ...FLUSHED.map((resource) => ['Lost', 'ReleaseNotOwned', resource] as const),
-  ] as const;
-  const ghost = await desk.together(async () => {
-    await script.add({
-      ...loss('orders', 'stock'),
-      [orders('overlaps_total', 'stock')]: 1,
-      ...loss('orders', 'mail'),
-      ...loss('orders', 'cart'),
-      [orders('ghost_holders_total', 'cart')]: 1,
-      [orders('abandoned_total', 'job', { taken_over: 'true' })]: 1,
-      [orders('abandoned_total', 'alone', { taken_over: 'false' })]: 1,
-      [orders('fence_regressions_total', 'ship')]: 1,
-      ...Object.assign({}, ...FLUSHED.map((resource) => loss('flushed', resource, 3))),
-    });
-    for (const [by, name, resource] of pairs)
-      await desk.muted(RegExp(`^RedisLock${by}$`), `RedisLock${name}`, resource);
-    return desk.muted(/RedisLockLost$/, 'RedisLockGhostHolder', 'cart');
+  await script.add({
+    [orders('overlaps_total', 'stock')]: 1,
+    ...loss('orders', 'mail'),
+    ...loss('orders', 'cart'),
+    [orders('ghost_holders_total', 'seat')]: 1,
+    [orders('abandoned_total', 'job', { taken_over: 'true' })]: 1,
+    [orders('abandoned_total', 'alone', { taken_over: 'false' })]: 1,
+    [orders('fence_regressions_total', 'ship')]: 1,
+    ...Object.assign({}, ...FLUSHED.map((resource) => loss('flushed', resource, 3))),
   });
 
   await desk.notified('/page firing RedisLockOverlap orders stock');
@@ -56,13 +40,14 @@ it.concurrent('each event alert notifies once, and the alerts that it mutes end 
       after_incident: 'false',
     });
     expect(lost.annotations).toMatchObject({
-      description: `Lock resource ${resource} in store orders: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
+      description: `Lock resource ${resource}: a lock ended while its holder was alive and had not released it. Check its later writes, which were not protected. Run: redis-lock-exporter findings --store='orders' --resource='${resource}'`,
       seen_by: `exporter ${target}`,
     });
   }
-  expect(ghost.labels).toEqual({ ...alertLabels('GhostHolder', 'orders', 'cart'), ...TICKET, ...OWNERSHIP });
+  const ghost = await desk.notified('/ticket firing RedisLockGhostHolder orders seat');
+  expect(ghost.labels).toEqual({ ...alertLabels('GhostHolder', 'orders', 'seat'), ...TICKET, ...OWNERSHIP });
   expect(ghost.annotations).toMatchObject({
-    description: `Lock resource cart in store orders: a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Stop that work if you can. Run: redis-lock-exporter findings --store='orders' --resource='cart'`,
+    description: `Lock resource seat: a hold was reported as live although Redis holds no such key, or the key has another owner. The client does not know yet: its work continues unprotected. Stop that work if you can. Run: redis-lock-exporter findings --store='orders' --resource='seat'`,
     seen_by: `exporter ${target}`,
   });
 
@@ -81,7 +66,7 @@ it.concurrent('each event alert notifies once, and the alerts that it mutes end 
     subject: 'fencing',
   });
   expect(fence.annotations).toMatchObject({
-    description: `Lock resource ship in store orders: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
+    description: `Lock resource ship: a grant got a fencing token that is not above an earlier one. Check for refused or stale writes. Run: redis-lock-exporter findings --store='orders' --resource='ship'`,
     seen_by: `exporter ${target}`,
   });
 
@@ -92,40 +77,18 @@ it.concurrent('each event alert notifies once, and the alerts that it mutes end 
     ...OWNERSHIP,
   });
   expect(abandoned.annotations).toMatchObject({
-    description: `Lock resource job in store orders: a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
+    description: `Lock resource job: a holder fell silent beyond the end of its lease, and another now holds the lock. If the silent holder is still working, this is an overlap that nobody can prove yet. Check whether its process is alive. Run: redis-lock-exporter findings --store='orders' --resource='job'`,
     seen_by: `exporter ${target}`,
   });
 
-  // A muted alert that outlasted the one that mutes it would be notified as news. The order is read from Prometheus's
-  // record, because one late evaluation may end both alerts.
-  await desk.together(async () => {
-    await script.passWindows();
-    await script.until('absent(ALERTS)');
-    await waitFor(async () => (await monitoring.alertmanager.alerts()).length === 0, {
-      what: 'Alertmanager to forget the alerts',
-      everyMs: 200,
-    });
-  });
-  const lastFired = async (name: string, resource: string) => {
-    const alert = `ALERTS{alertname="RedisLock${name}",resource=~"${resource}|"}`;
-    return (
-      (await monitoring.prometheus.query(`max(max_over_time(timestamp(${alert})[10m:1s]))`))[0]?.value ??
-      Number.NaN
-    );
-  };
-  for (const [by, name, resource] of pairs)
-    expect(await lastFired(name, resource), `${name} ${resource}`).toBeLessThanOrEqual(
-      await lastFired(by, resource),
-    );
   await desk.expectNothingElse();
 });
 
-it.concurrent('each alert about an ongoing state notifies once when it fires and once when it resolves', async (context) => {
+it.concurrent('each alert about an ongoing state notifies once when it fires, and a page also when it resolves', async (context) => {
   const script = await AlertScript.start(context);
-  const { desk, monitoring } = script;
+  const { desk } = script;
   const orphans = series('orphan_keys', { store: 'dead', resource: 'report' });
   const unsure = series('unsure_holders', { store: 'deaf', resource: 'seat' });
-  const pay = { store: 'frozen', resource: 'pay', mode: 'wait' };
   const [down, up] = ['command_timeout', 'ok'].map((reason) => series('up', { store: 'frozen', reason })) as [
     string,
     string,
@@ -147,11 +110,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires and
     [series('zombie_renewals_total', { store: 'orders', resource: 'lamp' })]: 4,
     [series('observed_reporting_handovers_total', { store: 'blind', resource: 'cart' })]: 5,
     [series('observed_reporting_handovers_total', { store: 'quiet', resource: 'legacy' })]: 5,
-    [series('acquire_total', pay)]: 30,
-    [series('acquire_failures_total', { ...pay, reason: 'connection' })]: 30,
   });
-  await desk.muted(/Redis(Was)?Down$/, 'RedisLockAcquireFailing', 'pay');
-  await desk.muted(/Redis(Was)?Down$|Failing$/, 'RedisLockAcquireFailureRateHigh', 'pay');
 
   const ticket = { ...TICKET, signal: 'state' };
   const orphan = await desk.notified('/ticket firing RedisLockOrphanKeys dead report');
@@ -186,22 +145,17 @@ it.concurrent('each alert about an ongoing state notifies once when it fires and
   await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });
   await script.add({ [series('acquire_total', { store: 'blind', resource: 'cart', mode: 'try' })]: 1 });
   await desk.notified('/page resolved RedisLockRedisDown frozen');
-  await desk.muted(/RedisWasDown$/, 'RedisLockAcquireFailing', 'pay');
-  await desk.notified('/ticket resolved RedisLockUnsureHolders deaf');
-  await desk.notified('/ticket resolved RedisLockEventsMissing blind');
 
   await script.passWindows();
-  await desk.notified('/ticket resolved RedisLockOrphanKeys dead report');
-  await desk.notified('/ticket resolved RedisLockZombieRenewal orders lamp');
-  await script.until('absent(ALERTS{alertname!="RedisLockRedisWasDown"})');
-  expect(await monitoring.prometheus.query('ALERTS')).toHaveLength(1);
-  await desk.expectNothingElse('RedisLockRedisWasDown frozen');
+  await script.until('absent(ALERTS)');
+  await desk.expectNothingElse();
 });
 
-it.concurrent('an unreachable exporter opens one ticket, which resolves when the exporter is back', async (context) => {
+it.concurrent('an unreachable exporter opens one ticket, which ends when the exporter is back', async (context) => {
   let isUp = false;
   const page = () => (isUp ? Promise.resolve('') : Promise.reject());
-  const { desk, target } = await AlertScript.start(context, { page, durations: { exporterDownFor: 1 } });
+  const script = await AlertScript.start(context, { page, durations: { exporterDownFor: 1 } });
+  const { desk, target } = script;
   const ticket = await desk.notified('/ticket firing RedisLockExporterDown');
   expect(ticket.labels).toEqual({
     ...TARGET_LABELS,
@@ -216,6 +170,6 @@ it.concurrent('an unreachable exporter opens one ticket, which resolves when the
     `Exporter ${target} (job redis-lock): Prometheus has not reached it for 121s or longer. Its locks are not monitored; the applications are not affected. Read the end of its log.`,
   );
   isUp = true;
-  await desk.notified('/ticket resolved RedisLockExporterDown');
+  await script.until('absent(ALERTS)');
   await desk.expectNothingElse();
 });

@@ -1,14 +1,11 @@
 // The shipped routes, receivers and template in a real Alertmanager. A local server stands in for Slack and PagerDuty.
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { startAlertmanager } from '../../support/alertmanager-server.js';
+import { startChatMock } from '../../support/chat-mock.js';
 import { httpPost } from '../../support/http.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
@@ -42,7 +39,7 @@ const LINKS = {
 };
 const LOST = alert(
   'Lost',
-  'A lock was lost',
+  '[stock] A lock was lost',
   { signal: 'event', cluster: 'eu1', namespace: 'shop', store: 'main', resource: 'stock' },
   {
     description: `Its holder worked on. Run: ${COMMAND}`,
@@ -64,25 +61,14 @@ const GROUP = [...'abcdefg'].map((resource) => deadlock(resource));
 const ODD = '<!here> R&D "锁" *_x_* {{.}} %s $1';
 const SINCE = 'since Mar 4 03:12 UTC';
 
-async function startMock<Message>() {
-  const messages: Message[] = [];
-  const server = createServer(async (request, response) => {
-    messages.push({ path: request.url, ...((await json(request)) as Message) });
-    response.setHeader('connection', 'close').end('ok');
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(async () => void (await once(server.close(), 'close')));
-  return { messages, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
-}
-
 /** Installs the receivers as the manual says. Returns a function that posts alerts and waits for a title. */
 async function install<Service extends keyof Messages>(service: Service) {
-  const { messages, url } = await startMock<Messages[Service]>();
+  const { messages, url } = await startChatMock<Messages[Service]>({ onTestFinished });
   const { path, remove } = makeTempDir('receivers');
   onTestFinished(remove);
   copyFileSync(join(ALERTS, 'receivers', 'redis-lock.tmpl'), join(path, 'redis-lock.tmpl'));
   mkdirSync(join(path, 'secrets'));
-  for (const name of ['pages', 'tickets', 'example'])
+  for (const name of ['pages', 'tickets'])
     writeFileSync(join(path, 'secrets', `${service}-${name}`), service === 'slack' ? `${url}/${name}` : name);
   const routes = readAlertsFile('alertmanager.yml')
     .replace(/^receivers:.*/ms, '')
@@ -130,7 +116,7 @@ Run: ${COMMAND}
         { title: LOST_TITLE, fallback: LOST_TITLE, title_link: LINKS.findings_url, color: 'danger', text },
       ],
     });
-    expect(await notify('No exporter (job redis-lock)', [ABSENT])).toMatchObject({
+    expect(await notify('No exporter', [ABSENT])).toMatchObject({
       path: '/tickets',
       attachments: [
         {
@@ -185,7 +171,7 @@ Run: ${COMMAND}
     const notify = await install('slack');
     const [all] = (await notify('[a] A deadlock (store main), and 6 more', GROUP)).attachments;
     expect(all.text?.match(/^\w(?= hangs)/gm)).toEqual([...'abcde']);
-    expect(all.text).toContain('\n\n[b] A deadlock (store main)\nb hangs.');
+    expect(all.text).toContain('\n\n[b] A deadlock\nb hangs.');
     expect(all.text).toContain('|2 more in Alertmanager>');
     const [some] = (await notify('[b] A deadlock (store main), and 5 more', [], GROUP.slice(0, 1)))
       .attachments;
@@ -216,12 +202,12 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
       payload: {
         summary: LOST_TITLE,
         severity: 'critical',
-        source: 'eu1, shop, store main',
+        source: 'main',
         custom_details: { firing },
       },
       links: Object.values(LINKS).map((href) => ({ href })),
     });
-    const ticket = await notify('No exporter (job redis-lock)', [ABSENT]);
+    const ticket = await notify('No exporter', [ABSENT]);
     expect(ticket).toMatchObject({ routing_key: 'tickets', payload: { severity: 'warning' } });
     expect(ticket.links).toBeUndefined();
     const odd = await notify(`[${ODD}] A deadlock (store ${ODD})`, [deadlock(ODD, ODD)]);
@@ -251,7 +237,7 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
     expect(await notify('[b] A deadlock (store main)', [], [a])).toMatchObject({
       dedup_key,
       event_action: 'trigger',
-      payload: { custom_details: { resolved: '1 resolved\n[a] A deadlock (store main)' } },
+      payload: { custom_details: { resolved: '1 resolved\n[a] A deadlock' } },
     });
     expect(await notify('Resolved: [b] A deadlock (store main)', [], [b])).toMatchObject({
       dedup_key,
@@ -296,7 +282,7 @@ it.each(['slack', 'pagerduty'] as const)(
     for (const [at, labels] of cases.entries()) {
       // Its own team gives each alert its own group.
       const own = { alertname: 'RedisLockLost', team: `team-${at}`, ...Object.fromEntries(labels) };
-      const message = await notify(new RegExp(`Case ${at} `), [
+      const message = await notify(new RegExp(`Case ${at}\\b`), [
         { labels: own, annotations: { summary: `Case ${at}` } },
       ]);
       expect(JSON.stringify(message)).not.toMatch(/<no value>|&lt;no value|<nil>|%!/);
@@ -308,21 +294,29 @@ it.each(['slack', 'pagerduty'] as const)(
   '%s gets all losses of one Redis incident as one message, which names each resource once',
   async (receiver) => {
     const notify = await install(receiver);
-    const labels = { signal: 'event', store: 'main', team: 'example', after_incident: 'true' };
+    const labels = { signal: 'event', store: 'default', after_incident: 'true' };
     const annotations = { description: 'Lost. Run: kubectl exec a -- findings; kubectl exec b -- findings' };
     const lost = (resource: string, time_slot = '7') =>
-      alert('Lost', 'A loss', { ...labels, resource, time_slot }, annotations);
-    const message = await notify(/Resources: (<|&lt;)!here(>|&gt;), a, b, c, d, e, f, g\\n/, [
+      alert('Lost', `[${resource}] A loss`, { ...labels, resource, time_slot }, annotations);
+    const message = await notify(/\\n\[(<|&lt;)!here(>|&gt;)\] A loss\\n.a. A loss\\n.b. A loss(\\n\[[c-g]\]){5}\\nRun/, [
       alert('Failover', 'A failover', labels, annotations),
       lost('b', '8'),
       ...['<!here>', ...'gabcdef'].map((resource) => lost(resource)),
     ]);
     const sent = JSON.stringify(message);
-    expect(sent).toContain('"Several Redis locks were lost in one incident (store main)"');
+    expect(sent).toContain('"A failover, and 9 more"');
     expect(sent.match(/Run: .*?\\n/g)).toEqual([
       'Run: kubectl exec a -- findings; kubectl exec b -- findings\\n',
     ]);
     expect(sent.includes('<!here>')).toBe(receiver === 'pagerduty');
-    expect(message).toMatchObject(receiver === 'slack' ? { path: '/example' } : { routing_key: 'example' });
   },
 );
+
+it('an alert that is not about locks reaches the channel of the pages with its own texts', async () => {
+  const notify = await install('slack');
+  const annotations = { summary: 'Down', description: '<!here> no reply' };
+  expect(await notify(/ApiDown/, [{ labels: { alertname: 'ApiDown' }, annotations }])).toMatchObject({
+    path: '/pages',
+    attachments: [{ text: 'Down\n&lt;!here> no reply\n' }],
+  });
+});

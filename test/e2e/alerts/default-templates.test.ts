@@ -1,0 +1,116 @@
+// Pages as they arrive with the manual's route and Alertmanager's default templates.
+import { readFileSync } from 'node:fs';
+import { expect, it, type TestContext } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { LOSS_TEXTS } from '../../../alerts/source/alerts-ownership.js';
+import { lockId } from '../../../contract/lock-id.js';
+import { startStillExporter } from '../../support/alert-exporter.js';
+import { AlertScript, type ScriptOptions, series } from '../../support/alert-script.js';
+import { startChatMock } from '../../support/chat-mock.js';
+import { httpPost } from '../../support/http.js';
+import { waitFor } from '../../support/wait-for.js';
+import { EXAMPLE_EVENTS, exampleBatch } from '../../unit/contract/examples.js';
+
+const GUIDE = readFileSync(new URL('../../../docs/alerts.md', import.meta.url), 'utf8');
+const [ROUTE, SLACK_LINE] = [/^- matchers: .*RedisLock[^`]+/m, /^text: '.*/m].map((block) =>
+  parse(block.exec(GUIDE)?.[0] ?? ''),
+);
+const TELEGRAM_LIMIT = 4096;
+
+interface Message {
+  path: string;
+  text?: string;
+  attachments?: [{ title: string; text: string }];
+}
+
+async function start(context: TestContext, options: ScriptOptions = {}) {
+  const { messages, url } = await startChatMock<Message>(context);
+  const pager = {
+    name: 'YOUR-PAGER',
+    webhook_configs: [{ url: 'http://127.0.0.1:9095/page' }],
+    slack_configs: [{ api_url: `${url}/bare` }, { api_url: `${url}/slack`, ...SLACK_LINE }],
+    telegram_configs: [{ api_url: url, bot_token: 'test', chat_id: 1 }],
+  };
+  const routes = stringify({
+    route: { receiver: 'YOUR-TICKETS', routes: ROUTE },
+    receivers: [pager, { name: 'YOUR-TICKETS' }],
+  });
+  const script = await AlertScript.start(context, { ...options, routes });
+  const sent = (path: string, words: string) =>
+    messages
+      .filter((message) => message.path.endsWith(path))
+      .map(({ text, attachments: [slack] = [] }) => text ?? `${slack?.title}\n${slack?.text}`)
+      .filter((text) => text.includes(words));
+  const first = (path: string, words: string) =>
+    waitFor(() => sent(path, words)[0], { what: `${words} at ${path}` });
+  return { script, sent, first };
+}
+
+it.concurrent('the first page for a loss names resource, service and cause, and a correction sends no second page', async (context) => {
+  const exporter = await startStillExporter(context, 'store: default');
+  const { script, sent, first } = await start(context, { page: () => exporter.metrics() });
+  const postPause = async (resource: string, app: string) => {
+    const atMs = exporter.clock.wallMs();
+    const hold = { resource, lock: lockId('default', `lock:${resource}:1`), owner: lockId('', resource) };
+    const facts = { atMs, serverUs: atMs * 1000, latestFence: undefined, latestGrantUs: undefined };
+    const events = [{ ...EXAMPLE_EVENTS.lost[0], ...hold, ...facts, loopDelayMs: 2900 }];
+    const batch = { ...exampleBatch(), producer: resource, app, sentAtMs: atMs, dropped: {}, holds: [], events };
+    expect((await httpPost(`${exporter.localUrl}/v1/events`, batch)).status).toBeLessThan(300);
+  };
+
+  await httpPost(`${exporter.localUrl}/v1/losses`, { key: 'lock:mail:1', holdMs: 3100, leaseMs: 3000 });
+  expect(await first('/slack', '[mail]')).toContain(
+    `[mail] ${LOSS_TEXTS.summary}. Likely cause: the work took longer than the lease\n`,
+  );
+  await postPause('mail', 'mailer');
+  const { prometheus, alertmanager } = script.monitoring;
+  const corrected = await waitFor(
+    async () => {
+      const { body } = await prometheus.get('/api/v1/alerts');
+      return body.includes('in service mailer. Likely cause: the process stood still') && JSON.parse(body);
+    },
+    { what: 'the corrected cause', everyMs: 200 },
+  );
+  // Prometheus would send the new text only after a minute.
+  await httpPost(`http://${alertmanager.target}/api/v2/alerts`, corrected.data.alerts);
+
+  await postPause('stock', '<!here> {{.}} "%s');
+  const summary = (app: string) =>
+    `[stock] ${LOSS_TEXTS.summary} in service ${app}. Likely cause: the process stood still\n`;
+  expect(await first('/slack', '[stock]')).toContain(`\n${summary('&lt;!here> {{.}} "%s')}Lock resource stock: `);
+  const telegram = await first('/sendMessage', '[stock]');
+  expect(telegram).toContain(summary('&lt;!here&gt; {{.}} &#34;%s'));
+  expect(telegram).not.toMatch(/store default|seen_by = \S/i);
+  expect(await first('/bare', 'stock')).toMatch(/^\[FIRING:1\] .*stock.*\n$/);
+  expect(sent('/sendMessage', 'mail')).toHaveLength(1);
+  expect(await prometheus.query('last_over_time(ALERTS{resource="mail",page="true"}[1h])')).toHaveLength(1);
+});
+
+it.concurrent('each page of an outage that twenty pods saw fits into a Telegram message', async (context) => {
+  const { script, sent, first } = await start(context);
+  const [store, resources] = ['orders-primary', ['invoice', 'payment', 'stock']];
+  const atS = Math.floor(Date.now() / 1000);
+  const described = { holder_service: 'checkout-api', cause: 'failover', cause_text: 'a failover' };
+  const lines = Array.from({ length: 20 }, (_, n) => {
+    const at = { store, pod: `checkout-api-production-7d9f8b6c54-x2k${n + 10}` };
+    return [
+      series('store_info', { ...at, mode: 'held' }),
+      ...resources.flatMap((resource) => [
+        series('last_event_timestamp_seconds', { ...at, resource, kind: 'failover' }),
+        series('recent_loss_rank', { ...at, resource, kind: 'failover', ...described }),
+      ]),
+    ];
+  });
+  await script.set(Object.fromEntries(lines.flat().map((name) => [name, atS])));
+  for (const resource of resources)
+    expect(await first('/sendMessage', `[${resource}]`)).toContain(
+      ' in service checkout-api. Likely cause: a failover\n',
+    );
+  expect(await first('/sendMessage', 'alertname = RedisLockFailover')).toContain(
+    `: ${resources.map((resource) => `${resource} in service checkout-api`).join(', ')}\n`,
+  );
+  for (const text of sent('/sendMessage', '')) {
+    expect(text).toMatch(/\nSource: \S+\s+$/);
+    expect(text.replace(/&#?\w+;/g, '_').length).toBeLessThan(TELEGRAM_LIMIT);
+  }
+});
