@@ -54,7 +54,15 @@ it.concurrent('the first page for a loss names resource, service and cause, and 
     const hold = { resource, lock: lockId('default', `lock:${resource}:1`), owner: lockId('', resource) };
     const facts = { atMs, serverUs: atMs * 1000, latestFence: undefined, latestGrantUs: undefined };
     const events = [{ ...EXAMPLE_EVENTS.lost[0], ...hold, ...facts, loopDelayMs: 2900 }];
-    const batch = { ...exampleBatch(), producer: resource, app, sentAtMs: atMs, dropped: {}, holds: [], events };
+    const batch = {
+      ...exampleBatch(),
+      producer: resource,
+      app,
+      sentAtMs: atMs,
+      dropped: {},
+      holds: [],
+      events,
+    };
     expect((await httpPost(`${exporter.localUrl}/v1/events`, batch)).status).toBeLessThan(300);
   };
 
@@ -77,7 +85,9 @@ it.concurrent('the first page for a loss names resource, service and cause, and 
   await postPause('stock', '<!here> {{.}} "%s');
   const summary = (app: string) =>
     `[stock] ${LOSS_TEXTS.summary} in service ${app}. Likely cause: the process stood still\n`;
-  expect(await first('/slack', '[stock]')).toContain(`\n${summary('&lt;!here> {{.}} "%s')}Lock resource stock: `);
+  expect(await first('/slack', '[stock]')).toContain(
+    `\n${summary('&lt;!here> {{.}} "%s')}Lock resource stock: `,
+  );
   const telegram = await first('/sendMessage', '[stock]');
   expect(telegram).toContain(summary('&lt;!here&gt; {{.}} &#34;%s'));
   expect(telegram).not.toMatch(/store default|seen_by = \S/i);

@@ -298,11 +298,14 @@ it.each(['slack', 'pagerduty'] as const)(
     const annotations = { description: 'Lost. Run: kubectl exec a -- findings; kubectl exec b -- findings' };
     const lost = (resource: string, time_slot = '7') =>
       alert('Lost', `[${resource}] A loss`, { ...labels, resource, time_slot }, annotations);
-    const message = await notify(/\\n\[(<|&lt;)!here(>|&gt;)\] A loss\\n.a. A loss\\n.b. A loss(\\n\[[c-g]\]){5}\\nRun/, [
-      alert('Failover', 'A failover', labels, annotations),
-      lost('b', '8'),
-      ...['<!here>', ...'gabcdef'].map((resource) => lost(resource)),
-    ]);
+    const message = await notify(
+      /\\n\[(<|&lt;)!here(>|&gt;)\] A loss\\n.a. A loss\\n.b. A loss(\\n\[[c-g]\]){5}\\nRun/,
+      [
+        alert('Failover', 'A failover', labels, annotations),
+        lost('b', '8'),
+        ...['<!here>', ...'gabcdef'].map((resource) => lost(resource)),
+      ],
+    );
     const sent = JSON.stringify(message);
     expect(sent).toContain('"A failover, and 9 more"');
     expect(sent.match(/Run: .*?\\n/g)).toEqual([

@@ -203,7 +203,7 @@ it('counts a loss reported after a failover with detected_by="failover"', async 
   expect(await readPage(metrics)).toContain('resource="stock",detected_by="failover"} 1');
 });
 
-it('a loss report changes only lost_total and the last-event timestamp, and makes the verdict unsafe', async () => {
+it('a loss report changes only lost_total and the series for its page, and makes the verdict unsafe', async () => {
   const { hold, report, store, metrics, answers } = await start();
   await hold();
   report(FULL);
@@ -211,6 +211,7 @@ it('a loss report changes only lost_total and the last-event timestamp, and make
   expect(Object.entries(moved)).toEqual([
     [expect.stringMatching(/lost_total.*detected_by="report"/), 1],
     ['last_event_timestamp_seconds{kind="lost"}', expect.any(Number)],
+    [expect.stringMatching(/^recent_loss_rank/), expect.any(Number)],
   ]);
   expect(answers().verdict().answer).toBe('unsafe');
   expect(answers().resources().resources).toMatchObject([

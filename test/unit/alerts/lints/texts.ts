@@ -16,7 +16,9 @@ export const texts: Lint = {
         ...(['true', 'false'].includes(labels.page ?? '') || labels.severity === 'critical' ? [] : ['page']),
         ...(Object.values(labels).some((value) => value.includes('{{')) ? ['a template in a label'] : []),
         ...(summary !== '' && summary.includes('{{') === LOSS.test(alert) ? [] : ['summary']),
-        ...(/\$labels\.(store|job) \}\}| --store=/.test(description) ? [] : ['description without its store or job']),
+        ...(/\$labels\.(store|job) \}\}| --store=/.test(description)
+          ? []
+          : ['description without its store or job']),
         // RedisLockMassLost counts five resources at least.
         ...(/"%\.0f" \}\} (?!resources)\w/.test(description)
           ? ['a count before its noun, as in "about 1 holds"']

@@ -21,17 +21,20 @@ it.each([
   ['expiry trace', undefined, 'slow_work'],
   ['report', undefined, 'slow_work'],
   ['sample', undefined, undefined],
-])('a loss known from "%s" is described like its finding, until it no longer pages', async (order, app, cause) => {
-  const made = await bench();
-  expect(await described(made)).toEqual([]);
-  await made.play(order);
-  expect(made.findings()).toMatchObject([{ cause: cause ?? 'unknown' }]);
-  const rows = await described(made);
-  expect(rows.map((row) => row.kind).sort()).toEqual(Object.keys(await made.times()).sort());
-  for (const row of rows) expect([row.holder_service, row.cause]).toEqual([app, cause]);
-  await made.clock.advance(RECENT_MS);
-  expect(await described(made)).toEqual([]);
-});
+])(
+  'a loss known from "%s" is described like its finding, until it no longer pages',
+  async (order, app, cause) => {
+    const made = await bench();
+    expect(await described(made)).toEqual([]);
+    await made.play(order);
+    expect(made.findings()).toMatchObject([{ cause: cause ?? 'unknown' }]);
+    const rows = await described(made);
+    expect(rows.map((row) => row.kind).sort()).toEqual(Object.keys(await made.times()).sort());
+    for (const row of rows) expect([row.holder_service, row.cause]).toEqual([app, cause]);
+    await made.clock.advance(RECENT_MS);
+    expect(await described(made)).toEqual([]);
+  },
+);
 
 it('an overlap is described beside its loss, and a hold that was only given up is not', async () => {
   const made = await bench();
