@@ -40,3 +40,4 @@ receivers:
   - name: other
     pagerduty_configs:
       - routing_key_file: /etc/alertmanager/secrets/pagerduty-pages
+        send_resolved: true

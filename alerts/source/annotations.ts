@@ -9,8 +9,8 @@ import { EXPORTERS_TO_QUERY, REPORTERS, unlessOnlyReading } from './witnesses.js
 
 /** Maximum number of names in a list, so that a page stays readable when a failover hits every pod. */
 const MAX_NAMED = 3;
-/** Maximum number of sidecars that the command in a description asks. */
-const MAX_ASKED = 10;
+/** Maximum number of sidecars that the command in a description asks. With more, a page would not fit into Telegram. */
+const MAX_ASKED = 5;
 /** Name of the exporter's container in the Helm chart and in the Kubernetes manifests. */
 const CONTAINER = 'redis-lock-exporter';
 
@@ -66,7 +66,7 @@ function summaryOf(spec: AlertSpec, eventWindow: number): string {
     return `${summary}${firstOf(`${latest(kindIn(['failover']))} | sortByLabel "resource"`, `{{ label "resource" . }}${service}`, ': ')}`;
   // The page for an overrun also stands for the loss that is proven later.
   const kind = events?.includes('overlap') ? kindIn(events) : 'kind!="overlap"';
-  return `[{{ $labels.resource }}] ${summary}{{ range ${latest(kind)} }}${service}{{ with .Labels.cause_text }}. Likely cause: {{ . }}{{ end }}{{ end }}`;
+  return `{{ with $labels.resource }}[{{ . }}] {{ end }}${summary}{{ range ${latest(kind)} }}${service}{{ with .Labels.cause_text }}. Likely cause: {{ . }}{{ end }}{{ end }}`;
 }
 
 /** Template that lists the first series that a query has found. @param before precedes a list that is not empty */

@@ -37,7 +37,7 @@ export interface HttpEmitterOptions {
   readonly url?: string;
   /** The exporter's unix socket, an absolute path, instead of `url`: cheaper than loopback, and needs no token. */
   readonly socketPath?: string;
-  /** Name of the application in the exporter's metrics and web UI, 1 to 64 characters. */
+  /** Name of the application in pages and in the web UI, 1 to 64 characters. */
   readonly app: string;
   /** Name of this process, 1 to 64 characters. Default: host name and process id. */
   readonly instance?: string;

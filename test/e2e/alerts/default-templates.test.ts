@@ -1,4 +1,5 @@
 // Pages as they arrive with the manual's route and Alertmanager's default templates.
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, it, type TestContext } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -49,14 +50,14 @@ async function start(context: TestContext, options: ScriptOptions = {}) {
 it.concurrent('the first page for a loss names resource, service and cause, and a correction sends no second page', async (context) => {
   const exporter = await startStillExporter(context, 'store: default');
   const { script, sent, first } = await start(context, { page: () => exporter.metrics() });
+  const atMs = exporter.clock.wallMs();
   const postPause = async (resource: string, app: string) => {
-    const atMs = exporter.clock.wallMs();
     const hold = { resource, lock: lockId('default', `lock:${resource}:1`), owner: lockId('', resource) };
     const facts = { atMs, serverUs: atMs * 1000, latestFence: undefined, latestGrantUs: undefined };
     const events = [{ ...EXAMPLE_EVENTS.lost[0], ...hold, ...facts, loopDelayMs: 2900 }];
     const batch = {
       ...exampleBatch(),
-      producer: resource,
+      producer: randomUUID(),
       app,
       sentAtMs: atMs,
       dropped: {},
@@ -67,10 +68,13 @@ it.concurrent('the first page for a loss names resource, service and cause, and 
   };
 
   await httpPost(`${exporter.localUrl}/v1/losses`, { key: 'lock:mail:1', holdMs: 3100, leaseMs: 3000 });
+  await exporter.clock.advance(3000);
+  expect(await exporter.metrics()).toContain('resource="mail",kind="lost",cause="slow_work"');
   expect(await first('/slack', '[mail]')).toContain(
     `[mail] ${LOSS_TEXTS.summary}. Likely cause: the work took longer than the lease\n`,
   );
   await postPause('mail', 'mailer');
+  expect(await exporter.metrics()).toContain('holder_service="mailer",cause="pause"');
   const { prometheus, alertmanager } = script.monitoring;
   const corrected = await waitFor(
     async () => {

@@ -96,7 +96,9 @@ it.each(['slack', 'pagerduty'])(
       const receivers: Record<string, { send_resolved?: boolean }[]>[] = parse(
         readAlertsFile(file),
       ).receivers;
-      return receivers.map((one) => [one.name, one[`${kind}_configs`]?.[0]?.send_resolved ?? false]);
+      return Object.fromEntries(
+        receivers.map((one) => [one.name, one[`${kind}_configs`]?.[0]?.send_resolved ?? false]),
+      );
     };
     expect(resolving(`receivers/${service}.yml`, service)).toEqual(resolving('alertmanager.yml', 'webhook'));
   },

@@ -28,7 +28,7 @@ it('the summary of a page describes its best known loss, even after the pod is g
   const cases = Object.entries(CASES).map(([name, [alert, series, minute, details]]) => {
     const { summary = '' } =
       alertsOf('alert-rules.yml').find((rule) => rule.alert === `RedisLock${alert}`)?.annotations ?? {};
-    const expected = `[stock]${/\}\}\]([^{]+)/.exec(summary)?.[1]}${details}`;
+    const expected = `[stock] ${/end \}\}([^{]+)/.exec(summary)?.[1]}${details}`;
     const exp_alerts = [{ exp_labels: AT, exp_annotations: { summary: expected } }];
     const open = { series: 'open{job="redis-lock",store="main",resource="stock"}', values: '1x60' };
     const alert_rule_test = [{ eval_time: `${minute}m`, alertname: alert, exp_alerts }];

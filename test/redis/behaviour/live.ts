@@ -66,7 +66,7 @@ function prefer(pid: number): void {
 
 /** Series whose value is a time, a measured duration, or a count of the exporter's own turns. */
 const MEASURED_SERIES =
-  /_(timestamp_seconds|sum|hold_seconds|duration_seconds|last_hold_lease_ratio|trace_(open|cpu)_seconds_total|trace_bytes_total|sample_skipped_total)\b/;
+  /_(timestamp_seconds|rank|sum|hold_seconds|duration_seconds|last_hold_lease_ratio|trace_(open|cpu)_seconds_total|trace_bytes_total|sample_skipped_total)\b/;
 /** `steps` divides counts by the clock, and `vanished` depends on which sweep came last. */
 const MEASURED_FIELD = /(Us|Ms)$|^(time|uptimeS|leaseUseP99|steps|skippedTicks|vanished|epoch|version)$/;
 

@@ -5,6 +5,10 @@ import {
   REDIS_REASONS,
 } from '../../../../../contract/wire/outcomes.js';
 import { BATCH_RESULTS, REJECT_REASONS } from '../../../../../contract/wire/refusals.js';
+import { Evidence } from '../../../../../exporter/findings/evidence.js';
+import { NOBODY } from '../../../../../exporter/findings/finding.js';
+import { KeptFinding } from '../../../../../exporter/findings/list.js';
+import { showFinding } from '../../../../../exporter/findings/shown-finding.js';
 import {
   CATALOGUE,
   LEFT_OUT_PROCESS_FAMILIES,
@@ -24,7 +28,7 @@ const SUFFIX: Record<FamilySpec['unit'], RegExp> = {
   timestamp_seconds: /_timestamp_seconds$/,
   ratio: /_ratio$/,
   count: /^(?!.*_(seconds|ratio|bytes|info)$)/,
-  rank: /_verdict$/,
+  rank: /_(verdict|rank)$/,
   boolean: /(_up|_truncated|_incomplete|_watching|_tracing|_listed|_only|_successful|_would_page|_expected)$/,
   info: /_info$/,
   bytes: /_bytes(_total)?$/,
@@ -150,6 +154,13 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishReadingNotes({ own: true, others: false, clients: undefined });
     metrics.publishSaving('ok');
+    const holder = { ...NOBODY, app: 'shop' };
+    const loss = showFinding(
+      { kind: 'lost', resource: 'stock', lock: '', holder, loss: null, goneUs: undefined, cause: 'pause' },
+      { id: '', store: '', foundAtMs: 0 },
+    );
+    const publishedAs = [{ resource: 'stock', kinds: ['lost' as const], atMs: Number.MAX_SAFE_INTEGER }];
+    metrics.readFindingsFrom(() => [new KeptFinding({ ...loss, publishedAs }, new Evidence())]);
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);
     metrics.publishHotKeys([{ resource: 'stock', lock: '0123456789abcdef', key: 'lock:stock:1' }]);
     metrics.recordEvent({ ...exampleReleaseOfRenewed(), holdMs: Number.NaN });
