@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import { expectSoundTexts } from './alert-texts.js';
-import type { HeldAlert } from './alertmanager-server.js';
 import { type Monitoring, TARGET_LABELS } from './monitoring.js';
 import { waitFor } from './wait-for.js';
 import type { NotifiedAlert } from './webhook-receiver.js';
@@ -18,7 +17,7 @@ export function alertLabels(name: string, store: string, resource?: string): Rec
   };
 }
 
-/** Follows the notifications of Alertmanager and the alerts that it mutes, and remembers which ones the test expects. */
+/** Follows the notifications of Alertmanager, and remembers which ones the test expects. */
 export class AlertDesk {
   readonly #monitoring: Monitoring;
   readonly #expectedLines: string[] = [];
@@ -38,38 +37,17 @@ export class AlertDesk {
     const find = () =>
       this.#notifications().filter((one) => one.line === line)[earlier]?.alert ??
       Promise.reject(new Error(`notified so far: ${this.#lines()}`));
-    return this.#accept(await waitFor(find, { what: line, everyMs: EVERY_MS }));
-  }
-
-  /** Waits until Alertmanager mutes this alert because of another, and checks its texts. */
-  async muted(by: RegExp, alertname: string, resource: string): Promise<HeldAlert> {
-    const isMuted = ({ labels, state, inhibitedBy }: HeldAlert) =>
-      labels.alertname === alertname &&
-      labels.resource === resource &&
-      state === 'suppressed' &&
-      inhibitedBy.some((name) => by.test(name));
-    const find = async () => (await this.#monitoring.alertmanager.alerts()).find(isMuted);
-    const what = `${alertname} of ${resource} to be muted by ${by}`;
-    return this.#accept(await waitFor(find, { what, everyMs: EVERY_MS }));
-  }
-
-  /**
-   * Postpones all notifications until the steps are done. Prometheus sends the alerts of one fault one by one, and on a
-   * busy machine `group_wait` could end before the alert that mutes the others has arrived.
-   */
-  async together<T>(steps: () => Promise<T>): Promise<T> {
-    const endSilence = await this.#monitoring.alertmanager.silence();
-    const result = await steps();
-    await endSilence();
-    return result;
+    const alert = await waitFor(find, { what: line, everyMs: EVERY_MS });
+    expectSoundTexts(alert);
+    this.#expectedAlerts.add(nameOf(alert.labels));
+    return alert;
   }
 
   /**
    * Checks that only the awaited notifications were sent, that only the awaited alerts ever fired, and that no server
    * complained.
-   * @param unrouted alerts that fire for no receiver, such as `RedisLockRedisWasDown orders`
    */
-  async expectNothingElse(...unrouted: string[]): Promise<void> {
+  async expectNothingElse(): Promise<void> {
     const { prometheus, alertmanager, unhealthyRules } = this.#monitoring;
     // A new Prometheus sends a group's alerts at once, but stores them only from its third evaluation.
     const stored = async () => {
@@ -78,19 +56,13 @@ export class AlertDesk {
       return [...this.#expectedAlerts].every((name) => names.has(name)) && names;
     };
     expect(await waitFor(stored, { what: 'the awaited alerts to be stored', everyMs: EVERY_MS })).toEqual(
-      new Set([...this.#expectedAlerts, ...unrouted]),
+      this.#expectedAlerts,
     );
     expect(this.#lines().sort()).toEqual(this.#expectedLines.toSorted());
     // A group that has not run yet, such as the hourly one, has not failed.
     expect((await unhealthyRules()).filter((rule) => !rule.includes(': unknown'))).toEqual([]);
     expect(prometheus.complaints()).toEqual([]);
     expect(alertmanager.complaints()).toEqual([]);
-  }
-
-  #accept<Alert extends HeldAlert | NotifiedAlert>(alert: Alert): Alert {
-    expectSoundTexts(alert);
-    this.#expectedAlerts.add(nameOf(alert.labels));
-    return alert;
   }
 
   #lines(): string[] {

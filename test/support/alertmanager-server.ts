@@ -11,10 +11,6 @@ import { waitFor } from './wait-for.js';
 export interface HeldAlert {
   labels: Record<string, string>;
   annotations: Record<string, string>;
-  /** `suppressed` when another alert or a silence mutes it. */
-  state: 'active' | 'suppressed' | 'unprocessed';
-  /** Names of the alerts that mute it. */
-  inhibitedBy: string[];
 }
 
 /** A running Alertmanager of one test. */
@@ -22,7 +18,7 @@ export interface AlertmanagerServer {
   readonly port: number;
   /** `127.0.0.1:port`, as Prometheus's configuration wants it. */
   readonly target: string;
-  /** The alerts that are firing now, muted ones included. */
+  /** The alerts that are firing now. */
   alerts(): Promise<HeldAlert[]>;
   /** Silences the matching alerts, by default all. @returns a function that ends the silence */
   silence(matchers?: readonly string[]): Promise<() => Promise<void>>;
@@ -97,7 +93,7 @@ function served(child: ChildHandle, port: number, stop: () => Promise<void>): Al
   return {
     port,
     target: `127.0.0.1:${port}`,
-    alerts: async () => toAlerts((await httpGet(`http://127.0.0.1:${port}/api/v2/alerts`)).body),
+    alerts: async () => JSON.parse((await httpGet(`http://127.0.0.1:${port}/api/v2/alerts`)).body),
     silence: (matchers = ['alertname=~".+"']) => silence(`http://127.0.0.1:${port}/api/v2`, matchers),
     log: () => child.stderr.lines,
     complaints: () => child.stderr.lines.filter((line) => /\blevel=(warn|error)\b/.test(line)),
@@ -122,23 +118,4 @@ async function silence(api: string, matchers: readonly string[]): Promise<() => 
     const ended = await httpSend('DELETE', `${api}/silence/${silenceID}`, undefined, {});
     if (ended.status !== 200) throw new Error(`alertmanager did not end the silence: ${ended.body}`);
   };
-}
-
-interface ApiAlert {
-  fingerprint: string;
-  labels: Record<string, string>;
-  annotations: Record<string, string>;
-  status: { state: HeldAlert['state']; inhibitedBy: string[] };
-}
-
-/** Who mutes whom is told by fingerprints; tests want names. */
-function toAlerts(body: string): HeldAlert[] {
-  const alerts = JSON.parse(body) as ApiAlert[];
-  const names = new Map(alerts.map(({ fingerprint, labels }) => [fingerprint, labels.alertname ?? '']));
-  return alerts.map(({ labels, annotations, status }) => ({
-    labels,
-    annotations,
-    state: status.state,
-    inhibitedBy: status.inhibitedBy.map((fingerprint) => names.get(fingerprint) ?? fingerprint),
-  }));
 }
