@@ -40,7 +40,7 @@ async function start(context: TestContext, options: ScriptOptions = {}) {
   const sent = (path: string, words: string) =>
     messages
       .filter((message) => message.path.endsWith(path))
-      .map(({ text, attachments: [slack] = [] }) => text ?? `${slack?.title}\n${slack?.text}`)
+      .map(({ text, attachments }) => text ?? `${attachments?.[0].title}\n${attachments?.[0].text}`)
       .filter((text) => text.includes(words));
   const first = (path: string, words: string) =>
     waitFor(() => sent(path, words)[0], { what: `${words} at ${path}` });
