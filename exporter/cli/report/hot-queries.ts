@@ -1,7 +1,7 @@
 // PromQL for the hot locks of one window. A recorded window is read from recording rules, and a raw window from the
 // scraped series.
 
-import { hotMean, hotParts, settled } from '../../model/across-exporters.js';
+import { hotMean, hotTotal, settled } from '../../model/across-exporters.js';
 import {
   ADVICE,
   badMinutesQuery,
@@ -153,9 +153,7 @@ export class LockQueries {
     const select = selecting(this.#matchers);
     const scope = { by: BY_LOCK, select };
     if (figure === 'longest') return `max by (${BY_LOCK}) (${select(GAUGES[figure])})`;
-    return figure === 'contended'
-      ? hotMean(GAUGES[figure], scope)
-      : `sum by (${BY_LOCK}) (${hotParts(GAUGES[figure], scope)})`;
+    return figure === 'contended' ? hotMean(GAUGES[figure], scope) : hotTotal(GAUGES[figure], scope);
   }
 
   #most(figure: Figure, join: 'max' | 'sum' = 'max'): string {

@@ -1,6 +1,6 @@
 import { describe, it } from 'vitest';
 import { listQueries, substitute } from '../../support/panel-queries.js';
-import { expectOfRules, queryOf, type Shown, shows } from './shown.js';
+import { expectOfRules, queryOf, type Shown, shows, WITHOUT_ALERTS } from './shown.js';
 
 type Series = Record<string, string>;
 
@@ -71,7 +71,7 @@ function keysOf(place: string, values: Record<string, number>, choice = {}) {
 
 function expectOf(series: Series, queries: readonly object[]): Promise<void> {
   const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
-  return expectOfRules(input, queries, ['recording-rules.yml'], AT);
+  return expectOfRules(input, queries, WITHOUT_ALERTS, AT);
 }
 
 const MEAN = `${KEYS} / Busy on average`;
