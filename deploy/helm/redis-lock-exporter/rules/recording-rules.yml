@@ -130,23 +130,27 @@ groups:
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
       clamp_max(sum by (cluster, namespace, job, store, resource, lock) (
-        last_over_time((redis_lock_hot_busy_ratio and redis_lock_hot_attempts
-        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts))[30s:30s])
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+          redis_lock_hot_busy_ratio and redis_lock_hot_attempts
+          or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_busy_ratio unless redis_lock_hot_attempts)
+        ))[30s:30s])
         or last_over_time(redis_lock_hot_busy_ratio[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
       ), 1)
   # Attempts at each hot lock, over all exporters.
   - record: resource_lock:redis_lock_hot_attempts:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, lock) (
-        last_over_time((redis_lock_hot_attempts)[30s:30s])
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_attempts))[30s:30s])
         or last_over_time(redis_lock_hot_attempts[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
       )
   # Holds of each hot lock in a minute, over all exporters.
   - record: resource_lock:redis_lock_hot_holds:sum
     expr: |-
       sum by (cluster, namespace, job, store, resource, lock) (
-        last_over_time((redis_lock_hot_holds and redis_lock_hot_attempts
-        or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts))[30s:30s])
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (
+          redis_lock_hot_holds and redis_lock_hot_attempts
+          or max by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_holds unless redis_lock_hot_attempts)
+        ))[30s:30s])
         or last_over_time(redis_lock_hot_holds[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
       )
   # Share of the attempts at each hot lock that found it held.
@@ -176,7 +180,7 @@ groups:
   - record: resource_lock:redis_lock_hot_gave_up_calls:unstalled
     expr: |-
       sum by (cluster, namespace, job, store, resource, lock) (
-        last_over_time((redis_lock_hot_gave_up_calls)[30s:30s])
+        last_over_time((sum by (cluster, namespace, job, store, resource, lock) (redis_lock_hot_gave_up_calls))[30s:30s])
         or last_over_time(redis_lock_hot_gave_up_calls[2m]) * on (cluster, namespace, job, store, instance, resource) group_left () instance:redis_lock_hot_last_minute:ratio
       )
       unless resource_lock:redis_lock_hot_advice:level == 3
