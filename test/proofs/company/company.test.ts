@@ -92,6 +92,17 @@ describe('notifications', () => {
     expect(notified(resource).length, notified(resource).join('\n')).toBeOneOf([1, 2]);
   });
 
+  it.each([
+    // Its page explains the ticket for failing calls.
+    ['booking', ['RedisLockAcquireFailing']],
+    ['tenant', ['RedisLockAcquireFailureRateHigh']],
+    ['import', ['RedisLockLost']],
+    ['sync', ['RedisLockLastHoldNearLease']],
+    ['feed', ['RedisLockLastHoldNearLease']],
+  ])('about %s are only %j, with pages and tickets counted', (resource, names) => {
+    expect(notificationsOf(day.messages, resource).flatMap(({ alerts }) => alerts)).toEqual(names);
+  });
+
   it.each(casesOf(RECURRING_PROBLEMS))(
     'come at most once a day for the lasting ticket of %s',
     (_, resource) => {

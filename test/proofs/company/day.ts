@@ -1,7 +1,9 @@
+import { AlertmanagerModel } from '../../support/alertmanager-model.js';
 import { askLines, startHistory, writeHistory } from '../../support/history.js';
+import { readAlertsFile } from '../../unit/alerts/shipped.js';
 import { Company, type CompanyOptions } from './company.js';
 import { HEALTHY } from './healthy.js';
-import { messagesOf } from './notifications.js';
+import { statesOf } from './notifications.js';
 import { overviewQuery, PLACES, type Ranks, readPlace } from './overview.js';
 import { PROBLEMS } from './problems.js';
 import { namesIn, replayRules, rulesFor, STEPS } from './rules.js';
@@ -36,7 +38,8 @@ export async function playDay(options: Pick<CompanyOptions, 'layout' | 'seed'>) 
       holds: await resourcesIn('redis_lock_hold_lease_ratio_count'),
       hot: await resourcesIn('redis_lock_hot_busy_ratio'),
     };
-    return { outcomes: company.outcomes, alerts, messages: messagesOf(alerts), overview, seen };
+    const messages = new AlertmanagerModel(readAlertsFile('alertmanager.yml')).play(statesOf(alerts));
+    return { outcomes: company.outcomes, alerts, messages, overview, seen };
   } finally {
     await stop();
   }

@@ -1,8 +1,7 @@
-// What the shipped routes send.
+// What Alertmanager receives, and what it sends.
 import { MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
-import { AlertmanagerModel, type Labels, type Message } from '../../support/alertmanager-model.js';
+import type { AlertState, Labels, Message } from '../../support/alertmanager-model.js';
 import { timesOf } from '../../support/history.js';
-import { readAlertsFile } from '../../unit/alerts/shipped.js';
 import { type Alert, STEPS } from './rules.js';
 
 export interface Notification {
@@ -17,19 +16,17 @@ function isFiring({ firing, steps }: Alert, atS: number): boolean {
 }
 
 /** @param steps must include the evaluations of all these alerts */
-export function messagesOf(alerts: readonly Alert[], steps = STEPS): Message[] {
-  const states = timesOf(steps).map((atS) => ({
+export function statesOf(alerts: readonly Alert[], steps = STEPS): AlertState[] {
+  return timesOf(steps).map((atS) => ({
     minute: (atS * SECOND - START_MS) / MINUTE,
     firing: alerts.filter((alert) => isFiring(alert, atS)).map(({ labels }) => labels),
     silences: [],
   }));
-  return new AlertmanagerModel(readAlertsFile('alertmanager.yml')).play(states);
 }
 
 /**
  * Returns the messages that ask somebody to act on this resource: those that announce one of its alerts, and reminders.
- * Tickets about states share one group for each store, so a message also lists the tickets that were open before. It counts
- * only for the tickets that caused it. A message that says "resolved" asks for nothing, and does not count.
+ * A message counts only for the alerts that caused it. A message that says "resolved" asks for nothing, and does not count.
  * @param resource undefined for the alerts about a whole store or an exporter
  */
 export function notificationsOf(messages: readonly Message[], resource: string | undefined): Notification[] {

@@ -190,6 +190,15 @@ const PASSING_PROBLEMS = {
     app: 'batch',
     start: hourly('import', (run) => (run === 2 ? { ...QUICK, workMs: 130_000 } : QUICK), 5),
   },
+  booking: {
+    what: 'a holder that hangs for 20 minutes while all other calls time out',
+    app: 'travel',
+    start: ({ every, atRandom, anyPod }) => {
+      const job = { key: 'booking:all', leaseMs: HOUR, waitMs: 500, workMs: 50 };
+      every(DAY, MINUTE, () => anyPod().run({ ...job, workMs: 20 * MINUTE }), 1);
+      atRandom(6 * SECOND, () => anyPod().run(job));
+    },
+  },
 } as const satisfies Record<string, Use>;
 
 export const PROBLEMS: Readonly<Record<string, Use>> = {

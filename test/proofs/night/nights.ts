@@ -1,22 +1,23 @@
 import type { Rule } from '../../../alerts/source/rule.js';
 import { SECOND, START_MS } from '../../simulation/clock.js';
-import type { Message } from '../../support/alertmanager-model.js';
+import { AlertmanagerModel, type Message } from '../../support/alertmanager-model.js';
 import { type Steps, startHistory, writeHistory } from '../../support/history.js';
-import { messagesOf } from '../company/notifications.js';
+import { statesOf } from '../company/notifications.js';
 import { intervalOf, namesIn, replayRules, rulesFor } from '../company/rules.js';
 import { Night, type Plan } from './night.js';
 import type { Truth } from './traffic.js';
+import { TREES, type Tree } from './trees.js';
 
 /** Seconds between two evaluations: of the fastest group, and of a group that does not set its own. */
 const INTERVAL_S = { shortest: 5, default: 30 };
 
 export interface PlayedNight {
   readonly truth: Truth;
-  /** Everything that people receive. */
-  readonly messages: readonly Message[];
+  /** Everything that people receive, by tree. */
+  readonly messages: ReadonlyMap<Tree, readonly Message[]>;
 }
 
-/** Plays the nights, evaluates the default rules at their shipped intervals, and applies the shipped routes. */
+/** Plays the nights, evaluates the default rules at their shipped intervals, and applies each tree of routes. */
 export async function playNights(plans: readonly Plan[]): Promise<Map<Plan, PlayedNight>> {
   const rules = rulesFor([]);
   const metrics = rules.flatMap(({ expr }) => namesIn(expr));
@@ -37,7 +38,11 @@ export async function playNights(plans: readonly Plan[]): Promise<Map<Plan, Play
         const own = alerts.filter(
           ({ labels: { namespace = plan.namespace } }) => namespace === plan.namespace,
         );
-        return [plan, { truth, messages: messagesOf(own, stepsUntil(plan.endMs, INTERVAL_S.shortest)) }];
+        const states = statesOf(own, stepsUntil(plan.endMs, INTERVAL_S.shortest));
+        const messages = new Map(
+          [...TREES].map(([tree, config]) => [tree, new AlertmanagerModel(config).play(states)]),
+        );
+        return [plan, { truth, messages }];
       }),
     );
   } finally {
