@@ -58,7 +58,7 @@ it('two real holders of one lock cause one RedisLockOverlap page with labels and
     subject: 'ownership',
   });
   expect(page.annotations).toMatchObject({
-    summary: expect.stringMatching(/^\[stock\] Two holders of one Redis lock.* in service holder\b/),
+    summary: expect.stringMatching(/^\[stock\] Two holders had one Redis lock in service holder\b/),
     description: expect.stringContaining('a second holder got the lock while the first still worked'),
     command: "redis-lock-exporter findings --store='orders' --resource='stock'",
     findings_url: 'https://exporter.example.com/?store=orders&resource=stock',
