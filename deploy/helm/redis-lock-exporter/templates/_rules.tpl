@@ -26,12 +26,13 @@
 {{- define "rle.withJobAndLinks" -}}
 {{- $text := .text | replace "job=\"redis-lock\"" (printf "job=%q" .Values.job) -}}
 {{- $examples := dict "runbooks" "https://runbooks.example.com/redis-lock" "exporter" "https://exporter.example.com" "grafana" "https://grafana.example.com" -}}
+{{- $annotations := dict "runbooks" "runbook_url" "exporter" "findings_url" "grafana" "dashboard_url" -}}
 {{- $links := merge (dict) (.Values.links | default dict) (dict "exporter" (include "rle.ingressAddress" .)) -}}
 {{- range $name, $example := $examples -}}
 {{- with get $links $name -}}
 {{- $text = replace $example (trimSuffix "/" .) $text -}}
 {{- else -}}
-{{- $text = regexReplaceAll (printf "(?m)^ +\\w+_url: %s.*\n" (regexQuoteMeta $example)) $text "" -}}
+{{- $text = regexReplaceAll (printf "(?m)^ +%s: .*\n" (get $annotations $name)) $text "" -}}
 {{- end -}}
 {{- end -}}
 {{- $text -}}
