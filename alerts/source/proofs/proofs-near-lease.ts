@@ -171,7 +171,7 @@ const LONG_AGO = run(0.85, { perMinute: once(1, 5) });
 const RARE_RUN: Proof = {
   ...RUN,
   why: 'A hold of 0.81 leases of a lock that is rarely held.',
-  lines: holdLines([healthy(0.1), run(0.81, { seconds: 1 })]),
+  lines: holdLines([healthy(0.1, { perMinute: fault(0.1, 0, ONSET + 2) }), run(0.81, { seconds: 1 })]),
   notYet: 69,
   firesAt: 71,
   stillAt: 97,

@@ -39,7 +39,7 @@ function division(name: string, expr: string): string[] {
     // A lock that is not among the hottest has no known shares, so 0 would be wrong.
     ...(isFilled(left) ||
     FLOOR.test(expr) ||
-    /^redis_lock_hot_(busy|contended)_ratio$/.test(names(left)[0] ?? '') ||
+    /redis_lock_hot_(busy|contended)_ratio(:sum)?$/.test(names(left)[0] ?? '') ||
     names(left).every((part) => names(right).some((other) => sameFamily(part, other)))
       ? []
       : [`${name}: the numerator may lack its series`]),
