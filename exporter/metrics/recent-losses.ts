@@ -23,16 +23,23 @@ interface RecentLossesOptions {
   wallMs(): number;
 }
 
+export interface LossSources {
+  findings(): readonly KeptFinding[];
+  /** The `app` of the lock client that reports this hold. */
+  appOf(owner: string): string | undefined;
+}
+
 /** Builds the series of `redis_lock_recent_loss_rank`: one for each resource and kind of event that still pages. */
 export class RecentLosses {
   readonly #options: RecentLossesOptions;
+  readonly #apps = new WeakMap<KeptFinding, string>();
   #rows = new Map<string, GaugeRow>();
 
   constructor(options: RecentLossesOptions) {
     this.#options = options;
   }
 
-  rows(findings: () => readonly KeptFinding[]): GaugeRow[] {
+  rows({ findings, appOf }: LossSources): GaugeRow[] {
     const { paging, nameOf, wallMs } = this.#options;
     const kindsByName = paging();
     const sinceMs = wallMs() - RECENT_MS;
@@ -49,10 +56,21 @@ export class RecentLosses {
     this.#rows = new Map(
       [...latest].map(([id, { name, kind, atMs, kept }]) => [
         id,
-        outranking(describe(name, kind, atMs, kept.shown), this.#rows.get(id)),
+        outranking(
+          describe(name, kind, atMs, kept.shown.cause, this.#appOf(kept, appOf)),
+          this.#rows.get(id),
+        ),
       ]),
     );
     return [...this.#rows.values()];
+  }
+
+  /** A loss that was seen in Redis has no `app` until its client notices it, which may take a whole lease. */
+  #appOf(kept: KeptFinding, ofOwner: LossSources['appOf']): string {
+    const { app, owner = '' } = kept.recorded.holder;
+    const name = app ?? ofOwner(owner) ?? this.#apps.get(kept) ?? '';
+    this.#apps.set(kept, name);
+    return name.slice(0, MAX_SERVICE_LENGTH).toWellFormed();
   }
 }
 
@@ -63,8 +81,7 @@ function eventsOf(finding: ShownFinding): readonly Publication[] {
   return holderSeenAlive ? [...publishedAs, { resource, atMs, kinds: ['overrun'] }] : publishedAs;
 }
 
-function describe(name: string, kind: EventKind, atMs: number, { holder, cause }: ShownFinding): GaugeRow {
-  const app = holder.app?.slice(0, MAX_SERVICE_LENGTH).toWellFormed() ?? '';
+function describe(name: string, kind: EventKind, atMs: number, cause: string | null, app: string): GaugeRow {
   const service = isPersonal(app) ? '' : plainText(app);
   const text = causeRow(cause)?.summary ?? '';
   // A sidecar cannot see these causes, and describes the same loss more vaguely.

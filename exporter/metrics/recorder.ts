@@ -6,7 +6,6 @@
 // An event "pages" while it is recent enough to fire an alert that wakes the on-call.
 
 import type { Clock } from '../../contract/clock.js';
-import type { KeptFinding } from '../findings/list.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { PagingReason } from '../model/paging.js';
@@ -33,7 +32,7 @@ import {
 } from './families.js';
 import { LastEvents, pagingEventOf } from './last-events.js';
 import { createPublishers } from './publishers.js';
-import { RecentLosses } from './recent-losses.js';
+import { type LossSources, RecentLosses } from './recent-losses.js';
 import { type Policies, ResourceInfo } from './resource-info.js';
 import { ResourceMetrics } from './resource-metrics.js';
 import { readTotals } from './totals.js';
@@ -78,7 +77,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     nameOf: (resource) => names.shownAs(resource),
     wallMs: () => clock.wallMs(),
   });
-  let findings: () => readonly KeptFinding[] = () => [];
+  let lossSources: LossSources = { findings: () => [], appOf: () => undefined };
   const markEvent = (resource: string, kind: EventKind, atWallMs?: number) => {
     const name = names.shownAs(resource);
     info.show(name);
@@ -180,12 +179,12 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
      */
     remove,
     /** Sets where the service and the cause of a loss are read. */
-    readFindingsFrom: (source: typeof findings) => {
-      findings = source;
+    readLossesFrom: (sources: LossSources) => {
+      lossSources = sources;
     },
     /** Describes the recent losses, and finishes the removal of resources whose events no longer page. */
     prepareScrape: () => {
-      ledger.recent_loss_rank.publish(recentLosses.rows(findings));
+      ledger.recent_loss_rank.publish(recentLosses.rows(lossSources));
       for (const resource of info.kept) if (lastEvents.recentOf(resource).length === 0) remove(resource);
     },
     /** Sets the time of a resource's last event that pages, and counts nothing. @param atWallMs default: now */

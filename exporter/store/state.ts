@@ -154,7 +154,10 @@ export class StoreState {
         usualHoldMs(coverage.all.get(resource)?.habits.whole, coverage.all.get(resource)),
       onEvicted: onFindingEvicted,
     });
-    metrics.readFindingsFrom(() => this.findings.list.all());
+    metrics.readLossesFrom({
+      findings: () => this.findings.list.all(),
+      appOf: (owner) => this.ledger.holderOf(owner)?.app,
+    });
   }
 
   /** The keys that `--discover` has added to the settings. */

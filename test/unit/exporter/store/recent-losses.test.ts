@@ -36,6 +36,13 @@ it.each([
   },
 );
 
+it('a loss that was seen in Redis names its service before the client has noticed it', async () => {
+  const made = await bench();
+  made.steps.grant?.();
+  await made.play('trace');
+  expect(await described(made)).toMatchObject([{ kind: 'lost', holder_service: BATCH.app }]);
+});
+
 it('an overlap is described beside its loss, and a hold that was only given up is not', async () => {
   const made = await bench();
   await made.play('maxHold');

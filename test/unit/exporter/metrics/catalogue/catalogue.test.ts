@@ -160,7 +160,10 @@ describe('the /metrics response and the metric catalogue', () => {
       { id: '', store: '', foundAtMs: 0 },
     );
     const publishedAs = [{ resource: 'stock', kinds: ['lost' as const], atMs: Number.MAX_SAFE_INTEGER }];
-    metrics.readFindingsFrom(() => [new KeptFinding({ ...loss, publishedAs }, new Evidence())]);
+    metrics.readLossesFrom({
+      findings: () => [new KeptFinding({ ...loss, publishedAs }, new Evidence())],
+      appOf: () => undefined,
+    });
     metrics.publishHotLocks([{ resource: 'stock', lock: '0123456789abcdef', ...hot }]);
     metrics.publishHotKeys([{ resource: 'stock', lock: '0123456789abcdef', key: 'lock:stock:1' }]);
     metrics.recordEvent({ ...exampleReleaseOfRenewed(), holdMs: Number.NaN });
