@@ -125,7 +125,7 @@ groups:
         max by (cluster, namespace, job, store, instance, resource) (last_over_time(redis_lock_last_acquired_timestamp_seconds[2m]))
         and on (cluster, namespace, job, store, instance) last_over_time(redis_lock_store_info{mode="held"}[2m])
         unless on (cluster, namespace, job, store, instance) redis_lock_store_info
-      ) - (time() - (time() - 1) % 60 - 61)) / 60 > 0, 1))[30s:30s])
+      ) - (time() - (time() - 1) % 60 - 61)) / 60, 1))[30s:30s]) > 0
   # Share of the time for which each hot lock is held, over all exporters. It is capped at 1, because the holds of several pods can overlap.
   - record: resource_lock:redis_lock_hot_busy_ratio:sum
     expr: |-
