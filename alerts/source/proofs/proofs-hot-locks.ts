@@ -16,6 +16,12 @@ const calls = (count: number) => [
   gauge('redis_lock_hot_holds', AT_LOCK, () => 10),
   gauge('redis_lock_hot_gave_up_calls', AT_LOCK, () => count - 10),
 ];
+/** Much busier locks for which nobody waits. Each differs from `AT_LOCK` in one label. */
+const NEIGHBOURS = [{ cluster: 'us1' }, { resource: 'order' }, { lock: 'other' }].flatMap((other) =>
+  Object.entries({ attempts: 5000, holds: 2500, gave_up_calls: 2500 }).map(([name, count]) =>
+    gauge(`redis_lock_hot_${name}`, { ...AT_LOCK, ...other }, () => count),
+  ),
+);
 const level = (advice: Advice) =>
   withoutLabel(
     gauge(RECORDED.hotLevel, AT_LOCK, () => ADVICE[advice].level),
@@ -28,7 +34,7 @@ export const HOT_LOCK_PROOFS: readonly Proof[] = [
   {
     alert: 'HotLockSaturated',
     why: 'One lock is held 81 % of the time, for half an hour.',
-    lines: [busy(fault(0.2, 0.81, 100)), WANTED, WAITING],
+    lines: [busy(fault(0.2, 0.81, 100)), WANTED, WAITING, ...NEIGHBOURS],
     notYet: 92,
     firesAt: 94,
     stillAt: 135,

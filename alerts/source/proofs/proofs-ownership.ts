@@ -46,6 +46,7 @@ export const OWNERSHIP_PROOFS: readonly Proof[] = [
     labels: { severity: 'critical', subject: 'fencing' },
     says: 'an action ran twice and nothing made the second one harmless.',
     silent: {
+      'an event of another kind': [eventTime('fence_regression')],
       'a duplicate that was absorbed': [
         counter('redis_lock_duplicate_executions_total', { ...AT_RESOURCE, absorbed: 'true' }, once()),
       ],
@@ -211,7 +212,7 @@ function failover(): Proof[] {
     silent,
   });
   const many = { 'two resources are one page': [lostBy('failover'), lostBy('failover', 'order')] };
-  const lines = [...page.lines, policyLine({}), policyLine(NO_PAGE, 'order')];
+  const lines = [...page.lines, policyLine({ team: 'shop' }), policyLine(NO_PAGE, 'order')];
   return [{ ...page, lines, alsoFires: { ...page.alsoFires, ...many } }, ticket].map(
     ({ seenBy: _, ...proof }) => ({
       ...proof,
@@ -232,7 +233,7 @@ function massLost(): Proof {
     why: 'Five resources of one store within five minutes.',
     lines: [
       ...times(0, 0, 0, 0, 0),
-      policyLine({}, 'r1'),
+      policyLine({ team: 'shop' }, 'r1'),
       eventTime('lost', ONSET, 'order'),
       policyLine(NO_PAGE, 'order'),
     ],

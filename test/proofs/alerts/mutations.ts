@@ -35,6 +35,8 @@ const FACTORS = { durations: [0.5, 2], limits: [0.83, 1.2], floors: [0.9, 1.1] }
 
 const WITHIN_A_MINUTE = 'the tests evaluate once a minute, so every shorter wait ends at the same evaluation';
 
+const EXPLAINED_TOO = 'the page explains the ticket as well, except in a ruler that stores ALERTS late';
+
 /** Changes that no test can tell, each for a reason. */
 const UNTOLD: Readonly<Record<string, string>> = {
   'redisDownFor less': 'a minute less is what the windows of Prometheus 3 make of it as well',
@@ -42,6 +44,8 @@ const UNTOLD: Readonly<Record<string, string>> = {
   'troubleFor less': WITHIN_A_MINUTE,
   'evaluation less': WITHIN_A_MINUTE,
   'evaluation more': WITHIN_A_MINUTE,
+  'RedisLockFailover: no and resource:redis_lock_owner:info{page="false"}': EXPLAINED_TOO,
+  'RedisLockFailover: no page="false"': EXPLAINED_TOO,
   'policyWindow more': 'a policy that outlives its exporter for longer changes nothing that fires',
 };
 
@@ -93,12 +97,15 @@ function changedAlerts(shipped: readonly AlertRule[], thresholds: Thresholds, na
   });
 }
 
+const SPECS = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS);
 export const MEMORY = alertRecordingRules(THRESHOLDS, DEFAULT_OPTIONS);
 
 /** The alerts that read a recording rule, those that name it themselves first. */
 function readersOf(rule: RecordingRule, shipped: readonly AlertRule[]): string[] {
   const direct = shipped.filter(({ expr }) => expr.includes(rule.record));
-  const all = shipped.filter(({ expr }) => readBy([expr], MEMORY).includes(rule));
+  const all = shipped.filter(({ alert }) =>
+    rulesOf(shipped, alert).some(({ expr }) => readBy([expr], MEMORY).includes(rule)),
+  );
   return [...new Set([...direct, ...all].map(({ alert }) => alert))];
 }
 
@@ -218,8 +225,6 @@ function withoutLabel(expr: string, label: string): string {
     return `${word} (${kept.join(', ')})`;
   });
 }
-
-const SPECS = alertSpecs(THRESHOLDS, DEFAULT_OPTIONS);
 
 /** The rules of one alert, with their explanations and their owner. */
 export function rulesOf(rules: readonly AlertRule[], alert: string): AlertRule[] {
