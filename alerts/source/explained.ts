@@ -1,6 +1,8 @@
 // Which alert explains which, so that one cause notifies once, with any configuration of Alertmanager. An explained
 // alert does not open while its source fires, and its `for` begins when the source has ended.
 
+import { REFUSING } from './alerts-blocked.js';
+import { OWNERS } from './policy.js';
 import { duration, indent, RESOURCE, STORE } from './promql.js';
 import { recent } from './recent-events.js';
 import { type AlertSpec, figureOf, type RuleOptions } from './rule.js';
@@ -16,20 +18,26 @@ export interface Explanation {
   /** Alerts about the same resource. */
   readonly resource?: readonly string[];
   /** Alerts about the whole store. They never explain the page for a loss. */
-  readonly store?: StoreSources;
+  readonly store?: readonly StoreSources[];
   /**
    * A recorded event of the same resource. Its alert would not do: it stays open long enough to hide a later loss, and
    * some rulers store `ALERTS` an evaluation late.
    */
   readonly event?: string;
+  /** The alert ends by itself within minutes, so it may as well end when a source begins. */
+  readonly isBrief?: true;
 }
 
 interface StoreSources {
   readonly names: readonly string[];
   /** The matcher that selects among the rules with these names. */
-  readonly having: string;
+  readonly having?: string;
   /** Seconds for which they still count after their end, until their effects have left the alert's window. */
   readonly afterS?: number;
+  /** They count only while this figure of the store exists, and not while `keep_firing_for` prolongs them. */
+  readonly during?: string;
+  /** They explain only the resources of their own team, because nobody else hears of them. */
+  readonly isForOwnTeam?: true;
 }
 
 /** The one table. The first row that fits an alert counts. */
@@ -40,9 +48,11 @@ export function explanations({ durations }: Thresholds): Explanation[] {
   const states = (...names: string[]) => ({ names, having: 'signal="state"' });
   const overlap = within(lateRelease, recent('overlap'));
   const loss = ['Overlap', 'Overrun', 'Lost'];
-  const massLoss = pages('MassLost');
+  const massLoss = { names: ['MassLost'], isForOwnTeam: true } as const;
+  const incident = pages('SplitBrain', 'Failover', 'MassLost');
   const outage = pages('RedisDown', 'RedisRefusing');
   const lateOutage = { ...outage, afterS: afterOutageTicket };
+  // This only delays a ticket about a state, whoever owns the resource.
   const stall = { ...lateOutage, names: [...outage.names, 'MassLost'] };
   const failing = ['AcquireFailing', 'AcquireFailureRateHigh'];
   return [
@@ -52,40 +62,44 @@ export function explanations({ durations }: Thresholds): Explanation[] {
     { alert: 'DuplicateExecution', event: overlap },
     { alert: 'HoldBeyondLease', resource: loss },
     { alert: 'LocksExpired', only: { severity: 'critical' }, resource: loss },
-    { alert: 'LocksExpired', only: { sign: 'wrong_token' }, resource: loss },
+    { alert: 'LocksExpired', only: { sign: 'wrong_token' }, resource: [...loss, 'LocksExpired'] },
     { alert: 'ForeignExpired', resource: [...loss, 'LocksExpired'] },
-    { alert: 'ReleaseNotOwned', resource: loss, store: pages('Failover', 'MassLost') },
-    { alert: 'GhostHolder', resource: loss, store: massLoss },
-    { alert: 'AbandonedTakenOver', resource: loss, store: massLoss },
+    { alert: 'ReleaseNotOwned', resource: loss, store: [pages('Failover'), massLoss] },
+    { alert: 'GhostHolder', resource: loss, store: [massLoss] },
+    { alert: 'AbandonedTakenOver', resource: loss, store: [massLoss] },
     { alert: 'FenceRejections', resource: ['FenceRegression', 'DuplicateExecution'] },
-    { alert: 'LikelyLost', store: pages('SplitBrain', 'Failover', 'MassLost') },
-    { alert: 'Failover', only: { severity: 'warning' }, store: pages('SplitBrain', 'Failover', 'MassLost') },
+    { alert: 'LikelyLost', store: [incident] },
+    { alert: 'Failover', only: { severity: 'warning' }, store: [incident] },
     // Without Redis, nobody gets or keeps a lock.
     {
       alert: 'AcquireFailing',
       only: { severity: 'critical' },
-      store: { ...outage, afterS: afterOutagePage },
+      store: [
+        { names: ['RedisDown'], afterS: afterOutagePage },
+        { ...pages('RedisRefusing'), during: REFUSING },
+      ],
     },
-    { alert: 'AcquireFailureRateHigh', resource: ['AcquireFailing', 'HotLockSaturated'], store: outage },
-    { alert: 'AcquireWaitHigh', resource: ['AcquireFailing'], store: lateOutage },
-    { alert: 'ContentionHigh', resource: [...failing, 'AcquireWaitHigh'], store: outage },
-    { alert: 'RenewalFailures', resource: ['Deadlock'], store: { ...stall, afterS: afterOutageRun } },
-    { alert: 'NotAcquired', store: { ...outage, afterS: afterOutageRun } },
-    { alert: 'EventsMissing', store: lateOutage },
+    { alert: 'AcquireFailing', only: { sign: 'dead_waiters' }, resource: ['AcquireFailing'] },
+    { alert: 'AcquireFailureRateHigh', resource: ['AcquireFailing', 'HotLockSaturated'], store: [outage] },
+    { alert: 'AcquireWaitHigh', resource: ['AcquireFailing'], store: [lateOutage] },
+    { alert: 'ContentionHigh', resource: [...failing, 'AcquireWaitHigh'], store: [outage] },
+    { alert: 'RenewalFailures', resource: ['Deadlock'], store: [{ ...stall, afterS: afterOutageRun }] },
+    { alert: 'NotAcquired', store: [{ ...outage, afterS: afterOutageRun }] },
+    { alert: 'EventsMissing', store: [lateOutage] },
     // A lease that is too short is one ticket, whether its holds are renewed or not, and frequent or rare.
-    { alert: 'HoldNearLease', store: stall },
-    { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: stall },
-    { alert: 'LastHoldNearLease', resource: [...loss, 'HoldNearLease'], store: massLoss },
+    { alert: 'HoldNearLease', store: [stall] },
+    { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: [stall] },
+    { alert: 'LastHoldNearLease', resource: [...loss, 'HoldNearLease'], store: [massLoss] },
     { alert: 'WatchdogRunaway', only: { sign: 'oldest_hold' }, resource: ['Deadlock'] },
-    { alert: 'WatchdogRunaway', only: { sign: 'further_hold' }, resource: ['Deadlock'] },
+    { alert: 'WatchdogRunaway', only: { sign: 'further_hold' }, resource: ['Deadlock'], isBrief: true },
+    { alert: 'WatchdogRunaway', only: { sign: 'max_hold' }, resource: ['Deadlock'] },
     { alert: 'HotLockSkew', resource: ['HotLockSaturated'] },
     // An exporter that is blind for one reason is one ticket.
-    { alert: 'SampleStale', store: lateOutage },
-    { alert: 'SampleTruncated', store: outage },
-    { alert: 'NotWatched', store: outage },
-    { alert: 'NotTraced', only: { signal: 'state' }, store: outage },
-    { alert: 'NotTraced', store: states('NotTraced') },
-    { alert: 'CannotPage', store: states('NotWatched', 'NotTraced', 'SampleStale', 'RedisDown') },
+    { alert: 'SampleStale', store: [lateOutage] },
+    { alert: 'SampleTruncated', store: [outage] },
+    { alert: 'NotTraced', only: { signal: 'state' }, store: [outage] },
+    { alert: 'NotTraced', store: [states('NotTraced')] },
+    { alert: 'CannotPage', store: [states('NotWatched', 'NotTraced', 'SampleStale', 'RedisDown')] },
   ];
 }
 
@@ -103,8 +117,8 @@ export function explanationOf(spec: AlertSpec, thresholds: Thresholds): Explanat
 
 /** The names of the alerts that explain this one. */
 export function sourcesOf(spec: AlertSpec, thresholds: Thresholds): string[] {
-  const { resource = [], store } = explanationOf(spec, thresholds) ?? {};
-  return [...resource, ...(store?.names ?? [])];
+  const { resource = [], store = [] } = explanationOf(spec, thresholds) ?? {};
+  return [...resource, ...store.flatMap(({ names }) => names)];
 }
 
 /** Puts every source before the alerts that it explains, so that both are judged in the same evaluation. */
@@ -124,20 +138,28 @@ export function unlessExplained(spec: AlertSpec, thresholds: Thresholds): string
   const row = explanationOf(spec, thresholds);
   if (!row) return spec.expr;
   const on = `on (${spec.scope === 'resource' ? RESOURCE : STORE})`;
-  const ofStore = row.store && firing(row.store.names, row.store.having, row.store.afterS);
   const sources = [
-    ofStore && (spec.scope === 'resource' ? `${figureOf(spec)} and on (${STORE}) ${ofStore}` : ofStore),
+    ...(row.store ?? []).map((source) => ofStore(source, spec)),
     row.event,
     row.resource && firing(row.resource),
   ].filter((source) => source !== undefined);
   const anySource = sources.length > 1 ? `(\n  ${sources.join('\n  or ')}\n)` : sources.join('');
   // An event has notified once it is open, so it does not matter when it ends.
-  const lasts = spec.signal === 'state' || spec.outlastsExporters;
+  const lasts = (spec.signal === 'state' && !row.isBrief) || spec.outlastsExporters;
   if (!lasts) return `${spec.expr}\nunless ${on} ${anySource}`;
   // An open alert stays open. It would otherwise say "resolved", and come back as news.
   const own = Object.entries(row.only ?? {}).map(([name, value]) => `${name}="${value}"`);
   const clause = `${anySource}\nunless ${on} ${firing([spec.name], own.join(','))}`;
   return `${spec.expr}\nunless ${on} (\n  ${indent(clause)}\n)`;
+}
+
+/** Selects the stores or resources of an alert that these sources explain. */
+function ofStore({ names, having, afterS, during, isForOwnTeam }: StoreSources, spec: AlertSpec): string {
+  const alerts = firing(names, having, afterS);
+  const terms = [spec.scope === 'resource' && figureOf(spec), alerts, during].filter(Boolean);
+  const explained = terms.join(` and on (${STORE}) `);
+  if (!isForOwnTeam) return explained;
+  return `${explained}\n    unless on (${RESOURCE}) (${OWNERS} unless on (${STORE}, team) ${alerts})`;
 }
 
 function firing(names: readonly string[], having?: string, afterS?: number): string {

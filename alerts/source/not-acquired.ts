@@ -1,4 +1,4 @@
-import { bridged, duration, indent, RESOURCE } from './promql.js';
+import { bridged, duration, indent, JOB, RESOURCE } from './promql.js';
 import type { AlertSpec, RecordingRule } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -21,7 +21,11 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
     scope: 'resource',
     severity: 'warning',
     reads: [interval, lastGrantRule(thresholds)],
-    expr: `time() - ${LAST_GRANT} > ${limits.notAcquiredIntervals} * ${INTERVAL}`,
+    expr: [
+      `time() - abs(${LAST_GRANT}) > ${limits.notAcquiredIntervals} * ${INTERVAL}`,
+      '# Every store may inherit the interval of a job that uses only one of them.',
+      `unless (${LAST_GRANT} < 0 and on (${JOB}, resource) ${LAST_GRANT} > 0)`,
+    ].join('\n'),
     threshold: `over ${limits.notAcquiredIntervals} intervals`,
     pending: durations.notAcquiredFor,
     summary: 'A scheduled job has not taken its Redis lock within its interval',
@@ -33,7 +37,7 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
 /**
  * Records when the lock of each resource with an interval was last acquired. An exporter forgets that time when it
  * restarts, and a sidecar exits with its job, so the rule also carries its own last value forward. If the lock was
- * never acquired, the value is the time at which this rule first saw the resource.
+ * never acquired, the value is minus the time at which this rule first saw the resource.
  */
 function lastGrantRule({ durations }: Thresholds): RecordingRule {
   const { pageWindow, grantMemory } = durations;
@@ -42,16 +46,17 @@ function lastGrantRule({ durations }: Thresholds): RecordingRule {
   );
   const known = [
     // Ignore timestamps in the future, from a clock that runs ahead. The rule would keep them until that time has come.
-    ['reported', `${bridged('last_acquired_timestamp_seconds', pageWindow)} <= time()`],
+    `${bridged('last_acquired_timestamp_seconds', pageWindow)} <= time()`,
     // A recent handover, release or expiry seen in Redis counts as a grant now. This covers locks of other libraries,
-    // and jobs that end before their sidecar is scraped.
-    ['sampled', `0 * (${ends.join(' + ')} > 0) + time()`],
-    ['remembered', `last_over_time(${LAST_GRANT}[${duration(grantMemory)}])`],
-  ].map(([source, expr]) => `label_replace(${expr}, "source", "${source}", "", "")`);
-  const latest = `max by (${RESOURCE}) (\n  ${indent(known.join('\nor\n'))}\n)`;
+    // and jobs that end before their sidecar is scraped. The label keeps `or` from dropping it.
+    `label_replace(0 * (${ends.join(' + ')} > 0) + time(), "source", "redis", "", "")`,
+    `last_over_time(${LAST_GRANT}[${duration(grantMemory)}])`,
+  ];
+  const latest = `max by (${RESOURCE}) (\n  ${indent(known.join('\nor '))}\n)`;
   return {
-    comment: 'Time of the last grant of each scheduled job. The value is kept when exporters restart.',
+    comment:
+      'Time of the last grant of each scheduled job, kept when exporters restart. Before the first grant, it is minus the time at which monitoring began.',
     record: LAST_GRANT,
-    expr: `${latest}\nand ${INTERVAL}\nor 0 * ${INTERVAL} + time()`,
+    expr: `${latest}\nand ${INTERVAL}\nor 0 * ${INTERVAL} - time()`,
   };
 }

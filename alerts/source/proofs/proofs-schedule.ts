@@ -43,6 +43,10 @@ function away(minutes: number): Line[] {
   return [granted(ONSET, from), ...CRON.map((line) => withGap(line, from, minutes))];
 }
 
+function inOtherStore(line: Line): Line {
+  return { ...line, labels: { ...line.labels, store: 'jobs' } };
+}
+
 function ahead(): Line {
   return gauge(
     'redis_lock_last_acquired_timestamp_seconds',
@@ -61,6 +65,10 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
     firesAt: 127,
     silent: {
       'granted again after 49 minutes': [granted(ONSET, 119), granted(119, undefined, 2, 119), ...CRON],
+      'the job runs in another store, and this one has only inherited its interval': [
+        ...CRON,
+        ...[granted(Infinity), INTERVAL].map(inOtherStore),
+      ],
       'no interval': [granted(ONSET), policyLine({ kind: 'try' })],
       'no exporter for 40 minutes: the job may have run': away(40),
       'each run has a sidecar of its own, which ends with it': [
@@ -75,6 +83,11 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
       ],
     },
     alsoFires: {
+      'a job of the same name still runs in another store': [
+        granted(ONSET),
+        ...CRON,
+        ...[granted(Infinity), INTERVAL].map(inOtherStore),
+      ],
       'a job that all pods try': [granted(ONSET), INTERVAL, policyLine({ kind: 'try' })],
       'another pod heard of a grant long ago': [granted(ONSET), granted(20, undefined, 2), ...CRON],
       'the exporter restarts ten minutes after the grant': [granted(ONSET, 80), ...CRON],
@@ -91,6 +104,13 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
     notYet: 75,
     firesAt: 77,
     alsoFires: {
+      'another job runs in the same store': [
+        ...policyFrom(20),
+        ...[granted(Infinity), INTERVAL].map((line) => ({
+          ...line,
+          labels: { ...line.labels, resource: 'mail' },
+        })),
+      ],
       'the exporter restarts more often than the job should run': [40, 60].reduce<readonly Line[]>(
         (lines, minute) => lines.map((line) => withGap(line, minute, 5)),
         policyFrom(20),

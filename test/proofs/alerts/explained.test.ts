@@ -15,9 +15,9 @@ const TABLE = explanations(THRESHOLDS);
 const scopesOf = (name: string) => SPECS.filter((spec) => spec.name === name).map(({ scope }) => scope);
 
 it('the table names only alerts of the right scope, and has no row that fits no alert', () => {
-  for (const { resource = [], store } of TABLE) {
+  for (const { resource = [], store = [] } of TABLE) {
     for (const name of resource) expect(scopesOf(name), name).toContain('resource');
-    for (const name of store?.names ?? []) expect(scopesOf(name), name).toContain('store');
+    for (const name of store.flatMap(({ names }) => names)) expect(scopesOf(name), name).toContain('store');
   }
   const used = new Set(SPECS.map((spec) => JSON.stringify(explanationOf(spec, THRESHOLDS))));
   expect(TABLE.filter((row) => !used.has(JSON.stringify(row)))).toEqual([]);
@@ -30,8 +30,8 @@ it('no alert about a store explains the page for a loss', () => {
 
 it('an alert does not open while its source fires, opens beside another’s source, and stays open if it lasts', async () => {
   const cases = SPECS.flatMap((spec) => {
-    const { resource, store } = explanationOf(spec, THRESHOLDS) ?? {};
-    if (!resource && !store) return [];
+    const { resource, store = [], isBrief } = explanationOf(spec, THRESHOLDS) ?? {};
+    if (!resource && store.length === 0) return [];
     const own = Object.entries({ severity: spec.severity, signal: spec.signal, ...spec.labels });
     const proof = PROOFS.find(
       ({ alert, labels }) => alert === spec.name && own.every(([name, value]) => labels[name] === value),
@@ -49,7 +49,9 @@ it('an alert does not open while its source fires, opens beside another’s sour
       ...(resource
         ? [{ name: resource.at(-1) ?? '', same: { resource: stock }, other: { resource: 'order' } }]
         : []),
-      ...(store ? [{ name: store.names.at(-1) ?? '', same: {}, other: { store: 'cache' } }] : []),
+      ...store
+        .filter(({ during }) => !during)
+        .map(({ names }) => ({ name: names.at(-1) ?? '', same: {}, other: { store: 'cache' } })),
     ];
     const selector = own.map(([name, value]) => `${name}="${value}"`).join(',');
     const test = (name: string, line: Line, minute: number, fires: boolean) => ({
@@ -68,7 +70,7 @@ it('an alert does not open while its source fires, opens beside another’s sour
     const tests = sources.flatMap(({ name, same, other }) => [
       test(`explained by ${name}`, source(name, same, ONSET - 5), firesAt, false),
       test(`${name} is about something else`, source(name, other, ONSET - 5), firesAt, true),
-      test(`${name} comes later`, source(name, same, firesAt + 1), firesAt + 1, true),
+      test(`${name} comes later`, source(name, same, firesAt + 1), firesAt + 1, !isBrief),
     ]);
     const rules = alertsOf('alert-rules.yml').filter(({ alert }) => alert === `RedisLock${spec.name}`);
     return [{ name: spec.name, rules: [...shippedMemory(), ...rules], test: testFile(spec.name, tests) }];

@@ -23,7 +23,7 @@ groups:
     expr: max by (cluster, namespace, job, store, resource, kind) (instance_kind:redis_lock_event:recent)
   # Resources that have lost a lock within 15m.
   - record: resource:redis_lock_lost:recent
-    expr: max by (cluster, namespace, job, store, resource) (instance_kind:redis_lock_event:recent{kind=~"lost|failover"})
+    expr: max without (kind) (resource_kind:redis_lock_event:recent{kind=~"lost|failover"})
   # Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of 30m, so that a later incident creates a new alert.
   - record: resource:redis_lock_lost_in_incident:recent
     expr: |-
@@ -75,8 +75,8 @@ groups:
   # The labels team and page of each resource or store that has one of them. Every alert joins this.
   - record: resource:redis_lock_owner:info
     expr: |-
-      resource:redis_lock_setting:info{team!=""} * on (cluster, namespace, job, store, resource) group_left (page) resource:redis_lock_setting:info{team=""}
-      or on (cluster, namespace, job, store, resource) resource:redis_lock_setting:info
+      resource:redis_lock_setting:info{team!=""} * ignoring (team, page) group_left (page) resource:redis_lock_setting:info{team=""}
+      or ignoring (team, page) resource:redis_lock_setting:info
   - alert: RedisLockOverlap
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
@@ -526,7 +526,10 @@ groups:
         resource:redis_lock_acquire_failures:max_ratio5m > 0.5
         unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > 0.5)
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[1m])
+          (
+            resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname="RedisLockRedisDown",alertstate="firing"}[150s])
+            or resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockRedisRefusing",alertstate="firing",page="true"} and on (cluster, namespace, job, store) store_reason:redis_lock_refusing_seconds:max2m
+          )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",severity="critical"}
         )
       )
@@ -565,7 +568,13 @@ groups:
       dashboard_url: *dashboard_url
   - alert: RedisLockAcquireFailing
     expr: |-
-      (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0)
+      (
+        max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="dead_waiters"}) > 0
+        unless on (cluster, namespace, job, store, resource) (
+          ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing"}
+          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",sign="dead_waiters"}
+        )
+      )
       * on (cluster, namespace, job, store, resource) group_left (team)
         topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0
     for: 1m
@@ -588,7 +597,7 @@ groups:
       (
         max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="wrong_token"}) > 0
         unless on (cluster, namespace, job, store, resource) (
-          ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
+          ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|LocksExpired)",alertstate="firing"}
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLocksExpired",alertstate="firing",sign="wrong_token"}
         )
       )
@@ -712,7 +721,9 @@ groups:
       (
         resource_cause:redis_lock_release_not_owned:increase15m > 0
         unless on (cluster, namespace, job, store, resource) (
-          resource_cause:redis_lock_release_not_owned:increase15m and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(Failover|MassLost)",alertstate="firing",page="true"}
+          resource_cause:redis_lock_release_not_owned:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockFailover",alertstate="firing",page="true"}
+          or resource_cause:redis_lock_release_not_owned:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
+            unless on (cluster, namespace, job, store, resource) (resource:redis_lock_owner:info unless on (cluster, namespace, job, store, team) ALERTS{alertname="RedisLockMassLost",alertstate="firing"})
           or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
         )
       )
@@ -739,7 +750,8 @@ groups:
       (
         resource:redis_lock_ghost_holders:increase15m > 0
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_ghost_holders:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+          resource:redis_lock_ghost_holders:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
+            unless on (cluster, namespace, job, store, resource) (resource:redis_lock_owner:info unless on (cluster, namespace, job, store, team) ALERTS{alertname="RedisLockMassLost",alertstate="firing"})
           or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
         )
       )
@@ -765,7 +777,8 @@ groups:
       (
         resource:redis_lock_taken_over:increase15m > 0
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_taken_over:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+          resource:redis_lock_taken_over:increase15m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
+            unless on (cluster, namespace, job, store, resource) (resource:redis_lock_owner:info unless on (cluster, namespace, job, store, team) ALERTS{alertname="RedisLockMassLost",alertstate="firing"})
           or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
         )
       )
@@ -996,7 +1009,8 @@ groups:
         resource:redis_lock_last_hold_lease_ratio:open > 0.8
         unless on (cluster, namespace, job, store, resource) (
           (
-            resource:redis_lock_last_hold_lease_ratio:open and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}
+            resource:redis_lock_last_hold_lease_ratio:open and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockMassLost",alertstate="firing"}
+              unless on (cluster, namespace, job, store, resource) (resource:redis_lock_owner:info unless on (cluster, namespace, job, store, team) ALERTS{alertname="RedisLockMassLost",alertstate="firing"})
             or ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost|HoldNearLease)",alertstate="firing"}
           )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLastHoldNearLease",alertstate="firing"}
@@ -1025,18 +1039,16 @@ groups:
   # Seconds between two runs of each scheduled job, as its settings state.
   - record: resource:redis_lock_interval_seconds:max
     expr: max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_interval_seconds[2m]))
-  # Time of the last grant of each scheduled job. The value is kept when exporters restart.
+  # Time of the last grant of each scheduled job, kept when exporters restart. Before the first grant, it is minus the time at which monitoring began.
   - record: resource:redis_lock_last_acquired_timestamp_seconds:remembered
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        label_replace(max_over_time(redis_lock_last_acquired_timestamp_seconds[5m]) <= time(), "source", "reported", "", "")
-        or
-        label_replace(0 * (increase(redis_lock_observed_handovers_total[5m]) + increase(redis_lock_observed_released_total[5m]) + increase(redis_lock_observed_expired_total[5m]) > 0) + time(), "source", "sampled", "", "")
-        or
-        label_replace(last_over_time(resource:redis_lock_last_acquired_timestamp_seconds:remembered[30m]), "source", "remembered", "", "")
+        max_over_time(redis_lock_last_acquired_timestamp_seconds[5m]) <= time()
+        or label_replace(0 * (increase(redis_lock_observed_handovers_total[5m]) + increase(redis_lock_observed_released_total[5m]) + increase(redis_lock_observed_expired_total[5m]) > 0) + time(), "source", "redis", "", "")
+        or last_over_time(resource:redis_lock_last_acquired_timestamp_seconds:remembered[30m])
       )
       and resource:redis_lock_interval_seconds:max
-      or 0 * resource:redis_lock_interval_seconds:max + time()
+      or 0 * resource:redis_lock_interval_seconds:max - time()
   # Configured or discovered locks without an expiry, in resources whose settings neither require an expiry nor allow locks without one.
   - record: resource:redis_lock_expiry_missing:max2m
     expr: |-
@@ -1052,7 +1064,9 @@ groups:
   - alert: RedisLockNotAcquired
     expr: |-
       (
-        time() - resource:redis_lock_last_acquired_timestamp_seconds:remembered > 1.25 * resource:redis_lock_interval_seconds:max
+        time() - abs(resource:redis_lock_last_acquired_timestamp_seconds:remembered) > 1.25 * resource:redis_lock_interval_seconds:max
+        # Every store may inherit the interval of a job that uses only one of them.
+        unless (resource:redis_lock_last_acquired_timestamp_seconds:remembered < 0 and on (cluster, namespace, job, resource) resource:redis_lock_last_acquired_timestamp_seconds:remembered > 0)
         unless on (cluster, namespace, job, store, resource) (
           resource:redis_lock_last_acquired_timestamp_seconds:remembered and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[20m])
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockNotAcquired",alertstate="firing"}
@@ -1162,9 +1176,13 @@ groups:
     expr: sum by (cluster, namespace, job, store, resource) (increase(redis_lock_zombie_renewals_total[5m]))
   - alert: RedisLockWatchdogRunaway
     expr: |-
-      (resource:redis_lock_max_hold_reached:increase15m > 0)
+      (
+        resource:redis_lock_max_hold_reached:increase15m > 0
+        unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
+      )
       * on (cluster, namespace, job, store, resource) group_left (team)
         topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m) ^ 0
+    for: 5s
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1229,10 +1247,7 @@ groups:
     expr: |-
       (
         resource:redis_lock_hanging_keys:delta3m > 0
-        unless on (cluster, namespace, job, store, resource) (
-          ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
-          unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockWatchdogRunaway",alertstate="firing",sign="further_hold"}
-        )
+        unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
         topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m) ^ 0
@@ -1350,7 +1365,7 @@ groups:
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron"}[30m])
   - alert: RedisLockHotLockSaturated
     expr: |-
-      (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0.8)
+      (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
         topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m) ^ 0
     keep_firing_for: 30m
@@ -1567,10 +1582,6 @@ groups:
       (
         store:redis_lock_watching:max_share3m < 0.5
         unless store:redis_lock_up:max2m == 0
-        unless on (cluster, namespace, job, store) (
-          ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}
-          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotWatched",alertstate="firing"}
-        )
       )
       * on (cluster, namespace, job, store) group_left (team)
         topk by (cluster, namespace, job, store) (1, resource:redis_lock_owner:info{resource=""} or 0 * store:redis_lock_watching:max_share3m) ^ 0
