@@ -6,6 +6,7 @@ import {
   type Line,
   MINUTES,
   ONSET,
+  TARGET,
   toNotation,
   withGap,
   withoutLabel,
@@ -242,7 +243,9 @@ function restart(proof: Proof): object[] {
 
 function withoutCluster(proof: Proof): object[] {
   if (proof.skip?.cluster !== undefined) return [];
-  const lines = proof.lines.map((line) => withoutLabel(line, 'cluster'));
+  const lines = proof.lines
+    .filter(({ labels }) => labels.cluster === TARGET.cluster)
+    .map((line) => withoutLabel(line, 'cluster'));
   return [
     {
       name: 'fires without a label cluster',

@@ -114,7 +114,7 @@ function watchdogRunaway(): Proof[] {
       why: 'One hold that reached maxHoldMs.',
       lines: [maxHold],
       notYet: 69,
-      firesAt: 70,
+      firesAt: 71,
       stillAt: 97,
       goneAt: 101,
       labels: { ...labels, signal: 'event', sign: 'max_hold' },

@@ -66,7 +66,7 @@ export const SCHEDULE_PROOFS: readonly Proof[] = [
     silent: {
       'granted again after 49 minutes': [granted(ONSET, 119), granted(119, undefined, 2, 119), ...CRON],
       'the job runs in another store, and this one has only inherited its interval': [
-        ...CRON,
+        ...policyFrom(5),
         ...[granted(Infinity), INTERVAL].map(inOtherStore),
       ],
       'no interval': [granted(ONSET), policyLine({ kind: 'try' })],
