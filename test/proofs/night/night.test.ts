@@ -112,8 +112,12 @@ describe.each(PLANS.map((plan) => [plan.title, plan] as const))('%s', (_, plan) 
   });
 
   it('sends about each resource only its losses, or else one ticket for a lease that nearly ran out', () => {
+    const isStorePage = (alert: Labels) => /^RedisLock(Redis|MassLost)/.test(alert.alertname ?? '');
+    const hasStorePage = announced(isStorePage).some(isPage);
     const isExpected = (alert: Labels) => {
       if (isLoss(alert)) return true;
+      // Only a page about the store explains a high P99, because a lease that is too short also loses locks.
+      if (isNamed('HoldNearLease')(alert) && !hasStorePage) return true;
       // The key of the dead holder is a problem of its own.
       if (alert.resource === BLOCKED)
         return isNamed('AcquireFailing')(alert) || isNamed('WatchdogRunaway')(alert);
