@@ -27,7 +27,7 @@ export function measureOf(expr: string): Measure {
     .replaceAll('$__interval_ms / 1000', '5s')
     .replaceAll(`${TOTAL_STEP_S} * sum_over_time`, '5s * sum_over_time')
     .replaceAll(SHOWN_MINUTE, 'time()')
-    .replaceAll(') / 60,', ') / 60s,');
+    .replaceAll(/\) \/ 60\b/g, ') / 60s');
   const text = substitute(seconds, { rateInterval: '5m', range: '6h', intervalMs: 5000 });
   const top = parser.parse(text).topNode.firstChild;
   if (!top) throw new Error('an empty query');
