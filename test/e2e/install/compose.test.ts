@@ -48,7 +48,7 @@ describe('docker-compose.yml', () => {
     const rules = readFileSync(join(ROOT, source), 'utf8');
     expect(rules).toBe(composeFile());
     const published = (name: string) => compose.services[name]?.ports?.at(-1)?.replace(/:\d+$/, '');
-    expect(new Set(rules.match(/\w+: https?:\/\/[^/]+/g))).toEqual(
+    expect(new Set(rules.replaceAll(/&\w+ (?=http)/g, '').match(/\w+: https?:\/\/[^/]+/g))).toEqual(
       new Set([
         `findings_url: http://${published('exporter-demo')}`,
         `dashboard_url: http://${published('grafana')}`,
