@@ -9,6 +9,8 @@ export interface Expectation {
   readonly findings?: Readonly<Record<string, number>>;
   /** Alerts by rule and resource: `RedisLockLost stock`. */
   readonly firing?: readonly string[];
+  /** Alerts that fire only if a scrape shows them before the overlap that explains them. */
+  readonly mayFire?: readonly string[];
   /** Alerts whose condition must be true, but whose `for` is longer than the scenario. */
   readonly pending?: readonly string[];
   /** Alerts that may be pending or not, because their condition depends on the machine's speed. None may fire. */
@@ -42,7 +44,7 @@ export function metricOf(page: string, selector: string): number | undefined {
 
 /** Pairs each part of an expectation with the value that is shown. */
 export function compare(expectation: Expectation, shown: Shown): Comparison[] {
-  const { metrics, findings = {}, firing = [], pending = [], mayBePending = [] } = expectation;
+  const { metrics, findings = {}, firing = [], mayFire = [], pending = [], mayBePending = [] } = expectation;
   const alerts = (state: ActiveAlert['state']) =>
     shown.alerts.flatMap((alert) => (alert.state === state ? [alert.name] : [])).sort();
   return [
@@ -52,7 +54,11 @@ export function compare(expectation: Expectation, shown: Shown): Comparison[] {
       wanted,
     })),
     { what: 'findings', seen: countFindings(shown.findings), wanted: findings },
-    { what: 'firing alerts', seen: alerts('firing'), wanted: firing.toSorted() },
+    {
+      what: `firing alerts${mayFire.length > 0 ? `, apart from ${mayFire.join(', ')}` : ''}`,
+      seen: alerts('firing').filter((name) => !mayFire.includes(name)),
+      wanted: firing.toSorted(),
+    },
     {
       what: `pending alerts${mayBePending.length > 0 ? `, apart from ${mayBePending.join(', ')}` : ''}`,
       seen: alerts('pending').filter((name) => !mayBePending.includes(name)),

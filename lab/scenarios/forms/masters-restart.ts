@@ -45,7 +45,8 @@ export const scenario: Scenario = {
     await monitor.shows({
       metrics: { lost_total: 1, overlaps_total: 1 },
       findings: { 'overlap billing deleted': 1 },
-      firing: ['RedisLockLost billing', 'RedisLockOverlap billing', 'RedisLockReleaseNotOwned billing'],
+      firing: ['RedisLockOverlap billing'],
+      mayFire: ['RedisLockLost billing'],
     });
   },
 };

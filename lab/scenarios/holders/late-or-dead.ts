@@ -49,7 +49,7 @@ export const scenario: Scenario = {
         'lost_total{resource="export"}': 0,
       },
       findings: { 'lost invoice slow_work': 1, 'expired export': 1 },
-      firing: ['RedisLockLost invoice', 'RedisLockReleaseNotOwned invoice'],
+      firing: ['RedisLockLost invoice'],
     });
     await monitor.recordTimeline('invoice:1');
   },

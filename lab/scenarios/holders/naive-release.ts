@@ -40,14 +40,8 @@ export const scenario: Scenario = {
         lost_total: 2,
       },
       findings: { 'lost naive deleted': 1, 'overlap scripted slow_work': 1 },
-      firing: [
-        'RedisLockLost naive',
-        'RedisLockReleaseNotOwned naive',
-        'RedisLockOverlap scripted',
-        'RedisLockLost scripted',
-        'RedisLockReleaseNotOwned scripted',
-        'RedisLockLastHoldNearLease scripted',
-      ],
+      firing: ['RedisLockLost naive', 'RedisLockOverlap scripted'],
+      mayFire: ['RedisLockLost scripted'],
     });
     await monitor.recordTimeline(SCRIPTED);
   },

@@ -50,14 +50,8 @@ export const scenario: Scenario = {
         lost_total: 1,
       },
       findings: { 'abandoned account': 1, 'overlap account pause': 1 },
-      firing: [
-        'RedisLockOverlap account',
-        'RedisLockLost account',
-        'RedisLockFenceRejections account',
-        'RedisLockReleaseNotOwned account',
-        'RedisLockAbandonedTakenOver account',
-        'RedisLockLastHoldNearLease account',
-      ],
+      firing: ['RedisLockOverlap account', 'RedisLockFenceRejections account'],
+      mayFire: ['RedisLockLost account', 'RedisLockAbandonedTakenOver account'],
       pending: ['RedisLockOrphanKeys account'],
     });
     lab.measure('B enters after', grantGapMs(first.fence, second.fence), 'ms');

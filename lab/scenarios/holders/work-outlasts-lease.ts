@@ -34,12 +34,8 @@ export const scenario: Scenario = {
         release_not_owned_total: 1,
       },
       findings: { 'overlap report slow_work': 1 },
-      firing: [
-        'RedisLockOverlap report',
-        'RedisLockLost report',
-        'RedisLockReleaseNotOwned report',
-        'RedisLockLastHoldNearLease report',
-      ],
+      firing: ['RedisLockOverlap report'],
+      mayFire: ['RedisLockLost report'],
     });
     lab.measure('A is notified of the loss after', Number(first.loss?.sinceGrantMs), 'ms');
     lab.measure('B enters after', grantGapMs(first.fence, second.fence), 'ms');

@@ -52,8 +52,8 @@ export const scenario: Scenario = {
           overlaps_total: 0,
         },
         findings: { 'lost payment slow_work': PAYMENTS },
-        firing: ['RedisLockLost payment', 'RedisLockReleaseNotOwned payment'],
-        pending: ['RedisLockHoldNearLease payment', 'RedisLockHoldBeyondLease payment'],
+        firing: ['RedisLockLost payment'],
+        pending: ['RedisLockHoldNearLease payment'],
       },
       '11 s',
     );

@@ -51,7 +51,8 @@ export const scenario: Scenario = {
     await monitor.shows({
       metrics: { overlaps_total: 1, 'lost_total{detected_by="renew"}': 2, split_brains_total: 0, up: 1 },
       findings: { 'overlap stock failover': 1, 'lost stock failover': 1 },
-      firing: ['RedisLockOverlap stock', 'RedisLockLost stock', 'RedisLockReleaseNotOwned stock'],
+      firing: ['RedisLockOverlap stock'],
+      mayFire: ['RedisLockLost stock'],
     });
     await monitor.recordTimeline(TAKEN);
   },

@@ -63,12 +63,8 @@ export const scenario: Scenario = {
     await monitor.shows({
       metrics: { fence_rejections_total: 8, overlaps_total: 1, lost_total: 1 },
       findings: { 'overlap stock deleted': 1 },
-      firing: [
-        'RedisLockOverlap stock',
-        'RedisLockLost stock',
-        'RedisLockFenceRejections stock',
-        'RedisLockReleaseNotOwned stock',
-      ],
+      firing: ['RedisLockOverlap stock', 'RedisLockFenceRejections stock'],
+      mayFire: ['RedisLockLost stock'],
     });
   },
 };

@@ -72,12 +72,8 @@ export const scenario: Scenario = {
         'duplicate_executions_total{absorbed="false"}': 0,
       },
       findings: { 'overlap order slow_work': 1 },
-      firing: [
-        'RedisLockOverlap order',
-        'RedisLockLost order',
-        'RedisLockReleaseNotOwned order',
-        'RedisLockLastHoldNearLease order',
-      ],
+      firing: ['RedisLockOverlap order'],
+      mayFire: ['RedisLockLost order'],
     });
     await monitor.recordTimeline('lock:order:1');
   },

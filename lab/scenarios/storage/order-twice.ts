@@ -37,13 +37,8 @@ export const scenario: Scenario = {
     await monitor.shows({
       metrics: { overlaps_total: 1, 'duplicate_executions_total{absorbed="false"}': 1 },
       findings: { 'overlap order slow_work': 1 },
-      firing: [
-        'RedisLockDuplicateExecution order',
-        'RedisLockOverlap order',
-        'RedisLockLost order',
-        'RedisLockReleaseNotOwned order',
-        'RedisLockLastHoldNearLease order',
-      ],
+      firing: ['RedisLockOverlap order'],
+      mayFire: ['RedisLockDuplicateExecution order', 'RedisLockLost order'],
     });
     await monitor.recordTimeline(KEY);
   },
