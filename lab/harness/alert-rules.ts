@@ -1,9 +1,11 @@
 import { readShipped } from '../../test/support/monitoring.js';
 import { type PrometheusServer, startPrometheus } from '../../test/support/prometheus-server.js';
+import { sumsFor } from '../../test/support/sums-for-alerts.js';
 import type { Lab } from './lab.js';
 import type { ActiveAlert } from './result.js';
 
 const RULE_FILE = 'alert-rules.yml';
+const SUMS_FILE = 'recording-rules.yml';
 const NOT_WATCHED = 'RedisLockNotWatched pending';
 /** It follows from the exporter's settings and waits an hour, so it says nothing about a scenario. */
 const CANNOT_PAGE = 'RedisLockCannotPage pending';
@@ -34,10 +36,12 @@ export class AlertRules {
     const rules = readShipped(RULE_FILE).replaceAll('interval: 30s', 'interval: 5s');
     const config = {
       global: { scrape_interval: '1s' },
-      rule_files: [RULE_FILE],
+      rule_files: [RULE_FILE, SUMS_FILE],
       scrape_configs: [{ job_name: 'redis-lock', static_configs: [{ targets: [new URL(metricsUrl).host] }] }],
     };
-    const prometheus = await lab.use(startPrometheus({ config, files: { [RULE_FILE]: rules } }));
+    const prometheus = await lab.use(
+      startPrometheus({ config, files: { [RULE_FILE]: rules, [SUMS_FILE]: sumsFor(rules) } }),
+    );
     await lab.until('the first scrape', async () => (await prometheus.query('redis_lock_up == 1')).length);
     return new AlertRules(lab, prometheus);
   }
