@@ -79,11 +79,12 @@ jobs:
           npm install --prefix "$RUNNER_TEMP/client" "$RUNNER_TEMP/out/files/redis-lock-exporter-client-$VERSION.tgz"
           node "$RUNNER_TEMP/client/locks.mjs"
 
-      - name: Take the notes from the upgrade guide, with absolute links
+      - name: Take the notes from the changelog, with absolute links
         if: matrix.arch == 'x64'
         run: |
-          docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
-          sed -E "s|\]\(#|](upgrade.md#|g; s|\]\(([^):]+)\)|]($docs/\1)|g" docs/upgrade.md > "$RUNNER_TEMP/out/notes.md"
+          root=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME
+          awk -v title="## $VERSION" '/^## / { on = $0 == title || $0 == "## How to upgrade" } on' CHANGELOG.md |
+            sed -E "s|\]\(([^):]+)\)|]($root/\1)|g" > "$RUNNER_TEMP/out/notes.md"
 
       - name: Build and test the executable
         run: |

@@ -5,6 +5,7 @@ import { alertTable, groupsText, READING_HELP } from '../../alerts/source/rule-t
 import { THRESHOLDS } from '../../alerts/source/thresholds.js';
 import { duration, InvalidValue, type ValueType } from '../config/values.js';
 import { MS_PER_SECOND } from '../model/basics.js';
+import { shellWord } from '../text/plain.js';
 import { type Command, UsageError } from './command.js';
 import { anyText, flagsHelp, orEmpty, readCommandLine, switchFlag, valueFlag } from './command-line.js';
 
@@ -119,8 +120,13 @@ ${flagsHelp(FLAGS)}
       ? [...ruleGroups(THRESHOLDS, options).values()].flat()
       : starterGroups(THRESHOLDS, options);
     const table = alertTable(alertSpecs(THRESHOLDS, options).filter((spec) => all || isStarter(spec)));
+    // A line break around a value is allowed, and would end the comment.
+    const command = [
+      'redis-lock-exporter rules',
+      ...argv.map((word) => shellWord(word.replaceAll(/\s/g, ' '))),
+    ];
     writeOut(
-      `# Written by redis-lock-exporter rules. Write it again after an upgrade.\n${table}${READING_HELP}${groupsText(groups)}`,
+      `# Written by: ${command.join(' ')}\n# Run that again after an upgrade.\n${table}${READING_HELP}${groupsText(groups)}`,
     );
   },
 };

@@ -49,7 +49,7 @@ it('publishing to npm needs no secret, and comes after everything else', () => {
   expect(JSON.stringify(others)).not.toMatch(/npm publish|"needs":\W*npm/);
 });
 
-it('the notes of a release are the upgrade guide, with links that lead into the tagged repository', () => {
+it('the notes of a release are its steps in the changelog, with links that lead into the tagged repository', () => {
   const { path, remove } = makeTempDir('notes');
   onTestFinished(remove);
   mkdirSync(join(path, 'out'));
@@ -60,9 +60,10 @@ it('the notes of a release are the upgrade guide, with links that lead into the 
     GITHUB_REPOSITORY: 'a/b',
     GITHUB_REF_NAME: 'v1',
   };
-  const env = { ...process.env, ...github, RUNNER_TEMP: path };
+  const env = { ...process.env, ...github, RUNNER_TEMP: path, VERSION: '0.5.0' };
   execFileSync('bash', ['-ec', run], { cwd: join(FOLDER, '../..'), env });
   const notes = readFileSync(join(path, 'out/notes.md'), 'utf8');
-  expect(notes).toContain('](https://example.com/a/b/blob/v1/docs/upgrade.md#roll-back)');
+  expect(notes.match(/^## .*/gm)).toEqual(['## How to upgrade', '## 0.5.0']);
+  expect(notes).toContain('](https://example.com/a/b/blob/v1/docs/kubernetes.md');
   expect(notes.match(/\]\((?!https:)[^)]*/g)).toBeNull();
 });

@@ -46,7 +46,7 @@ function deadLinks(page: string, markdown: string): string[] {
   });
 }
 
-it.each(['README.md', 'README.zh.md', 'CHANGELOG.md', 'SECURITY.md', ...pages])(
+it.each(['README.md', 'README.zh.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...pages])(
   'every relative link in %s points to an existing file and heading',
   (page) => {
     expect(deadLinks(page, read(page))).toEqual([]);

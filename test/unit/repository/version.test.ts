@@ -37,9 +37,8 @@ it('the lock file has the version of package.json', () => {
   });
 });
 
-it('the title of the upgrade guide names the minor version of package.json as its target', () => {
-  const [title] = read(ROOT, 'docs/upgrade.md').split('\n');
-  expect(title?.split(' to ')[1]).toBe(version.split('.', 2).join('.'));
+it('the changelog has a section for the version of package.json', () => {
+  expect(read(ROOT, 'CHANGELOG.md').split('\n')).toContain(`## ${version}`);
 });
 
 it('the version check names each file with another version', () => {
