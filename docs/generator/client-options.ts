@@ -24,10 +24,14 @@ const CLIENT_OPTIONS = {
 const CLASSES = {
   Locks: 'client/forms/locks.ts',
   LockClient: 'client/lock-client.ts',
-  Redlock: 'client/forms/redlock.ts',
   Lease: 'client/hold/lease.ts',
   MultiLease: 'client/forms/multi-lease.ts',
 } as const;
+
+/** Options that only tests pass. The type declarations describe them. */
+const FOR_TESTS = ['clock', 'random', 'fillRandom', 'scripts'];
+/** Interfaces whose comment says which options they inherit. */
+const INHERITING = ['ReentrantOptions', 'RedlockOptions', 'ShardedEmitterOptions'];
 
 /** Calls and options of the lock client, from their comments in the sources. */
 export function clientOptions(): string {
@@ -37,14 +41,27 @@ export function clientOptions(): string {
   ].join('\n\n');
 }
 
+/** The first two sentences of a comment, without the errors that a call throws. */
+function summary(comment: string): string {
+  const sentences = comment.split(/(?<=\.) (?=[A-Z`])/).filter((text) => !text.startsWith('Throws '));
+  return sentences.slice(0, 2).join(' ');
+}
+
+const callsOf = (name: string, path: string) => readDocumentedCalls(join(process.cwd(), path), name);
+
 function callSection(name: string, path: string): string[] {
-  const calls = readDocumentedCalls(join(process.cwd(), path), name);
-  const rows = calls.map((call) => [code(call.name), call.description]);
+  const repeated = name === 'MultiLease' ? callsOf('Lease', CLASSES.Lease).map((call) => call.name) : [];
+  const rows = callsOf(name, path)
+    .filter((call) => !repeated.includes(call.name))
+    .map((call) => [code(call.name), summary(call.description)]);
   return [`## ${name}`, table(['call', 'what it does'], rows)];
 }
 
 function section(name: string, path: string): string[] {
   const { description, options } = readDocumentedOptions(join(process.cwd(), path), name);
-  const rows = options.map((option) => [code(option.name), option.byDefault ?? '–', option.description]);
-  return [`## ${name}`, description, table(['option', 'default', 'what it does'], rows)];
+  const rows = options
+    .filter((option) => !FOR_TESTS.includes(option.name))
+    .map((option) => [code(option.name), option.byDefault ?? '–', summary(option.description)]);
+  const introduction = INHERITING.includes(name) ? [description] : [];
+  return [`## ${name}`, ...introduction, table(['option', 'default', 'what it does'], rows)];
 }

@@ -66,8 +66,8 @@ describe.each([
     },
   );
 
-  it('works in Jest, against a real Redis and with the ioredis-mock example of docs/client.md', async () => {
-    const examples = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js').filter((text) =>
+  it('works in Jest, against a real Redis and with the ioredis-mock example of docs/platforms.md', async () => {
+    const examples = codeBlocks(readMarkdown(ROOT, 'docs/platforms.md'), 'js').filter((text) =>
       text.includes('ioredis-mock'),
     );
     expect(examples).toHaveLength(1);

@@ -10,6 +10,7 @@ import { codeBlocks, readMarkdown } from '../unit/docs/examples.js';
 import { compileForNest, installed, type Site, startSite } from './site.js';
 
 const PAGE = readMarkdown(ROOT, 'docs/platforms.md');
+const FUNCTION = codeBlocks(PAGE, 'js').find((text) => text.includes('function handler')) ?? '';
 const { platform, arch } = process;
 
 /** The programs come from the optional dependencies of `bun` and `deno`, so no install script has to run. */
@@ -122,7 +123,7 @@ describe('the manual’s NestJS provider', () => {
 });
 
 it('the manual’s function has its calls and failures counted, also concurrent ones, although each instance is frozen after its last response', async () => {
-  writeFileSync(join(site.folder, 'function.mjs'), codeBlocks(PAGE, 'js').join(''));
+  writeFileSync(join(site.folder, 'function.mjs'), FUNCTION);
   const counts = () =>
     Promise.all(['acquire', 'acquire_failures'].map((name) => count(name, { resource: 'order' })));
   await site.redis.set('lock:order:8', 'another holder', 'PX', 600_000);
@@ -140,7 +141,7 @@ it('the manual’s function has its calls and failures counted, also concurrent 
 });
 
 it('the manual’s function returns the result of finished work that lost its lock, and fails for work that stopped', async () => {
-  writeFileSync(join(site.folder, 'function.mjs'), codeBlocks(PAGE, 'js').join(''));
+  writeFileSync(join(site.folder, 'function.mjs'), FUNCTION);
   const instance = await start(process.execPath, ['invoke.mjs', 'lost', 'stopped']);
   expect(await instance.stdout.next(/./)).toBe('shipped lost,LeaseLostError');
 });

@@ -23,7 +23,7 @@ beforeAll(async () => {
   writeFileSync(join(site.folder, 'jobs.ts'), jobs);
   await compileForNest(site, 'nest-jobs.ts');
 
-  const [, section = ''] = readMarkdown(ROOT, 'docs/client.md').split('## Ending the process');
+  const [, section = ''] = readMarkdown(ROOT, 'docs/platforms.md').split('## Ending the process');
   const [handler] = codeBlocks(section, 'js');
   appendFileSync(join(site.folder, 'service.mjs'), `process.once('SIGTERM', async () => {\n${handler}});\n`);
 });

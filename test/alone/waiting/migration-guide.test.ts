@@ -13,7 +13,11 @@ const FOLDER = join(ROOT, '.cache', 'examples');
 const ADDRESS = 'redis://127.0.0.1:6379';
 const LAST_LOSS = 'redis_lock_last_event_timestamp_seconds';
 const guide = readMarkdown(ROOT, 'docs/migration.md');
-const [oldRedlock, newRedlock, oldSetNx, newSetNx, oldHandle, newHandle] = codeBlocks(guide, 'js');
+const [oldRedlock, newRedlock] = codeBlocks(guide, 'js');
+const [oldSetNx, newSetNx, oldHandle, newHandle] = codeBlocks(
+  readMarkdown(ROOT, 'examples/migration.md'),
+  'js',
+);
 const CODE = { old: `${oldRedlock}${oldSetNx}${oldHandle}`, new: `${newRedlock}${newSetNx}${newHandle}` };
 
 /** Runs each line of input beside the guide's code, and prints its result. `hold` works until `finish()` or its signal. */

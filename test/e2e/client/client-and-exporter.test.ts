@@ -108,7 +108,9 @@ it('with a sidecar on the same Redis, the web UI does not warn that reports are 
 
 it('the first script of the client guide loses a lock, which its own metrics and the exporter both count', async () => {
   const exporter = await start(server.url);
-  const blocks = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'js');
+  const blocks = ['docs/client.md', 'examples/own-metrics.md'].flatMap((page) =>
+    codeBlocks(readMarkdown(ROOT, page), 'js'),
+  );
   const script = [
     ...['prom-client', 'lock:drill'].map((word) => blocks.find((one) => one.includes(word))),
     'console.log(await register.metrics());',

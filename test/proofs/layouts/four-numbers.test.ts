@@ -157,7 +157,7 @@ async function readQueries(url: string): Promise<Record<string, View>> {
       ...(await guide('dashboards.md')),
       refused: await ask(guideQuery('dashboards.md', 'Refused') || 'vector(0)'),
     },
-    'the queries of docs/client.md': await guide('client.md'),
+    'the queries of examples/own-metrics.md': await guide('../examples/own-metrics.md'),
     'the overview’s graphs': {
       failed: await graph('overview', 'Failure rate'),
       leaseUsed: await graph('overview', 'Lease used, P99'),
@@ -244,7 +244,7 @@ describe.each(['central', 'sidecar'] as const)(
       const wrong = Object.entries(seen.views).flatMap(([title, view]) =>
         (Object.keys(view) as Figure[]).flatMap((figure) => {
           // Without an exporter, no setting says that a call is a standby. The guide warns of that.
-          if (kind && figure === 'failed' && title.endsWith('client.md')) return [];
+          if (kind && figure === 'failed' && title.endsWith('own-metrics.md')) return [];
           const right = truth[figure] ?? 0;
           // The failure rate must say 0. The other figures may be left out while nothing has happened.
           const shown = view[figure]?.[name] ?? (figure === 'failed' ? Number.NaN : 0);

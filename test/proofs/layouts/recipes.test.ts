@@ -32,7 +32,7 @@ const RECIPES: Workload['routines'] = [
   },
 ];
 
-const guide = parse(guideBlock('client.md', 'yaml', 'kind: try')).resources;
+const guide = parse(guideBlock('platforms.md', 'yaml', 'kind: try')).resources;
 const examples = parse(
   readFileSync(new URL('../../../examples/locks.yml', import.meta.url), 'utf8'),
 ).resources;

@@ -36,7 +36,7 @@ export function guideQuery(guide: string, name: string): string {
   return queries.find((text) => text.toLowerCase().startsWith(name.toLowerCase()))?.replace(/.*\n/, '') ?? '';
 }
 
-/** Runs the client guide's code for metrics without an exporter. It counts the calls of all pods until `stop`. */
+/** Runs the example for metrics without an exporter. It counts the calls of all pods until `stop`. */
 export function startOwnMetrics() {
   const register = new Registry();
   const samples = new Map<string, [number, number][]>();
@@ -48,7 +48,10 @@ export function startOwnMetrics() {
       stop = () => void unsubscribe(name, listener);
     },
   };
-  const code = guideBlock('client.md', 'js', 'DIAGNOSTICS_CHANNEL').replace(/^import .*/gm, '');
+  const code = guideBlock('../examples/own-metrics.md', 'js', 'DIAGNOSTICS_CHANNEL').replace(
+    /^import .*/gm,
+    '',
+  );
   new Function(...Object.keys(imports), code)(...Object.values(imports));
   return {
     stop,
