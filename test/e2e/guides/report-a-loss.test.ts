@@ -1,5 +1,5 @@
-// The lines of the guides that report a loss, as pasted, against the built exporter.
-import { writeFileSync } from 'node:fs';
+// The examples that report a loss, as pasted, against the built exporter.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
@@ -10,18 +10,16 @@ import { startRedis } from '../../support/redis-server.js';
 import { requireBinary } from '../../support/require-binary.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
-import { codeBlocks, readMarkdown } from '../../unit/docs/examples.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const GUIDE = readMarkdown(ROOT, 'docs/reference/report-a-loss.md');
 
-/** Starts an exporter that knows only what is reported. Returns the guide's block with its address. */
-async function paste(language: string, name: string) {
+/** Starts an exporter that knows only what is reported. Returns the example's code with its address. */
+async function paste(file: string) {
   const exporter = await startExporterProcess(['--sample-mode=off', '--reveal-keys', '--shutdown-grace=0s']);
   onTestFinished(async () => void (await exporter.process.stop()));
   const { path, remove } = makeTempDir('guide');
   onTestFinished(remove);
-  const block = codeBlocks(GUIDE, language).find((text) => text.includes(name)) ?? '';
+  const block = readFileSync(join(ROOT, 'examples/other-libraries/report', file), 'utf8');
   const lostKeys = async (): Promise<string[]> => {
     const { findings } = JSON.parse((await httpGet(`${exporter.localUrl}/api/v1/findings`)).body);
     return findings.map(({ key }: { key: string }) => key);
@@ -57,8 +55,8 @@ public class Main {
   }
 }`;
 
-it('the guide’s Java snippet for reporting losses needs only the JDK, and reports only the lost lock', async () => {
-  const { path, lines, lostKeys } = await paste('java', 'class Locks');
+it('the Java example for reporting losses needs only the JDK, and reports only the lost lock', async () => {
+  const { path, lines, lostKeys } = await paste('Locks.java');
   const files = Object.entries({ Locks: lines, RLock: R_LOCK, Main: JAVA_MAIN }).map(([name, text]) => {
     writeFileSync(join(path, `${name}.java`), text);
     return join(path, `${name}.java`);
@@ -95,10 +93,10 @@ await run('renews-late', SHORT_MS, 'error', (_, worker) => (block(), next(worker
 await run('ends-late', SHORT_MS, 'error', async () => block());
 `;
 
-it('the guide’s BullMQ snippet reports expired locks as lost, but not jobs that failed or delayed themselves', async () => {
+it('the BullMQ example reports expired locks as lost, but not jobs that failed or delayed themselves', async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const { path, lines, lostKeys } = await paste('js', 'function reportLosses');
+  const { path, lines, lostKeys } = await paste('bullmq.mjs');
   const file = join(path, 'worker.mjs');
   writeFileSync(file, lines + BULLMQ_JOBS);
   const command = [process.execPath, file, join(ROOT, 'test/peers/package.json'), String(redis.port)];

@@ -6,7 +6,7 @@ import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
 
 it('a loss posted as the manual shows survives an immediate exporter stop, and is not counted again when reposted', async () => {
-  const manual = readFileSync(new URL('../../../docs/other-libraries.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/reference/report-a-loss.md', import.meta.url), 'utf8');
   const [, path, body = ''] = /curl http:\/\/[^/]+(\S+).*?-d '(.*?)'/s.exec(manual) ?? [];
   const dir = makeTempDir('reports');
   onTestFinished(() => dir.remove());
