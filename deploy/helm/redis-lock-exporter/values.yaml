@@ -76,6 +76,7 @@ ui:
     # Empty: the default class of the cluster.
     className: ''
     # Or a sub-path such as /locks, which the controller must remove. For ingress-nginx the chart arranges that.
+    # End the address in the browser with a slash.
     path: /
     annotations: {}
     # Name of the Secret with the certificate for the host.
@@ -84,7 +85,9 @@ ui:
 # TLS and logins on both ports.
 web:
   # Secret with the file for --web.config.file. All its keys are mounted in one folder, so paths can be relative.
-  # If it has the keys user and password, commands of `kubectl exec` log in with them.
+  # If it has the keys user and password, commands of `kubectl exec` log in with them. Otherwise give them --web-user
+  # and --web-password-file. They trust the pod's own certificate, or --ca-file. If the exporter requires client
+  # certificates, they need --client-cert-file and --client-key-file.
   configSecret:
     name: ''
     key: web.yml
@@ -104,7 +107,8 @@ state:
   size: 1Gi
   # Empty: the default class of the cluster.
   storageClass: ''
-  # A claim for each shard instead of an emptyDir. Kubernetes cannot change the claims of an existing StatefulSet.
+  # A claim for each shard instead of an emptyDir. Kubernetes cannot change the claims of an existing StatefulSet,
+  # so first run: kubectl delete statefulset redis-lock-exporter-shard --cascade=orphan
   shardClaims: false
 
 # For the central exporter and the shards, not for sidecars. The lists are those of a NetworkPolicy.
@@ -177,7 +181,7 @@ podMonitor:
   # If the web configuration has users: { username: { name: SECRET, key: KEY }, password: { name: SECRET, key: KEY } }.
   basicAuth: {}
   # Applied to the samples of all these exporters before they are stored, as in a PodMonitor. Alerts and dashboards go
-  # blind for the series that you drop, so see docs/reference/layouts.md#cardinality for those that you can spare.
+  # blind for the series that you drop, so see docs/kubernetes.md#cpu-and-memory for those that you can spare.
   metricRelabelings: []
 
 # Alerts and recording rules, for the Prometheus Operator.
@@ -218,6 +222,9 @@ dashboards:
   annotations: {}
 
 # A patch that adds an exporter to the pods of an application, in a ConfigMap. docs/kubernetes.md shows how to apply it.
+# The sidecar is an init container with restartPolicy: Always, so it stops after the application. While it restarts, its
+# pod is not ready. A pod in another namespace needs the patch's label redis-lock-exporter-namespace, or a loss pages
+# twice. A pod without the label redis-lock-exporter-release is scraped by plain HTTP.
 sidecar:
   enabled: false
   # The container that takes the locks. It posts to unix:/run/redis-lock/locks.sock.

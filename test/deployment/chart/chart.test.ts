@@ -70,8 +70,8 @@ it('the chart’s values switch its Kubernetes objects on and off', async () => 
 });
 
 it('the chart accepts every example values file in the manual', async () => {
-  const examples = ['kubernetes', 'reference/chart'].flatMap(examplesOf);
-  expect(examples).toHaveLength(7);
+  const examples = examplesOf('kubernetes');
+  expect(examples).toHaveLength(6);
   const objects = await render(Object.assign({}, ...examples));
   expect(objects.flatMap(schemaFaults)).toEqual([]);
   // The files of the web configuration are the user's, so the exporter cannot check them here.

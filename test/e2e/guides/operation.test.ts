@@ -39,18 +39,7 @@ const ACL_LINES = codeBlocks(RIGHTS, 'acl').map((text) =>
     .replace(/^ACL SETUSER /, '')
     .replace('>PASSWORD', '>secret'),
 );
-const [
-  WATCH = '',
-  BY_SCRIPT = '',
-  BY_COMMANDS = '',
-  HELD = '',
-  CLUSTER = '',
-  CLUSTER_HELD = '',
-  CLUSTER_REPLICA = '',
-  CLUSTER_WATCH = '',
-  TRACE = '',
-  ...UNTESTED_LINES
-] = ACL_LINES;
+const [WATCH = '', HELD = '', ...UNTESTED_LINES] = ACL_LINES;
 
 /** The ACL rules that a text has in its sentences and tables. */
 function rulesIn(markdown: string): string[] {
@@ -66,6 +55,16 @@ function rulesUnder(title: string): string[] {
 
 const [DISCOVER_RIGHTS = ''] = rulesUnder('Finding locks');
 const [EVICTIONS = '', FOUND_EVICTIONS = ''] = rulesUnder('Evictions');
+const [SCAN_RIGHT] = rulesUnder('Held keys only (`--sample-mode held`)');
+const [CLUSTER_RIGHT, REPLICA_RIGHT] = rulesUnder('Cluster');
+const TRACE = `${WATCH} ${rulesUnder('Trace')[0]}`;
+const BY_SCRIPT = `${HELD} ${SCAN_RIGHT}`;
+const BY_COMMANDS = BY_SCRIPT.replace(' +evalsha +eval', '');
+const inCluster = (line: string) => `${line.replace(' +select', '')} ${CLUSTER_RIGHT}`;
+const CLUSTER = inCluster(BY_SCRIPT);
+const CLUSTER_HELD = inCluster(HELD);
+const CLUSTER_WATCH = inCluster(WATCH);
+const CLUSTER_REPLICA = `${CLUSTER} ${REPLICA_RIGHT}`;
 const KEY = 'lock:stock:1';
 
 it('Redis accepts every ACL line and rule of the manual', async () => {

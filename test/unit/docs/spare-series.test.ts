@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
 it('no rule or dashboard reads the series that the manual’s metricRelabelings drop', () => {
-  const [, pattern = ''] = /regex: '(.+)' \}/.exec(read('docs/reference/layouts.md')) ?? [];
+  const [, pattern = ''] = /regex: '(.+)' \}/.exec(read('docs/kubernetes.md')) ?? [];
   const dropped = new RegExp(`^(?:${pattern})$`);
   const files = [
     ...['alert', 'recording'].map((name) => `alerts/${name}-rules.yml`),
