@@ -373,14 +373,19 @@ class Exporter implements RunningExporter {
     );
     return {
       store,
+      /** A random id that changes when the exporter restarts. */
       epoch,
       version,
       startedAtMs,
       uptimeS: Math.floor(clock.monoMs() - startedMonoMs) / 1000,
+      /** With several stores, the first sampler that is not `ok`, if any. */
       sampler,
+      /** Number of known clients. */
       producers,
       ingest: {
+        /** Numbers of batches of events, by the label `result` of `redis_lock_exporter_batches_total`. */
         batches: Object.fromEntries(batches.filter(([, count]) => count > 0)),
+        /** Numbers of clients' events that were `received`, `accepted`, `rejected` or `duplicate`. */
         events: {
           received: metrics.totalOf('exporter_events_received_total'),
           accepted: metrics.totalOf('exporter_events_total'),
@@ -389,7 +394,11 @@ class Exporter implements RunningExporter {
         },
       },
       ledger,
-      listeners: { metrics: this.metricsAddress, local: this.localAddress },
+      listeners: {
+        metrics: this.metricsAddress,
+        /** A URL, or `unix:/path`. */
+        local: this.localAddress,
+      },
       stores,
     };
   }

@@ -2,44 +2,26 @@ import { CATALOGUE } from '../../exporter/metrics/catalogue/catalogue.js';
 import { type FamilySpec, METRIC_PREFIX } from '../../exporter/metrics/catalogue/spec.js';
 import { code, table } from './markdown.js';
 
-const isOurs = ({ name }: FamilySpec) => name.startsWith(METRIC_PREFIX);
+const OURS = CATALOGUE.filter(({ name }) => name.startsWith(METRIC_PREFIX));
 
 /** The generated parts of `metrics.md`. */
 export const METRIC_PARTS = {
-  metrics: () =>
-    table(
-      ['name', 'type', 'unit', 'labels', 'from', 'created', 'meaning'],
-      CATALOGUE.filter(isOurs).map(row),
-    ),
+  metrics: () => [...new Set(OURS.map(sourcesOf))].map(section).join('\n\n'),
   'process-metrics': () =>
-    table(['name', 'type', 'unit', 'labels'], CATALOGUE.filter((spec) => !isOurs(spec)).map(processRow)),
-  seeds: () => table(['name', 'labels', 'values'], CATALOGUE.flatMap(seedRow)),
-  buckets: () => table(['name', 'upper bounds'], CATALOGUE.flatMap(bucketRow)),
+    CATALOGUE.filter((spec) => !OURS.includes(spec))
+      .map(({ name }) => code(name))
+      .join(', '),
 };
 
-function processRow({ name, type, unit, labels }: FamilySpec): string[] {
-  return [code(name), type, unit, labels.map(code).join(', ') || '–'];
+function sourcesOf({ sources }: FamilySpec): string {
+  return [...sources].sort().join(' or ') || 'the exporter itself';
 }
 
-function row(spec: FamilySpec): string[] {
-  const { name, type, unit, labels, sources, created, help } = spec;
-  return [
-    code(name),
-    type,
-    unit,
+function section(sources: string): string {
+  const rows = OURS.filter((spec) => sourcesOf(spec) === sources).map(({ name, type, labels, help }) => [
+    type === 'histogram' ? `${code(name)} (histogram)` : code(name),
     labels.map(code).join(', '),
-    sources.join(', ') || 'exporter',
-    created,
     help,
-  ];
-}
-
-function seedRow({ name, labels, seeds }: FamilySpec): string[][] {
-  if (!seeds || seeds.length === 0) return [];
-  const own = labels.filter((label) => label !== 'store' && label !== 'resource');
-  return [[code(name), own.map(code).join(', '), seeds.map((values) => code(values.join(' '))).join(', ')]];
-}
-
-function bucketRow(spec: FamilySpec): string[][] {
-  return spec.type === 'histogram' ? [[code(spec.name), spec.buckets.join(', ')]] : [];
+  ]);
+  return `### From ${sources}\n\n${table(['name', 'labels', 'meaning'], rows)}`;
 }

@@ -1,33 +1,35 @@
-import { commandHelp } from '../../exporter/cli/command.js';
 import { COMMANDS } from '../../exporter/cli/commands.js';
 import { ACTIONS, OPTIONS, type OptionSpec } from '../../exporter/config/options.js';
 import { POLICY_FIELDS } from '../../exporter/config/policy.js';
 import { code, table } from './markdown.js';
 
 const POLICY_ROWS = Object.entries(POLICY_FIELDS);
-const COUNTS = { one: 'one', optional: 'one', many: 'several' } as const;
 
 /** The generated parts of `options.md`. */
 export const OPTION_PARTS = {
-  options: () =>
+  options: () => table(['option', 'values', 'default', 'what it does'], Object.values(OPTIONS).map(row)),
+  policy: () => table(['field', 'values', 'default', 'what it does'], POLICY_ROWS.map(policyRow)),
+  actions: () => table(['flag', 'what it does'], Object.values(ACTIONS).map(actionRow)),
+  commands: () =>
     table(
-      ['flag', 'variable', 'YAML key', 'values', 'range', 'default', 'what it does'],
-      Object.values(OPTIONS).map(row),
+      ['command', 'what it does', 'flags'],
+      COMMANDS.map(({ name, purpose, help }) => [code(name), purpose, flagsIn(help).map(code).join(', ')]),
     ),
-  policy: () => table(['field', 'range', 'default', 'what it does'], POLICY_ROWS.map(policyRow)),
-  actions: () => table(['flag', 'variable', 'what it does'], Object.values(ACTIONS).map(actionRow)),
-  commands: () => COMMANDS.map((command) => `\`\`\`text\n${commandHelp(command)}\`\`\``).join('\n\n'),
 };
 
-function row(spec: OptionSpec): string[] {
+/** The flags that a command's help lists. */
+export function flagsIn(help: string): string[] {
+  return help.match(/(?<=^ {2})--[\w-]+/gm) ?? [];
+}
+
+/** Names only the variables that do not follow from the flag. */
+function row({ flag, env, count, type, default: value, description }: OptionSpec): string[] {
+  const usual = `REDIS_LOCK_${flag?.slice(2).replaceAll(/[-.]/g, '_').toUpperCase()}`;
   return [
-    spec.flag === null ? '–' : code(spec.flag),
-    spec.env.map(code).join(', '),
-    spec.flag === null ? '–' : code(spec.flag.slice(2)),
-    COUNTS[spec.count],
-    spec.type.range,
-    spec.default === undefined ? '–' : code(spec.default),
-    spec.description,
+    [flag ?? [], env.filter((name) => name !== usual)].flat().map(code).join(', '),
+    count === 'many' ? `list: ${type.range}` : type.range,
+    value === undefined ? '' : code(value),
+    description,
   ];
 }
 
@@ -36,9 +38,10 @@ function policyRow([name, field]: (typeof POLICY_ROWS)[number]): string[] {
 }
 
 function actionRow(action: (typeof ACTIONS)[keyof typeof ACTIONS]): string[] {
-  return [
-    code(action.type.form === 'none' ? `${action.flag}` : `${action.flag} ${action.type.form.toUpperCase()}`),
-    action.env.map(code).join(', '),
-    action.description,
-  ];
+  return [[actionUsage(action), ...action.env].map(code).join(', '), action.description];
+}
+
+/** An action's flag with its argument, such as `--config FILE`. */
+export function actionUsage({ flag, type }: (typeof ACTIONS)[keyof typeof ACTIONS]): string {
+  return type.form === 'none' ? `${flag}` : `${flag} ${type.form.toUpperCase()}`;
 }

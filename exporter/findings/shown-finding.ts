@@ -30,37 +30,84 @@ import type { FindingKind } from './kinds.js';
 import type { TraceFacts } from './trace-facts.js';
 
 /**
- * A finding (a detected incident, such as a lost lock) as `/api/v1/findings` returns it. `docs/reference/http-api.md`
- * describes the fields.
+ * A finding (a detected incident, such as a lost lock) as `/api/v1/findings` returns it.
  */
 export interface ShownFinding extends ShownKey {
+  /** The finding's id of 12 hex digits, which also appears in the exporter's log. */
   readonly id: string;
+  /** Can change later, while `id` stays. */
   readonly kind: FindingKind;
+  /** How the exporter learned of the incident. */
   readonly source: EventSource | 'report';
+  /**
+   * When the exporter found the incident. For a finding from a loss note, `foundAtMs` is when the client noticed the
+   * loss, plus any time that the note waited in a blocked Redis.
+   */
   readonly foundAtMs: number;
   readonly store: string;
   readonly resource: string;
   readonly lock: string;
   readonly library: string | null;
+  /** The holder that the finding is about. */
   readonly holder: Party;
+  /** The lock's next holder. For the kind `fence_regression`, `other` is the holder with the higher fencing token. */
   readonly other: Party | null;
+  /** For an overlap: up to 8 holders that got the lock meanwhile, earliest first. Otherwise empty. */
   readonly others: readonly Party[];
+  /** Number of holders that `others` leaves out. */
   readonly moreOthers: number;
+  /**
+   * When another holder could first have written. For an overlap or split brain, `suspectFromUs` is the time of the
+   * next known grant. For other kinds of finding, `suspectFromUs` is when the lock ended or was found gone. If our
+   * client found its key missing, it is the last grant or renewal, and after a change of master the grant. It is null
+   * if the work ended before that time.
+   */
   readonly suspectFromUs: number | null;
+  /**
+   * The earliest time at which the holder's work can have ended. For a loss seen in the trace, `suspectUntilUs` is
+   * when the holder's release reached Redis.
+   */
   readonly suspectUntilUs: number | null;
   readonly serverId: string | null;
+  /**
+   * Length of a split brain. For an overlap, the time from the next grant to the end of the holder's work, even if
+   * the other holder left earlier.
+   */
   readonly lengthMs: number | null;
+  /** Whether `lengthMs` is an estimate. */
   readonly approximate: boolean;
+  /** Whether a split brain, an abandoned hold or an inferred loss is proven. */
   readonly certain: boolean | null;
+  /** For a split brain: the largest possible error of `lengthMs`. */
   readonly uncertaintyMs: number | null;
+  /** The probable cause. */
   readonly cause: string | null;
+  /**
+   * For an overlap: the holder's event at which Redis returned a higher fencing token, or `reports` if two clients'
+   * events prove it. For a loss: the holder's late command in the trace, `report` (a posted loss) or `note` (a loss
+   * note).
+   */
   readonly provenBy: string | null;
+  /** The loss, if its client reported it. The fields are those of the event `lost`. */
   readonly loss: LossFacts | null;
-  /** How the work of a lost hold ended. Absent until its client has reported that. */
+  /**
+   * How the lost work ended, once its client has reported that. `endMs` is its end, and `committedMs`, `acceptedMs`
+   * and `rejectedMs` are its last reported writes, all counted from the grant. `hadOtherHolder` and `isServerInDoubt`
+   * are what the reply to its release showed.
+   */
   readonly work?: WorkEnd;
-  /** When the holder of a `loss` had its lock. Absent for a hold that was only given up. */
+  /**
+   * The periods of a `loss`, counted from the grant. Redis last confirmed the lock at `confirmedMs`, the key was gone
+   * by `goneMs`, and the work ended at `endMs`. `commit` judges the last reported commit: `under_lock`, `unconfirmed`
+   * or `without_lock`. `otherHolder` says whether anybody else had the lock: `seen`, `none_seen` or `unknown`. With
+   * `isMasterInDoubt`, Redis may have changed its master. With `grantDelayMs`, all ages in `loss`, `work` and
+   * `damage` count from a request that Redis granted this much later.
+   */
   readonly damage?: Damage;
-  /** For how long Redis did not answer the exporter around the end of the lease, if that may explain the loss. */
+  /**
+   * For how long Redis did not answer the exporter around the end of the lease, or the client before the grant, if
+   * that may explain the loss. An upper bound, because it can include the exporter's reconnect.
+   */
   readonly stallMs?: number | undefined;
   /** Set with the cause `stall` in a Cluster: the address of the master that did not answer. */
   readonly stalledNode?: string;
@@ -68,6 +115,7 @@ export interface ShownFinding extends ShownKey {
   readonly hasRestarted?: true;
   /** Set if a person freed the lock with `release`, and notified this exporter. */
   readonly isFreed?: true;
+  /** The hold of an expiry or a traced loss. */
   readonly hold: ExpiredHold | null;
   /**
    * Set if the holder's process was seen alive after its lock expired. Never false, because nothing in Redis proves
@@ -79,8 +127,8 @@ export interface ShownFinding extends ShownKey {
   /** Set with `holderSeenAlive`: the time, by Redis's clock, until which the holder is known to have been alive. */
   readonly holderAliveUs?: number;
   /**
-   * What Redis's client connections show about whether the holder was alive. Set only if `--watch-connections` checked
-   * this expiry.
+   * What happened to the connections that may be the holder's. The value is `open` (all stayed open), `closed` (one
+   * closed), `silent` (a host has been silent since the expiry) or `unseen`.
    */
   readonly connections?: ConnectionEvidence;
   /** Set if `library` is only guessed from the format of the lock token. */
@@ -96,17 +144,29 @@ export interface ShownFinding extends ShownKey {
   readonly shortenedToMs?: number;
   /** How a failover affected the hold. Absent if none did. */
   readonly failover?: FailoverEffect;
-  /** The holder's activity in MONITOR after its lock was gone. Absent if MONITOR did not look for the holder. */
+  /**
+   * What `MONITOR` showed after the lock was gone. `trace.holder` says whether the holder sent another command:
+   * `came_back` (yes), `awaited` (not yet), `not_seen` (not within the time limit) or `unfollowed` (the trace stopped
+   * early). `trace.by` (`release`, `renew` or `check`) and `trace.backUs` are the kind and time of the holder's first
+   * command after its lock was gone. `trace.releasedUs` is the time of the holder's release, and
+   * `trace.isPlainDelete` means that the release checked no token. `trace.untilUs` is when the exporter stopped
+   * waiting for a command from the holder.
+   */
   readonly trace?: TraceFacts;
-  /** Set if an application has reported this loss to `/v1/losses`. */
+  /** A posted loss, with `atMs`, an estimated `serverUs`, `holdMs`, `leaseMs`, and a digest as `holder`. */
   readonly report?: ReportFacts;
-  /** Set for a proven loss. It has several entries if its sources gave the resource different names. */
+  /**
+   * Each `resource` under which a proven loss pages, with its `kinds` and `atMs` in
+   * `redis_lock_last_event_timestamp_seconds`. It is empty if the lock was freed with `release`.
+   */
   readonly publishedAs?: readonly Publication[];
   /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
+  /** For an abandoned hold that is `certain`: whether another holder has since got the lock. */
   readonly takenOver: boolean | null;
   /** Set for an abandoned hold whose client has reported about it since. */
   readonly hasReportedBack?: true;
+  /** Path of the lock's timeline. */
   readonly timeline: string;
 }
 
@@ -192,8 +252,11 @@ export interface ExpiredHold {
    * hold that it saw.
    */
   readonly isGrantSeen: boolean;
+  /** When the hold began or was first seen. */
   readonly sinceUs: number;
+  /** Time from `sinceUs` until the expiry. */
   readonly heldMs: number;
+  /** The TTL just after the grant or a renewal. */
   readonly leaseMs: number | null;
   readonly renewals: number | null;
 }

@@ -11,12 +11,18 @@ import type { Finding, OverlapOther, Party, SplitBrain } from './finding.js';
  * out.
  */
 export interface TimelineEntry {
+  /** A kind of event or finding, `overlap_end` or `split_brain_end`. */
   readonly kind: LockEvent['kind'] | NotedFinding['kind'] | 'expired';
   /** How the exporter learned of the event. Left out for a finding, and for an operator's `release` command. */
   readonly source?: EventSource | 'report' | undefined;
+  /** The event's outcome, or for a `lost` event its field `by` (how the loss was detected). */
   readonly outcome?: string | undefined;
   /** Probable cause of a finding. */
   readonly cause?: string | undefined;
+  /**
+   * The event's reason. For a finding, `reason` is `by_connection` (the late command had no token), `approximate`,
+   * `proven`, `likely`, `taken_over` or `perhaps_released`.
+   */
   readonly reason?: string | undefined;
   /**
    * Time of Redis's reply, by the clock of the server `serverId`. Order entries only by this time, and only within one
@@ -33,13 +39,14 @@ export interface TimelineEntry {
   /** Redis's clock when the holder's work ended, or when an overlap of two holders ended. */
   readonly settledUs?: number | undefined;
   readonly leaseMs?: number | undefined;
-  /** Wait time of an acquire, time since the grant for later events, or length of an overlap. */
+  /** The wait of an acquire, the length of an overlap or a split brain, or else the time since the grant. */
   readonly spanMs?: number | undefined;
   readonly attempts?: number | undefined;
   readonly loopDelayMs?: number | undefined;
   /** For a loss, the time since the last grant or renewal. */
   readonly leaseAgeMs?: number | undefined;
   readonly producer?: string | undefined;
+  /** The application, or the lock's library if no lock client reported the entry. */
   readonly app?: string | undefined;
   readonly instance?: string | undefined;
   readonly traceId?: string | undefined;

@@ -2,17 +2,25 @@ import type { CallOutcomes } from './counts.js';
 import type { Source } from './events.js';
 import type { ShownKey } from './revealed.js';
 
-/** The figures of one resource over the last 15 minutes. `docs/reference/http-api.md` describes the fields. */
+/** The figures of one resource over the last 15 minutes. */
 export interface ResourceFigures extends CountedFigures {
+  /** The `reason` of `redis_lock_tracing`, if the trace is not running as configured. */
   readonly traceProblem: string | null;
   readonly isLibraryGuessed?: true;
   readonly library: string | null;
+  /**
+   * The answer to "Would a loss page?". `paging.pages` is `yes`, `at_times` or `no`, and `paging.text` explains that
+   * answer. If `paging.isInferred` is true, the web UI shows `yes` as "Usually". If the exporter relies on open
+   * connections, `paging.calmShare` is the share of time in which no connection to Redis closed.
+   */
   readonly paging: Paging;
-  /** The usage patterns of its keys; empty until one is recognised. */
+  /** How the locks are used: a list of `mutex`, `leader`, `expiring` or `marker`. */
   readonly uses: readonly Use[];
+  /** `holdMs`, `leaseMs`, `hasExpired` and `isRunning` of the longest hold. */
   readonly longestHold: LongestHold | null;
+  /** Age of the oldest running hold. */
   readonly oldestHoldMs?: number;
-  /** The resource's keys that contain no id. Absent if there are none. */
+  /** Up to 100 keys without an id, with `lock`, `key`, `use`, `usualHoldMs` and `usedAtMs`. */
   readonly fixedNames?: readonly FixedName[];
 }
 
@@ -52,33 +60,57 @@ export interface Paging {
 export interface CountedFigures {
   readonly store: string;
   readonly resource: string;
+  /** How the exporter monitors the resource now. */
   readonly sources: readonly Source[];
+  /** Whether the locks belong to a lock client that does not report here. */
   readonly reportsElsewhere: boolean;
   /** A lock client uses this resource, but its reports do not arrive at this exporter. */
   readonly isUnheard?: true;
   /** Its healthy holds are not counted now, because the exporter is short of CPU. */
   readonly isUncounted?: true;
+  /** The period that the counts cover. */
   readonly periodMs: number;
+  /** How long the exporter has seen every hold's end without a gap. */
   readonly followedMs: number;
+  /** Calls to acquire a lock. */
   readonly calls: number | null;
-  /** The calls that got no lock, by outcome. Absent if calls are not counted. */
+  /**
+   * The calls that got no lock, split into `failed`, `refused`, `aborted` and `standby`. The failure rate is
+   * `outcomes.failed` divided by `calls`.
+   */
   readonly outcomes?: CallOutcomes;
+  /** Holds that ended, and whose length is known. */
   readonly holds: number | null;
   /** Holds that were seen to finish, also those too short to measure. */
   readonly releases: number | null;
+  /** The part of `releases` that was released within the lease. */
   readonly releasedInTime?: number | null;
+  /** `expired`, plus expiries of lock clients' locks and of keys that seem meant to expire. */
   readonly allExpired?: number | null;
+  /** Time since the last grant. */
   readonly sinceGrantMs?: number;
+  /** The bounds `above` and `atMost` of the bucket of `redis_lock_lease_peak_use_ratio` that contains the P99. */
   readonly leaseUseP99: { readonly above: number; readonly atMost: number | null } | null;
+  /** Extensions of a lease. */
   readonly renewals: number | null;
+  /** Unlocks that returned 0. */
   readonly notOwned: number | null;
   /** The part of `notOwned` that came from bugs of the application, and not after a loss. Absent if 0. */
   readonly unmatched?: number;
+  /** Holds that lost their lock, except those that only reached `maxHoldMs`. */
   readonly lost: number | null;
+  /** The part of `expired` whose holder was still alive. */
   readonly overruns: number | null;
+  /** Expiries seen in Redis. */
   readonly expired: number | null;
+  /** Holds whose end the exporter could not see. */
   readonly unknownEnds: number | null;
+  /** Actions that took effect twice. */
   readonly duplicates: number | null;
+  /**
+   * `[holds, lost, expired]` for every 30,000 ms, the oldest first. A step's `lost` is the larger of the counts
+   * `lost` and `overruns`, and an unknown count is 0.
+   */
   readonly steps: readonly FigureStep[];
 }
 
@@ -99,7 +131,7 @@ export interface HotLock {
   /** Share and number of the attempts that found the lock held. `null` unless a lock client or MONITOR shows them. */
   readonly contendedRatio: number | null;
   readonly refusedAttempts: number | null;
-  /** It was nearly always held, while callers failed or waited. */
+  /** Whether the lock was held at least 80 % of the time while callers waited or were refused. */
   readonly isSaturated: boolean;
   /** The lock belongs to a leader, or is meant to expire, so `busyRatio` says nothing about load. */
   readonly isHeldByDesign: boolean;

@@ -1,9 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parse } from 'yaml';
 import type { Rule, RuleGroup } from '../../alerts/source/rule.js';
+import { actionUsage, flagsIn } from '../../docs/generator/options.js';
+import { COMMANDS } from '../../exporter/cli/commands.js';
+import { ACTIONS, OPTIONS } from '../../exporter/config/options.js';
+import { CATALOGUE } from '../../exporter/metrics/catalogue/catalogue.js';
 
 interface Schema {
+  readonly $ref?: string;
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
   readonly anyOf?: readonly Schema[];
@@ -11,8 +16,8 @@ interface Schema {
 }
 
 /**
- * The public names of a checkout, each as `KIND NAME`. They are read from its generated files, which other tests hold
- * against the code. The client's exports are left to `public-api.test.ts`.
+ * The public names, each as `KIND NAME`. They are read from the code's tables, and from generated files
+ * that other tests hold against the code. The client's exports are left to `public-api.test.ts`.
  */
 export function publicNames(root: string): string[] {
   const read = (path: string) => readFileSync(join(root, path), 'utf8');
@@ -20,9 +25,10 @@ export function publicNames(root: string): string[] {
     read(`dashboards/generated/${file}`),
   );
   const names = [
-    ...optionNames(read('docs/reference/options.md')),
-    ...metricNames(read('docs/reference/metrics.md')),
-    ...apiNames(read('docs/reference/http-api.md')),
+    ...optionNames(),
+    ...metricNames(),
+    ...apiPageNames(read('docs/reference/http-api.md')),
+    ...apiFieldNames(JSON.parse(read('docs/reference/schema/api.json'))),
     ...['alert-rules', 'recording-rules', 'recording-rules-daily'].flatMap((file) =>
       rulesOf(read(`alerts/${file}.yml`)).flatMap(ruleNames),
     ),
@@ -49,54 +55,50 @@ export function promisedNames(root: string): string[] {
   );
 }
 
-/** For each cell of each table row, the words in backticks. */
-function rowsOf(page: string): string[][][] {
-  return (page.match(/^\| `.*/gm) ?? []).map((row) =>
-    row
-      .split(/(?<!\\)\|/)
-      .slice(1)
-      .map((cell) => cell.split('`').filter((_, at) => at % 2 === 1)),
-  );
-}
-
-function optionNames(page: string): string[] {
-  const rows = rowsOf(page.replaceAll(/^\| – /gm, '| `` '));
-  const options = rows
-    .filter(([, variables]) => /^[A-Z_]+$/.test(variables?.[0] ?? ''))
-    .flatMap(([flags = [], variables = [], keys = []]) => [
-      ...flags.filter(Boolean).map((name) => `flag ${name}`),
-      ...variables.map((name) => `variable ${name}`),
-      ...keys.map((name) => `setting ${name}`),
-    ]);
-  const commands = [...page.matchAll(/Usage: redis-lock-exporter ([a-z]+)(.*?)```/gs)].flatMap(
-    ([, name, help = '']) => [
+function optionNames(): string[] {
+  return [
+    ...Object.values(OPTIONS).flatMap(({ flag }) =>
+      flag ? [`flag ${flag}`, `setting ${flag.slice(2)}`] : [],
+    ),
+    ...Object.values(ACTIONS).map((action) => `flag ${actionUsage(action)}`),
+    ...Object.values({ ...OPTIONS, ...ACTIONS }).flatMap(({ env }) => env.map((name) => `variable ${name}`)),
+    ...COMMANDS.flatMap(({ name, help }) => [
       `command ${name}`,
-      ...(help.match(/(?<=^ {2})--[\w-]+/gm) ?? []).map((flag) => `command ${name} ${flag}`),
-    ],
-  );
-  return [...options, ...commands];
+      ...flagsIn(help).map((flag) => `command ${name} ${flag}`),
+    ]),
+  ];
 }
 
-function metricNames(page: string): string[] {
-  return [...page.matchAll(/^\| `(\w+)` \| (counter|gauge|histogram) \|[^|]*\|([^|]*)/gm)].flatMap(
-    ([, name, type, labels = '']) => [
-      `metric ${name} ${type}`,
-      ...(labels.match(/\w+/g) ?? []).map((label) => `label ${name} ${label}`),
-    ],
-  );
+function metricNames(): string[] {
+  return CATALOGUE.flatMap(({ name, type, labels }) => [
+    `metric ${name} ${type}`,
+    ...labels.map((label) => `label ${name} ${label}`),
+  ]);
 }
 
-function apiNames(page: string): string[] {
+/** The routes, and the first column of the page's tables: common fields, kinds, causes, proofs and errors. */
+function apiPageNames(page: string): string[] {
   const routes = (page.match(/(\/api)?\/v1\/[a-z]+/g) ?? []).map((path) => `route ${path}`);
-  const fields = page
+  const words = page
     .split(/^## /m)
     .slice(1)
     .flatMap((section) =>
-      rowsOf(section).flatMap(([names = []]) =>
-        names.map((name) => `field ${section.split('\n', 1)} ${name}`),
-      ),
+      (section.match(/^\| `[^|]+/gm) ?? [])
+        .flatMap((cell) => cell.match(/\w+/g) ?? [])
+        .map((name) => `field ${section.split('\n', 1)} ${name}`),
     );
-  return [...routes, ...fields];
+  return [...routes, ...words];
+}
+
+/** The fields of each route's response, at any depth. */
+function apiFieldNames({ $defs }: { $defs: Record<string, Schema> }): string[] {
+  const namesIn = ({ $ref = '', properties = {}, items, anyOf = [] }: Schema): string[] => [
+    ...Object.keys(properties),
+    ...[$defs[basename($ref)] ?? [], Object.values(properties), items ?? [], anyOf].flat().flatMap(namesIn),
+  ];
+  return Object.entries($defs)
+    .filter(([route]) => route === route.toLowerCase())
+    .flatMap(([route, schema]) => namesIn(schema).map((name) => `field ${route} ${name}`));
 }
 
 function rulesOf(file: string): Rule[] {

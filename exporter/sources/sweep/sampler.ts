@@ -37,6 +37,7 @@ export interface SamplerOptions {
 export interface LastSample extends SweepCounts, SampleGaps {
   readonly takenAtMs: number;
   readonly durationMs: number;
+  /** Whether the sample missed keys. */
   readonly truncated: boolean;
   /** Number of known lock keys. If a full SCAN takes several samples, this includes the keys from the earlier ones. */
   readonly known: number;
@@ -51,7 +52,9 @@ export interface SamplerState {
   readonly failedNodes?: readonly string[] | undefined;
   /** The last good sample, also while later ones fail. */
   readonly last: LastSample | undefined;
+  /** Number of skipped samples. */
   readonly skippedTicks: number;
+  /** Number of failed samples. */
   readonly failedLooks: number;
 }
 

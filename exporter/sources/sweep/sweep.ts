@@ -39,10 +39,13 @@ export interface SweepCounts {
   readonly keys: number;
   /** Keys whose type or content shows that they are not locks. */
   readonly ignored: number;
+  /** Keys that were gone when they were read. */
   readonly vanished: number;
+  /** Keys that were on another node. */
   readonly moved: number;
   /** Keys that the Redis user lacks the ACL permission to read. */
   readonly unreadable: number;
+  /** Number of scan steps. */
   readonly steps: number;
   /** Server time that the sweep cost, in µs. */
   readonly costUs: number;

@@ -36,7 +36,7 @@ export type ShownHotLock = HotAnswer['locks'][number];
 
 /**
  * Builds the JSON API's responses about one store (a monitored Redis database), with its current settings. A finding is
- * a detected incident, such as a lost lock. `docs/reference/http-api.md` describes the fields.
+ * a detected incident, such as a lost lock.
  */
 export function createAnswers(
   of: Store,
@@ -92,11 +92,30 @@ export function createAnswers(
       const spentBudgets = state.noteBudgets.spent(clock.monoMs());
       return reveal({
         store,
+        /** When the exporter started. */
         sinceAtMs,
+        /** Number of findings since the exporter's start, including evicted ones. */
         total: findings.total,
-        ...(evicted.length > 0 && { evicted }),
-        ...(spentBudgets.length > 0 && { spentBudgets }),
+        ...(evicted.length > 0 && {
+          /**
+           * Present if the list is cut. Each entry counts the evicted findings of one resource: its names in
+           * `resources`, their `count`, how many were known to be `withOtherHolder` when they were evicted, and
+           * `lastFoundAtMs`.
+           */
+          evicted,
+        }),
+        ...(spentBudgets.length > 0 && {
+          /**
+           * The resources that have used up their budget of loss notes within a day, so that losses may be missing.
+           */
+          spentBudgets,
+        }),
+        /**
+         * Whether findings are saved to disk: `ok`, `off` without `--state-dir`, or a `reason` of
+         * `redis_lock_state_file_up`.
+         */
         saving,
+        /** Newest first. */
         findings: findings.shown().map(linked),
       });
     },
@@ -168,10 +187,17 @@ export function createAnswers(
       return reveal({
         store,
         ...report,
-        ...(state.settings.sampleMode === 'held' && { isPartial: true as const }),
+        ...(state.settings.sampleMode === 'held' && {
+          /** True for a sidecar or shard, which sees only some attempts. */
+          isPartial: true as const,
+        }),
+        /** End of the one-minute window. */
         endedAtMs: endedMonoMs === undefined ? null : wallOf(endedMonoMs),
+        /** False until the exporter's first one-minute window is over. */
         windowComplete: endedMonoMs !== undefined,
+        /** End of the next window. */
         nextAtMs: wallOf(nextMonoMs),
+        /** Busiest first. */
         locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),
       });
     },

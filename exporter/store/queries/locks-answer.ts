@@ -33,7 +33,7 @@ interface LocksOptions {
   readonly clientsOf: (lock: string) => readonly ClientHold[];
 }
 
-/** The response of `/api/v1/locks`. `docs/reference/http-api.md` describes its fields. */
+/** The response of `/api/v1/locks`. */
 export type LocksAnswer = Omit<ReturnType<typeof answerLocks>, 'store'> & {
   /** Name of the monitored database. `null` if the response covers several; each lock then names its own. */
   readonly store: string | null;
@@ -57,14 +57,21 @@ export function answerLocks(
   const troubles = groupBy(sampled ? troublesOf(locks, sampled) : [], ({ key }) => key.name);
   return {
     store,
+    /** The sampler's `status`, or `off` if sampling is turned off. */
     sample: state?.status ?? 'off',
+    /** The sampler's `reason`. */
     reason: state?.reason ?? null,
+    /** When the last sample was taken. */
     takenAtMs: good?.takenAtMs ?? null,
+    /** Whether the last sample missed keys. */
     truncated: good?.truncated ?? false,
+    /** Number of locks that match the query, including those beyond `limit`. */
     matching,
+    /** The list of held locks, which is empty without a successful sample of Redis. */
     locks: locks.map((lock) => ({
       store,
       ...showLock(lock, options),
+      /** The kinds of the lock's problems. */
       troubles: troubles.get(lock.key.toString('latin1'))?.map(({ kind }) => kind) ?? [],
     })),
   };
@@ -88,20 +95,37 @@ function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) 
   return {
     lock,
     resource,
+    /** Type of the key in Redis. */
     type,
+    /** Remaining TTL, extrapolated from the sample. `leftMs` is null for a lock without an expiry. */
     leftMs,
+    /** Whether the lock's lease has ended since the last sample of Redis. */
     expired: leftMs === 0,
-    ...(read && view?.holdStateOf(read) === 'unsure' && { mayBeReleased: true as const }),
+    ...(read &&
+      view?.holdStateOf(read) === 'unsure' && {
+        /** Set if the holder uses `holdAtLeastMs`, and the exporter cannot see whether it has released the lock. */
+        mayBeReleased: true as const,
+      }),
     owner,
+    /** `app`, `instance` and `fence` of the holder, if its client reports to this exporter. */
     holder: holder ? { app: holder.app, instance: holder.instance, fence: holder.fence } : null,
+    /**
+     * `app`, `instance`, `fence` and `owner` of each reported hold. `silentInMs` is the time until a hold's client
+     * counts as dead.
+     */
     clients: options.clientsOf(lock),
     library: facts.library ?? null,
+    /** Without `--reveal-keys`, the details are digests, which differ between runs. */
     ownerInfo: ownerInfo ? showOwner(ownerInfo, options) : null,
     address: address ?? null,
+    /** Number of holders, at most 64. */
     holders: facts.holders === 0 ? null : facts.holders,
+    /** Whether the key is too large to read. */
     tooLarge: facts.isTooLarge,
     ...seen,
+    /** A lower bound of the number of waiting callers. */
     waiters,
+    /** The ten callers in the trace that have waited longest, with `owner`, `ownerInfo`, `address` and `waitedMs`. */
     waiting: waiting.map((one) => ({
       ...one,
       ownerInfo: one.ownerInfo && showOwner(one.ownerInfo, options),

@@ -44,7 +44,12 @@ function statusOf({ state }: Store, producers: ReadonlyMap<string, number>) {
   return {
     store: settings.store,
     sampler: { mode: sampledBy(settings), ...sampling?.sampler.state() },
+    /** Whether the exporter sees every change of every selected lock. */
     watchesAll: sampling?.watch?.isComplete ?? false,
+    /**
+     * `setting` is the value of `--trace`; `mode` and `reason` are the labels of `redis_lock_tracing`. The optional
+     * `cost` estimates the load of `MONITOR` on the busiest master, as a `share` of a core and in `bytesPerS`.
+     */
     trace: { setting: settings.trace, ...trace, ...(cost && { cost }) },
     producers: producers.get(settings.store) ?? 0,
     ledger: ledger.size(),

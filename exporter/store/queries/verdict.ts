@@ -21,19 +21,29 @@ import { byUrgency, type Trouble } from '../troubles/troubles.js';
 import type { DiscoveryView } from './discovery-view.js';
 import type { StoreStatus } from './status.js';
 
-/** The response of `/api/v1/verdict`. `docs/reference/http-api.md` describes the fields. */
+/** The response of `/api/v1/verdict`. */
 export interface Verdict {
+  /**
+   * The worst answer among the resources: `unsafe`, `unknown`, `trouble`, `safe` ("No loss seen") or `unjudged`
+   * (locks that are meant to expire).
+   */
   readonly answer: Answer;
-  /** Wall time at which the period covered by the verdict begins. */
+  /** Start of the period that the answer covers, at most 15 minutes ago. */
   readonly sinceAtMs: number;
   /** The most severe first. */
   readonly reasons: readonly Reason[];
+  /** Problems other than losses, the most urgent first. */
   readonly troubles: readonly Trouble[];
+  /**
+   * Risks that may be intended. Each warning has `store`, `statement` and `advice`, and may have `resource` and
+   * `held`.
+   */
   readonly warnings: readonly Warning[];
   /** For each store whose Redis could not be read in the last 15 minutes, when and for how long. Absent if none. */
   readonly outages?: readonly Warning[];
   /** Kinds of failure that the exporter could not have detected for the `safe` resources. */
   readonly blindSpots: readonly Warning[];
+  /** The `store`, `resource` and `answer` of each resource. */
   readonly resources: readonly {
     readonly store: string;
     readonly resource: string;
@@ -43,18 +53,24 @@ export interface Verdict {
 
 /** Why the answer for a Redis database, or for one resource in it, is not `safe`. */
 export interface Reason {
+  /** The verdict that this reason leads to: `unsafe`, `unknown` or `trouble`. */
   readonly answer: Exclude<Answer, 'safe' | 'unjudged'>;
   /** The label `reason` of `redis_lock_verdict`. */
   readonly code: ReasonCode;
   /** A clause, not a full sentence. Reasons with the same statement are shown together. */
   readonly statement: string;
+  /** The next step. Its wording, and that of `statement`, may change. */
   readonly advice: string;
   readonly store: string;
   /** Absent if the reason concerns the whole store, or another database. */
   readonly resource?: string;
   /** Set if the reason concerns another database of the same server, and so none of the store's resources. */
   readonly database?: number;
-  /** The latest finding with this reason, and in `count` the number of such findings. */
+  /**
+   * `id`, `kind` and `foundAtMs` of the latest finding with this reason, and the `count` of such findings.
+   * `withOtherHolder` counts those with a second holder. `endedId` is an earlier one to read first, which `advice` is
+   * then about: one with a second holder, or else one with the same cause that knows how its work ended.
+   */
   readonly finding?: Pick<ShownFinding, 'id' | 'kind' | 'foundAtMs'> & {
     readonly count: number;
     /** An earlier finding with a second holder, or that knows how its work ended. The advice is then about that one. */

@@ -12,7 +12,7 @@ const SUBSCRIBING_MS = 2000;
 /** A caller that waits for a lock, as seen in MONITOR. */
 export type Waiter = Pick<TracedWaiter, 'owner' | 'ownerInfo' | 'address' | 'waitedMs'>;
 
-/** A lock's holder and waiters, from its keys and from MONITOR. `docs/reference/http-api.md` describes the fields. */
+/** A lock's holder and waiters, from its keys and from MONITOR. */
 export interface LockParties {
   readonly ownerInfo: OwnerInfo | undefined;
   readonly address: string | undefined;

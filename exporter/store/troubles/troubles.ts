@@ -18,19 +18,23 @@ import { usualHoldMs } from './hold-limits.js';
 import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
 import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';
 
-/** A problem that needs attention but is not a lost lock. `docs/reference/http-api.md` describes the fields. */
+/** A problem that needs attention but is not a lost lock. */
 export interface Trouble {
   readonly kind: TroubleKind;
   readonly store: string;
   /** Empty if the problem concerns the whole store (the monitored Redis database). */
   readonly resource: string;
+  /** What happened. */
   readonly statement: string;
+  /** The next step. */
   readonly advice: string;
   /** The shipped alert rules treat this problem as critical. */
   readonly critical: boolean;
   /**
-   * The longest-held lock with this problem, and the number of such locks; `null` if the problem is not about a held
-   * lock.
+   * The longest-held lock with this problem. `held` has `lock`, `key`, `owner`, `ownerInfo`, `address`, `heldMs`,
+   * `leftMs`, `waiters` and `waiting` of a held lock, and `usualHoldMs`. `held.locks` counts the locks with this
+   * problem. `held.refused` has the number of `calls` that did not get the lock, with or without waiting, and the
+   * last caller's `address`.
    */
   readonly held:
     | (TroubledLock & { readonly locks: number; readonly usualHoldMs?: number | undefined })
@@ -53,6 +57,7 @@ export interface Trouble {
    */
   readonly hot?: ShownKey &
     Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & { readonly locks: number };
+  /** If `kind` is `refusing`: why Redis refuses locks, as the label `reason` of `redis_lock_refusing_seconds`. */
   readonly cause?: RefusalCause;
 }
 

@@ -22,7 +22,7 @@ const KEY = 'lock:session:k3v9q0m1c7e2t5r8b4n6d0s1ha';
 const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:'), 0xff]);
 const HOLDER = '285475da-9152-4c83-822a-67ee2f116a79:52';
 
-/** What docs/reference/http-api.md says of the answers, against answers of an exporter with real locks. */
+/** What docs/reference/schema/api.json says of the answers, against answers of an exporter with real locks. */
 describe('the JSON API and its reference documentation', () => {
   let redis: RedisServer;
   let exporter: ExporterProcess;
@@ -75,7 +75,7 @@ describe('the JSON API and its reference documentation', () => {
       isFreed: _freed,
       stalledNode: _node,
       ...others
-    } = documentedFields('A finding');
+    } = documentedFields('Finding');
     const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
     const {
       renewalError: _error,
@@ -86,11 +86,11 @@ describe('the JSON API and its reference documentation', () => {
       isServerInDoubt: _doubt,
       isAfterMaxHold: _afterMaxHold,
       ...lossFields
-    } = documentedFields('A loss');
+    } = documentedFields('Loss');
     expectFields([...shown, ...overruns, traced], fields);
     expectFields(
       [...shown, traced].flatMap(({ holder, other }) => [holder, other ?? {}] as Json[]),
-      documentedFields('A party'),
+      documentedFields('Party'),
     );
     expectFields(
       shown.flatMap(({ loss }) => (loss === null ? [] : [loss as Json])),
@@ -98,7 +98,7 @@ describe('the JSON API and its reference documentation', () => {
     );
     expectFields(
       shown.flatMap(({ hold }) => (hold === null ? [] : [hold as Json])),
-      documentedFields('A hold'),
+      documentedFields('Hold'),
     );
   });
 
@@ -109,7 +109,7 @@ describe('the JSON API and its reference documentation', () => {
       [...timelines, { entries: (await tracedLoss('entries')).entries }].flatMap(
         ({ entries }) => entries as Json[],
       ),
-      documentedFields('An entry'),
+      documentedFields('Entry'),
     );
   });
 
@@ -125,7 +125,7 @@ describe('the JSON API and its reference documentation', () => {
     const { omitsShortHolds: _, ...fields } = documentedFields('locks');
     expectFields([whole], fields);
     // And that one needs `holdAtLeastMs`.
-    const { mayBeReleased: __, ...ofLock } = documentedFields('A held lock');
+    const { mayBeReleased: __, ...ofLock } = documentedFields('HeldLock');
     expectFields(whole.locks as Json[], ofLock);
   });
 
@@ -146,7 +146,7 @@ describe('the JSON API and its reference documentation', () => {
       store.clientEvents.applyEvents([grant], BATCH);
     }
     await clock.advance(60_000);
-    expectFields(answers.hot(2).locks as unknown as Json[], documentedFields('A hot lock'));
+    expectFields(answers.hot(2).locks as unknown as Json[], documentedFields('HotLock'));
   });
 
   it('/api/v1/verdict returns exactly the documented fields', async () => {
@@ -160,7 +160,7 @@ describe('the JSON API and its reference documentation', () => {
     expectFields([verdict], withoutOutage);
     expectFields(
       [...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)],
-      documentedFields('A reason'),
+      documentedFields('Reason'),
     );
     const {
       cycle: _cycle,
@@ -169,7 +169,7 @@ describe('the JSON API and its reference documentation', () => {
       cause: _cause,
       others: _others,
       ...ofEveryKind
-    } = documentedFields('A trouble');
+    } = documentedFields('Trouble');
     expectFields(verdict.troubles as Json[], ofEveryKind);
     expect(verdict).toMatchObject({
       answer: 'unsafe',
@@ -181,11 +181,11 @@ describe('the JSON API and its reference documentation', () => {
     const status = await get('status');
     expectFields([status], documentedFields('status'));
     expectFields([status.ingest as Json], documentedFields('Ingest'));
-    expectFields([status.ledger as Json], documentedFields('The ledger'));
+    expectFields([status.ledger as Json], documentedFields('Ledger'));
     expectFields([status.listeners as Json], documentedFields('Listeners'));
     const sampler = status.sampler as Json;
-    expectFields([sampler.last as Json], documentedFields('A sample'));
-    expectFields([sampler, await samplerWithoutRedis()], documentedFields('The sampler'));
+    expectFields([sampler.last as Json], documentedFields('Sample'));
+    expectFields([sampler, await samplerWithoutRedis()], documentedFields('Sampler'));
   });
 
   it('the helper that compares fields fails on a missing or an undocumented field', () => {
