@@ -437,7 +437,7 @@ export const SAMPLING_OPTIONS = {
     description:
       'Maximum number of lock keys tracked at a time, divided among a cluster’s masters. With more keys, ' +
       'each scan shows a different subset, and redis_lock_sample_incomplete{reason="max_keys"} is 1. For ' +
-      'memory use, see docs/deploy.md#sizing.',
+      'memory use, see docs/tested.md#sizing.',
   }),
 };
 

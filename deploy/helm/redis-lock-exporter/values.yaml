@@ -230,7 +230,7 @@ sidecar:
   # The container that takes the locks. It posts to unix:/run/redis-lock/locks.sock.
   container: app
   # The application stops first, and then the sidecar. Add the application's shutdown time and the sidecar's, which is
-  # explained at shutdownGraceSeconds above and in docs/reference/running.md#shutdown.
+  # explained at shutdownGraceSeconds above and in docs/deploy.md#shutdown.
   # 0: the pod keeps its own. The 30 of Kubernetes can be too short for the last scrape.
   terminationGracePeriodSeconds: 0
   # Replaces the list of the pod, so add the application's own groups. Group 2000 may use the socket, and is always

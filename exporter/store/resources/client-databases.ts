@@ -59,7 +59,7 @@ export class ClientDatabases {
     const change =
       redisUrl.address.kind === 'cluster'
         ? 'The exporter reads only database 0 of a Cluster, so keep the locks there.'
-        : `If all clients of this store use database ${db}, end its Redis address with /${db} in every exporter. Otherwise give each database its own store; see docs/reference/layouts.md#a-client-in-another-database`;
+        : `If all clients of this store use database ${db}, end its Redis address with /${db} in every exporter. Otherwise give each database its own store; see docs/deploy.md#databases`;
     return {
       statement: `a lock client uses database ${db}, but this store is database ${redisUrl.db}`,
       advice: `A loss may not page if its pod dies, or may page twice. ${change}`,
