@@ -209,7 +209,7 @@ describe('acquire events for 200,000 different keys', () => {
     expect([await acquired(), await hot()]).toEqual([BATCHES * 1000 + 2, 2]);
     const other = { resource: '__other__', mode: 'try' };
     expect(await exporter.value('redis_lock_acquire_total', other)).toBe(BATCHES * 1000 - 199);
-    // The budget of docs/deploy.md: about 130 series for each of 201 resources, and those of the exporter itself.
+    // The budget of docs/tested.md: about 130 series for each of 201 resources, and those of the exporter itself.
     const series = (await exporter.metrics()).split('\n').filter((line) => /^[a-z]/.test(line));
     expect(series.length).toBeLessThan(26_900);
   });
