@@ -21,7 +21,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       # The application ends first, then the sidecar waits for its last scrape. Both share this time
-      # (docs/reference/running.md#shutdown).
+      # (docs/deploy.md#shutdown).
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true

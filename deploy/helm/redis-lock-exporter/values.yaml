@@ -133,7 +133,7 @@ shutdownGraceSeconds: 5
 finalScrapeWaitSeconds: null
 
 # The requests fit 1,000 locks a second beside sidecars, or 100 with the trace. The limit fits 1,000 a second with the
-# trace, or 100,000 held locks (docs/deploy.md#sizing). A CPU limit below the request lowers the request too.
+# trace, or 100,000 held locks (docs/tested.md#sizing). A CPU limit below the request lowers the request too.
 resources:
   requests:
     cpu: 250m
@@ -236,7 +236,7 @@ sidecar:
   # Replaces the list of the pod, so add the application's own groups. Group 2000 may use the socket, and is always
   # added. []: the pod keeps its list, which works if it has an fsGroup.
   supplementalGroups: [2000]
-  # The requests fit a pod that takes about 300 locks a second (docs/deploy.md#sizing).
+  # The requests fit a pod that takes about 300 locks a second (docs/tested.md#sizing).
   resources:
     requests:
       cpu: 50m

@@ -66,7 +66,7 @@ const RULES: readonly Rule[] = [
   { path: 'exporter/cli/bin.ts', ours: ['exporter/heap.ts', 'exporter/program.ts'] },
   {
     path: 'exporter/cli/rules.ts',
-    ours: ['alerts/source/', 'exporter/config/', 'exporter/cli/', 'exporter/model/'],
+    ours: ['alerts/source/', 'exporter/config/', 'exporter/cli/', 'exporter/model/', 'exporter/text/'],
   },
   { path: 'exporter/cli/dashboards.ts', ours: ['dashboards/source/', 'exporter/cli/'] },
   ...LAYER_RULES,
