@@ -213,8 +213,10 @@ async function playAndRead(layout: Layout) {
   }).finally(own.stop);
   const { url, stop } = await startHistory();
   try {
-    await record(url, [...series, ...own.series()], END_S);
-    const fired = await defaultAlerts(url, START_MS / SECOND, END_S);
+    let fired: Awaited<ReturnType<typeof defaultAlerts>> = [];
+    await record(url, [...series, ...own.series()], END_S, async () => {
+      fired = await defaultAlerts(url, START_MS / SECOND, END_S);
+    });
     const views: Record<string, View> = {
       ...(await readQueries(url)),
       'the web UI': readWeb(webTable(page)),

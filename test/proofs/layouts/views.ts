@@ -2,6 +2,8 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { Counter, Histogram, Registry } from 'prom-client';
+import { DEFAULT_OPTIONS, type RecordingRule } from '../../../alerts/source/rule.js';
+import { verdictRules } from '../../../alerts/source/verdict-rule.js';
 import { DIAGNOSTICS_CHANNEL } from '../../../client/index.js';
 import { fetchAnswer } from '../../../exporter/cli/ask.js';
 import { overviewPage } from '../../../exporter/web/overview.js';
@@ -67,13 +69,31 @@ export function startOwnMetrics() {
   };
 }
 
-/** Writes the series, and what the shipped recording rules make of them until `endS`. */
-export async function record(url: string, series: readonly WrittenSeries[], endS: number): Promise<void> {
-  await writeHistory(url, series);
-  for (const rule of recordingsOf('recording-rules.yml')) {
+const STATUS_RULES = verdictRules(DEFAULT_OPTIONS.job);
+
+async function replay(url: string, rules: readonly RecordingRule[], endS: number): Promise<void> {
+  for (const rule of rules) {
     const step = /^sidecars:|hot_recorded/.test(rule.record) ? 600 : 30;
     await writeHistory(url, await replayRule(url, rule, { start: START_MS / SECOND + 70, end: endS, step }));
   }
+}
+
+/**
+ * Writes the series, and what the shipped recording rules make of them until `endS`.
+ * @param beforeStatus records what else the status reads
+ */
+export async function record(
+  url: string,
+  series: readonly WrittenSeries[],
+  endS: number,
+  beforeStatus = async () => {},
+): Promise<void> {
+  await writeHistory(url, series);
+  const rules = recordingsOf('recording-rules.yml');
+  const status = rules.findIndex((rule) => rule.record === STATUS_RULES[0]?.record);
+  await replay(url, rules.slice(0, status), endS);
+  await beforeStatus();
+  await replay(url, rules.slice(status), endS);
 }
 
 /** The values of a query by resource. */
