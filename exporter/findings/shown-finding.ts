@@ -127,7 +127,7 @@ export interface ShownFinding extends ShownKey {
   /** Set with `holderSeenAlive`: the time, by Redis's clock, until which the holder is known to have been alive. */
   readonly holderAliveUs?: number;
   /**
-   * What happened to the connections that may be the holder's. The value is `open` (all stayed open), `closed` (one
+   * State of the connections that may be the holder's. The value is `open` (all stayed open), `closed` (one
    * closed), `silent` (a host has been silent since the expiry) or `unseen`.
    */
   readonly connections?: ConnectionEvidence;
@@ -145,7 +145,7 @@ export interface ShownFinding extends ShownKey {
   /** How a failover affected the hold. Absent if none did. */
   readonly failover?: FailoverEffect;
   /**
-   * What `MONITOR` showed after the lock was gone. `trace.holder` says whether the holder sent another command:
+   * Evidence from `MONITOR` after the lock was gone. `trace.holder` says whether the holder sent another command:
    * `came_back` (yes), `awaited` (not yet), `not_seen` (not within the time limit) or `unfollowed` (the trace stopped
    * early). `trace.by` (`release`, `renew` or `check`) and `trace.backUs` are the kind and time of the holder's first
    * command after its lock was gone. `trace.releasedUs` is the time of the holder's release, and

@@ -24,7 +24,7 @@ export interface Trouble {
   readonly store: string;
   /** Empty if the problem concerns the whole store (the monitored Redis database). */
   readonly resource: string;
-  /** What happened. */
+  /** Description of the problem. */
   readonly statement: string;
   /** The next step. */
   readonly advice: string;

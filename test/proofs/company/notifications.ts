@@ -1,4 +1,4 @@
-// What Alertmanager receives, and what it sends.
+// The alerts that Alertmanager receives, and the messages that it sends.
 import { MINUTE, SECOND, START_MS } from '../../simulation/clock.js';
 import type { AlertState, Labels, Message } from '../../support/alertmanager-model.js';
 import { timesOf } from '../../support/history.js';

@@ -22,7 +22,7 @@ const KEY = 'lock:session:k3v9q0m1c7e2t5r8b4n6d0s1ha';
 const BINARY_KEY = Buffer.from([...Buffer.from('lock:session:'), 0xff]);
 const HOLDER = '285475da-9152-4c83-822a-67ee2f116a79:52';
 
-/** What docs/reference/schema/api.json says of the answers, against answers of an exporter with real locks. */
+/** Compares the fields in docs/reference/schema/api.json with the answers of an exporter with real locks. */
 describe('the JSON API and its reference documentation', () => {
   let redis: RedisServer;
   let exporter: ExporterProcess;
