@@ -10,7 +10,7 @@ import { BLOCKED, OTHER_TEAM, SLOW, USES } from './traffic.js';
 import { FOREIGN, shownBy, TREES, type Tree } from './trees.js';
 
 /** In the background of CI this may get no CPU for minutes. */
-const RUN_LIMIT_MS = 1_800_000;
+const RUN_LIMIT_MS = 3_600_000;
 /**
  * How long after the last failed call its alert may still arrive. A ticket needs one scrape, one evaluation and its
  * `group_wait`. A page gets no such time, because the page about Redis comes first, and must mute it.

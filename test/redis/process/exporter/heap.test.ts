@@ -14,7 +14,8 @@ function growthAfter(goals: string[], NODE_OPTIONS = '') {
     const [before, kept] = [size(), []];
     for (let n = 0; n < 2e6; n += 1) kept[n % 1e5] = { n, list: [n] };
     console.log(size() / before);`;
-  const args = ['--input-type=module', '--eval', program];
+  // With threads, the size would also depend on when they get the CPU.
+  const args = ['--single-threaded-gc', '--input-type=module', '--eval', program];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env: { NODE_OPTIONS } });
   // V8 only prints a message for a flag that it does not know.
   expect(stderr).toBe('');
