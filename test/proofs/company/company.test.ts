@@ -42,7 +42,7 @@ const msOf = (atS: number) => atS * SECOND - START_MS;
 const notified = (resource?: string) =>
   notificationsOf(day.messages, resource).map(({ atMs, alerts }) => `${timeText(atMs)} ${alerts}`);
 
-/** The evaluations at which a ticket about the resource is open, muted or not, in Unix seconds. */
+/** The evaluations at which a ticket about the resource is open, in Unix seconds. */
 function openAt(resource: string): number[] {
   const tickets = day.alerts.filter(({ labels }) => labels.resource === resource && labels.page !== 'true');
   return timesOf(STEPS).filter((atS) => tickets.some(({ firing }) => firing.has(atS)));

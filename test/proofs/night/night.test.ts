@@ -13,7 +13,7 @@ import { FOREIGN, shownBy, TREES, type Tree } from './trees.js';
 const RUN_LIMIT_MS = 3_600_000;
 /**
  * How long after the last failed call its alert may still arrive. A ticket needs one scrape, one evaluation and its
- * `group_wait`. A page gets no such time, because the page about Redis comes first, and must mute it.
+ * `group_wait`. A page gets no such time, because the page about Redis comes first, and explains it.
  */
 const TRANSIT_MS = { page: 0, ticket: (15 + 30 + 35) * SECOND };
 const { NIGHT_SEED = 'night', NIGHT_ONLY = '' } = process.env;

@@ -2,7 +2,10 @@ import { type Lint, withAlert } from './lint.js';
 
 const LOSS = /^RedisLock(Lost|Overrun|Overlap|Failover)$/;
 
-/** Who is told what: labels and annotations that every alert has, values only in annotations, a template in `summary` only for a loss. */
+/**
+ * Checks the labels and annotations that every alert must have. Values stand only in annotations, and only the `summary`
+ * of a loss may be a template.
+ */
 export const texts: Lint = {
   name: 'texts',
   check: ({ alerts }) =>
