@@ -15,7 +15,7 @@ const RUN_LIMIT_MS = 3_600_000;
  * How long after the last failed call its alert may still arrive. A ticket needs one scrape, one evaluation and its
  * `group_wait`. A page gets no such time, because the page about Redis comes first, and explains it.
  */
-const TRANSIT_MS = { page: 0, ticket: (15 + 30 + 35) * SECOND };
+const TRANSIT_MS = { page: 0, ticket: (15 + 30 + 30) * SECOND };
 const { NIGHT_SEED = 'night', NIGHT_ONLY = '' } = process.env;
 const PLANS = drawNights(new Chance(NIGHT_SEED)).filter(({ title }) => title.includes(NIGHT_ONLY));
 
@@ -94,6 +94,11 @@ describe.each(PLANS.map((plan) => [plan.title, plan] as const))('%s', (_, plan) 
         ).toEqual([]);
     },
   );
+
+  it('pages for no loss that did not happen', () => {
+    const real = new Set([...night().truth.lost, ...night().truth.crashedUnder]);
+    expect(announced((alert) => isLoss(alert) && !real.has(alert.resource ?? '')).map(textOf)).toEqual([]);
+  });
 
   it('has every loss among the alerts of a page of chat, whose default templates may not show it', () => {
     expect(missingLosses(night(), sentBy('chat', night()).filter(isPage), ({ alerts }) => alerts)).toEqual(

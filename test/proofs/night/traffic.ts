@@ -94,6 +94,8 @@ export const SETTINGS = JSON.stringify({
 export interface Truth {
   /** Resources in which a call ended with a lost lock, or work ended while the master in use no longer had its key. */
   readonly lost: Set<string>;
+  /** Resources in which Redis crashed under running work, and was still down at its end. A page for that is optional. */
+  readonly crashedUnder: Set<string>;
   /** Resources in which two holders worked under one key at the same time. */
   readonly overlapped: Set<string>;
   /** Resources in which a fixed lease ran out while its work waited for Redis. */
@@ -106,6 +108,7 @@ export interface Truth {
 export class Traffic {
   readonly truth: Truth = {
     lost: new Set(),
+    crashedUnder: new Set(),
     overlapped: new Set(),
     waitedForRedis: new Set(),
     lastFailureMs: new Map(),
@@ -214,5 +217,6 @@ export class Traffic {
     await work();
     this.#working.splice(this.#working.indexOf(key), 1);
     if (token === undefined || holder() !== token) this.truth.lost.add(resource);
+    if (this.#masterInUse().state === 'down') this.truth.crashedUnder.add(resource);
   }
 }
