@@ -18,7 +18,7 @@ import { endWithThisProcess, findProgram, INSTALL_ATTEMPTS } from './setup.mjs';
  * @property {string[][]} commands install it into the empty folder
  * @property {string[]} [versionArgs] make it print its version. Default `--version`
  * @property {boolean} [hidesVersion] it prints no version number, so the installed one is trusted
- * @property {boolean} [acceptsOwn] the user's own copy serves too, whatever its version
+ * @property {string} [own] the path of the user's own copy, which serves instead
  */
 
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'redis-lock-exporter');
@@ -40,7 +40,7 @@ export const TOOLS = {
     ...conda('actionlint', '1.7.12', 'actionlint'),
     title: 'actionlint',
     variable: 'ACTIONLINT_BIN',
-    acceptsOwn: true,
+    own: findProgram('actionlint'),
   },
   'docker-compose': {
     ...conda('docker-compose', '5.5.1'),
@@ -54,16 +54,17 @@ export const TOOLS = {
     title: 'Helm',
     variable: 'HELM_BIN',
     versionArgs: ['version'],
-    acceptsOwn: true,
+    own: findProgram('helm'),
   },
   'kube-apiserver': {
     ...conda('kubernetes-server', '1.34.3', 'kube-apiserver', ['kubernetes-client=1.34.3', 'etcd=3.4.16']),
     title: 'Kubernetes',
     variable: 'KUBE_APISERVER_BIN',
   },
-  'node-22': { ...conda('nodejs', '22', 'node'), title: 'Node.js', variable: 'NODE_22_BIN' },
-  'node-24': { ...conda('nodejs', '24', 'node'), title: 'Node.js', variable: 'NODE_24_BIN' },
-  'node-26': { ...conda('nodejs', '26', 'node'), title: 'Node.js', variable: 'NODE_26_BIN' },
+  'node-20': nodejs('20'),
+  'node-22': nodejs('22'),
+  'node-24': nodejs('24'),
+  'node-26': nodejs('26'),
   'redis-8': { ...conda('redis-server', '8.8.0'), title: 'Redis', variable: 'REDIS_SERVER_BIN' },
   valkey: { ...conda('valkey-server', '9.1.0'), title: 'Valkey', variable: 'REDIS_SERVER_BIN' },
   'promtool-3': {
@@ -89,6 +90,16 @@ export const TOOLS = {
   },
 };
 
+/** @type {(major: string) => Tool} */
+function nodejs(major) {
+  return {
+    ...conda('nodejs', major, 'node'),
+    title: 'Node.js',
+    variable: `NODE_${major}_BIN`,
+    own: process.versions.node.startsWith(`${major}.`) ? process.execPath : undefined,
+  };
+}
+
 /** @type {(name: string, version: string, program?: string, others?: string[]) => Omit<Tool, 'title' | 'variable'>} */
 function conda(name, version, program = name, others = []) {
   const folder = `${name}-${version}`;
@@ -111,7 +122,7 @@ function conda(name, version, program = name, others = []) {
 export async function installTool(name) {
   const tool = TOOLS[name];
   const cwd = join(CACHE, tool.folder);
-  const own = tool.acceptsOwn ? findProgram(name) : undefined;
+  const { own } = tool;
   const path = own ?? join(cwd, tool.program);
   const readVersion = () => versionOf(path, tool.versionArgs, tool.hidesVersion ? tool.version : undefined);
   try {

@@ -34,7 +34,7 @@ jobs:
           - platforms
           - deployment
           - lab
-          - node-24
+          - node-20
           - redis-8
           - valkey
           - promtool-3
@@ -42,7 +42,7 @@ jobs:
     timeout-minutes: 45
     container:
       # The tests demand the Redis, Prometheus and Alertmanager of Debian 12, and install them as root.
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The tests need an init process that reaps killed servers, shared memory for Chromium, and the address ::1.
       options: --init --shm-size 1g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:

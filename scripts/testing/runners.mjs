@@ -10,6 +10,7 @@ import { atLowestPriority } from '../tools.mjs';
  * @typedef {object} RunOptions
  * @property {Record<string, string | undefined>} env
  * @property {boolean} inBackground takes only the CPU time that other processes leave
+ * @property {string} [node] the path of Node.js. Default: the running one
  *
  * @typedef {object} Result
  * @property {number} passed
@@ -48,7 +49,7 @@ export async function runChecks(checks, options) {
  *
  * @param {string} name
  * @param {string[]} args
- * @param {RunOptions & { node?: string }} options
+ * @param {RunOptions} options
  * @returns {Promise<Result>}
  */
 export async function runVitest(name, args, options) {
@@ -128,7 +129,7 @@ function withExitCode(result, program, code) {
 
 /**
  * @param {string[]} args
- * @param {RunOptions & { node?: string, stdout?: 'pipe' | 'inherit' }} options
+ * @param {RunOptions & { stdout?: 'pipe' | 'inherit' }} options
  * @returns {Promise<{ code: number | string, output: string }>}
  */
 async function runNode(args, { env, inBackground, node = process.execPath, stdout = 'inherit' }) {

@@ -9,6 +9,7 @@ import { makeGitAddress, npm, ROOT, run } from './install.js';
 
 /** Paths by major version. The stage `package` of `npm test` gives the other versions. */
 const NODES = Object.entries({
+  20: process.env.NODE_20_BIN,
   22: process.env.NODE_22_BIN,
   24: process.env.NODE_24_BIN,
   26: process.env.NODE_26_BIN,
