@@ -11,7 +11,7 @@ receivers:
         send_resolved: false
         <<: &pagerduty
           description: '{{ template "redis_lock.title" . }}'
-          severity: '{{ if eq .CommonLabels.page "true" }}critical{{ else }}warning{{ end }}'
+          severity: '{{ if eq .CommonLabels.page "true" }}critical{{ else if eq .CommonLabels.severity "info" }}info{{ else }}warning{{ end }}'
           source: '{{ or .CommonLabels.store .CommonLabels.job "redis-lock" }}'
           component: '{{ .CommonLabels.resource }}'
           class: '{{ .CommonLabels.alertname }}'

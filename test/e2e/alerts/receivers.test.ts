@@ -212,6 +212,8 @@ Resolve this incident by hand. While it is open, the same alert cannot notify yo
     const ticket = await notify('No exporter', [ABSENT]);
     expect(ticket).toMatchObject({ routing_key: 'tickets', payload: { severity: 'warning' } });
     expect(ticket.links).toBeUndefined();
+    const note = alert('ContentionHigh', 'Often held', { severity: 'info', page: 'false' }, {});
+    expect(await notify('Often held', [note])).toMatchObject({ payload: { severity: 'info' } });
     const odd = await notify(`[${ODD}] A deadlock (store ${ODD})`, [deadlock(ODD, ODD)]);
     expect(odd.payload.custom_details.firing).toBe(`1 firing\n${ODD} hangs.\nRedisLockDeadlock, ${SINCE}`);
   });
