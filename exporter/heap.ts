@@ -1,6 +1,22 @@
-import { setFlagsFromString } from 'node:v8';
+import { PerformanceObserver } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`);
+
+/**
+ * The space for young objects doubles until it has more than this, so it ends at 4 MB. With less, the events of a batch
+ * outlive a collection, and cost twice the CPU time. More saves little.
+ */
+const ENOUGH_YOUNG_BYTES = 3 * 2 ** 20;
+
+let mayGrow = true;
+
+/** V8 reads its limit for that space only at the start, so its growth is switched on and off after each collection. */
+const collections = new PerformanceObserver(() => {
+  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
+  if (young)
+    setYoungGrowth({ isOn: young.space_used_size + young.space_available_size < ENOUGH_YOUNG_BYTES });
+});
 
 /**
  * Sets how quickly V8's heap grows. `speed` is V8's default, with which a busy exporter needs twice the memory. A size
@@ -8,5 +24,13 @@ const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_O
  */
 export function tuneHeap(goal: 'memory' | 'speed'): void {
   setFlagsFromString(`--heap-growing-percent=${goal === 'memory' ? 30 : 0}`);
-  if (!HAS_OWN_SIZE) setFlagsFromString(`--semi-space-growth-factor=${goal === 'memory' ? 1 : 2}`);
+  if (HAS_OWN_SIZE) return;
+  setYoungGrowth({ isOn: goal === 'speed' });
+  if (goal === 'memory') collections.observe({ type: 'gc' });
+  else collections.disconnect();
+}
+
+function setYoungGrowth({ isOn }: { isOn: boolean }): void {
+  if (isOn !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isOn ? 2 : 1}`);
+  mayGrow = isOn;
 }

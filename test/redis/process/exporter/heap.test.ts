@@ -4,16 +4,19 @@ import { expect, it } from 'vitest';
 
 const HEAP = new URL('../../../../dist/exporter/heap.js', import.meta.url);
 
-/** By what factor the space for young objects grows while many of them survive. */
-function growthAfter(goals: string[], NODE_OPTIONS = '') {
+/** The MB to which the space for young objects grows while some of them survive. */
+function sizeAfter(goals: string[], NODE_OPTIONS = '') {
   const program = `
     import { getHeapSpaceStatistics } from 'node:v8';
     import { tuneHeap } from '${HEAP}';
-    const size = () => getHeapSpaceStatistics().find((one) => one.space_name === 'new_space').space_size;
     ${JSON.stringify(goals)}.forEach(tuneHeap);
-    const [before, kept] = [size(), []];
-    for (let n = 0; n < 2e6; n += 1) kept[n % 1e5] = { n, list: [n] };
-    console.log(size() / before);`;
+    const kept = [];
+    for (let n = 0; n < 8e6; n += 1) {
+      kept[n % 5000] = { n, list: [n] };
+      if (n % 2000 === 0) await new Promise(setImmediate);
+    }
+    const young = getHeapSpaceStatistics().find((one) => one.space_name === 'new_space');
+    console.log(Math.round((young.space_used_size + young.space_available_size) / 2 ** 20));`;
   // With threads, the size would also depend on when they get the CPU.
   const args = ['--single-threaded-gc', '--input-type=module', '--eval', program];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env: { NODE_OPTIONS } });
@@ -22,12 +25,11 @@ function growthAfter(goals: string[], NODE_OPTIONS = '') {
   return Number(stdout);
 }
 
-it('the space for young objects stays small for the goal memory, and grows again for speed', () => {
-  // Its second half may come into use only later.
-  expect(growthAfter(['memory'])).toBeLessThanOrEqual(2);
-  expect(growthAfter(['memory', 'speed'])).toBeGreaterThan(2);
+it('the space for young objects grows to 4 MB for the goal memory, and further for speed', () => {
+  expect(sizeAfter(['memory'])).toBe(4);
+  expect(sizeAfter(['memory', 'speed'])).toBeGreaterThan(4);
 });
 
 it('the space for young objects grows to a size that the user has chosen', () => {
-  expect(growthAfter(['memory'], '--max-semi-space-size=16')).toBeGreaterThan(2);
+  expect(sizeAfter(['memory'], '--max-semi-space-size=8')).toBe(8);
 });
