@@ -36,7 +36,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: redis-lock-exporter
-          image: registry.example.com/redis-lock-exporter:0.5.0
+          image: registry.example.com/redis-lock-exporter:0.6.0
           # Variables instead of flags, because commands of `kubectl exec` read them too.
           env:
             - { name: REDIS_LOCK_REDIS_URL, value: 'redis://redis:6379' }

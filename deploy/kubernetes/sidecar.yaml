@@ -32,7 +32,7 @@ spec:
         # A container that always restarts and starts first also ends last: it takes the application's last batch.
         - name: redis-lock-exporter
           restartPolicy: Always
-          image: registry.example.com/redis-lock-exporter:0.5.0
+          image: registry.example.com/redis-lock-exporter:0.6.0
           # Variables instead of flags, because commands of `kubectl exec` read them too.
           env:
             - { name: REDIS_LOCK_REDIS_URL, value: 'redis://redis:6379' }

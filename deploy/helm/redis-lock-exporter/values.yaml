@@ -2,7 +2,7 @@
 
 image:
   # No image is published. Build one in a clone of the project, and push it to where your cluster can pull it:
-  #   docker build --tag registry.example.com/redis-lock-exporter:0.5.0 .
+  #   docker build --tag registry.example.com/redis-lock-exporter:0.6.0 .
   repository: redis-lock-exporter
   # Set it to the chart's version, at each upgrade too. Otherwise the pods keep running the old exporter.
   tag: local
