@@ -7,6 +7,7 @@ import { runClientLayersBench } from './client-layers.js';
 import { runDiscoverBench } from './discover.js';
 import { runFootprintBench } from './footprint.js';
 import { runIngestBench } from './ingest.js';
+import { runLargeValueBench } from './large-value.js';
 import { runMemoryBench } from './memory.js';
 import { runPeakBench } from './peak.js';
 import { runPrometheusBench } from './prometheus.js';
@@ -36,6 +37,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   memory: runMemoryBench,
   watch: runWatchBench,
   trace: runTraceBench,
+  'large-value': runLargeValueBench,
   discover: runDiscoverBench,
   footprint: runFootprintBench,
   rates: () => runRatesBench(),
