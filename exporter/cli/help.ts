@@ -24,8 +24,9 @@ const USAGE = `Usage: redis-lock-exporter [ADDRESS] [options]
        redis-lock-exporter COMMAND [options]
 `;
 
-const SETTINGS_NOTE = `An ADDRESS, such as redis://host:6379, stands for --redis-url, --discover and --watch-connections=ticket, and
-for --reveal-keys while the web UI listens only on this machine. Each of the three switches can be set to false.
+const SETTINGS_NOTE = `An ADDRESS, such as redis://host:6379, stands for --redis-url. Except in a sidecar, it also sets --discover and
+--watch-connections=ticket. While the web UI listens only on this machine, it sets --reveal-keys=masked.
+Each of the three switches can be set to false.
 A setting is taken from its flag, else from its variable, the YAML file (keys are the flags without dashes)
 or its default. If a flag is given twice, the last one applies.
 `;

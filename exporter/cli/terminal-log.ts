@@ -2,7 +2,7 @@ import { ADDRESS } from '../config/flags.js';
 import { OPTION_ROWS } from '../config/options.js';
 import { writeRedisAddress } from '../config/redis-url.js';
 import type { Config } from '../config/resolve.js';
-import { TICKET } from '../config/values.js';
+import { MASKED, TICKET } from '../config/values.js';
 import { reachable } from '../http/api-pointer.js';
 import { libraryById } from '../libraries/all.js';
 import { type Log, type LogFields, MESSAGES } from '../model/log.js';
@@ -21,6 +21,7 @@ const MAX_ANNOUNCED = 10_000;
 export function impliedFlags({ origins, settings }: Config): string[] {
   return OPTION_ROWS.flatMap(([name, { flag }]) => {
     if (origins[name] !== ADDRESS || !flag) return [];
+    if (name === 'revealKeys') return `${flag}=${MASKED}`;
     return settings[name] === TICKET ? `${flag}=${TICKET}` : flag;
   });
 }

@@ -30,6 +30,7 @@ discover: false
 # With true, a killed holder can page behind a proxy that shares its connections.
 watchConnections: false
 # Show keys and holders in full, not as hashes, to everybody who can open the web UI or run commands in the pod.
+# The value masked does that too, but hides session ids.
 revealKeys: false
 
 clients:

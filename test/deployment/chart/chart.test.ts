@@ -116,15 +116,16 @@ describe('the exporter of the chart', () => {
   );
 
   it.each([
-    [{}, false, false],
-    [{ discover: true, watchConnections: true }, true, false],
-    [{ revealKeys: true }, false, true],
+    [{}, false, false, false],
+    [{ discover: true, watchConnections: true }, true, false, false],
+    [{ revealKeys: true }, false, true, true],
+    [{ revealKeys: 'masked' }, false, true, false],
   ])(
     'enables discovery and reveals lock keys only when configured to, with the Helm values %j',
-    async (values, discover, revealKeys) => {
+    async (values, discover, revealKeys, showsSessionIds) => {
       const objects = await render(values);
       expect(readSettings(podOf(objects), objects)).toMatchObject({
-        config: { settings: { discover, watchConnections: discover, revealKeys } },
+        config: { settings: { discover, watchConnections: discover, revealKeys, showsSessionIds } },
       });
     },
   );

@@ -48,7 +48,7 @@ sentinelPasswordSecret: redis-sentinel-password
 {{- $settings := deepCopy .Values.settings -}}
 {{- $_ := set $settings "shutdown-grace" (printf "%vs" .Values.shutdownGraceSeconds) -}}
 {{- with include "rle.finalScrapeWait" . }}{{ $_ = set $settings "final-scrape-wait" (printf "%ss" .) }}{{ end -}}
-{{- if .Values.revealKeys }}{{ $_ = set $settings "reveal-keys" true }}{{ end -}}
+{{- if .Values.revealKeys }}{{ $_ = set $settings "reveal-keys" .Values.revealKeys }}{{ end -}}
 {{- if and .Values.discover (eq $role "exporter") }}{{ $_ = set $settings "discover" true }}{{ end -}}
 {{- if and .Values.watchConnections (eq $role "exporter") }}{{ $_ = set $settings "watch-connections" .Values.watchConnections }}{{ end -}}
 {{- if not (.Values.redis.urlSecret).name }}{{ $_ = set $settings "redis-url" .Values.redis.url }}{{ end -}}

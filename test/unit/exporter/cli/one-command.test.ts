@@ -92,7 +92,7 @@ describe('the exporter’s startup output', () => {
     const { out } = await runCli(['cache:6379'], { start, width: 80 });
     expect(out.split('\n')).toEqual([
       'Open http://127.0.0.1:9723/ to see your locks, and whether a loss would page. Prometheus scrapes port 9722.',
-      'The address on the command line stands for --redis-url --discover --watch-connections=ticket --reveal-keys.',
+      'The address on the command line stands for --redis-url --discover --watch-connections=ticket --reveal-keys=masked.',
       'Cannot read cache:6379: connect ECONNREFUSED; check the address, and that Redis runs. Trying again.',
       'Found order (Redisson).',
       'Found upload (no known library).',
