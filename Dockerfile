@@ -9,7 +9,7 @@ COPY . .
 RUN node scripts/build.mjs --noCheck
 
 FROM node:24-trixie-slim AS exporter
-# Limits the space for young objects. See "Memory" in docs/deploy.md.
+# Limits the space for young objects, also with the trace. See exporter/OPERATION.md.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 WORKDIR /app
 COPY --from=build /app/package.json ./package.json

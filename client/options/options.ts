@@ -71,7 +71,7 @@ export interface AcquireOptions {
    */
   holdAtLeastMs?: number;
   /**
-   * Longest hold, 1 to 1e10 ms from the grant. Default 24 h. At this age renewals end, and the hold counts as lost. The
+   * Longest hold, 1 to 1e10 ms from the grant. Default 24 h. At this age renewals end, and the signal aborts. The
    * default limits only the watchdog. It is at least ten leases, and never cuts short a lease from `renew()`.
    */
   maxHoldMs?: number;

@@ -97,7 +97,7 @@ export function wouldPageTiles(): PanelSource[] {
       ...tile,
       title: 'Would a loss page now?',
       description:
-        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It assumes that clients write loss notes, that the central exporter selects their keys, and that all exporters of a store have the same address. It cannot see Alertmanager, its silences or your pager.',
+        'Good: yes, or usually. It covers the way from a lock to Prometheus, in the resources that are meant to page. It assumes that clients write loss notes, that the central exporter does not ignore their keys, and that all exporters of a store have the same address. It cannot see Alertmanager, its silences or your pager.',
       noData: 'Not known',
       width: 9,
       textPx: 17,

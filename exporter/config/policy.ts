@@ -60,7 +60,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
       'What the lock is for. The contention alert skips try, cron and leader. A leader may be held ' +
       'permanently, and a cron lock may expire. unknown is for keys that were never seen released: they ' +
       'page only if a late holder sends its token, and their expiries open a ticket only if you set ' +
-      'page-on: overruns.',
+      'page-on: overruns explicitly.',
   },
   page: {
     type: SWITCH,

@@ -58,7 +58,7 @@ export const RELEASE: Command = {
 renews it, and refuses if so, or if its client still reports to the exporter. Then asks you, and frees the lock as
 its library does, unless it was renewed or granted again meanwhile. The login needs the application's permissions.
 
-${flagsHelp(FLAGS)}
+${flagsHelp({ ...FLAGS, ...KEY_FLAGS })}
 ${helpEntry('--store NAME', 'needed where several stores have the key')}
 
 A live holder does not notice that its lock is gone: it works on, beside the next holder. Stop it first.
