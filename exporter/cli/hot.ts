@@ -68,7 +68,7 @@ function hotText(
   width?: number,
 ): string {
   if (!windowComplete)
-    return `The first ${shortTime(windowMs)} are not over yet: ask again in ${shortTime(nextAtMs - nowMs)}.\n`;
+    return `The first window of ${shortTime(windowMs)} is not over yet: ask again in ${shortTime(nextAtMs - nowMs)}.\n`;
   if (locks.length === 0) return `No lock was reported or seen in the last ${shortTime(windowMs)}.\n`;
   const head = `${attempts === null ? 'The hot locks' : `${attempts.toLocaleString('en')} attempts`} in the last ${shortTime(windowMs)}`;
   const adviceOf = (one: ShownHotLock) => adviceOfMinute(one, { isPartial });

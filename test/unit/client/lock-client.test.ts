@@ -61,6 +61,12 @@ test('a lease shorter than workTimeoutMs causes one warning per resource', async
   expect(warnings[0]?.message).toMatch(/lease of 1000 ms.*3000 ms.*watchdog/);
 });
 
+test('workTimeoutMs causes a warning if it exceeds a maxHoldMs that cuts a fixed lease short', async () => {
+  const { grant, warnings } = makeBench();
+  await grant('lock:a', { leaseMs: 5000, maxHoldMs: 1000, workTimeoutMs: 3000 });
+  expect(warnings.map(({ code }) => code)).toEqual(['max_hold_shorter_than_work']);
+});
+
 test('with a watchdog, workTimeoutMs causes a warning only if it exceeds maxHoldMs', async () => {
   const { grant, warnings } = makeBench();
   await grant('lock:a', { leaseMs: 1000, watchdog: true, workTimeoutMs: 30_000 });
