@@ -88,7 +88,8 @@ const CASES: readonly Case[] = [
     name: 'a pause of writes',
     async stage({ admin }) {
       await admin.call('CLIENT', 'PAUSE', LEASE_MS + 4000, 'WRITE');
-      await admin.set('after-the-pause', 1);
+      // Work that ends with the pause may have waited for Redis, if a read of the exporter met the pause in time.
+      await outlast(admin.set('after-the-pause', 1));
     },
     plain: SLOW,
     renewed: { client: NO_REPLY, central: STALL },
