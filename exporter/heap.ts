@@ -1,5 +1,8 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import type { Clock } from '../contract/clock.js';
+
+type Goal = 'memory' | 'speed';
 
 const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`);
 
@@ -8,6 +11,9 @@ const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_O
  * outlive a collection, and cost twice the CPU time. More saves little.
  */
 const ENOUGH_YOUNG_BYTES = 3 * 2 ** 20;
+
+/** With more events in one window, speed is worth more than memory. The window is long, so that a burst does not count. */
+const BUSY = { events: 50_000, windowMs: 5000 };
 
 let mayGrow = true;
 
@@ -22,12 +28,36 @@ const collections = new PerformanceObserver(() => {
  * Sets how quickly V8's heap grows. `speed` is V8's default, with which a busy exporter needs twice the memory. A size
  * that the user has chosen for the space of young objects stays in force.
  */
-export function tuneHeap(goal: 'memory' | 'speed'): void {
+export function tuneHeap(goal: Goal): void {
   setFlagsFromString(`--heap-growing-percent=${goal === 'memory' ? 30 : 0}`);
   if (HAS_OWN_SIZE) return;
   setYoungGrowth({ isOn: goal === 'speed' });
   if (goal === 'memory') collections.observe({ type: 'gc' });
   else collections.disconnect();
+}
+
+/**
+ * Tunes the heap for memory, and for speed while very many events arrive, unless the user has chosen a size.
+ * @returns a function to call with the number of events in each batch
+ */
+export function tuneHeapToEvents(clock: Pick<Clock, 'setTimer'>): (events: number) => void {
+  let received = 0;
+  let goal: Goal | undefined;
+  const tune = (next: Goal) => {
+    if (next !== goal) tuneHeap(next);
+    goal = next;
+  };
+  const isBusy = () => received > BUSY.events && !HAS_OWN_SIZE;
+  const endWindow = () => {
+    if (!isBusy()) tune('memory');
+    received = 0;
+    clock.setTimer(endWindow, BUSY.windowMs);
+  };
+  endWindow();
+  return (events) => {
+    received += events;
+    if (isBusy()) tune('speed');
+  };
 }
 
 function setYoungGrowth({ isOn }: { isOn: boolean }): void {

@@ -42,6 +42,8 @@ export interface ExporterContext extends InferenceSurroundings {
    * ends.
    */
   readonly processMetrics?: boolean;
+  /** Receives the number of events in each accepted batch. */
+  readonly onEvents?: ((events: number) => void) | undefined;
 }
 
 /** An exporter that listens and samples. Several may live in one process. */
@@ -119,6 +121,7 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
     ports: stores.clientPorts,
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
+    onEvents: context.onEvents,
   });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);

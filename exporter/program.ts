@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { systemClock } from '../contract/clock.js';
 import { type CliTools, run } from './cli/run.js';
 import { storesOf } from './config/settings.js';
-import { tuneHeap } from './heap.js';
+import { tuneHeapToEvents } from './heap.js';
 import { startExporter } from './main.js';
 import { busyMs } from './metrics/process.js';
 import { readRegularFile } from './model/read-file.js';
@@ -38,7 +38,7 @@ export function runProgram(version = packageVersion()): Promise<number> {
     },
     start: (settings, log) => {
       // The trace needs the speed, or it would shed load sooner.
-      if (storesOf(settings).every(({ trace }) => trace === 'off')) tuneHeap('memory');
+      const isTraced = storesOf(settings).some(({ trace }) => trace !== 'off');
       return startExporter(settings, {
         clock,
         random: Math.random,
@@ -46,6 +46,7 @@ export function runProgram(version = packageVersion()): Promise<number> {
         version,
         readFile: readRegularFile,
         busyMs,
+        onEvents: isTraced ? undefined : tuneHeapToEvents(clock),
       });
     },
     question: process.stdin.isTTY && process.stderr.isTTY ? askPerson : undefined,

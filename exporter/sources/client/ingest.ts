@@ -51,6 +51,8 @@ export interface IngestOptions {
   readonly portOfDatabase?: (db: number) => StorePort | undefined;
   /** Increases a counter. @param labels label values, in the order in which the metric catalogue lists the labels */
   readonly count: (counter: IngestCounter, amount: number, ...labels: readonly string[]) => void;
+  /** Receives the number of events in each accepted batch. */
+  readonly onEvents?: ((events: number) => void) | undefined;
   /** Called when a `ReportPort` throws. That means a bug in the exporter, not an invalid batch. */
   readonly onInternalError: (error: unknown) => void;
   readonly limits?: Partial<typeof DEFAULT_LIMITS>;
@@ -196,7 +198,8 @@ export class Ingest {
   }
 
   #countAccepted({ accepted, reasons }: EventsRead, gaps: number, drops: readonly DropIncrement[]): void {
-    const { count } = this.#options;
+    const { count, onEvents } = this.#options;
+    onEvents?.(accepted.length);
     count('exporter_batches_total', 1, 'accepted');
     count('exporter_events_received_total', accepted.length + reasons.length);
     const byKind = new Map<EventKind, number>();

@@ -4,12 +4,17 @@ import { expect, it } from 'vitest';
 
 const HEAP = new URL('../../../../dist/exporter/heap.js', import.meta.url);
 
-/** The MB to which the space for young objects grows while some of them survive. */
-function sizeAfter(goals: string[], NODE_OPTIONS = '') {
+/** The MB to which the space for young objects grows, after windows of 5 s with these numbers of events. */
+function sizeAfter(eventsByWindow: number[], NODE_OPTIONS = '') {
   const program = `
     import { getHeapSpaceStatistics } from 'node:v8';
-    import { tuneHeap } from '${HEAP}';
-    ${JSON.stringify(goals)}.forEach(tuneHeap);
+    import { tuneHeapToEvents } from '${HEAP}';
+    let endWindow;
+    const onEvents = tuneHeapToEvents({ setTimer: (callback) => (endWindow = callback) });
+    for (const events of ${JSON.stringify(eventsByWindow)}) {
+      onEvents(events);
+      endWindow();
+    }
     const kept = [];
     for (let n = 0; n < 8e6; n += 1) {
       kept[n % 5000] = { n, list: [n] };
@@ -25,11 +30,12 @@ function sizeAfter(goals: string[], NODE_OPTIONS = '') {
   return Number(stdout);
 }
 
-it('the space for young objects grows to 4 MB for the goal memory, and further for speed', () => {
-  expect(sizeAfter(['memory'])).toBe(4);
-  expect(sizeAfter(['memory', 'speed'])).toBeGreaterThan(4);
+it('the space for young objects grows to 4 MB, and further only while very many events arrive', () => {
+  expect(sizeAfter([40_000, 40_000])).toBe(4);
+  expect(sizeAfter([60_000])).toBeGreaterThan(4);
+  expect(sizeAfter([60_000, 0])).toBe(4);
 });
 
 it('the space for young objects grows to a size that the user has chosen', () => {
-  expect(sizeAfter(['memory'], '--max-semi-space-size=8')).toBe(8);
+  expect(sizeAfter([], '--max-semi-space-size=8')).toBe(8);
 });
