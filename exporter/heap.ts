@@ -8,7 +8,7 @@ const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_O
 
 /**
  * The space for young objects doubles until it has more than this, so it ends at 4 MB. With less, the events of a batch
- * outlive a collection, and cost twice the CPU time. More saves little.
+ * outlive a collection, and cost much more CPU time.
  */
 const ENOUGH_YOUNG_BYTES = 3 * 2 ** 20;
 
