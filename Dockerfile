@@ -1,5 +1,5 @@
 # The default target is the exporter. `--target demo` adds the demo's worker and its lock libraries.
-FROM node:24-trixie-slim AS build
+FROM node:26-trixie-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 # Without --ignore-scripts npm would build now, before the sources are here.
@@ -8,7 +8,7 @@ COPY . .
 # `npm test` checks the types.
 RUN node scripts/build.mjs --noCheck
 
-FROM node:24-trixie-slim AS exporter
+FROM node:26-trixie-slim AS exporter
 # Limits the space for young objects, also with the trace. See exporter/OPERATION.md.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 WORKDIR /app

@@ -40,9 +40,9 @@ const INLINE_WORKER: Plugin = {
   name: 'inline-worker',
   enforce: 'pre',
   transform: (code, file) => (startsWorker(code) ? inlineWorker(code, file) : undefined),
-  configureVitest({ experimental_defineCacheKeyGenerator }) {
+  configureVitest({ defineCacheKeyGenerator }) {
     // Such a file is not cached, because the cache would miss a change of the worker's modules.
-    experimental_defineCacheKeyGenerator(({ sourceCode }) => (startsWorker(sourceCode) ? false : undefined));
+    defineCacheKeyGenerator(({ sourceCode }) => (startsWorker(sourceCode) ? false : undefined));
   },
 };
 
@@ -56,7 +56,7 @@ export default defineConfig({
         ...project,
         name: folder,
         include: [`test/${folder}/**/*.test.ts`],
-        // Node.js 20 parses these certificates at each start, and only npm needs them.
+        // Node.js parses these certificates at each start, and only npm needs them.
         env: folder === 'package' ? {} : { NODE_EXTRA_CA_CERTS: '' },
         // One folder runs after the other.
         sequence: { groupOrder: index + 1 },
@@ -66,7 +66,8 @@ export default defineConfig({
     setupFiles: ['test/support/setup.ts'],
     pool: 'forks',
     // Stages share most modules, so each is compiled only once.
-    experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/tests/modules' },
+    fsModuleCache: true,
+    fsModuleCachePath: '.cache/tests/modules',
     // These limits only end a test that hangs. A wait gives up earlier, and says what it waited for.
     testTimeout: 600_000,
     hookTimeout: 600_000,

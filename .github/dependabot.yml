@@ -9,12 +9,12 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # The types are those of the oldest supported Node.js.
+      # The types are those of the supported Node.js.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: npm
-    directories: [/test/peers, /test/package, /test/platforms, /dashboards/preview, /lab/sqlite]
+    directories: [/test/peers, /test/package, /test/platforms, /dashboards/preview]
     schedule: { interval: monthly }
     groups:
       test-tools:

@@ -82,10 +82,7 @@ export interface EndedResult {
 export type ReleaseResult = { readonly outcome: 'released' } | NotOwnedResult | FailedResult;
 
 export type RenewResult =
-  | { readonly outcome: 'renewed'; readonly remainingMs: number }
-  | NotOwnedResult
-  | FailedResult
-  | EndedResult;
+  { readonly outcome: 'renewed'; readonly remainingMs: number } | NotOwnedResult | FailedResult | EndedResult;
 
 /** `held`: Redis confirms this lease's token. `leftMs` is the key's time to live; null without expiry. */
 export type CheckResult =

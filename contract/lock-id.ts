@@ -1,4 +1,4 @@
-import crypto, { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 /** Number of hex digits in a lock id and in an owner digest: 64 bits, enough for any set of locks one Redis holds. */
 export const DIGEST_DIGITS = 16;
@@ -24,8 +24,6 @@ export function ownerDigest(token: string | Uint8Array): string {
   return digestOf('sha1', token);
 }
 
-/** Prefers the faster `crypto.hash` (Node 20.12 and later), because every lock needs a digest. */
 function digestOf(algorithm: 'sha1' | 'sha256', data: string | Uint8Array): string {
-  const hex = crypto.hash?.(algorithm, data, 'hex') ?? createHash(algorithm).update(data).digest('hex');
-  return hex.slice(0, DIGEST_DIGITS);
+  return hash(algorithm, data, 'hex').slice(0, DIGEST_DIGITS);
 }

@@ -10,7 +10,7 @@ const MULTIPLIER = 2862933555777941757n;
 export function shardOf(lock: string, shardCount: number): number {
   let key = BigInt(`0x${lock}`);
   let shard = 0;
-  for (let next = 0; next < shardCount; ) {
+  for (let next = 0; next < shardCount;) {
     shard = next;
     key = BigInt.asUintN(64, key * MULTIPLIER + 1n);
     next = Math.floor((shard + 1) * (2 ** 31 / (Number(key >> 33n) + 1)));

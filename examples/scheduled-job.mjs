@@ -60,7 +60,7 @@ const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort()).once('SIGINT', () => stopping.abort());
 
 // Use your own scheduler in place of this loop. A run that has begun finishes before the process ends.
-for (let tickMs = 0; !stopping.signal.aborted; ) {
+for (let tickMs = 0; !stopping.signal.aborted;) {
   tickMs = (Math.floor(Math.max(tickMs, Date.now()) / everyMs) + 1) * everyMs;
   await sleep(tickMs - Date.now(), tickMs, { signal: stopping.signal }).then(runOnce, () => {});
 }

@@ -1,6 +1,6 @@
 // `npm run bench -- client`: sets up what is missing, builds, and runs the benches of test/bench/ on real servers.
 // One JSON line for each result; exit code 1 for a regression, 2 when a bench could not run.
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ensureBuilt, ensureDependencies, ensurePrograms, ROOT, requireNode } from './setup.mjs';
@@ -11,7 +11,7 @@ await ensureDependencies();
 await ensureDependencies(join('test', 'peers'));
 await ensureBuilt();
 
-register('./typescript-hooks.mjs', import.meta.url);
+registerHooks(await import('./typescript-hooks.mjs'));
 const { main } = await import(pathToFileURL(join(ROOT, 'test', 'bench', 'main.ts')).href);
 try {
   process.exitCode = await main(process.argv.slice(2));

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { basename, join, sep } from 'node:path';
 import { BUILD_STAMP, fail, ROOT, run } from './setup.mjs';
 
-/** The compiler of typescript-native itself. On Node.js 20, its launcher would leave it running after a signal. */
+/** The compiler itself, without the start of Node.js that its launcher needs. */
 const TSC = join(ROOT, `node_modules/@typescript/typescript-${process.platform}-${process.arch}/lib/tsc`);
 
 const target = join(ROOT, 'dist');

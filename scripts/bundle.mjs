@@ -35,7 +35,7 @@ for (const [name, entryPoints] of Object.entries(IMAGES)) {
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
     banner: { js: REQUIRE },
   });

@@ -2,7 +2,7 @@
 // node scripts/commonjs.mjs FOLDER puts CommonJS copies of its compiled modules into FOLDER/commonjs/.
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import ts from 'typescript';
+import { API, ModuleKind, ScriptTarget } from 'typescript/sync';
 
 /** Source folders of the public entry points. */
 const FOLDERS = ['contract', 'lua', 'client'];
@@ -10,6 +10,7 @@ const FOLDERS = ['contract', 'lua', 'client'];
 const TARGET = 'commonjs';
 
 const [, , dist] = process.argv;
+using api = new API();
 
 for (const folder of FOLDERS) {
   for (const file of listFiles(dist, folder)) {
@@ -28,13 +29,8 @@ function listFiles(root, folder) {
 }
 
 function toCommonJs(path) {
-  const compilerOptions = {
-    module: ts.ModuleKind.CommonJS,
-    target: ts.ScriptTarget.ES2023,
-    allowJs: true,
-    esModuleInterop: true,
-  };
-  return ts.transpileModule(readFileSync(path, 'utf8'), { fileName: path, compilerOptions }).outputText;
+  const compilerOptions = { module: ModuleKind.CommonJS, target: ScriptTarget.ES2025 };
+  return api.transpileModule(readFileSync(path, 'utf8'), { fileName: path, compilerOptions }).outputText;
 }
 
 function move(from, to) {

@@ -1,2 +1,2 @@
 export function startsWorker(code: string): boolean;
-export function inlineWorker(code: string, file: string): Promise<string>;
+export function inlineWorker(code: string, file: string): string;

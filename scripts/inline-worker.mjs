@@ -1,5 +1,6 @@
 // A worker thread loads its module from a JavaScript file. The single executable has no files, and the sources have
 // only TypeScript, so there the module is bundled into a data: URL. dist/ needs none of this.
+import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 
 const WORKER_URL = /(?<=new Worker\()new URL\(['"](\.[^'"]+)['"], import\.meta\.url\)/;
@@ -10,18 +11,18 @@ export function startsWorker(code) {
 }
 
 /** Returns the code of a file with its worker's module inlined. Other code is returned unchanged. */
-export async function inlineWorker(code, file) {
+export function inlineWorker(code, file) {
   const [, entry] = WORKER_URL.exec(code) ?? [];
   if (entry === undefined) return code;
-  // Imported here, because a fresh clone installs it only after this module has loaded.
-  const { build } = await import('esbuild');
-  const { outputFiles } = await build({
+  // Loaded here, because a fresh clone installs it only after this module has loaded.
+  const { buildSync } = createRequire(import.meta.url)('esbuild');
+  const { outputFiles } = buildSync({
     entryPoints: [join(dirname(file), entry)],
     bundle: true,
     write: false,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     // Stack traces would otherwise show the whole URL.
     footer: { js: `//# sourceURL=${basename(entry)}` },
   });

@@ -1,11 +1,10 @@
 // `npm run lab`: sets up what is missing, and runs the scenarios of lab/scenarios/ from their sources.
-import { register } from 'node:module';
-import { ensureSqlite } from './lab-sqlite.mjs';
+import { registerHooks } from 'node:module';
 import { ensureBuilt, ensureDependencies, ensurePrograms, requireNode } from './setup.mjs';
 
 requireNode();
 await ensureDependencies();
-register('./typescript-hooks.mjs', import.meta.url);
+registerHooks(await import('./typescript-hooks.mjs'));
 const { main } = await import(new URL('../lab/command/main.ts', import.meta.url).href);
 const status = await main(process.argv.slice(2), install);
 // A scenario that failed halfway may have left timers, which would keep the process alive.
@@ -15,6 +14,5 @@ process.stdout.write('', () => process.exit(status));
 async function install(needs) {
   ensurePrograms(['redis-server', 'prometheus']);
   if (needs.has('compiler')) ensurePrograms(['g++']);
-  if (needs.has('sqlite')) await ensureSqlite();
   await ensureBuilt(['--noCheck']);
 }

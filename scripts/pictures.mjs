@@ -1,5 +1,5 @@
 // Draws the dashboards as they are in dashboards/generated/. `npm run dashboards -- --pictures` writes them first.
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
@@ -14,7 +14,7 @@ import {
 
 requireNode();
 await ensureDependencies();
-register('./typescript-hooks.mjs', import.meta.url);
+registerHooks(await import('./typescript-hooks.mjs'));
 const load = (file) => import(pathToFileURL(join(ROOT, 'dashboards', 'preview', 'command', file)).href);
 const { parseOptions, USAGE } = await load('options.ts');
 if (process.argv.includes('--help')) {

@@ -42,8 +42,6 @@ export const PROGRAMS = {
   javac: { apt: 'default-jdk-headless' },
   chromium: { apt: 'chromium' },
   'g++': { apt: 'g++' },
-  make: { apt: 'make' },
-  python3: { apt: 'python3', brew: 'python' },
 };
 
 /** Programs that can draw the dashboards. The first one that is installed is used. */
@@ -98,10 +96,10 @@ export function endWithThisProcess(child) {
   child.once('close', () => process.off('exit', end));
 }
 
-/** Node 20 or later, or one clear line. */
+/** Node 26 or later, or one clear line. */
 export function requireNode() {
-  if (Number(process.versions.node.split('.')[0]) < 20) {
-    fail(`Node.js 20 or later is needed; this is ${process.version}.`);
+  if (Number(process.versions.node.split('.')[0]) < 26) {
+    fail(`Node.js 26 or later is needed; this is ${process.version}.`);
   }
 }
 

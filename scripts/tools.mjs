@@ -61,10 +61,6 @@ export const TOOLS = {
     title: 'Kubernetes',
     variable: 'KUBE_APISERVER_BIN',
   },
-  'node-20': nodejs('20'),
-  'node-22': nodejs('22'),
-  'node-24': nodejs('24'),
-  'node-26': nodejs('26'),
   'redis-8': { ...conda('redis-server', '8.8.0'), title: 'Redis', variable: 'REDIS_SERVER_BIN' },
   valkey: { ...conda('valkey-server', '9.1.0'), title: 'Valkey', variable: 'REDIS_SERVER_BIN' },
   'promtool-3': {
@@ -89,16 +85,6 @@ export const TOOLS = {
     ],
   },
 };
-
-/** @type {(major: string) => Tool} */
-function nodejs(major) {
-  return {
-    ...conda('nodejs', major, 'node'),
-    title: 'Node.js',
-    variable: `NODE_${major}_BIN`,
-    own: process.versions.node.startsWith(`${major}.`) ? process.execPath : undefined,
-  };
-}
 
 /** @type {(name: string, version: string, program?: string, others?: string[]) => Omit<Tool, 'title' | 'variable'>} */
 function conda(name, version, program = name, others = []) {
@@ -159,7 +145,7 @@ async function install({ commands }, cwd) {
  * @type {(command: string[], cwd: string) => Promise<void>}
  * @throws Error with its last line
  */
-export async function runInBackground(command, cwd) {
+async function runInBackground(command, cwd) {
   const [program, ...args] = atLowestPriority(command);
   const child = spawn(program, args, {
     cwd,

@@ -34,7 +34,6 @@ jobs:
           - platforms
           - deployment
           - lab
-          - node-20
           - redis-8
           - valkey
           - promtool-3
@@ -42,7 +41,7 @@ jobs:
     timeout-minutes: 45
     container:
       # The tests demand the Redis, Prometheus and Alertmanager of Debian 12, and install them as root.
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests need an init process that reaps killed servers, shared memory for Chromium, and the address ::1.
       options: --init --shm-size 1g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
@@ -53,7 +52,7 @@ jobs:
         run: chown -R root:root "$GITHUB_WORKSPACE"
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -45,7 +45,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
           package-manager-cache: false
 
@@ -172,7 +172,7 @@ jobs:
       # Trusted publishing needs npm 11.5.1 or later.
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
           package-manager-cache: false
 

@@ -14,8 +14,8 @@ export interface EnclosingHold {
 }
 
 /**
- * The holds around the running code, innermost first. Plain locks are not tracked, because using `AsyncLocalStorage`
- * slows all promises down before Node.js 24.
+ * The holds around the running code, innermost first. Plain locks are not tracked, because a new async context would
+ * make every lock dearer.
  */
 const HOLDS = new AsyncLocalStorage<readonly EnclosingHold[]>();
 const NONE: readonly EnclosingHold[] = [];

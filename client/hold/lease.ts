@@ -9,8 +9,7 @@ import { warnOfCommitAfterRelease } from './hold-warnings.js';
 
 /** How `tryAcquire` ends. */
 export type AcquireResult<Held = Lease> =
-  | { readonly outcome: 'acquired'; readonly lease: Held }
-  | AcquireFailure;
+  { readonly outcome: 'acquired'; readonly lease: Held } | AcquireFailure;
 
 /** Gives the client the hold behind a lease, which applications cannot reach. */
 export let holdOf: (lease: Lease) => Hold;

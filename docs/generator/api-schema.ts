@@ -1,13 +1,15 @@
 import { join } from 'node:path';
-import ts from 'typescript';
+import { isInterfaceDeclaration } from 'typescript/ast';
+import { API, type Checker, type Symbol as Member, ModuleKind, type Type, TypeFlags } from 'typescript/sync';
 import type { JsonSchema } from '../../contract/wire/json-schema.js';
 
 /** `docs/reference/schema/api.json`: the responses of the HTTP API, from their types and doc comments. */
 export function apiSchema(): JsonSchema {
   const path = join(process.cwd(), 'docs/generator/api-types.ts');
-  const program = ts.createProgram([path], { module: ts.ModuleKind.NodeNext, strict: true });
-  const checker = program.getTypeChecker();
-  const declaration = program.getSourceFile(path)?.statements.find(ts.isInterfaceDeclaration);
+  using api = new API();
+  const program = api.createProgram([path], { module: ModuleKind.NodeNext, strict: true });
+  const { checker } = program.getProject();
+  const declaration = program.getSourceFile(path)?.statements.find(isInterfaceDeclaration);
   if (declaration === undefined) throw new Error(`${path} has no interface`);
   const definitions = checker.getTypeAtLocation(declaration).getProperties();
   const writer = new SchemaWriter(checker, definitions);
@@ -21,44 +23,43 @@ export function apiSchema(): JsonSchema {
 
 /** Describes what `JSON.stringify` makes of a type. */
 class SchemaWriter {
-  readonly #checker: ts.TypeChecker;
-  readonly #names: ReadonlyMap<ts.Type, string>;
+  readonly #checker: Checker;
+  readonly #names: ReadonlyMap<Type, string>;
 
-  constructor(checker: ts.TypeChecker, definitions: readonly ts.Symbol[]) {
+  constructor(checker: Checker, definitions: readonly Member[]) {
     this.#checker = checker;
     this.#names = new Map(definitions.map((symbol) => [checker.getTypeOfSymbol(symbol), symbol.name]));
   }
 
-  definition(symbol: ts.Symbol): JsonSchema {
+  definition(symbol: Member): JsonSchema {
     return { ...this.#comment(symbol), ...this.#inline(this.#checker.getTypeOfSymbol(symbol)) };
   }
 
-  #comment(symbol: ts.Symbol): JsonSchema {
-    const text = ts.displayPartsToString(symbol.getDocumentationComment(this.#checker));
+  #comment(symbol: Member): JsonSchema {
+    const text = symbol.getDocumentationComment(this.#checker);
     return text === '' ? {} : { description: text.replaceAll(/\s+/g, ' ') };
   }
 
-  #schema(type: ts.Type): JsonSchema {
+  #schema(type: Type): JsonSchema {
     const name = this.#names.get(type);
     return name === undefined ? this.#inline(type) : { $ref: `#/$defs/${name}` };
   }
 
-  #inline(type: ts.Type): JsonSchema {
+  #inline(type: Type): JsonSchema {
     const checker = this.#checker;
-    if (type.isUnion()) return this.#union(type.types.filter((variant) => !isAbsent(variant)));
-    if (type.isLiteral()) return { enum: [type.value] };
-    if (type.flags & ts.TypeFlags.BooleanLiteral) return { enum: [type === checker.getTrueType()] };
-    if (type.flags & ts.TypeFlags.Null) return { enum: [null] };
-    if (type.flags & ts.TypeFlags.StringLike) return { type: 'string' };
-    if (type.flags & ts.TypeFlags.NumberLike) return { type: 'number' };
-    if (!(type.flags & ts.TypeFlags.StructuredType)) return {};
+    if (type.isUnionType()) return this.#union(type.getTypes().filter((variant) => !isAbsent(variant)));
+    if (type.isLiteralType()) return { enum: [type.value] };
+    if (type.flags & TypeFlags.Null) return { enum: [null] };
+    if (type.flags & TypeFlags.StringLike) return { type: 'string' };
+    if (type.flags & TypeFlags.NumberLike) return { type: 'number' };
+    if (!(type.flags & TypeFlags.StructuredType)) return {};
     const item = type.getNumberIndexType();
     if (item && checker.isArrayLikeType(type)) return { type: 'array', items: this.#schema(item) };
     return this.#object(type);
   }
 
   /** Merges the literals into one sorted list, because the compiler's order changes with unrelated code. */
-  #union(variants: readonly ts.Type[]): JsonSchema {
+  #union(variants: readonly Type[]): JsonSchema {
     const schemas = variants.map((variant) => this.#schema(variant));
     const values = schemas.flatMap((schema) => (schema.enum ?? []) as unknown[]).sort();
     const others = schemas.filter((schema) => !schema.enum).map((schema) => JSON.stringify(schema));
@@ -67,7 +68,7 @@ class SchemaWriter {
     return anyOf.length > 1 ? { anyOf } : (anyOf[0] ?? {});
   }
 
-  #object(type: ts.Type): JsonSchema {
+  #object(type: Type): JsonSchema {
     const fields = type
       .getProperties()
       .map((symbol) => ({ symbol, type: this.#checker.getTypeOfSymbol(symbol) }))
@@ -80,13 +81,13 @@ class SchemaWriter {
         fields.map(({ symbol, type }) => [symbol.name, { ...this.#comment(symbol), ...this.#schema(type) }]),
       ),
       required: fields
-        .filter(({ type }) => !(type.isUnion() && type.types.some(isAbsent)))
+        .filter(({ type }) => !(type.isUnionType() && type.getTypes().some(isAbsent)))
         .map(({ symbol }) => symbol.name),
       ...(values && { additionalProperties: this.#schema(values) }),
     };
   }
 }
 
-function isAbsent(type: ts.Type): boolean {
-  return (type.flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Never)) !== 0;
+function isAbsent(type: Type): boolean {
+  return (type.flags & (TypeFlags.Undefined | TypeFlags.Never)) !== 0;
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 /** One option of an interface, as its doc comment describes it. */
 export interface DocumentedOption {
@@ -35,11 +35,11 @@ export function readDocumentedOptions(path: string, interfaceName: string): Docu
   if (found === undefined) throw new Error(`${path} has no interface ${interfaceName}`);
   return {
     description: commentOf(found),
-    options: found.members.filter(ts.isPropertySignature).map((member) => {
+    options: found.members.filter(ts.isPropertySignatureDeclaration).map((member) => {
       const comment = commentOf(member);
       return {
         name: member.name.getText(source),
-        byDefault: defaultOf(comment, member.questionToken === undefined),
+        byDefault: defaultOf(comment, member.postfixToken === undefined),
         description: comment
           .replace(/(?<=^|[.:] )(Default:? (`[^`]+`|\d\.\d|[^.:;`])+|Required)\.( |$)/, '')
           .trim(),
@@ -58,7 +58,7 @@ export function readDocumentedCalls(path: string, className: string): readonly D
   if (found === undefined) throw new Error(`${path} has no class ${className}`);
   return found.members.flatMap((member) => {
     const isCall = ts.isMethodDeclaration(member);
-    if (!(isCall || ts.isGetAccessor(member)) || !ts.isIdentifier(member.name)) return [];
+    if (!(isCall || ts.isGetAccessorDeclaration(member)) || !ts.isIdentifier(member.name)) return [];
     const parameters = member.parameters.map(
       ({ name, questionToken, initializer }) =>
         `${name.getText(source)}${questionToken || initializer ? '?' : ''}`,
@@ -72,8 +72,10 @@ export function readDocumentedCalls(path: string, className: string): readonly D
   });
 }
 
-const parse = (path: string) =>
-  ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.ESNext, true);
+function parse(path: string): ts.SourceFile {
+  using api = new API();
+  return api.createSourceFileFromFile(path).sourceFile;
+}
 
 function commentOf(node: ts.Node): string {
   const parts = ts.getJSDocCommentsAndTags(node).map((part) => part.getText());

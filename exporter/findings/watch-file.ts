@@ -26,8 +26,7 @@ export function watchFileOf(dir: string, store: string): string {
  * newer format, so it must not be overwritten.
  */
 export type WatchFileReading =
-  | { readonly kind: 'read'; readonly content: unknown }
-  | { readonly kind: 'missing' | 'foreign' };
+  { readonly kind: 'read'; readonly content: unknown } | { readonly kind: 'missing' | 'foreign' };
 
 /** Reads the file, and never rejects. `content` is undefined if the line after the header is not valid JSON. */
 export async function readWatchFile(path: string): Promise<WatchFileReading> {

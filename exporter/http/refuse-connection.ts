@@ -4,10 +4,7 @@ import type { Refusal } from '../../contract/wire/batch.js';
 import { REFUSALS } from '../../contract/wire/refusals.js';
 
 export type ConnectionRefusal =
-  | 'headers_too_large'
-  | 'request_timeout'
-  | 'bad_request'
-  | 'method_not_allowed';
+  'headers_too_large' | 'request_timeout' | 'bad_request' | 'method_not_allowed';
 
 /**
  * Ends a connection on which no request could be read: broken HTTP, headers too large, or too slow. Sends a JSON error

@@ -2,16 +2,9 @@ export const US_PER_MS = 1000;
 export const MS_PER_SECOND = 1000;
 export const MS_PER_DAY = 86_400_000;
 
-/** Groups items in the order of their first appearance, like `Map.groupBy`, which Node.js 20 does not have. */
+/** `Map.groupBy`, with a type that says that no group is empty. */
 export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): Map<Key, [T, ...T[]]> {
-  const groups = new Map<Key, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
+  return Map.groupBy(items, keyOf) as Map<Key, [T, ...T[]]>;
 }
 
 export function sum(numbers: readonly number[]): number {

@@ -24,7 +24,7 @@ export class LinkedList<Item extends Linked<Item>> implements Iterable<Item> {
 
   /** The oldest first. The item that is being visited may be removed, or added to a list again; others may not. */
   *[Symbol.iterator](): Iterator<Item> {
-    for (let item = this.#first; item; ) {
+    for (let item = this.#first; item;) {
       const { next } = item;
       yield item;
       item = next;

@@ -6,7 +6,7 @@ import type { Check, ScenarioResult } from './result.js';
 const LIMIT_MS = 0.9 * LONG_MS;
 
 /** Software that is installed only for the scenarios that ask for it. */
-export type Need = 'sqlite' | 'compiler';
+export type Need = 'compiler';
 
 /** The export `scenario` of each file in `lab/scenarios/`. */
 export interface Scenario {

@@ -39,10 +39,7 @@ export type CommandGroup = (typeof COMMAND_GROUPS)[number];
  * key.
  */
 export type KeyReading =
-  | LiveKey
-  | { readonly state: 'gone' }
-  | { readonly state: 'elsewhere' }
-  | { readonly state: 'unreadable' };
+  LiveKey | { readonly state: 'gone' } | { readonly state: 'elsewhere' } | { readonly state: 'unreadable' };
 
 /** A key's name as stored, one character for each byte (`latin1`), and its reading. */
 export interface NamedReading {

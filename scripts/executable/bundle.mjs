@@ -1,4 +1,4 @@
-// Bundles the built program as one CommonJS script, the only kind that every supported Node.js can embed.
+// Bundles the built program as one CommonJS script, for the executable and the tests.
 import { readFileSync } from 'node:fs';
 import { inlineWorker } from '../inline-worker.mjs';
 import { fail, ROOT } from '../setup.mjs';
@@ -15,8 +15,8 @@ require = ((load) => (id) => {
 const INLINE_WORKER = {
   name: 'inline-worker',
   setup(build) {
-    build.onLoad({ filter: /dist[\\/]exporter[\\/].*\.js$/ }, async ({ path }) => ({
-      contents: await inlineWorker(readFileSync(path, 'utf8'), path),
+    build.onLoad({ filter: /dist[\\/]exporter[\\/].*\.js$/ }, ({ path }) => ({
+      contents: inlineWorker(readFileSync(path, 'utf8'), path),
     }));
   },
 };
@@ -38,7 +38,7 @@ export async function bundleProgram(outfile, version) {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
     // An embedded script cannot use import(), even for Node's own modules.
     supported: { 'dynamic-import': false },

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ensureBrowser, ensureDependencies, ensurePrograms, findProgram, PROGRAMS, ROOT } from '../setup.mjs';
-import { installTool, isVersion, runInBackground, TOOLS, versionOf } from '../tools.mjs';
+import { installTool, isVersion, TOOLS, versionOf } from '../tools.mjs';
 
 /**
  * @typedef {object} Provided
@@ -28,9 +28,6 @@ const PACKAGES_FOR = {
   'test/support/dashboard-pictures.ts': 'dashboards/preview',
   'dashboards/preview/': 'dashboards/preview',
 };
-
-/** In a process of its own, because it blocks while it compiles. */
-const COMPILE_SQLITE = "import('./scripts/lab-sqlite.mjs').then(({ ensureSqlite }) => ensureSqlite())";
 
 /**
  * Installs Debian's programs at once, or ends the process with one line. Everything else is installed in the background,
@@ -77,7 +74,6 @@ async function install(need) {
   }
   // At normal priority, because a download that gets no CPU can time out.
   await ensureDependencies(need);
-  if (need === 'lab/sqlite') await runInBackground([process.execPath, '-e', COMPILE_SQLITE], ROOT);
   return {};
 }
 

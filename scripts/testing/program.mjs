@@ -1,6 +1,6 @@
 // Builds the program that the tests start, once for all stages.
 import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleProgram } from '../executable/bundle.mjs';
 import { ensureBuilt, ROOT } from '../setup.mjs';
@@ -22,20 +22,16 @@ export function build() {
 /**
  * Bundles the build as for the executable, and returns the path of a script that runs it. Tests start the program
  * hundreds of times, and most of a start goes into loading and compiling its modules.
- *
- * @param {string} node the Node.js that will run it
  */
-export async function prepareProgram(node = process.execPath) {
+export async function prepareProgram() {
   bundled ??= build().then(bundle);
   await bundled;
   // Writes the code cache, before tests start the program side by side.
-  execFileSync(node, [LAUNCHER, '--help']);
+  execFileSync(process.execPath, [LAUNCHER, '--help']);
   return LAUNCHER;
 }
 
 function bundle() {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-  // V8 would accept the code cache of any older bundle of the same length.
-  rmSync(FOLDER, { recursive: true, force: true });
   return bundleProgram(join(FOLDER, 'bundle.cjs'), version);
 }

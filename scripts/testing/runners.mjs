@@ -10,7 +10,6 @@ import { atLowestPriority } from '../tools.mjs';
  * @typedef {object} RunOptions
  * @property {Record<string, string | undefined>} env
  * @property {boolean} inBackground takes only the CPU time that other processes leave
- * @property {string} [node] the path of Node.js. Default: the running one
  *
  * @typedef {object} Result
  * @property {number} passed
@@ -132,8 +131,9 @@ function withExitCode(result, program, code) {
  * @param {RunOptions & { stdout?: 'pipe' | 'inherit' }} options
  * @returns {Promise<{ code: number | string, output: string }>}
  */
-async function runNode(args, { env, inBackground, node = process.execPath, stdout = 'inherit' }) {
-  const [program, ...rest] = inBackground ? atLowestPriority([node, ...args]) : [node, ...args];
+async function runNode(args, { env, inBackground, stdout = 'inherit' }) {
+  const command = [process.execPath, ...args];
+  const [program, ...rest] = inBackground ? atLowestPriority(command) : command;
   const child = spawn(program, rest, {
     cwd: ROOT,
     env: { ...process.env, ...env },

@@ -1,6 +1,4 @@
 // The stages of `npm test`, in their order. A test's folder decides its stage.
-import { delimiter, dirname } from 'node:path';
-import { TOOLS } from '../tools.mjs';
 import { needsOfTests, testsMarked } from './needs.mjs';
 import { build, prepareProgram } from './program.mjs';
 import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
@@ -13,7 +11,7 @@ import { runChecks, runLab, runSimulation, runVitest } from './runners.mjs';
  * @property {(options: import('./runners.mjs').RunOptions) => Promise<import('./runners.mjs').Result>} run
  */
 
-const TSC = 'typescript-native/bin/tsc';
+const TSC = 'typescript/bin/tsc';
 const CHECKS = {
   'format and lint': ['@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'],
   types: [TSC, '-p', 'tsconfig.json'],
@@ -29,7 +27,6 @@ const AGAIN = {
     ...folders('redis/lua', 'redis/exporter/sources/sweep', 'redis/exporter/sources/held'),
     ...testsMarked('Redis'),
   ],
-  node: [...folders('unit', 'quick', 'redis/behaviour'), ...testsMarked('Node.js')],
   promtool: testsMarked('promtool'),
 };
 
@@ -40,12 +37,6 @@ const AGAIN = {
 const QUICK_CHECKS = { name: 'checks', needs: ['test/peers'], run: (options) => runChecks(CHECKS, options) };
 
 const FEW_CASES = { PROPERTY_RUNS_FACTOR: process.env.PROPERTY_RUNS_FACTOR ?? '0.1' };
-
-/**
- * In CI, all other stages run on the image's Node.js 24. `package` and `lab` keep the machine's own, because they make
- * an executable from it and compile SQLite for it.
- */
-const NOT_ON_IMAGE_NODE = ['package', 'lab', 'node-20'];
 
 /** @type {readonly Stage[]} */
 export const ALL_STAGES = [
@@ -63,11 +54,7 @@ export const ALL_STAGES = [
   vitest('alone', [...REDIS, ...PROMETHEUS, 'browser', 'dashboards/preview'], folders('alone')),
   { name: 'simulation', needs: ['promtool'], onlyComputes: true, run: runSimulation },
   { ...vitest('proofs', ['prometheus', 'promtool', 'test/peers'], folders('proofs')), onlyComputes: true },
-  vitest(
-    'package',
-    ['redis-server', 'postgres', 'git', 'test/package', 'node-20', 'node-22', 'node-24', 'node-26'],
-    folders('package'),
-  ),
+  vitest('package', ['redis-server', 'postgres', 'git', 'test/package'], folders('package')),
   vitest('platforms', ['redis-server', 'test/platforms'], folders('platforms')),
   vitest(
     'deployment',
@@ -76,10 +63,9 @@ export const ALL_STAGES = [
   ),
   {
     name: 'lab',
-    needs: [...REDIS, 'prometheus', 'g++', 'make', 'python3', 'lab/sqlite'],
+    needs: [...REDIS, 'prometheus', 'g++'],
     run: (options) => build().then(() => runLab(options)),
   },
-  withNode('node-20', vitest('node-20', [...REDIS, ...PROMETHEUS], AGAIN.node, FEW_CASES)),
   vitest('redis-8', ['redis-8', 'redis-cli', 'test/peers', 'openssl'], AGAIN.redis),
   vitest(
     'valkey',
@@ -87,9 +73,7 @@ export const ALL_STAGES = [
     [...AGAIN.redis, 'test/e2e/losses/installations.test.ts'],
   ),
   { ...vitest('promtool-3', ['promtool-3'], AGAIN.promtool), onlyComputes: true },
-].map((stage) =>
-  process.env.CI && !NOT_ON_IMAGE_NODE.includes(stage.name) ? withNode('node-24', stage) : stage,
-);
+];
 
 /** @type {readonly Stage[]} */
 export const QUICK_STAGES = [QUICK_CHECKS, vitest('unit', REDIS, folders('unit', 'quick'), FEW_CASES)];
@@ -108,24 +92,8 @@ function vitest(name, needs, args, variables = {}) {
     name,
     needs,
     run: async (options) => {
-      const env = { ...options.env, ...variables, RLX_TEST_PROGRAM: await prepareProgram(options.node) };
+      const env = { ...options.env, ...variables, RLX_TEST_PROGRAM: await prepareProgram() };
       return runVitest(name, args, { ...options, env });
-    },
-  };
-}
-
-/**
- * Runs a stage, and every `node` and `npm` that it starts, on the Node.js of this row of {@link TOOLS}.
- * @type {(tool: string, stage: Stage) => Stage}
- */
-function withNode(tool, stage) {
-  return {
-    ...stage,
-    needs: [tool, ...stage.needs],
-    run: (options) => {
-      const node = String(options.env[TOOLS[tool].variable]);
-      const PATH = [dirname(node), process.env.PATH].join(delimiter);
-      return stage.run({ ...options, node, env: { ...options.env, PATH } });
     },
   };
 }

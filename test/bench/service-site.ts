@@ -24,7 +24,7 @@ export interface Totals extends AppTotals {
   readonly cpuMs: Readonly<Partial<Record<Part, number>>>;
 }
 
-/** The heap that Node.js 24 chooses under the chart's memory limits. */
+/** The heap that Node.js chooses under the chart's memory limits. */
 const HEAP = '--max-old-space-size=256';
 
 export class Site {

@@ -38,7 +38,7 @@ describe.each(['5.3.1', '5', '6'])('the client’s package beside ioredis %s', (
     mkdirSync(application);
     writeFileSync(join(application, 'package.json'), '{ "private": true }');
     cpSync(join(ROOT, 'test', 'package', 'projects', 'client'), application, { recursive: true });
-    await npm(['install', `ioredis@${version}`, '@types/node@20'], application);
+    await npm(['install', `ioredis@${version}`, '@types/node@26'], application);
     const before = installed();
     await npm(['install', packed], application);
     added = installed().filter((path) => !before.includes(path));
@@ -63,7 +63,7 @@ describe.each(['5.3.1', '5', '6'])('the client’s package beside ioredis %s', (
   });
 
   it('has types that compile in strict mode for both ES modules and CommonJS', async () => {
-    const options = ['--strict', '--noEmit', '--target', 'es2023', '--types', 'node', '--module', 'nodenext'];
+    const options = ['--strict', '--noEmit', '--target', 'es2025', '--types', 'node', '--module', 'nodenext'];
     expect(await node(TSC, ...options, 'app.mts')).toBe('');
   });
 });

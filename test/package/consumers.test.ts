@@ -44,7 +44,7 @@ describe.each([
 
   it('takes a lock in a TypeScript application that uses both ES modules and CommonJS', async () => {
     const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-    const options = ['--strict', '--target', 'es2023', '--types', 'node', '--module', 'nodenext'];
+    const options = ['--strict', '--target', 'es2025', '--types', 'node', '--module', 'nodenext'];
     await node('typescript', tsc, ...options, 'app.mts');
     expect(await node('typescript', 'app.mjs')).toBe(DONE);
   });

@@ -29,7 +29,7 @@ beforeAll(async () => {
     ['run', '--silent', 'pack:client', '--', '--pack-destination', dir.path],
     ROOT,
   );
-  await npm(['install', join(dir.path, client), await packFile(dir.path), '@types/node@20'], shop);
+  await npm(['install', join(dir.path, client), await packFile(dir.path), '@types/node@26'], shop);
   cpSync(join(shop, 'node_modules/redis-lock-exporter/examples'), join(shop, 'examples'), {
     recursive: true,
   });

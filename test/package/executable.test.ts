@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Mutex } from 'redis-semaphore';
@@ -127,18 +127,13 @@ describe('the executable, in an empty folder and without Node.js on PATH', () =>
 });
 
 it.each([
-  ['is only a launcher', '24.0.0', { node_shared: true }],
-  ['needs shared libraries (openssl)', '24.0.0', { node_shared: false, node_shared_openssl: true }],
-  ['was built without support', '24.0.0', { single_executable_application: false }],
-  ['is older than 20', '18.20.0', { single_executable_application: true }],
-])(
-  'the executable’s build fails with a one-line error for a Node.js that %s',
-  async (reason, version, build) => {
-    const node = join(dir.path, 'node');
-    writeFileSync(node, `#!/bin/sh\necho '${JSON.stringify([node, version, build])}'\n`, { mode: 0o755 });
-    const args = ['scripts/executable.mjs', '--node', node];
-    const { code, error } = await outcome(await spawnChild(process.execPath, { args, cwd: ROOT }));
-    expect(code).toBe(1);
-    expect(error.trim().split('\n')).toEqual([expect.stringContaining(reason)]);
-  },
-);
+  ['is only a launcher', { node_shared: true }],
+  ['needs shared libraries (openssl)', { node_shared: false, node_shared_openssl: true }],
+  ['was built without support', { single_executable_application: false }],
+])('the executable’s build fails with a one-line error for a Node.js that %s', async (reason, build) => {
+  const pretend = `Object.defineProperty(process, 'config', { value: { variables: ${JSON.stringify(build)} } })`;
+  const args = ['-e', `${pretend}; import('./scripts/executable.mjs')`];
+  const { code, error } = await outcome(await spawnChild(process.execPath, { args, cwd: ROOT }));
+  expect(code).toBe(1);
+  expect(error.trim().split('\n')).toEqual([expect.stringContaining(reason)]);
+});

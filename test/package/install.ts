@@ -52,7 +52,7 @@ export async function makeApplication(folder: string, spec: string): Promise<str
   const application = join(folder, 'application');
   mkdirSync(application);
   writeFileSync(join(application, 'package.json'), '{ "private": true }');
-  await npm(['install', spec, '@types/node@20'], application);
+  await npm(['install', spec, '@types/node@26'], application);
   const projects = join(ROOT, 'test', 'package', 'projects');
   for (const name of readdirSync(projects))
     cpSync(join(projects, name), join(application, name), { recursive: true });

@@ -1,20 +1,11 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startExporterProcess } from '../support/exporter-process.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
 import { makeTempDir, type TempDir } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait-for.js';
 import { makeGitAddress, npm, ROOT, run } from './install.js';
-
-/** Paths by major version. The stage `package` of `npm test` gives the other versions. */
-const NODES = Object.entries({
-  20: process.env.NODE_20_BIN,
-  22: process.env.NODE_22_BIN,
-  24: process.env.NODE_24_BIN,
-  26: process.env.NODE_26_BIN,
-  [Number.parseInt(process.versions.node, 10)]: process.execPath,
-}).flatMap(([major, node]) => (node ? [{ major, node }] : []));
 
 /** The flags of the systemd unit, with the test's own server and folders. */
 function unitFlags(folder: string, redisUrl: string): string[] {
@@ -53,27 +44,22 @@ describe('the package, packed from a git address and installed with --global', (
     dir.remove();
   });
 
-  it.each(NODES)(
-    'runs on Node.js $major: the exporter with the systemd unit’s flags, its commands and the lock client',
-    async ({ major, node }) => {
-      const env = { PATH: [dirname(node), process.env.PATH].join(delimiter), REDIS_URL: redis.url };
-      expect(await run('node', ['--version'], dir.path, env)).toMatch(`v${major}.`);
+  it('runs the exporter with the systemd unit’s flags, its commands and the lock client', async () => {
+    const env = { REDIS_URL: redis.url };
+    const program = join(prefix, 'bin', 'redis-lock-exporter');
+    const flags = [...unitFlags(dir.path, redis.url), '--metrics-listen', '127.0.0.1:0'];
+    const exporter = await startExporterProcess(flags, { program, env });
+    await waitFor(async () => (await exporter.value('redis_lock_up')) === 1, {
+      what: 'the first sample',
+    });
+    expect(await exporter.process.stop()).toEqual({ code: 0, signal: null });
 
-      const program = join(prefix, 'bin', 'redis-lock-exporter');
-      const flags = [...unitFlags(dir.path, redis.url), '--metrics-listen', '127.0.0.1:0'];
-      const exporter = await startExporterProcess(flags, { program, env });
-      await waitFor(async () => (await exporter.value('redis_lock_up')) === 1, {
-        what: 'the first sample',
-      });
-      expect(await exporter.process.stop()).toEqual({ code: 0, signal: null });
+    expect(await run(program, ['rules', '--all'], dir.path, env)).toContain('alert: RedisLockLost');
+    expect(await run(program, ['dashboards'], dir.path, env)).toContain('redis-lock-overview.json');
 
-      expect(await run(program, ['rules', '--all'], dir.path, env)).toContain('alert: RedisLockLost');
-      expect(await run(program, ['dashboards'], dir.path, env)).toContain('redis-lock-overview.json');
-
-      for (const app of ['esm/app.mjs', 'commonjs/app.js'])
-        expect(await run('node', [app], join(prefix, 'lib', 'projects'), env)).toMatch(/^work done/);
-    },
-  );
+    for (const app of ['esm/app.mjs', 'commonjs/app.js'])
+      expect(await run('node', [app], join(prefix, 'lib', 'projects'), env)).toMatch(/^work done/);
+  });
 
   it('fails with instructions, and leaves no dead link, if the git address is installed without packing it first', async () => {
     const elsewhere = join(dir.path, 'elsewhere');

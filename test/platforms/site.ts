@@ -54,7 +54,7 @@ export async function startSite(): Promise<Site> {
 /** Compiles a program of the application, with the options that NestJS needs. */
 export async function compileForNest({ folder }: Site, file: string): Promise<void> {
   const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
-  const options = ['--strict', '--skipLibCheck', '--target', 'es2023', '--module', 'nodenext'];
+  const options = ['--strict', '--skipLibCheck', '--target', 'es2025', '--module', 'nodenext'];
   const forNest = ['--types', 'node', '--experimentalDecorators', '--emitDecoratorMetadata'];
   await run(process.execPath, [tsc, ...options, ...forNest, file], folder);
 }

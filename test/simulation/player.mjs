@@ -1,7 +1,8 @@
 // A process of players.ts: simulates each world that it is sent, and answers with the score.
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
+import * as hooks from '../../scripts/typescript-hooks.mjs';
 
-register('../../scripts/typescript-hooks.mjs', import.meta.url);
+registerHooks(hooks);
 const loading = import(new URL('./simulate.ts', import.meta.url).href);
 
 process.on('message', async ({ world, showsLog }) => {

@@ -3,7 +3,7 @@
 // HOLDER_APP, HOLDER_INSTANCE, HOLDER_COMMAND_TIMEOUT_MS and HOLDER_REQUEST_TIMEOUT_MS (all optional).
 // Commands: see the operations below.
 import { once } from 'node:events';
-import { createRequire } from 'node:module';
+import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createHttpEmitter, createLockConnection, LockClient } from 'redis-lock-exporter/client';
 import { serveCommands, tell } from './child-loop.mjs';
@@ -117,15 +117,13 @@ serveCommands({
     lease.reportFence(outcome, seen);
     return { outcome };
   },
-  /** Like `write`, to the one row of the table `fenced (value, fence)` in an SQLite file. Needs lab/sqlite/ built. */
+  /** Like `write`, to the one row of the table `fenced (value, fence)` in an SQLite file. */
   writeSql({ hold, file, value }) {
     const lease = leaseOf(hold);
-    const Database = createRequire(new URL('../../lab/sqlite/', import.meta.url))('better-sqlite3');
-    const database = new Database(file);
+    using database = new DatabaseSync(file);
     const update = database.prepare('UPDATE fenced SET value = @value, fence = @fence WHERE fence < @fence');
-    const seen = database.prepare('SELECT fence FROM fenced').pluck().get();
+    const seen = database.prepare('SELECT fence FROM fenced').get().fence;
     const outcome = update.run({ value, fence: lease.fence }).changes === 1 ? 'accepted' : 'rejected';
-    database.close();
     lease.reportFence(outcome, seen);
     if (outcome === 'accepted') lease.committed();
     return { outcome };

@@ -22,7 +22,7 @@ export function runNodeScript(
 /** The arguments with which Node runs such a script. */
 export function nodeScriptArgs(script: string, imports: Readonly<Record<string, string>>): string[] {
   const urlOf = (path: string) => JSON.stringify(new URL(path, ROOT));
-  const hooks = `import { register } from 'node:module'; register(${urlOf('scripts/typescript-hooks.mjs')});`;
+  const hooks = `import { registerHooks } from 'node:module'; registerHooks(await import(${urlOf('scripts/typescript-hooks.mjs')}));`;
   const lines = Object.entries(imports).map(
     ([path, names]) => `const { ${names} } = await import(${urlOf(path)});`,
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Of every run of the tests, so that what was red is red again. */
 const GATE_SEED = 20_240_101;
@@ -37,9 +37,9 @@ function boundShrinking(ms: number): fc.UniversalPlugin {
       return result;
     };
     return {
-      decorateRun: (run) => (value) => {
+      decorateRun: (run) => (value, context) => {
         if (performance.now() > endMs) return new fc.PreconditionFailure(true);
-        const result = run(value);
+        const result = run(value, context);
         return result instanceof Promise ? result.then(note) : note(result);
       },
     };

@@ -47,14 +47,14 @@ export class ProxyLink {
       socket.setNoDelay(true);
       socket.on('error', () => this.destroy());
     }
-    this.#client.on('data', (chunk) => this.#receive(chunk));
+    this.#client.on('data', (chunk: Buffer) => this.#receive(chunk));
     this.#client.once('end', () => this.#requests.push(undefined));
     this.#client.once('close', () => {
       this.#requests.close();
       this.#replies.close();
       this.#upstream.destroy();
     });
-    this.#upstream.on('data', (chunk) => this.#replies.push(chunk));
+    this.#upstream.on('data', (chunk: Buffer) => this.#replies.push(chunk));
     this.#upstream.once('end', () => this.#replies.push(undefined));
   }
 

@@ -93,7 +93,7 @@ export class RespStub {
     const parser = new RespRequestParser();
     // Replies keep the order of the requests, also when a handler takes its time.
     let turn = Promise.resolve();
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       for (const { args } of parser.push(chunk)) {
         turn = turn.then(async () => send(socket, await this.#answer(args, connection)));
       }

@@ -114,7 +114,7 @@ function withValues(line: Line, change: (value: Sample, minute: number) => Sampl
 /** The notation of promtool: `0x69 1x80`, `0+4x150`, `_x5 stale`. */
 export function toNotation(values: readonly Sample[]): string {
   const parts: string[] = [];
-  for (let start = 0; start < values.length; ) {
+  for (let start = 0; start < values.length;) {
     const run = runAt(values, start);
     parts.push(run.text);
     start += run.length;

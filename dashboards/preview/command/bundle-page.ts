@@ -14,7 +14,7 @@ export async function bundlePage(): Promise<ReadonlyMap<string, Uint8Array>> {
     splitting: true,
     external: ['monaco-editor', '@codemirror/*'],
     format: 'esm',
-    target: 'es2022',
+    target: 'es2025',
     jsx: 'automatic',
     define: { 'process.env.NODE_ENV': '"production"', global: 'globalThis' },
     loader: { '.svg': 'dataurl', '.ttf': 'dataurl', '.woff2': 'dataurl' },

@@ -18,12 +18,7 @@ import { clientOf, type KnownClient, type KnownLock, type LockContext } from './
 
 /** A problem that `locks` flags on a lock. {@link TROUBLE_TEXTS} describes each. */
 type Trouble =
-  | 'deadlock'
-  | 'no_expiry'
-  | 'renewed_without_end'
-  | 'held_long'
-  | 'too_large'
-  | HelperProblem['kind'];
+  'deadlock' | 'no_expiry' | 'renewed_without_end' | 'held_long' | 'too_large' | HelperProblem['kind'];
 
 /** A lock as `locks` shows it, and as `--json` prints it. Fields that are not known are `null`. */
 export interface LockRow {

@@ -50,8 +50,7 @@ export interface TrafficRead {
  * would refuse to use MONITOR on these masters.
  */
 export type AuditResult =
-  | (TrafficRead & { readonly obstacles?: readonly Stopped[] })
-  | { readonly problem: string };
+  (TrafficRead & { readonly obstacles?: readonly Stopped[] }) | { readonly problem: string };
 
 /**
  * How long after a lock has expired the tracer waits for its holder's next command. A later command is not detected.

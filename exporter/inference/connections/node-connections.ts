@@ -18,12 +18,7 @@ import { ConnectionLog } from './connection-log.js';
  * - `incomplete_list`: CLIENT LIST shows fewer clients than INFO counts.
  */
 export type ConnectionsState =
-  | 'ok'
-  | 'starting'
-  | 'refused'
-  | 'too_many_clients'
-  | 'replica'
-  | 'incomplete_list';
+  'ok' | 'starting' | 'refused' | 'too_many_clients' | 'replica' | 'incomplete_list';
 
 export interface NodeConnectionsOptions {
   readonly connectionName?: string | undefined;

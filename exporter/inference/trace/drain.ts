@@ -10,7 +10,7 @@ import { type RedisTls, verifying } from '../../redis/certificate.js';
 export interface Port<Received, Sent> {
   on(event: 'message', listener: (message: Received) => void): unknown;
   on(event: 'close', listener: () => void): unknown;
-  postMessage(message: Sent, transfer?: readonly ArrayBuffer[]): void;
+  postMessage(message: Sent, options?: { transfer: ArrayBuffer[] }): void;
   close(): void;
 }
 
@@ -32,10 +32,7 @@ export interface DrainJob {
  * - `close`: close the socket. `finish` does so after forwarding the lines that have already arrived.
  */
 export type ToWorker =
-  | { readonly text: string; readonly startsStream: boolean }
-  | { readonly step: string }
-  | 'finish'
-  | 'close';
+  { readonly text: string; readonly startsStream: boolean } | { readonly step: string } | 'finish' | 'close';
 
 export interface DrainEnd {
   readonly cause: 'asked' | 'budget' | 'backlog' | 'refused' | 'socket';
@@ -107,7 +104,7 @@ export function drain(job: DrainJob, time: DrainTime, net: Pick<typeof Net, 'con
     pieces = [];
     const isRenewed = renew(chunk);
     const waitingBytes = Atomics.add(backlog, 0, bytes) + bytes;
-    port.postMessage(chunk satisfies FromWorker, [chunk.buffer]);
+    port.postMessage(chunk satisfies FromWorker, { transfer: [chunk.buffer] });
     if (!isStream) return;
     if (isOverBudget(bytes)) end('budget');
     else if (waitingBytes > job.maxBacklogBytes) end('backlog');

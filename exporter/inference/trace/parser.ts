@@ -124,7 +124,7 @@ export function readHeader(text: string): MonitorLine | undefined {
 export function readCommand({ text, commandAt }: MonitorLine): Command | undefined {
   const end = text.trimEnd().length;
   const words: string[] = [];
-  for (let open = commandAt; ; ) {
+  for (let open = commandAt; ;) {
     const close = closingQuote(text, open);
     if (close < 0) return undefined;
     words.push(unescaped(text.slice(open + 1, close)));

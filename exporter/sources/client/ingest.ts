@@ -60,8 +60,7 @@ export interface IngestOptions {
 
 /** The HTTP response to a batch. A refusal is final: the same body would be refused again. */
 export type IngestResult =
-  | { readonly status: 200; readonly answer: Answer }
-  | { readonly status: 400; readonly refusal: Refusal };
+  { readonly status: 200; readonly answer: Answer } | { readonly status: 400; readonly refusal: Refusal };
 
 const DEFAULT_LIMITS = {
   /** Maximum number of producers that are remembered. Each takes about 3 KB. */

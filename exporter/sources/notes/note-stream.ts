@@ -120,7 +120,7 @@ export class NoteStream {
     const nowMs = (readTimeUs(time) ?? this.#clock.wallMs() * US_PER_MS) / US_PER_MS;
     const isAfterReconnect = this.#clock.monoMs() - position.reconnectedMs < RECONNECT_MS;
     const entries = reply.flatMap((entry) => entryOf(entry) ?? []);
-    for (let page: unknown[] = reply; page.length === PAGE_ENTRIES && entries.length < MAX_NOTES; ) {
+    for (let page: unknown[] = reply; page.length === PAGE_ENTRIES && entries.length < MAX_NOTES;) {
       const oldest = entries.at(-1);
       if (!oldest || nowMs - Number.parseInt(oldest.id, 10) > maxAgeMs) break;
       const [older] = await node.redis.batch([pageUpTo(oldest.id)]);

@@ -10,12 +10,7 @@ import type { SweepCounts } from './sweep.js';
  * another server has some of the slots. `cluster_down`: some slots have no server.
  */
 export type IncompleteReason =
-  | 'time_limit'
-  | 'max_keys'
-  | 'unreadable_keys'
-  | 'node_failed'
-  | 'moved'
-  | 'cluster_down';
+  'time_limit' | 'max_keys' | 'unreadable_keys' | 'node_failed' | 'moved' | 'cluster_down';
 
 export interface SampleReport {
   /** Wall time of the sample's end. */

@@ -11,8 +11,7 @@ import { lockTroubles, type SampledStore } from '../troubles/troubles.js';
 
 /** Selects locks: up to `limit`, optionally of one resource, or those with the given keys. */
 export type LocksQuery =
-  | { readonly resource?: string; readonly limit: number }
-  | { readonly keys: readonly Buffer[] };
+  { readonly resource?: string; readonly limit: number } | { readonly keys: readonly Buffer[] };
 
 export interface LocksSource extends Pick<Sampler, 'find' | 'findKeys'> {
   state(): Pick<SamplerState, 'status' | 'reason'> & {

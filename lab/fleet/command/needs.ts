@@ -10,11 +10,11 @@ const PROGRAMS = {
   'redis-cli': 'redis-tools',
   prometheus: 'prometheus',
   'prometheus-alertmanager': 'prometheus-alertmanager',
-  java: 'openjdk-17-jdk-headless',
-  javac: 'openjdk-17-jdk-headless',
-  mvn: 'maven',
-  python3: 'python3-venv',
-  go: 'Go 1.26',
+  java: 'JDK 25',
+  javac: 'JDK 25',
+  mvn: 'Maven 3.10',
+  python3: 'Python 3.15',
+  go: 'Go 1.27',
 };
 
 /** Arguments of `unshare` for a network namespace that this user may configure. */

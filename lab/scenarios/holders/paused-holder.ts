@@ -11,7 +11,6 @@ export const scenario: Scenario = {
     gets the lock and writes to SQLite. A resumes and writes too. The update demands a higher fence than the last one, so it
     refuses A: 41 after 42, except that real fences have 16 digits. That is enough only because B's write depends on no
     read: see [fence-at-read](#fence-at-read).`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);

@@ -29,7 +29,6 @@ export const scenario: Scenario = {
     orders: ABAB means that A reads, B reads, A writes and B writes. If only the write compares fencing tokens, A's late write
     passes between B's read and write, so two items are sold and the stock is 99. If the read
     [claims the row](../docs/client.md#fencing), no order loses an update.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const { server, workers, monitor } = await startSite(lab);

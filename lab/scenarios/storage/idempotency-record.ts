@@ -15,14 +15,13 @@ export const scenario: Scenario = {
   story: `A claims order 1 in a table of requests, and its lease ends before it charges. B gets the lock for the same
     order, but finds it in progress, and later done. Order 2 fails once, and only one of two retries may claim it. The
     overlap is reported, and the alert for duplicates stays silent.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);
     const database = await openDatabase(lab, SCHEMA);
     const [a, b] = [await workers.client('A'), await workers.client('B')];
     const charges = (order: number) =>
-      database.value('SELECT count(*) FROM charges WHERE request = ?', order);
+      database.value('SELECT count(*) FROM charges WHERE request = $order', { order });
     const setState = (order: number, state: string) =>
       database.change('UPDATE requests SET state = ? WHERE id = ?', state, order);
 
@@ -30,7 +29,7 @@ export const scenario: Scenario = {
     async function pay(order: number, lease: Lease, askBank = async () => 'approved'): Promise<unknown> {
       if (database.change(CLAIM, order) === 0) {
         lease.reportDuplicate('absorbed');
-        return database.value('SELECT state FROM requests WHERE id = ?', order);
+        return database.value('SELECT state FROM requests WHERE id = $order', { order });
       }
       if ((await askBank()) !== 'approved') {
         setState(order, 'failed');

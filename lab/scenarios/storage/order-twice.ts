@@ -10,7 +10,6 @@ export const scenario: Scenario = {
   title: 'Under a lost lock an order is charged twice',
   story: `A finds the order unpaid, and its lease ends before it charges. The request is repeated, so B gets the lock
     and finds the order unpaid too. Both charge. idempotency-record has the same fault with the remedy.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const { workers, monitor } = await startSite(lab);

@@ -9,7 +9,6 @@ export const scenario: Scenario = {
   title: 'A cache that is filled outside the lock keeps an old value',
   story: `A reader loads a price of 100 from the database. A writer takes the lock, sets the price to 120 and clears
     the cache. Then the reader stores its 100 in the cache. No alert can see the fault. It disappears when the reader takes the lock too.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const { server, workers, monitor } = await startSite(lab);

@@ -6,7 +6,6 @@ export const scenario: Scenario = {
   story: `Eight workers serve 400 buyers. Each buyer takes the lock, reads the stock and writes it back less one. In two
     of the sales the 50th buyer stalls after the read, and its lock is deleted, as by an eviction. When ten others have
     bought, it resumes ("lock lost") or gives up. Its late write puts the ten sold items back.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const shop = await Shop.open(lab);

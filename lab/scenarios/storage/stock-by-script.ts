@@ -11,7 +11,6 @@ export const scenario: Scenario = {
   title: 'Stock of 100, 400 buyers: a script in Redis can undersell',
   story: `The sales of stock-by-lock, but a script deducts the stock in Redis before the order is written to the
     database. A lost lock does no harm. A buyer who gives up between the two steps leaves one item unsold.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const shop = await Shop.open(lab);

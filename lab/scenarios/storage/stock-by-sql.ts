@@ -5,7 +5,6 @@ export const scenario: Scenario = {
   title: 'Stock of 100, 400 buyers: a conditional update needs no lock',
   story: `The sales of stock-by-lock, but the database deducts the stock only if some is left, in one transaction with
     the order. Exactly 100 are sold, whatever happens to the lock.`,
-  needs: ['sqlite'],
 
   async run(lab) {
     const shop = await Shop.open(lab);

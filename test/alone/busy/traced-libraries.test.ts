@@ -1,5 +1,4 @@
 // Runs again with other versions of Redis.
-// Runs again with other versions of Node.js.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

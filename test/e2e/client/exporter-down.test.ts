@@ -60,7 +60,7 @@ describe('a lock client whose exporter fails', () => {
 
   const holder = async (port: number, requestTimeoutMs = 500) => {
     const env = {
-      // Node.js 24 would otherwise let over 100 MB of garbage pile up between two collections.
+      // Node.js would otherwise let over 100 MB of garbage pile up between two collections.
       NODE_OPTIONS: '--max-semi-space-size=16',
       HOLDER_REDIS_URL: redis.url,
       HOLDER_INGEST_URL: `http://127.0.0.1:${port}`,

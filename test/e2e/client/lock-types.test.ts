@@ -1,5 +1,3 @@
-// Runs again with other versions of Node.js.
-
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LockClient, Redlock } from '../../../client/index.js';
 import { runCommand } from '../../redis/exporter/cli/run-command.js';

@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { afterEach, expect, it } from 'vitest';
 import type { LockEvent } from '../../../contract/wire/event.js';
 import { type ExporterProcess, startExporterProcess } from '../../support/exporter-process.js';

@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';

@@ -18,13 +18,13 @@ async function start(flagsOf: (redisUrl: string, dir: string) => string[]) {
   onTestFinished(() => server.stop());
   const list = join(dir, 'modules');
   const hook = asModule(`import { appendFileSync } from 'node:fs';
-    export const load = (url, context, next) => (appendFileSync(${JSON.stringify(list)}, url + '\\n'), next(url, context));`);
-  const register = asModule(`import { register } from 'node:module'; register('${hook}');`);
+    import { registerHooks } from 'node:module';
+    registerHooks({ load: (url, context, next) => (appendFileSync(${JSON.stringify(list)}, url + '\\n'), next(url, context)) });`);
   const exporter = await startExporterProcess(['--first-increment-hold=0s'], {
     program: process.execPath,
     args: [
       '--import',
-      register,
+      hook,
       resolve('dist/exporter/cli/bin.js'),
       ...flagsOf(`redis://127.0.0.1:${server.port}`, dir),
     ],

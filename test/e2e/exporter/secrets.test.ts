@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-process.js';
 import { spawnChild } from '../../support/processes.js';
@@ -28,7 +28,7 @@ it('secrets in lock values appear in no metric, API response, web UI, command ou
   await waitFor(() => exporter.value('redis_lock_tracing', { mode: 'always' }), { what: 'the trace' });
 
   const redis = server.client();
-  const secrets = fc.sample(SECRET, 5 * VALUES.length);
+  const secrets = await fc.sample(SECRET, { numRuns: 5 * VALUES.length });
   const values = secrets.map((secret, at) => VALUES[at % VALUES.length]?.(secret) ?? '');
   const lose = async () => {
     for (const [at, value] of values.entries()) await redis.set(`lock:order:${at}`, value, 'PX', 1000, 'NX');

@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   EXPORTER_BIN,

@@ -200,7 +200,7 @@ describe('the Dockerfile', () => {
 
   it('has one base image, a numeric non-root user, a health check, and the built bundle as its entry point', () => {
     const bases = lines.flatMap((line) => /^FROM (\S+:\S+)/.exec(line)?.[1] ?? []);
-    expect(new Set(bases)).toEqual(new Set(['node:24-trixie-slim']));
+    expect(new Set(bases)).toEqual(new Set(['node:26-trixie-slim']));
     expect(lines.find((line) => line.startsWith('USER'))).toMatch(/^USER [1-9]\d*:[1-9]\d*$/);
     expect(lines.some((line) => line.startsWith('HEALTHCHECK'))).toBe(true);
     expect(lines.find((line) => line.startsWith('ENTRYPOINT'))).toContain('dist/bundle/exporter/bin.js');

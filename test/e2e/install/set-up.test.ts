@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -94,12 +93,12 @@ describe('the build', () => {
   });
 });
 
-it('npm start on Node.js 18 prints one line that asks for Node.js 20, and exits with status 1', () => {
+it('npm start on Node.js 24 prints one line that asks for Node.js 26, and exits with status 1', () => {
   const script =
-    'Object.defineProperty(process.versions, "node", { value: "18.0.0" }); import(process.argv[1])';
+    'Object.defineProperty(process.versions, "node", { value: "24.0.0" }); import(process.argv[1])';
   const result = spawnSync(process.execPath, ['-e', script, join(ROOT, 'scripts', 'start.mjs')], {
     encoding: 'utf8',
   });
   expect(result).toMatchObject({ status: 1, stdout: '' });
-  expect(result.stderr).toMatch(/^Node\.js 20 or later is needed; this is v[\d.]+\.\n$/);
+  expect(result.stderr).toMatch(/^Node\.js 26 or later is needed; this is v[\d.]+\.\n$/);
 });

@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { sumOf } from '../../support/exporter-process.js';

@@ -1,6 +1,6 @@
 import { copyFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
-import ts from 'typescript';
 import { expect, onTestFinished } from 'vitest';
 import { startPostgres } from '../../support/postgres-server.js';
 import type { ChildHandle } from '../../support/processes.js';
@@ -25,7 +25,7 @@ function installRecipe(cwd: string): void {
   const recipe = codeBlocks(readMarkdown(ROOT, 'docs/client.md'), 'ts').find((text) =>
     text.includes('const CLAIM'),
   );
-  writeFileSync(join(cwd, 'recipe.mjs'), ts.transpile(recipe ?? '', { target: ts.ScriptTarget.ESNext }));
+  writeFileSync(join(cwd, 'recipe.mjs'), stripTypeScriptTypes(recipe ?? ''));
   copyFileSync(new URL('mover.mjs', import.meta.url), join(cwd, 'mover.mjs'));
   symlinkSync(join(ROOT, 'test/package/node_modules/pg'), join(cwd, 'node_modules/pg'));
 }

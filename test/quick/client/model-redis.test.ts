@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { fenceKey } from '../../../lua/fence-key.js';
 import { type LockScripts, loadLockScripts } from '../../../lua/scripts.js';
@@ -191,7 +191,7 @@ it('the in-memory Redis model gives the same replies as the real lock scripts fo
       expect(timeless(modelled)).toEqual(timeless(real));
     }
   };
-  await fc.assert(fc.asyncProperty(fc.array(deed, { minLength: 1, maxLength: 25 }), answersAlike), {
+  await fc.assert(fc.property(fc.array(deed, { minLength: 1, maxLength: 25 }), answersAlike), {
     numRuns: 150,
   });
   expect([...words].sort()).toEqual([
@@ -207,7 +207,7 @@ it('the in-memory Redis model, like Redis, keeps a key through its expiry millis
   const endMs = Math.floor((await realUs(redis)) / 1000) + 30;
   await redis.set(key, 'token', 'PXAT', endMs);
   const endUs = (endMs + 1) * 1000;
-  for (let isThere = true; isThere; ) {
+  for (let isThere = true; isThere;) {
     const beforeUs = await realUs(redis);
     isThere = (await redis.exists(key)) === 1;
     const afterUs = await realUs(redis);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { isQueued, isShared } from '../../../contract/forms.js';
@@ -91,7 +91,7 @@ it.each([
     const steps = fc.array(anyStep(suffixes), { minLength: 30, maxLength: 60 });
     const timed = [KEY, helperKey(fenceKey(KEY), 'timeouts'), helperKey(fenceKey(KEY), 'queue')];
     await fc.assert(
-      fc.asyncProperty(steps, async (all) => {
+      fc.property(steps, async (all) => {
         let nowMs = Date.now();
         const model = new ModelRedis('model', () => nowMs * 1000);
         const firstGrant = `${FIRST_FENCE} 0000000000000001`;

@@ -9,8 +9,7 @@ import { dueTraceOf } from '../redis/kinds.js';
 
 /** `because`: what Redis shows of it. `apart`: why nothing in Redis can show it. */
 export type Due<Owed> =
-  | { readonly owed: Owed; readonly because: string; readonly apart?: undefined }
-  | { readonly apart: string };
+  { readonly owed: Owed; readonly because: string; readonly apart?: undefined } | { readonly apart: string };
 
 /** A process that takes a lock again within this time after the work has shown that it lives. */
 const SIGN_OF_LIFE_MS = 30 * SECOND;

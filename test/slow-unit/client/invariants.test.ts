@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Lease } from '../../../client/index.js';
 import type { Fate } from '../../unit/client/bench-server.js';
@@ -136,7 +136,7 @@ function storiesOf(log: EventLog): string[][] {
 
 test('under random faults, each call emits one acquire event, and each grant at most one loss and then a final release', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
       const { log, acquires, leases, client, clock } = await play(steps);
       expect(log.events.filter(({ kind }) => kind === 'acquire')).toHaveLength(acquires);
       expect(log.events.filter(({ kind }) => kind === 'release')).toHaveLength(leases.length);
@@ -163,7 +163,7 @@ test('under random faults, each call emits one acquire event, and each grant at 
 
 test('under random faults, no lock remains in Redis after all leases were released or have expired', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 15 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 15 }), async (steps) => {
       const { server } = await play(steps);
       expect(server.leftMs('lock:a')).toBeUndefined();
       expect(server.leftMs('lock:b')).toBeUndefined();
@@ -174,7 +174,7 @@ test('under random faults, no lock remains in Redis after all leases were releas
 
 test('under random faults, a release event has lost: true exactly when a lost event was emitted for its hold', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 20 }), async (steps) => {
       const { log } = await play(steps);
       for (const event of log.events) {
         if (event.kind !== 'release') continue;

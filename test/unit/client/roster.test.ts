@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { NOT_LISTED, Roster } from '../../../client/roster.js';
 
-test('Roster has the same members as a Set after any sequence of adds and deletes', () => {
+test('Roster has the same members as a Set after any sequence of adds and deletes', async () => {
   const members = Array.from({ length: 6 }, (_, name) => ({ name, rosterIndex: NOT_LISTED }));
   const property = fc.property(fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 60 }), (turns) => {
     const roster = new Roster<(typeof members)[number]>();
@@ -24,5 +24,5 @@ test('Roster has the same members as a Set after any sequence of adds and delete
     for (const member of roster.list()) roster.delete(member);
     expect(roster.size).toBe(0);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -11,9 +11,7 @@ import { familyOf, ruleOf } from './families.js';
  * time of the clock is apart: only the difference of two is a duration.
  */
 export type Measure =
-  | { readonly s: number; readonly bytes: number; readonly things: number }
-  | 'number'
-  | 'time';
+  { readonly s: number; readonly bytes: number; readonly things: number } | 'number' | 'time';
 
 const NOTHING = { s: 0, bytes: 0, things: 0 };
 const SECONDS = { ...NOTHING, s: 1 };

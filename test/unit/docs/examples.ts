@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import { ModuleKind, ScriptTarget } from 'typescript/sync';
+import { typeErrors } from '../../support/type-errors.js';
 
 /** The fenced blocks of a language in a Markdown text. */
 export function codeBlocks(markdown: string, language: string): string[] {
@@ -22,19 +23,14 @@ export function compileExample(root: string, name: string, text: string): string
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}.ts`);
   writeFileSync(file, withBuiltClient(text));
-  const options: ts.CompilerOptions = {
+  return typeErrors(file, {
     strict: true,
     noEmit: true,
     skipLibCheck: true,
-    module: ts.ModuleKind.NodeNext,
-    moduleResolution: ts.ModuleResolutionKind.NodeNext,
-    target: ts.ScriptTarget.ES2023,
+    module: ModuleKind.NodeNext,
+    target: ScriptTarget.ES2025,
     types: ['node'],
-  };
-  const program = ts.createProgram([file], options);
-  return ts
-    .getPreEmitDiagnostics(program)
-    .map((fault) => ts.flattenDiagnosticMessageText(fault.messageText, '\n'));
+  });
 }
 
 /** The Markdown files that users read, relative to `root`. */

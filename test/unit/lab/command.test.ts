@@ -16,7 +16,7 @@ it('lab --list prints every scenario with a unique name, and installs nothing', 
 });
 
 it('the lab command installs only what the chosen scenarios need', async () => {
-  await expect(main(['two-masters', 'stock-by-sql'], refuseInstall)).rejects.toEqual(['sqlite']);
+  await expect(main(['two-masters', 'clock-jump'], refuseInstall)).rejects.toEqual(['compiler']);
 });
 
 it.each([

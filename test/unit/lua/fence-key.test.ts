@@ -1,5 +1,5 @@
 import packageSlot from 'cluster-key-slot';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RedisLockError } from '../../../contract/errors.js';
 import { FENCE_MARKER, fenceKey } from '../../../lua/fence-key.js';
@@ -20,10 +20,10 @@ const anyKey = fc.oneof(
 const goodPrefix = fc.constantFrom('', 'app:', 'a}', '}', '{t}:', 'x{t}y{', '{t}{}');
 
 describe('the Cluster slot of a key', () => {
-  it('matches the specification’s example, and the cluster-key-slot package for keys without an empty hash tag', () => {
+  it('matches the specification’s example, and the cluster-key-slot package for keys without an empty hash tag', async () => {
     expect(slot('123456789')).toBe(0x31c3);
     const misled = (key: Buffer) => /^[^{]*\{\}/.test(key.toString('latin1'));
-    fc.assert(
+    await fc.assert(
       fc.property(anyKey, (key) => {
         const bytes = Buffer.from(key);
         fc.pre(!misled(bytes));
@@ -53,8 +53,8 @@ describe('the name of the key that stores a lock’s fencing token', () => {
     expect(fenceKey('{t}:lock:a', '{t}:')).toBe('redis-lock-fence:{t}:lock:a');
   });
 
-  it('maps to the lock’s Cluster slot for any lock key and valid keyPrefix', () => {
-    fc.assert(
+  it('maps to the lock’s Cluster slot for any lock key and valid keyPrefix', async () => {
+    await fc.assert(
       fc.property(goodPrefix, anyKey, (prefix, key) => {
         const full = Buffer.concat([Buffer.from(prefix), Buffer.from(key)]);
         const sent = fenceKey(typeof key === 'string' ? prefix + key : full, prefix);
@@ -67,8 +67,8 @@ describe('the name of the key that stores a lock’s fencing token', () => {
     );
   });
 
-  it('differs for different locks', () => {
-    fc.assert(
+  it('differs for different locks', async () => {
+    await fc.assert(
       fc.property(goodPrefix, bracedBytes, bracedBytes, (prefix, one, other) => {
         fc.pre(!one.equals(other));
         const name = (key: Buffer) =>

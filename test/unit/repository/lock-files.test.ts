@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 
-const FOLDERS = ['.', 'test/peers', 'test/package', 'test/platforms', 'dashboards/preview', 'lab/sqlite'];
+const FOLDERS = ['.', 'test/peers', 'test/package', 'test/platforms', 'dashboards/preview'];
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
 it.each(FOLDERS)(

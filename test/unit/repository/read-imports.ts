@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 /** One import, export-from or dynamic import of a source file. */
 export interface ImportLine {
@@ -23,26 +24,35 @@ export function listSources(root: string, folders: readonly string[]): string[] 
 
 /** Every import of `file`, from its syntax tree. A `.tsx` file is named `.ts`, since others import both as `.js`. */
 export function readImports(file: string, text: string): ImportLine[] {
+  using api = new API();
+  return importsIn(api, file, text);
+}
+
+function importsIn(api: API, file: string, text: string): ImportLine[] {
   const from = file.replace(/x$/, '');
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
+  using source = api.createSourceFile(file, text);
   const found: ImportLine[] = [];
   const visit = (node: ts.Node): void => {
     const line = importOf(node);
     if (line) found.push({ from, to: resolveSpecifier(file, line.specifier), typeOnly: line.typeOnly });
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
-  visit(source);
+  visit(source.sourceFile);
   return found;
 }
 
 /** {@link readImports} for files on disk. */
 export function readAllImports(root: string, files: readonly string[]): ImportLine[] {
-  return files.flatMap((file) => readImports(file, readFileSync(join(root, file), 'utf8')));
+  using api = new API();
+  return files.flatMap((file) => importsIn(api, file, readFileSync(join(root, file), 'utf8')));
 }
 
 function importOf(node: ts.Node): { specifier: string; typeOnly: boolean } | undefined {
   if (ts.isImportDeclaration(node) && ts.isStringLiteral(node.moduleSpecifier)) {
-    return { specifier: node.moduleSpecifier.text, typeOnly: node.importClause?.isTypeOnly ?? false };
+    return {
+      specifier: node.moduleSpecifier.text,
+      typeOnly: node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword,
+    };
   }
   if (ts.isExportDeclaration(node) && node.moduleSpecifier && ts.isStringLiteral(node.moduleSpecifier)) {
     return { specifier: node.moduleSpecifier.text, typeOnly: node.isTypeOnly };

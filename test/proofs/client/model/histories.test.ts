@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runs } from '../../../support/properties.js';
 import { anyHistory, type History, healthyHistory } from '../../../unit/client/model/history.js';
@@ -33,11 +33,11 @@ describe('a lock client in randomly generated scenarios', { timeout: TIMEOUT_MS 
   };
 
   it('keeps mutual exclusion, settles every call, emits its events and cleans up on a healthy server', async () => {
-    await fc.assert(fc.asyncProperty(healthyHistory, keepsPromises), { numRuns: runs(HEALTHY) });
+    await fc.assert(fc.property(healthyHistory, keepsPromises), { numRuns: runs(HEALTHY) });
   });
 
   it('reports correct outcomes when locks are stolen, servers are replaced and clocks jump', async () => {
-    await fc.assert(fc.asyncProperty(anyHistory, keepsPromises), { numRuns: runs(FAULTY) });
+    await fc.assert(fc.property(anyHistory, keepsPromises), { numRuns: runs(FAULTY) });
   });
 
   it('encountered every situation that the scenarios are meant to cover', () => {

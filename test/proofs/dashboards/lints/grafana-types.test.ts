@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import type { ClassicDashboard } from '../../../../dashboards/source/grafana-types.js';
 import { shippedDashboards } from '../../../support/panel-queries.js';
+import { optionsOf, typeErrors } from '../../../support/type-errors.js';
 import { anyDashboard, panelWith } from '../../../unit/dashboards/lint.js';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -22,11 +22,7 @@ function faults(dashboards: readonly object[]): string[] {
     (value, index) => `export const d${index}: ClassicDashboard = ${JSON.stringify(value)};`,
   );
   writeFileSync(file, [types, ...values].join('\n'));
-  const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), ts.sys.readFile);
-  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, ROOT);
-  return ts
-    .getPreEmitDiagnostics(ts.createProgram([file], options))
-    .map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'));
+  return typeErrors(file, optionsOf(join(ROOT, 'tsconfig.json')));
 }
 
 describe('type-checking dashboard JSON against Grafana’s published types', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { runs } from '../../../support/properties.js';
 import {
@@ -24,7 +24,7 @@ import {
 async function checkStories(stories: fc.Arbitrary<Story>, count: number): Promise<string[]> {
   const met = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(stories, async (story) => {
+    fc.property(stories, async (story) => {
       for (const played of await play(story)) {
         for (const exporter of EXPORTERS)
           for (const page of played.pages[exporter])

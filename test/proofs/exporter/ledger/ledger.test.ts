@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { propertySeed, runs } from '../../../support/properties.js';
 import { CHECKS } from './checks.js';
@@ -95,7 +95,7 @@ const WANTED: Readonly<Record<string, number>> = {
 
 test('under random faults, the ledger reports nothing false, and each provable overlap once per exporter run', async () => {
   const met = new Map<string, number>();
-  const property = fc.asyncProperty(stories, async (story) => {
+  const property = fc.property(stories, async (story) => {
     const world = new World(story);
     await world.play();
     for (const run of world.runs) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ObservedEvent } from '../../../../exporter/model/events.js';
 import { runs } from '../../../support/properties.js';
@@ -89,7 +89,7 @@ function grantsOf(events: readonly ObservedEvent[]) {
 it('under random faults every hold is open or has exactly one end, and the verdict is never safe after a lost lock', async () => {
   const seen = { safe: 0, unsafe: 0, unknown: 0, trouble: 0, unjudged: 0 };
   await fc.assert(
-    fc.asyncProperty(STORY, async (story) => {
+    fc.property(STORY, async (story) => {
       const { events, server, total, answer, open } = await play(story);
       const ends = [
         ...events.of('release', 'expired', 'dropped'),
@@ -124,7 +124,7 @@ it('under random faults every hold is open or has exactly one end, and the verdi
 
 it('the verdict is safe for any set of holds that are all released in time', async () => {
   await fc.assert(
-    fc.asyncProperty(STORY, async (story) => {
+    fc.property(STORY, async (story) => {
       const holds = story.holds.map((hold) => ({ ...hold, isReleased: true }));
       expect((await play({ ...story, holds, faults: [] })).answer).toBe('safe');
     }),
@@ -141,7 +141,7 @@ it('the verdict is never safe for a period with a lost lock, no matter when the 
     restart: fc.option(fc.record({ atMs: between(1, 2 * STORY_MS), forMs: fc.constantFrom(30, 3000) })),
   });
   await fc.assert(
-    fc.asyncProperty(stories, async ({ holds, foundAtMs, restart }) => {
+    fc.property(stories, async ({ holds, foundAtMs, restart }) => {
       let bench = simulatedStore(config);
       const { clock, server } = bench;
       await clock.advance(500);

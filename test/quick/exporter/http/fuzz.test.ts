@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../../contract/clock.js';
 import { EVENTS_PATH } from '../../../../contract/wire/constants.js';
@@ -56,7 +56,7 @@ const path = fc.oneof(
 
 it('fuzzed HTTP requests to the local listener always get a JSON response below 500, and cause no internal error', async () => {
   const served = await serveIngest();
-  const property = fc.asyncProperty(method, path, bodies, headers, async (verb, where, body, sent) => {
+  const property = fc.property(method, path, bodies, headers, async (verb, where, body, sent) => {
     const answer = await httpSend(verb, served.url + where, body, { headers: sent });
     expect(answer.status).toBeLessThan(500);
     expect(answer.headers['content-type']).toBe('application/json; charset=utf-8');
@@ -78,7 +78,7 @@ it('malformed raw bytes sent to the local listener cause no 5xx response and no 
       .map((line) => Buffer.from(`${head}Transfer-Encoding: chunked\r\n\r\n${line}\r\n`)),
     fc.string({ maxLength: 60 }).map((line) => Buffer.from(`${line} HTTP/1.1\r\nHost: localhost\r\n\r\n`)),
   );
-  const property = fc.asyncProperty(junk, async (bytes) => {
+  const property = fc.property(junk, async (bytes) => {
     const { socket, closed } = openRaw(served.port);
     socket.end(bytes);
     expect(await closed).not.toMatch(/^HTTP\/1.1 5/);

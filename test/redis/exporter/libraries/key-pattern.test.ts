@@ -1,5 +1,5 @@
 // Runs again with other versions of Redis.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
@@ -26,7 +26,7 @@ const text = fc.string({
 const pattern: fc.Arbitrary<KeyPattern> = fc.array(text, { minLength: 1, maxLength: 4 });
 
 it('a key pattern matches the same names as a SCAN glob, a Lua pattern and a JavaScript RegExp', async () => {
-  const check = fc.asyncProperty(pattern, fc.array(text, { maxLength: 8 }), async (parts, names) => {
+  const check = fc.property(pattern, fc.array(text, { maxLength: 8 }), async (parts, names) => {
     await redis.flushall();
     // Names that match for certain are among them.
     const all = [...new Set([...names, parts.join(''), parts.join('b:')])];

@@ -1,10 +1,6 @@
 import { context, SpanStatusCode } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
-import {
-  BasicTracerProvider,
-  InMemorySpanExporter,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-base';
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createLockConnection, LockClient, type LockClientOptions } from '../../../../client/index.js';
 import { endingEmitter } from '../../../support/ending-emitter.js';
@@ -26,7 +22,7 @@ afterAll(async () => {
 
 function tracedClient(options: Partial<LockClientOptions> = {}) {
   const exporter = new InMemorySpanExporter();
-  const tracer = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer(
+  const tracer = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }).getTracer(
     'test',
   );
   const redis = createLockConnection({ url: server.url, commandTimeoutMs: PATIENCE_MS });

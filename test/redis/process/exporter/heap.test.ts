@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 

@@ -1,5 +1,3 @@
-// Runs again with other versions of Node.js.
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createLockConnection, LockClient } from '../../../../client/index.js';

@@ -1,4 +1,3 @@
-// Runs again with other versions of Node.js.
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';

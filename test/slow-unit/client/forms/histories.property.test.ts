@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runs } from '../../../support/properties.js';
 import { anyHistory, type FormName, History } from '../../../unit/client/forms/history.js';
@@ -19,7 +19,7 @@ it.each<[FormName, string[]]>([
   async (form, situations) => {
     const seen = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(anyHistory, async (plan) => {
+      fc.property(anyHistory, async (plan) => {
         expect(await new History(form, plan, seen).run()).toEqual([]);
       }),
       { numRuns: runs(HISTORIES) },

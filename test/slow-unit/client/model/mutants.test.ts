@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { healthyHistory } from '../../../unit/client/model/history.js';
 import { judge, type Rule } from '../../../unit/client/model/invariants.js';
@@ -10,7 +10,7 @@ const MAX_HISTORIES = 600;
 
 /** Number of histories until a promise is found broken; undefined: never. */
 async function caughtAfter(make: () => Mutation, rule: Rule): Promise<number | undefined> {
-  const plans = fc.sample(healthyHistory, { numRuns: MAX_HISTORIES });
+  const plans = await fc.sample(healthyHistory, { numRuns: MAX_HISTORIES });
   for (const [index, plan] of plans.entries()) {
     const history = new ModelHistory(plan, make());
     await history.run();

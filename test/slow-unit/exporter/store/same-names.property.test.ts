@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { runs } from '../../../support/properties.js';
 import { LAYOUTS, namingSite } from '../../../unit/exporter/store/naming-site.js';
@@ -27,8 +27,8 @@ const settings = fc.record({
   ),
 });
 
-it('every deployment layout gives a key the same resource name, in its events and in its loss note', () => {
-  fc.assert(
+it('every deployment layout gives a key the same resource name, in its events and in its loss note', async () => {
+  await fc.assert(
     fc.property(fc.array(key, { minLength: 20, maxLength: 60 }), settings, (keys, given) => {
       const expected = keys.map(namingSite(LAYOUTS.sidecar, given).nameOf);
       for (const layout of Object.values(LAYOUTS)) {

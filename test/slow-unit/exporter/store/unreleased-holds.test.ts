@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
@@ -322,13 +322,9 @@ it('any order of the same evidence gives one finding and one outcome, and counts
     .map(([end, further]) => fc.shuffledSubarray([end, ...further], { minLength: further.length + 1 }))
     .chain((order) => fc.tuple(order, order));
   await fc.assert(
-    fc.asyncProperty(
-      orders,
-      fc.constantFrom<StreamMode>('always', 'after-expiry'),
-      async ([one, other], mode) => {
-        expect(await judge(other, mode)).toEqual(await judge(one, mode));
-      },
-    ),
+    fc.property(orders, fc.constantFrom<StreamMode>('always', 'after-expiry'), async ([one, other], mode) => {
+      expect(await judge(other, mode)).toEqual(await judge(one, mode));
+    }),
     { numRuns: 400 },
   );
 });

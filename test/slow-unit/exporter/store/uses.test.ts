@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listFixedNames } from '../../../../exporter/text/fixed-names.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
@@ -258,7 +258,7 @@ describe('the learned usage pattern of a resource', () => {
     const expected = await judgementsAfter();
     expect(expected.troubles).toEqual(['stuck', 'overdue', 'no_expiry']);
     await fc.assert(
-      fc.asyncProperty(oddHold, async (odd) => {
+      fc.property(oddHold, async (odd) => {
         expect(await judgementsAfter(odd)).toEqual(expected);
       }),
       { numRuns: runs(8), endOnFailure: true },

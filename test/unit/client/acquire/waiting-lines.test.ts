@@ -67,7 +67,7 @@ test('a waiter whose attempt was in flight during the release retries without a 
   server.fate = { kind: 'answer', replyMs: 5 };
   await clock.advance(600);
   // An attempt is on its way: it was refused already, and its answer is to come.
-  for (let sent = server.commands.length; server.commands.length === sent; ) await clock.advance(1);
+  for (let sent = server.commands.length; server.commands.length === sent;) await clock.advance(1);
   const released = held.release();
   await clock.advance(12);
   expect((await waiting).isValid()).toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EventServer, PendingEvent } from '../../../../client/emitter/emitter.js';
 import { EventQueue } from '../../../../client/emitter/event-queue.js';
@@ -73,9 +73,9 @@ describe('EventQueue', () => {
     expect(encoded).toBe(0);
   });
 
-  it('matches a simple array model for random sequences of pushes and shifts', () => {
+  it('matches a simple array model for random sequences of pushes and shifts', async () => {
     const steps = fc.array(fc.constantFrom('push', 'urgent', 'shift'), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), steps, (limit, sequence) => {
         const queue = new EventQueue(limit);
         const model: { number: number; urgent: boolean }[] = [];

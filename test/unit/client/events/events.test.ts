@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ClientEvent, duration, type EventFields, reasonOf } from '../../../../client/events/client-event.js';
 import { HoldIdentity } from '../../../../client/events/hold-identity.js';
@@ -49,8 +49,8 @@ const results: readonly ReleaseResult[] = [
 ];
 
 describe('encoding of client events', () => {
-  it('an acquire event matches the schema for any key, resource and times', () => {
-    fc.assert(
+  it('an acquire event matches the schema for any key, resource and times', async () => {
+    await fc.assert(
       fc.property(moment, identity, ms, ({ server, current }, hold, waitMs) => {
         const common = {
           kind: 'acquire',
@@ -67,9 +67,9 @@ describe('encoding of client events', () => {
     );
   });
 
-  it('a release event matches the schema for any outcome and times', () => {
+  it('a release event matches the schema for any outcome and times', async () => {
     const times = fc.record({ holdMs: ms, peakUse: ms, loopDelayMs: ms });
-    fc.assert(
+    await fc.assert(
       fc.property(
         moment,
         identity,

@@ -60,12 +60,7 @@ export class SimulatedProcess implements Clock {
 }
 
 export type Fate =
-  | 'answered'
-  | 'request lost'
-  | 'answer lost'
-  | 'applied, then an error'
-  | 'sent twice'
-  | 'slow';
+  'answered' | 'request lost' | 'answer lost' | 'applied, then an error' | 'sent twice' | 'slow';
 
 /** A connection that keeps the order of its commands, as TCP does. */
 export class SimulatedConnection extends EventEmitter implements LockConnection {

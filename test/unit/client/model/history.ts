@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Fate } from './network.js';
 
 /** What one process asks for when it takes a lock. */

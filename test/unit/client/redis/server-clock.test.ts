@@ -1,15 +1,15 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RedisRun } from '../../../../client/redis/redis-run.js';
 import { ServerClock } from '../../../../client/redis/server-clock.js';
 
-test('the estimate of Redis’s clock is never ahead of it, and lags by at most the shortest round trip', () => {
+test('the estimate of Redis’s clock is never ahead of it, and lags by at most the shortest round trip', async () => {
   const answer = fc.record({
     sentMs: fc.nat(10_000),
     tripMs: fc.nat(500),
     share: fc.double({ min: 0, max: 1, noNaN: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(answer, { minLength: 1, maxLength: 6 }), fc.nat(20_000), (answers, askedMs) => {
       const trueUs = (atMs: number) => 5_000_000_000 + Math.floor(atMs * 1000);
       const clock = new ServerClock();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type DeadlineItem,
@@ -36,7 +36,7 @@ test('DeadlineQueue never fires an item early or loses one, for any mix of setti
     passMs: fc.nat(9),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const clock = new FakeClock(0, 0);
       const queue = new DeadlineQueue(clock);
       const due = new Map<Item, number>();

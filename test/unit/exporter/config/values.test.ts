@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { writeListenAddress } from '../../../../contract/listen-address.js';
 import { isLocalOnly, readListenAddress } from '../../../../exporter/config/listen-address.js';
@@ -29,8 +29,8 @@ describe('durations', () => {
     (text) => expect(() => read(text, noWarning)).toThrow(InvalidValue),
   );
 
-  it('every formatted duration parses back to the same value', () => {
-    fc.assert(
+  it('every formatted duration parses back to the same value', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 86_400_000 }), (ms) => {
         expect(read(write(ms), noWarning)).toBe(ms);
       }),
@@ -190,8 +190,8 @@ describe('Redis URLs', () => {
     ],
   ])('%j is refused', (text) => expect(() => target(text)).toThrow(InvalidValue));
 
-  it('any percent-encoded password is decoded to the original', () => {
-    fc.assert(
+  it('any percent-encoded password is decoded to the original', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, unit: 'grapheme' }), (password) => {
         expect(target(`redis://:${encodeURIComponent(password)}@h:1`).password?.reveal()).toBe(password);
       }),

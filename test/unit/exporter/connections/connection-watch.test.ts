@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ConnectionWatch } from '../../../../exporter/inference/connections/connection-watch.js';
 import type { ConnectionEvidence } from '../../../../exporter/model/events.js';
@@ -225,7 +225,7 @@ it('the connection watch never judges a holder alive that has exited, or whose h
     hostDies: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(story, async ({ visits, connectMs, grantAfterMs, dieAfterMs, hostDies }) => {
+    fc.property(story, async ({ visits, connectMs, grantAfterMs, dieAfterMs, hostDies }) => {
       const { clock, connect, holder: neighbour, lastWrite, ask, watch } = await bench();
       const after = (ms: number, act: () => void) => clock.setTimer(act, ms);
       let answers: ConnectionEvidence[] = [];

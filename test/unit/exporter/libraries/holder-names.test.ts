@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LIBRARIES } from '../../../../exporter/libraries/all.js';
 import { nameIn } from '../../../../exporter/libraries/holder-names.js';
@@ -30,11 +30,11 @@ it.each([
   expect(nameIn(value)).toBe(name);
 });
 
-it('a secret in a lock value never appears in the holder’s name, whichever library is selected', () => {
+it('a secret in a lock value never appears in the holder’s name, whichever library is selected', async () => {
   const selected = fc.constantFrom(...LIBRARIES.map(({ id }) => id));
   const keys = fc.constantFrom('order:1', 'lock:order:1', 'lock||shop||order', 'mutex:order');
   const prefixes = fc.constantFrom('', `${UUID}-`, 'Zk3-abc_Qw9x0LmN7pR2tY');
-  fc.assert(
+  await fc.assert(
     fc.property(
       selected,
       keys,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Linked, LinkedList } from '../../../../exporter/model/linked-list.js';
 
@@ -17,7 +17,7 @@ const steps = fc.array(
   { maxLength: 100 },
 );
 
-it('LinkedList keeps insertion order, and adding an item removes it from its previous list', () => {
+it('LinkedList keeps insertion order, and adding an item removes it from its previous list', async () => {
   const property = fc.property(steps, (taken) => {
     const items = Array.from({ length: 10 }, () => new Item());
     const lists = [0, 1].map(() => ({ list: new LinkedList<Item>(), plain: [] as Item[] }));
@@ -35,7 +35,7 @@ it('LinkedList keeps insertion order, and adding an item removes it from its pre
       }
     }
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 it('iterating a LinkedList visits every item even if the current item is removed', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HotKeys, type HotKeysOptions } from '../../../../exporter/store/hot/hot-locks.js';
 import { SpaceSaving } from '../../../../exporter/store/hot/space-saving.js';
@@ -45,11 +45,11 @@ describe('the Space-Saving top-k counter', () => {
     }
   });
 
-  it('never undercounts, and keeps every key whose count exceeds the error bound, for any weighted stream', () => {
+  it('never undercounts, and keeps every key whose count exceeds the error bound, for any weighted stream', async () => {
     const stream = fc.array(fc.tuple(fc.integer({ min: 0, max: 30 }), fc.integer({ min: 1, max: 9 })), {
       maxLength: 300,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(stream, fc.integer({ min: 1, max: 12 }), (adds, capacity) => {
         const [counts, truth] = [createCounts(capacity), new Map<number, number>()];
         for (const [key, weight] of adds) {

@@ -1,5 +1,5 @@
 // Runs again with other versions of Redis.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { openMonitor } from '../../../../../exporter/inference/trace/monitor.js';
 import { prefixPattern } from '../../../../../exporter/libraries/patterns.js';
@@ -44,7 +44,7 @@ it('the MONITOR reader decodes any bytes that Redis escapes, and its filter matc
   });
   const tricky = fc.string({ unit: fc.constantFrom(...'\\"x0a \n]') });
   const bytes = fc.oneof(fc.uint8Array(), tricky).map((value) => Buffer.from(value));
-  const commands = fc.sample(fc.array(bytes, { minLength: 1 }), 300);
+  const commands = await fc.sample(fc.array(bytes, { minLength: 1 }), { numRuns: 300 });
   const client = server.client();
   await Promise.all(commands.map((values) => client.rpush(everyByte, ...values)));
   await untilUnits(commands.length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../../support/properties.js';
 import { auditJson, monitorLines } from '../../../../unit/exporter/cli/trace/audit-files.js';
@@ -100,7 +100,7 @@ describe('the audit of a random excerpt of a MONITOR capture in which no lock wa
         argv: fc.constantFrom([], ['--key', KEY]),
       });
       await fc.assert(
-        fc.asyncProperty(excerpts, async ({ callers, head, length, isFiltered, argv }) => {
+        fc.property(excerpts, async ({ callers, head, length, isFiltered, argv }) => {
           const lines = play(callers, recipe).filter((line) => !isFiltered || line.includes(KEY));
           const excerpt = lines.slice(head % lines.length).slice(0, length);
           const { lostLocks, mistakes } = await auditJson(excerpt, ...argv);

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AuditReport } from '../../../../../exporter/cli/trace/report.js';
 import { runs } from '../../../../support/properties.js';
@@ -86,7 +86,7 @@ describe('the audit of MONITOR captures from several masters', () => {
       monitorLines(...[0, 1, 2, 3].flatMap((at) => hold(at, key))),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(2), { minLength: 48, maxLength: 48 }), async (turns) => {
+      fc.property(fc.array(fc.nat(2), { minLength: 48, maxLength: 48 }), async (turns) => {
         const left = masters.map((lines) => [...lines]);
         const merged = [...turns.flatMap((turn) => left[turn]?.shift() ?? []), ...left.flat()];
         expect(await auditJson(merged)).toMatchObject({
@@ -198,7 +198,7 @@ it('truncating or filtering a MONITOR capture never makes the audit report an ad
     tail: fc.nat(999),
   });
   await fc.assert(
-    fc.asyncProperty(numbers, async ({ capture, filter, word, head, tail }) => {
+    fc.property(numbers, async ({ capture, filter, word, head, tail }) => {
       const { name, lines, words, claims } = captures[capture] as (typeof captures)[number];
       const kept = lines.filter((line) => filters[filter]?.(line, words[word % words.length] ?? ''));
       const rest = kept.slice(head % kept.length);

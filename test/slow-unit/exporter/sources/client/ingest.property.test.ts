@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { answerSchema, refusalSchema } from '../../../../../contract/wire/batch.js';
 import { SEQ_WINDOW } from '../../../../../exporter/sources/client/batch-counts.js';
@@ -113,7 +113,7 @@ function expectLaw({ totals, events }: IngestBench): void {
 
 describe('ingest with randomly lost, duplicated or delayed batches', () => {
   it('counts events, duplicates, gaps and drops exactly as a simple reference model does', async () => {
-    const property = fc.asyncProperty(run, async ({ batches, delivered }) => {
+    const property = fc.property(run, async ({ batches, delivered }) => {
       const bench = makeIngest();
       const model = new Model();
       let droppedSoFar = 0;
@@ -140,7 +140,7 @@ describe('ingest with randomly lost, duplicated or delayed batches', () => {
     await fc.assert(property, { numRuns: 60 });
   });
 
-  it('reports every event of a delivered batch to the client as either accepted or rejected', () => {
+  it('reports every event of a delivered batch to the client as either accepted or rejected', async () => {
     const property = fc.property(run, ({ batches, delivered }) => {
       const { ingest, totals } = makeIngest();
       const bodies = batches.map((what, n) => bodyOf(n + 1, what, 0));
@@ -157,7 +157,7 @@ describe('ingest with randomly lost, duplicated or delayed batches', () => {
       expect(sum(settled.values())).toBe(sum(sizes));
       expect(totals.accepted + totals.rejected).toBeLessThanOrEqual(sum(sizes));
     });
-    fc.assert(property, { numRuns: 30 });
+    await fc.assert(property, { numRuns: 30 });
   });
 
   function sum(numbers: Iterable<number>): number {
@@ -168,7 +168,7 @@ describe('ingest with randomly lost, duplicated or delayed batches', () => {
 describe('ingest of arbitrary request bodies', () => {
   /** Any JSON, with names that an object has by its prototype. */
   const anyJson = fc.oneof(
-    fc.jsonValue({ noUnicodeString: false }),
+    fc.jsonValue({ stringUnit: 'binary' }),
     fc
       .tuple(fc.constantFrom('__proto__', 'constructor', 'hasOwnProperty', 'toString'), fc.jsonValue())
       .map(([name, value]) => JSON.parse(`{${JSON.stringify(name)}:${JSON.stringify(value)}}`) as unknown),
@@ -191,21 +191,24 @@ describe('ingest of arbitrary request bodies', () => {
     ],
     ['a batch of arbitrary events', fc.array(anyJson).map((events) => ({ ...exampleBody(), events }))],
     ['a batch with corrupted values', spoilt],
-  ])('gives %s a response that matches the contract’s schema, and accounts for every event', (_, bodies) => {
-    const property = fc.property(fc.array(bodies, { minLength: 1, maxLength: 5 }), (posted) => {
-      const bench = makeIngest();
-      for (const body of posted) {
-        const result = bench.ingest.receive(body);
-        const schema = result.status === 200 ? answerSchema : refusalSchema;
-        schema.parse(result.status === 200 ? result.answer : result.refusal);
-      }
-      expectLaw(bench);
-      expect(bench.faults).toEqual([]);
-      for (const { event } of bench.events) expect(JSON.stringify(event)).not.toContain('null');
-      expect(Reflect.get({}, 'polluted')).toBeUndefined();
-    });
-    fc.assert(property, { numRuns: 300 });
-  });
+  ])(
+    'gives %s a response that matches the contract’s schema, and accounts for every event',
+    async (_, bodies) => {
+      const property = fc.property(fc.array(bodies, { minLength: 1, maxLength: 5 }), (posted) => {
+        const bench = makeIngest();
+        for (const body of posted) {
+          const result = bench.ingest.receive(body);
+          const schema = result.status === 200 ? answerSchema : refusalSchema;
+          schema.parse(result.status === 200 ? result.answer : result.refusal);
+        }
+        expectLaw(bench);
+        expect(bench.faults).toEqual([]);
+        for (const { event } of bench.events) expect(JSON.stringify(event)).not.toContain('null');
+        expect(Reflect.get({}, 'polluted')).toBeUndefined();
+      });
+      await fc.assert(property, { numRuns: 300 });
+    },
+  );
 
   function exampleBody(): object {
     const { events, ...rest } = exampleBatch();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_DURATION_MS } from '../../../../../contract/wire/constants.js';
 import { eventSchema, type LockEvent } from '../../../../../contract/wire/event.js';
@@ -123,7 +123,7 @@ describe('a compact acquire-release pair', () => {
 });
 
 describe('acquire-release pairs and the same events sent separately', () => {
-  it('give the same ingest response, events and totals', () => {
+  it('give the same ingest response, events and totals', async () => {
     const property = fc.property(entries, (list) => {
       const [together, apart] = [makeIngest(), makeIngest()];
       const first = answerOf(together.ingest.receive(batch({ serverId: 's1', events: list })));
@@ -134,11 +134,11 @@ describe('acquire-release pairs and the same events sent separately', () => {
       expect(together.totals).toEqual(apart.totals);
       for (const { event } of together.events) expect(eventSchema.parse(event)).toStrictEqual(event);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
   it('give the same /metrics response and the same findings', async () => {
-    const property = fc.asyncProperty(fc.array(entries, { maxLength: 3 }), async (lists) => {
+    const property = fc.property(fc.array(entries, { maxLength: 3 }), async (lists) => {
       const [together, apart] = [makeExporter(), makeExporter()];
       lists.forEach((list, n) => {
         together.receive(n + 1, list);

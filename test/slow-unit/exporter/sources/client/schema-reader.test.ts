@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { z } from 'zod';
 import { envelopeSchema, holdSchema } from '../../../../../contract/wire/batch.js';
@@ -68,8 +68,8 @@ describe('the compiled schema reader gives the same result as zod’s parser', (
   it.each([
     ['events', eventSchema, events],
     ['holds', holdSchema, hold ? [hold] : []],
-  ] as const)('for %s with randomly changed fields', (_, schema, valid) => {
-    fc.assert(fc.property(changed(fc.constantFrom<object>(...valid)), compareWithZod(schema)), {
+  ] as const)('for %s with randomly changed fields', async (_, schema, valid) => {
+    await fc.assert(fc.property(changed(fc.constantFrom<object>(...valid)), compareWithZod(schema)), {
       numRuns: runs(2000),
     });
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
 import type { Finding } from '../../../../../exporter/findings/finding.js';
@@ -48,7 +48,7 @@ function findingsOf(reports: readonly LockEvent[]): Finding[] {
 afterEach(() => vi.restoreAllMocks());
 
 describe('the ledger’s shortcut that skips needless comparisons of holds', () => {
-  it('gives the same findings as comparing every hold, for random reports', () => {
+  it('gives the same findings as comparing every hold, for random reports', async () => {
     let found = 0;
     let spared = 0;
     const isFront = LockHistory.prototype.isFront;
@@ -69,7 +69,7 @@ describe('the ledger’s shortcut that skips needless comparisons of holds', () 
       found += full.length;
       expect(quick).toEqual(full);
     });
-    fc.assert(property, { numRuns: 3000 });
+    await fc.assert(property, { numRuns: 3000 });
     expect(found).toBeGreaterThan(1000);
     expect(spared).toBeGreaterThan(1000);
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
 import { KeyspacePart } from '../../../../../exporter/sources/keys/known-key.js';
@@ -141,12 +141,12 @@ it('the change reader never reports a false expiry, even with delayed or lost no
   const seen = { expired: 0, unknown: 0 };
   const troubles = fc.array(TROUBLE, { minLength: 1, maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(HOLD, { minLength: 8, maxLength: 25 }),
       troubles,
       fc.boolean(),
-      async (...story) => {
-        const { events, truly } = await play(...story);
+      async (holds, troubles, isNotified) => {
+        const { events, truly } = await play(holds, troubles, isNotified);
         const found = events.of('expired').map(({ owner }) => owner ?? '');
         const expired = new Set(truly('expired'));
         expect(found.filter((owner) => !expired.delete(owner))).toEqual([]);
@@ -165,7 +165,7 @@ const sweepsBeside = ({ atMs, leaseMs }: Hold, afterMs: number): Trouble[] =>
 
 it('without faults, the change reader reports every expiry and no extra release, whenever scans run', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(HOLD, { minLength: 8, maxLength: 25 }),
       fc.array(ms(1, 30), { maxLength: 8 }),
       fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   BatchSender,
@@ -136,10 +136,10 @@ describe('backoffMs', () => {
     expect(pauses).toEqual([100, 200, 400, 3200, 5000, 5000]);
   });
 
-  it('stays between its floor and its cap for any random value', () => {
+  it('stays between its floor and its cap for any random value', async () => {
     const curve = fc.constantFrom(TRANSIENT_BACKOFF, CONFIGURATION_BACKOFF);
     const chance = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5000 }), curve, chance, (failures, { ...bounds }, draw) => {
         const pauseMs = backoffMs(failures, bounds, () => draw);
         expect(pauseMs).toBeGreaterThanOrEqual(bounds.floorMs);

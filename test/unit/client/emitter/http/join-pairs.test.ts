@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { joinPairs } from '../../../../../client/emitter/http/join-pairs.js';
 import type { LockEvent } from '../../../../../contract/wire/event.js';
@@ -21,7 +21,7 @@ function changed(event: LockEvent, change: object): LockEvent {
 }
 
 describe('joinPairs', () => {
-  it('encodes a grant event and its release event as one equivalent compact pair', () => {
+  it('encodes a grant event and its release event as one equivalent compact pair', async () => {
     const thousandths = fc.nat({ max: 1e13 });
     const columns = fc.record({
       fenceOffset: fc.option(fc.integer({ min: -1e12, max: 1e12 })),
@@ -35,7 +35,7 @@ describe('joinPairs', () => {
       settledOffsetUs: fc.integer({ min: -1e12, max: 1e12 }),
       releasedOffsetUs: fc.integer({ min: -1e12, max: 1e12 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(columns, (values) => {
         const pair = examplePair(values);
         expect(joinPairs(eventsOfPair(pair))).toEqual([pair]);

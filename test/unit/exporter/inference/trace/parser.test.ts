@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ClientCommand, Command } from '../../../../../exporter/inference/trace/events.js';
 import {
@@ -67,9 +67,9 @@ function print({ client, name, args, inner }: ClientCommand): string {
   );
 }
 
-it('the MONITOR parser recovers every command, for any chunk sizes and line endings', () => {
+it('the MONITOR parser recovers every command, for any chunk sizes and line endings', async () => {
   const forms = fc.constantFrom('$1\n', '$1\r\n', '+$1\r\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyUnit), anySizes, forms, (units, sizes, form) => {
       const text = `OK\n${units.map(print).join('')}`.replace(/(.*)\n/g, form);
       expect(read(text, { sizes })).toMatchObject({ units, unreadable: 0 });
@@ -77,21 +77,21 @@ it('the MONITOR parser recovers every command, for any chunk sizes and line endi
   );
 });
 
-it('the MONITOR parser gives the same result for a corrupt stream, whatever the chunk sizes', () => {
+it('the MONITOR parser gives the same result for a corrupt stream, whatever the chunk sizes', async () => {
   const piece = fc.oneof(
     anyUnit.map(print),
     anyText,
     fc.tuple(anyUnit, fc.nat(80)).map(([unit, at]) => print(unit).slice(0, at)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), anySizes, (pieces, sizes) => {
       expect(read(pieces.join(''), { sizes })).toEqual(read(pieces.join('')));
     }),
   );
 });
 
-it('the MONITOR parser never filters out a command or script that has the filter text in any argument', () => {
-  fc.assert(
+it('the MONITOR parser never filters out a command or script that has the filter text in any argument', async () => {
+  await fc.assert(
     fc.property(anyUnit, fc.nat(), (unit, pick) => {
       const words = [unit, ...unit.inner].flatMap(({ args }) => args);
       fc.pre(words.length > 0);
@@ -197,9 +197,9 @@ const PTTL = line('lua', 'PTTL', 'lock:a');
 const READS = line('lua', 'TIME') + PTTL + line('lua', 'GETRANGE', 'lock:a', '0', '100');
 const CALLS_COME_FIRST = EVAL + SET + PING;
 
-it('the MONITOR parser drops the exporter’s own sampling scripts and nothing else, even on a shared connection', () => {
+it('the MONITOR parser drops the exporter’s own sampling scripts and nothing else, even on a shared connection', async () => {
   const own = fc.constantFrom(...OWN_CALLS.flatMap((call) => [call, call + READS]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(anyUnit, own)), anySizes, (pieces, sizes) => {
       const text = pieces.map((one) => (typeof one === 'string' ? one : print(one))).join('');
       const units = pieces.filter((one) => typeof one !== 'string');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createResourceClassifier } from '../../../../../contract/resource.js';
 import { KeyspaceView } from '../../../../../exporter/sources/keys/keyspace.js';
@@ -339,9 +339,9 @@ describe('the sweep’s summary by resource', () => {
     ]);
   });
 
-  it('has key counts that add up to the distinct keys seen, for any keys', () => {
+  it('has key counts that add up to the distinct keys seen, for any keys', async () => {
     const anyKey = fc.record({ name: fc.string(), leftMs: fc.option(fc.nat(), { nil: null }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyKey), (seen) => {
         const { made, at, keyspace } = view();
         made.begin(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../../../../support/properties.js';
 import { START_US, tracing } from '../../../../../unit/exporter/inference/trace/rules/stream.js';
@@ -135,7 +135,7 @@ describe('acquire calls inferred from MONITOR', () => {
   });
 });
 
-it('one hold with a different command pattern, followed by hours of the usual pattern, does not change what the tracer reports later', () => {
+it('one hold with a different command pattern, followed by hours of the usual pattern, does not change what the tracer reports later', async () => {
   const anyStory = fc.constantFrom(...(Object.keys(STORIES) as Name[]));
   const healthy = fc.constantFrom<Name>(
     'uncontended',
@@ -146,7 +146,7 @@ it('one hold with a different command pattern, followed by hours of the usual pa
     'getThenDel',
     'constantToken',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       healthy,
       anyStory,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Chance } from '../../../../../simulation/chance.js';
 import { runs } from '../../../../../support/properties.js';
@@ -73,8 +73,8 @@ function play(app: Application, fault: 'skips' | 'late') {
   return { losses, proven: events.filter((event) => /^lost.*(only_sender|token)/.test(event)).length };
 }
 
-it('the tracer proves no loss for holders that merely skip their release, whatever else shares their connections', () => {
-  fc.assert(
+it('the tracer proves no loss for holders that merely skip their release, whatever else shares their connections', async () => {
+  await fc.assert(
     fc.property(applications, (app) => {
       const { losses, proven } = play(app, 'skips');
       fc.pre(losses === 0);

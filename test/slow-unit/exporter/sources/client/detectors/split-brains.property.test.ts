@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { LockEvent } from '../../../../../../contract/wire/event.js';
 import type { SplitBrain, SplitBrainEnd } from '../../../../../../exporter/findings/finding.js';
@@ -72,7 +72,7 @@ function play(number: number, { aheadMs, clientAheadMs, holds, wayMs, pauseMs, b
     tell(nowMs, release({ ...who, ...end, outcome: 'released', lost: false }));
   });
   const batches: Batch[] = [];
-  for (let sentMs = 1; told.length > 0; ) {
+  for (let sentMs = 1; told.length > 0;) {
     const events = told.filter(({ atMs }) => atMs <= sentMs).map(({ event }) => event);
     told.splice(0, events.length);
     const comesMs = sentMs + travel();
@@ -82,7 +82,7 @@ function play(number: number, { aheadMs, clientAheadMs, holds, wayMs, pauseMs, b
   return { truth, batches };
 }
 
-it('a split brain is certain only if two holds really overlapped, and long overlaps are always found, for any clock skew', () => {
+it('a split brain is certain only if two holds really overlapped, and long overlaps are always found, for any clock skew', async () => {
   const seen = { certain: 0, likely: 0, must: 0, apart: 0 };
   const property = fc.property(master, master, (one, another) => {
     const [a, b] = [play(1, one), play(2, another)];
@@ -117,6 +117,6 @@ it('a split brain is certain only if two holds really overlapped, and long overl
       expect(isFound, `${x.owner} met another for ${longest} ms`).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(10);
 });

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { CommandReader } from '../../../../../../exporter/inference/trace/parser.js';
 import { runs } from '../../../../../support/properties.js';
@@ -38,12 +38,12 @@ it.each([
   },
 );
 
-it('the tracer gives every granted hold in the MONITOR captures exactly one final event, wherever the stream has a gap', () => {
+it('the tracer gives every granted hold in the MONITOR captures exactly one final event, wherever the stream has a gap', async () => {
   const folder = new URL('../../../../../captures/', import.meta.url);
   const captures = readdirSync(folder)
     .filter((name) => name.endsWith('.txt'))
     .map((name) => readFileSync(new URL(name, folder), 'latin1').split('\n'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...captures), fc.array(fc.nat(), { maxLength: 3 }), (lines, gaps) => {
       const { tracer, events } = tracing({ selection: undefined });
       const reader = new CommandReader({ onCommand: (unit) => tracer.apply(unit) });

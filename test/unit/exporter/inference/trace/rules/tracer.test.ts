@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ownerDigest } from '../../../../../../contract/lock-id.js';
 import type { KnownHold } from '../../../../../../exporter/inference/trace/events.js';
@@ -349,8 +349,8 @@ describe('the tracer, on random command streams,', () => {
     fc.constantFrom(...commands, ...others),
   );
 
-  it('ends each hold exactly once, and puts no token into its events', () => {
-    fc.assert(
+  it('ends each hold exactly once, and puts no token into its events', async () => {
+    await fc.assert(
       fc.property(
         fc.array(line, { maxLength: 40, size: 'max' }),
         fc.constantFrom(SELECTION, undefined),
