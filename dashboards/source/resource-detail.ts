@@ -16,7 +16,7 @@ import { paging } from './resource-table.js';
 import { stat } from './stat-panel.js';
 import { lossTiles, nextStepTile, redisTile, verdictTile } from './state-tiles.js';
 import { ANY, BUSY } from './steps.js';
-import { everMutexesOfTeam, teamLists } from './teams.js';
+import { everMutexesOfTeam } from './teams.js';
 
 /** One resource. The first screen says what is wrong with it, and in which pod. */
 export function resourceDetail(): DashboardSource {
@@ -25,7 +25,6 @@ export function resourceDetail(): DashboardSource {
     description: 'What is wrong with this resource, and in which pod? Choose a resource at the top.',
     from: 'now-3h',
     refresh: '30s',
-    hiddenVariables: teamLists(),
     sections: [
       {
         panels: [

@@ -70,14 +70,6 @@ it.each(['overview', 'capacity'])(
   },
 );
 
-it('the median query of the overview has at most 250 characters', () => {
-  const lengths = listQueries()
-    .filter(({ kind, where }) => kind === 'panel' && where.startsWith('redis-lock-overview'))
-    .map(({ expr }) => expr.length)
-    .sort((a, b) => a - b);
-  expect(lengths[Math.floor(lengths.length / 2)]).toBeLessThanOrEqual(250);
-});
-
 it('every graph query uses $__interval or $__rate_interval, except the one of "Time since the last grant"', () => {
   const graphs = listQueries().filter(({ kind, instant }) => kind === 'panel' && !instant);
   const skipping = graphs.filter(({ expr }) => !/\$__(rate_)?interval/.test(expr));

@@ -18,7 +18,7 @@ const lint: Lint = (dashboard) =>
                 (matcher) =>
                   matcher.label === label &&
                   matcher.op === '=~' &&
-                  [`$${label}`, `$${label}|`, `$shown_${label}s|`].includes(matcher.value),
+                  [`$${label}`, `$${label}|`].includes(matcher.value),
               ),
           )
           .map((label) => `${where}: ${name} does not follow $${label}`),

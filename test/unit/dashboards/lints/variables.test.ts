@@ -97,7 +97,11 @@ describeLint('all dashboards have the same chained, multi-value template variabl
   },
   {
     what: 'a hidden list that is read only once',
-    dashboard: changed('others', { refresh: 1 }, OVERVIEW),
+    dashboard: changed(
+      'fullest',
+      { refresh: 1 },
+      shippedDashboards().find(({ uid }) => uid === 'redis-lock-capacity'),
+    ),
     fault: 'may be stale',
   },
   {
