@@ -1,16 +1,16 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
+import java.util.Map;
 import java.util.Scanner;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.redisson.Redisson;
-import org.redisson.ReportingLock;
 import org.redisson.api.RLock;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 import org.redisson.config.ReadMode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A service with Redisson's default pools, with fixed leases and with the watchdog. See protocol.ts. */
 public class Service {
@@ -19,15 +19,19 @@ public class Service {
   static final ObjectMapper JSON = new ObjectMapper();
   static final AtomicInteger active = new AtomicInteger();
   static final Redisson redisson = connect();
+  static final Map<String, Task> holders = new ConcurrentHashMap<>();
   static JsonNode locks;
   static volatile boolean idle;
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) {
     locks = JSON.readTree(System.getenv("LOCKS"));
+    Renewals.listen(redisson, key -> {
+      if (holders.get(key) instanceof Task task) report(task, "renew", "ok", System.currentTimeMillis());
+    });
     Runtime.getRuntime().addShutdownHook(new Thread(Service::drain));
     System.out.println("ready");
     new Thread(Service::serveRequests).start();
-    locks.fieldNames().forEachRemaining(resource -> {
+    locks.propertyNames().forEach(resource -> {
       if (setting(resource, "use").equals("busy")) new Thread(() -> work(resource)).start();
     });
     Scanner input = new Scanner(System.in);
@@ -45,13 +49,13 @@ public class Service {
   }
 
   static void handle(JsonNode command) {
-    String action = command.get("action").asText();
+    String action = command.get("action").asString();
     if (!action.equals("hold")) {
       idle = action.equals("idle");
       return;
     }
-    Task task = new Task(command.get("resource").asText(), command.get("key").asText(),
-        command.get("workMs").asInt(), command.get("label").asText());
+    Task task = new Task(command.get("resource").asString(), command.get("key").asString(),
+        command.get("workMs").asInt(), command.get("label").asString());
     new Thread(() -> {
       while (!hold(task)) sleep(100);
     }).start();
@@ -69,14 +73,15 @@ public class Service {
   static boolean hold(Task task) {
     active.incrementAndGet();
     try {
-      RLock lock = new ReportingLock(redisson, task.key(),
-          renewed -> report(task, "renew", renewed ? "ok" : "gone", System.currentTimeMillis()));
+      RLock lock = redisson.getLock(task.key());
       long fromMs = System.currentTimeMillis();
       String result = acquire(lock, task.resource());
       report(task, "acquire", result, fromMs);
       if (!result.equals("ok")) return false;
+      holders.put(task.key(), task);
       if (between(0, 2) == 0) readCache();
       sleep(task.workMs());
+      holders.remove(task.key(), task);
       fromMs = System.currentTimeMillis();
       report(task, "release", release(lock), fromMs);
       return true;
@@ -138,7 +143,7 @@ public class Service {
   }
 
   static String setting(String resource, String name) {
-    return locks.get(resource).get(name).asText();
+    return locks.get(resource).get(name).asString();
   }
 
   static int between(int from, int to) {
