@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
@@ -94,8 +94,12 @@ describe.each([
       ['vitest', [join(ROOT, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--globals', '--reporter=json']],
     ])(`works in %s when it is loaded ${loaded} fake timers are enabled`, async (project, command) => {
       const env = { REDIS_URL: redis.url, NODE_PATH: TOOLS, LOADED: loaded };
-      const args = [...command, '--testTimeout=30000', 'fake-timers'];
-      const report = await run(process.execPath, args, join(application, project), env);
-      expect(JSON.parse(report)).toMatchObject({ numPassedTests: 24, numFailedTests: 0 });
+      const report = join(application, project, 'report.json');
+      const args = [...command, '--testTimeout=30000', `--outputFile=${report}`, 'fake-timers'];
+      await run(process.execPath, args, join(application, project), env);
+      expect(JSON.parse(readFileSync(report, 'utf8'))).toMatchObject({
+        numPassedTests: 24,
+        numFailedTests: 0,
+      });
     });
 });

@@ -9,6 +9,8 @@ import { configureProperties, propertySeed } from './properties.js';
 // leaves is found at the end of the run.
 const run = inject('rlxRun') as { mark: string; dir: string } | undefined;
 if (run !== undefined) process.env.RLX_TEST_DIR = run.dir;
+// Node.js opens this pipe when a package imports `node:process`, and the guard would blame the test file.
+void process.stdin;
 const guard = new FileGuard(run?.mark ?? process.env.RLX_TEST_RUN);
 
 configureProperties();
