@@ -12,7 +12,7 @@ import (
 func main() {
 	client := redis.NewClient(&redis.Options{Addr: "127.0.0.1:6379"})
 	lock := redsync.New(goredis.NewPool(client)).NewMutex("lock:drill:1", redsync.WithExpiry(3*time.Second))
-	for hold := 0; hold < 25; hold++ {
+	for hold := range 25 {
 		if err := lock.Lock(); err != nil {
 			panic(err)
 		}
