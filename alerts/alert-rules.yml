@@ -27,7 +27,7 @@ groups:
   # Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of 30m, so that a later incident creates a new alert.
   - record: resource:redis_lock_lost_in_incident:recent
     expr: |-
-      count_values by (cluster, namespace, job, store, resource) ("time_slot", floor((
+      count_values without () ("time_slot", floor((
         max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"incident|failover"}[30m]) > time() - 1800)
         >= max by (cluster, namespace, job, store, resource) (max_over_time(redis_lock_last_event_timestamp_seconds{kind=~"lost|failover"}[30m])) - 30
       ) / 1800))
@@ -268,34 +268,6 @@ groups:
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockMassLost.md
       dashboard_url: *dashboard_url1
-  - alert: RedisLockFailover
-    expr: |-
-      (
-        count without (resource, kind) (
-          resource_kind:redis_lock_event:recent{kind="failover"}
-          and on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
-        ) > 0
-        unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
-      )
-      * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0
-    keep_firing_for: 15m
-    labels:
-      severity: warning
-      page: "false"
-      subject: ownership
-      signal: event
-    annotations:
-      summary: "A Redis failover lost locks{{ range $i, $_ := query (printf \"topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q}[30m])) > time() - 1800\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}: {{ end }}{{ label \"resource\" . }}{{ with .Labels.holder_service }} in service {{ . }}{{ end }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}"
-      description: |-
-        {{ if ne (or $labels.store ``) "default" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
-        {{- range $i, $_ := query (printf "topk(6, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
-        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
-      resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
-      command: *ofStore
-      findings_url: *findings_url1
-      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
-      dashboard_url: *dashboard_url1
   - alert: RedisLockFenceRegression
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
@@ -531,12 +503,15 @@ groups:
   - alert: RedisLockAcquireFailing
     expr: |-
       (
-        resource:redis_lock_acquire_failures:max_ratio5m > 0.5
-        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m) > resource:redis_lock_acquire_failures:max_ratio5m / 2)
+        resource:redis_lock_acquire_failures:max_ratio5m and (
+          resource:redis_lock_acquire_failures:max_ratio5m unless resource:redis_lock_acquire_failures:recovered
+          # Once calls succeed again, the lower of this share and an earlier one counts.
+          or resource:redis_lock_acquire_failures:max_ratio5m - clamp_min(resource:redis_lock_acquire_failures:max_ratio5m - max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m), 0)
+        ) > 0.5
         unless on (cluster, namespace, job, store, resource) (
-          (
-            resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname="RedisLockRedisDown",alertstate="firing"}[150s])
-            or resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) ALERTS{alertname="RedisLockRedisRefusing",alertstate="firing",page="true"} and on (cluster, namespace, job, store) store_reason:redis_lock_refusing_seconds:max2m
+          resource:redis_lock_acquire_failures:max_ratio5m and on (cluster, namespace, job, store) (
+            last_over_time(ALERTS{alertname="RedisLockRedisDown",alertstate="firing"}[150s])
+            or ALERTS{alertname="RedisLockRedisRefusing",alertstate="firing",page="true"} and on (cluster, namespace, job, store) store_reason:redis_lock_refusing_seconds:max2m
           )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockAcquireFailing",alertstate="firing",severity="critical"}
         )
@@ -702,6 +677,35 @@ groups:
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind=~"leader|cron|unknown"}[30m])
       unless on (cluster, namespace, job, store, resource) (max_over_time(redis_lock_resource_overruns_only[30m]) and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_listed[30m]))
+  - alert: RedisLockFailover
+    expr: |-
+      (
+        count without (resource, kind) (
+          resource_kind:redis_lock_event:recent{kind="failover"}
+          and on (cluster, namespace, job, store, resource) resource:redis_lock_owner:info{page="false"}
+        ) > 0
+        unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
+      )
+      * on (cluster, namespace, job, store) group_left (team)
+        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0
+    for: 5s
+    keep_firing_for: 15m
+    labels:
+      severity: warning
+      page: "false"
+      subject: ownership
+      signal: event
+    annotations:
+      summary: "A Redis failover lost locks{{ range $i, $_ := query (printf \"topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q}[30m])) > time() - 1800\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}: {{ end }}{{ label \"resource\" . }}{{ with .Labels.holder_service }} in service {{ . }}{{ end }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}"
+      description: |-
+        {{ if ne (or $labels.store ``) "default" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: a failover lost locks, so others could take them while their holders worked. The findings list the keys and their holders. Check what those holders wrote. Run:
+        {{- range $i, $_ := query (printf "topk(6, max without (resource, kind) (instance:redis_lock_ask:recent{kind=~'lost|failover',cluster=%q,namespace=%q,job=%q,store=%q})) or on () vector(0)" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) }}{{ if $i }};{{ end }}
+        {{- if .Labels.pod }} kubectl exec -n '{{ or .Labels.pod_namespace .Labels.namespace "" | html }}' '{{ html .Labels.pod }}' -c redis-lock-exporter --{{ end }} redis-lock-exporter findings --store='{{ reReplaceAll "'" "'\\''" (or $labels.store ``) }}'{{ with and (not .Labels.pod) .Labels.instance }} --exporter='{{ html . }}'{{ end }}{{ end }}
+      resources: "{{ range $i, $_ := query (printf \"group by (resource) (resource_kind:redis_lock_event:recent{kind='failover',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if $i }}, {{ end }}{{ label \"resource\" . }}{{ end }}"
+      command: *ofStore
+      findings_url: *findings_url1
+      runbook_url: https://runbooks.example.com/redis-lock/RedisLockFailover.md
+      dashboard_url: *dashboard_url1
   - alert: RedisLockLikelyLost
     expr: |-
       (
@@ -1392,8 +1396,11 @@ groups:
   - alert: RedisLockAcquireFailureRateHigh
     expr: |-
       (
-        resource:redis_lock_acquire_failures:max_ratio15m > 0.2
-        unless (resource:redis_lock_acquire_failures:recovered unless max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m) > resource:redis_lock_acquire_failures:max_ratio15m / 2)
+        resource:redis_lock_acquire_failures:max_ratio15m and (
+          resource:redis_lock_acquire_failures:max_ratio15m unless resource:redis_lock_acquire_failures:recovered
+          # Once calls succeed again, the lower of this share and an earlier one counts.
+          or resource:redis_lock_acquire_failures:max_ratio15m - clamp_min(resource:redis_lock_acquire_failures:max_ratio15m - max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m), 0)
+        ) > 0.2
         unless on (cluster, namespace, job, store, resource) (
           (
             resource:redis_lock_acquire_failures:max_ratio15m and on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}

@@ -139,7 +139,9 @@ export function unlessExplained(spec: AlertSpec, thresholds: Thresholds): string
   if (!row) return spec.expr;
   const on = `on (${spec.scope === 'resource' ? RESOURCE : STORE})`;
   const sources = [
-    ...(row.store ?? []).map((source) => ofStore(source, spec)),
+    ...Map.groupBy(row.store ?? [], ({ isForOwnTeam }) => isForOwnTeam)
+      .values()
+      .map((alike) => ofStore(alike, spec)),
     row.event,
     row.resource && firing(row.resource),
   ].filter((source) => source !== undefined);
@@ -154,11 +156,13 @@ export function unlessExplained(spec: AlertSpec, thresholds: Thresholds): string
 }
 
 /** Selects the stores or resources of an alert that these sources explain. */
-function ofStore({ names, having, afterS, during, isForOwnTeam }: StoreSources, spec: AlertSpec): string {
-  const alerts = firing(names, having, afterS);
-  const terms = [spec.scope === 'resource' && figureOf(spec), alerts, during].filter(Boolean);
-  const explained = terms.join(` and on (${STORE}) `);
-  if (!isForOwnTeam) return explained;
+function ofStore(sources: readonly StoreSources[], spec: AlertSpec): string {
+  const each = sources.map(({ names, having, afterS, during }) =>
+    [firing(names, having, afterS), during].filter(Boolean).join(` and on (${STORE}) `),
+  );
+  const alerts = each.length > 1 ? `(\n  ${each.join('\n  or ')}\n)` : each.join('');
+  const explained = spec.scope === 'resource' ? `${figureOf(spec)} and on (${STORE}) ${alerts}` : alerts;
+  if (!sources.some(({ isForOwnTeam }) => isForOwnTeam)) return explained;
   return `${explained}\n    unless on (${RESOURCE}) (${OWNERS} unless on (${STORE}, team) ${alerts})`;
 }
 

@@ -213,13 +213,14 @@ function failover(): Proof[] {
   });
   const many = { 'two resources are one page': [lostBy('failover'), lostBy('failover', 'order')] };
   const lines = [...page.lines, policyLine({ team: 'shop' }), policyLine(NO_PAGE, 'order')];
-  return [{ ...page, lines, alsoFires: { ...page.alsoFires, ...many } }, ticket].map(
-    ({ seenBy: _, ...proof }) => ({
-      ...proof,
-      scope: 'store',
-      lookedUp: { resources: 'stock' },
-    }),
-  );
+  return [
+    { ...page, lines, alsoFires: { ...page.alsoFires, ...many } },
+    { ...ticket, firesAt: ONSET + 1 },
+  ].map(({ seenBy: _, ...proof }) => ({
+    ...proof,
+    scope: 'store',
+    lookedUp: { resources: 'stock' },
+  }));
 }
 
 function massLost(): Proof {
