@@ -503,7 +503,7 @@ groups:
   - alert: RedisLockAcquireFailing
     expr: |-
       (
-        resource:redis_lock_acquire_failures:max_ratio5m and (
+        (
           resource:redis_lock_acquire_failures:max_ratio5m unless resource:redis_lock_acquire_failures:recovered
           # Once calls succeed again, the lower of this share and an earlier one counts.
           or resource:redis_lock_acquire_failures:max_ratio5m - clamp_min(resource:redis_lock_acquire_failures:max_ratio5m - max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[15m] offset 5m), 0)
@@ -1396,7 +1396,7 @@ groups:
   - alert: RedisLockAcquireFailureRateHigh
     expr: |-
       (
-        resource:redis_lock_acquire_failures:max_ratio15m and (
+        (
           resource:redis_lock_acquire_failures:max_ratio15m unless resource:redis_lock_acquire_failures:recovered
           # Once calls succeed again, the lower of this share and an earlier one counts.
           or resource:redis_lock_acquire_failures:max_ratio15m - clamp_min(resource:redis_lock_acquire_failures:max_ratio15m - max_over_time(resource:redis_lock_acquire_failures:max_ratio15m[15m] offset 20m), 0)

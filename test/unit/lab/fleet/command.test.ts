@@ -19,6 +19,7 @@ it.each([
 
 it('the fleet lab names all missing programs and their packages in one error', () => {
   const find = (name: string) => (['ip', 'mvn'].includes(name) ? undefined : name);
-  const message = process.platform === 'linux' ? 'Missing: ip, mvn. Install iproute2, maven.' : 'needs Linux';
+  const message =
+    process.platform === 'linux' ? 'Missing: ip, mvn. Install iproute2, Maven 3.10.' : 'needs Linux';
   expect(() => checkNeeds(find)).toThrow(message);
 });
