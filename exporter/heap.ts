@@ -7,33 +7,33 @@ type Goal = 'memory' | 'speed';
 const HAS_OWN_SIZE = /semi.space/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`);
 
 /**
- * The space for young objects doubles until it has more than this, so it ends at 4 MB. With less, the events of a batch
- * outlive a collection, and cost much more CPU time.
+ * The space for young objects doubles until it has more than this, so it ends at 4 or 16 MB. With less than 4 MB, the
+ * events of a batch outlive a collection, and cost much more CPU time. V8 alone would go far beyond 16 MB.
  */
-const ENOUGH_YOUNG_BYTES = 3 * 2 ** 20;
+const ENOUGH_YOUNG_BYTES: Readonly<Record<Goal, number>> = { memory: 3 * 2 ** 20, speed: 12 * 2 ** 20 };
 
 /** With more events in one window, speed is worth more than memory. The window is long, so that a burst does not count. */
 const BUSY = { events: 50_000, windowMs: 5000 };
 
 let mayGrow = true;
+let enoughYoungBytes = ENOUGH_YOUNG_BYTES.speed;
 
 /** V8 reads its limit for that space only at the start, so its growth is switched on and off after each collection. */
 const collections = new PerformanceObserver(() => {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-  if (young)
-    setYoungGrowth({ isOn: young.space_used_size + young.space_available_size < ENOUGH_YOUNG_BYTES });
+  if (young) setYoungGrowth({ isOn: young.space_used_size + young.space_available_size < enoughYoungBytes });
 });
 
 /**
- * Sets how quickly V8's heap grows. `speed` is V8's default, with which a busy exporter needs twice the memory. A size
+ * Sets how quickly V8's heap grows. With `speed`, a busy exporter needs up to twice the memory. A size
  * that the user has chosen for the space of young objects stays in force.
  */
 export function tuneHeap(goal: Goal): void {
   setFlagsFromString(`--heap-growing-percent=${goal === 'memory' ? 30 : 0}`);
   if (HAS_OWN_SIZE) return;
+  enoughYoungBytes = ENOUGH_YOUNG_BYTES[goal];
   setYoungGrowth({ isOn: goal === 'speed' });
-  if (goal === 'memory') collections.observe({ type: 'gc' });
-  else collections.disconnect();
+  collections.observe({ type: 'gc' });
 }
 
 /**

@@ -29,9 +29,9 @@ function sizeAfter(eventsByWindow: number[], NODE_OPTIONS = '') {
   return Number(stdout);
 }
 
-it('the space for young objects grows to 4 MB, and further only while very many events arrive', () => {
+it('the space for young objects grows to 4 MB, and to 16 MB while very many events arrive', () => {
   expect(sizeAfter([40_000, 40_000])).toBe(4);
-  expect(sizeAfter([60_000])).toBeGreaterThan(4);
+  expect(sizeAfter([60_000])).toBe(16);
   expect(sizeAfter([60_000, 0])).toBe(4);
 });
 
