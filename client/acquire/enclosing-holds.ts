@@ -15,7 +15,7 @@ export interface EnclosingHold {
 
 /**
  * The holds around the running code, innermost first. Plain locks are not tracked, because a new async context would
- * make every lock dearer.
+ * add CPU time to every lock.
  */
 const HOLDS = new AsyncLocalStorage<readonly EnclosingHold[]>();
 const NONE: readonly EnclosingHold[] = [];

@@ -47,7 +47,7 @@ function declarationOf(symbol: Declared, files: Declarations): string {
   return statements.map((statement) => statement.getText().replaceAll(PRIVATE_MEMBER, '')).join('\n');
 }
 
-/** What is private may change without anybody seeing it. */
+/** Matches private members, which are no part of the public surface. */
 const PRIVATE_MEMBER = /^ *(#private;|private .*)\n/gm;
 
 function namesOf(statement: ts.Statement): string[] {
