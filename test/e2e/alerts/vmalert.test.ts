@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { ruleGroups } from '../../../alerts/source/groups.js';
+import { OWNERS } from '../../../alerts/source/policy.js';
 import { DEFAULT_OPTIONS } from '../../../alerts/source/rule.js';
 import { groupsText } from '../../../alerts/source/rule-text.js';
 import { THRESHOLDS } from '../../../alerts/source/thresholds.js';
@@ -144,6 +145,11 @@ async function startRulers({ onTestFinished }: TestContext, externalLabels: stri
   return { store, rulers: await Promise.all(externalLabels.map(startRuler)), manager };
 }
 
+async function countOwners(store: string): Promise<number> {
+  const { body } = await httpGet(`${store}/api/v1/query?query=${OWNERS}&nocache=1`);
+  return JSON.parse(body).data.result.length;
+}
+
 it.concurrent.for([
   { label: 'replica=a', target: {}, expected: { team: 'shop' } },
   { label: 'replica=a and replica=b', target: {}, expected: { team: 'shop' } },
@@ -156,18 +162,31 @@ it.concurrent.for([
   async ({ label, target, expected }, context) => {
     const externalLabels = label.split(' and ');
     const { store, rulers, manager } = await startRulers(context, externalLabels);
-    for (const [resource, kinds] of Object.entries({ stock: ['lost'], invoice: ['lost', 'incident'] })) {
-      const labels = { ...target, job: 'redis-lock', instance: 'one', store: 'main', resource };
+    const events = { stock: ['lost'], invoice: ['lost', 'incident'] };
+    const exporter = { ...target, job: 'redis-lock', instance: 'one', store: 'main' };
+    const publish = (lines: string[]) => httpPost(`${store}/api/v1/import/prometheus`, lines.join('\n'));
+    // VictoriaMetrics shows each new series up to 10 s late, so a team that appears together with a loss can come second.
+    const resources = Object.keys(events);
+    await publish(
+      resources.map((resource) => `${series('resource_info', { ...exporter, resource, team: 'shop' })} 1`),
+    );
+    await waitFor(
+      async () => (await countOwners(store)) === resources.length * new Set(externalLabels).size,
+      {
+        what: 'the recorded teams',
+        everyMs: 200,
+      },
+    );
+    for (const [resource, kinds] of Object.entries(events)) {
+      const labels = { ...exporter, resource };
       const lost = series('lost_total', { ...labels, detected_by: 'renew' });
-      const lines = [
-        `${series('resource_info', { ...labels, team: 'shop' })} 1`,
+      await publish([
         `${lost} 0 ${Date.now() - 15_000}`,
         `${lost} 1`,
         ...kinds.map(
           (kind) => `${series('last_event_timestamp_seconds', { ...labels, kind })} ${Date.now() / 1000}`,
         ),
-      ];
-      await httpPost(`${store}/api/v1/import/prometheus`, lines.join('\n'));
+      ]);
       const pages = async () =>
         (await manager.alerts()).filter((alert) => alert.labels.resource === resource);
       const isSent = async () => (await pages()).length >= new Set(externalLabels).size;
