@@ -516,9 +516,9 @@ export const TRACE_OPTIONS = {
   traceShare: option('--trace-share', percentage(0.1, 100), {
     default: '10%',
     description:
-      'Maximum share of the time for which MONITOR runs on a server after expiries. Unused time is saved ' +
-      'for an hour, and half of it is reserved for the first 30 s after each expiry. --trace auto ignores ' +
-      'the default.',
+      'Average share of the time for which MONITOR may run on a server after expiries. Unused time is saved, ' +
+      'up to an hour’s share or one --trace-window, whichever is more. Half of it is reserved for the first ' +
+      '30 s after each expiry. --trace auto ignores the default.',
   }),
 };
 

@@ -71,8 +71,8 @@ export function checkAccess(
     return purpose === 'post-events' && mayPost ? undefined : rules.logins.require(authorization);
   }
   if (rules.tokens && !isTokenValid(authorization, rules.tokens())) {
-    const message =
-      'A token is needed. Give a command the --config or --token-file of the exporter, or send the header Authorization: Bearer TOKEN';
+    const problem = authorization === undefined ? 'A token is needed' : 'The token is wrong';
+    const message = `${problem}. Give a command the --config or --token-file of the exporter, or send the header Authorization: Bearer TOKEN`;
     // Offer Basic to browsers, because they show no login prompt for Bearer.
     const isBrowser = request.headers.accept?.includes('text/html');
     const scheme = isBrowser ? 'Basic realm="a token as password"' : 'Bearer';

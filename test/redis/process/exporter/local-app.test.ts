@@ -276,6 +276,12 @@ describe('the local listener with bearer tokens configured', () => {
     expect((await httpGet(`${served.url}/api/v1/locks`, options)).status).toBe(401);
   });
 
+  it('says whether the token is missing or wrong', async () => {
+    const served = await serveLocal({ tokens });
+    expect((await post(served, {})).body).toContain('A token is needed');
+    expect((await post(served, {}, bearer('third-token'))).body).toContain('The token is wrong');
+  });
+
   it('responds with 401 when the token list is empty', async () => {
     const served = await serveLocal({ tokens: () => [] });
     expect((await post(served, {}, bearer(''))).status).toBe(401);
