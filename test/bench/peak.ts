@@ -2,6 +2,7 @@ import { GIVEN_UP } from '../../exporter/model/source-states.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { startRedis } from '../support/redis-server.js';
 import { cpuMsOf } from './cpu-time.js';
+import { IN_CONTAINER } from './memory.js';
 import { peakRssBytesOf } from './peak-memory.js';
 import { SCRAPE_TIMEOUT_MS, scrape } from './rates.js';
 import { LockLoad, libraryLocker } from './rates-load.js';
@@ -67,7 +68,7 @@ async function playRound(rate: number): Promise<Round> {
   const server = await startRedis();
   let exporter: ExporterProcess | undefined;
   try {
-    exporter = await startExporterProcess([server.url, '--trace', 'auto']);
+    exporter = await startExporterProcess([server.url, '--trace', 'auto'], IN_CONTAINER);
     return await measure(exporter, new LockLoad([await libraryLocker(server)]), rate);
   } finally {
     await exporter?.process.kill('SIGKILL');
