@@ -1,7 +1,7 @@
 import { RedisLockError } from '../contract/errors.js';
 import type { ClientContext } from './client-context.js';
 import type { HeldLock } from './hold/held-lock.js';
-import type { CloseOptions } from './options/options.js';
+import type { CloseLimits } from './options/options.js';
 import { leaveConnection } from './redis/shared-connection.js';
 import { clearInterval, nextTick, setInterval } from './scheduling/real-time.js';
 import { withinTime } from './scheduling/within-time.js';
@@ -17,7 +17,7 @@ const EMITTER_GRACE_MS = 100;
  * stopped. After `workMs` it aborts the signals of leases from `acquire`, and waits for their holders. The client stays
  * active while a lock is held, because the work needs renewals, a release and events.
  */
-export async function closeClient(context: ClientContext, limits: Required<CloseOptions>): Promise<void> {
+export async function closeClient(context: ClientContext, limits: CloseLimits): Promise<void> {
   const { calls, holds, cleanUp, clock, events } = context;
   const { workMs, timeoutMs } = limits;
   // Yield first, so that the caller has stored this promise before a listener that runs below can call `close()` again.

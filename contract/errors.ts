@@ -15,6 +15,11 @@ export const ERRORS = {
     remedy:
       'A fenced write that was accepted stands, so neither undo nor repeat it. Check any other write before you try again. After withLock, error.result has the result of the work.',
   },
+  lease_released: {
+    meaning: 'The lock was released, which aborts its signal. This is no loss.',
+    remedy:
+      'Await this step before the release, or catch its error. If the step needs no lock, do not pass it lease.signal.',
+  },
   acquire_contended: {
     meaning: 'Another owner holds the lock.',
     remedy: 'Treat it as a normal result, or set waitMs to wait for the lock.',

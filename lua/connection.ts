@@ -69,5 +69,5 @@ export function runKeylessScript<Reply>(
 }
 
 function isNoScript(error: unknown): boolean {
-  return error instanceof Error && error.message.startsWith('NOSCRIPT');
+  return Error.isError(error) && error.message.startsWith('NOSCRIPT');
 }

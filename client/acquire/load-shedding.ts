@@ -3,21 +3,21 @@ import { checkMs, invalidOption } from '../options/option-checks.js';
 /** These options decide when the client refuses a resource's acquires without asking Redis. */
 export interface SheddingOptions {
   /** Shedding begins when recent holds use this fraction of their lease on average: 0.1 to 10. Default 0.8. */
-  startAt?: number;
+  startAt?: number | undefined;
   /**
    * Shedding ends when the average falls below this fraction. Keep it below `startAt`, so that shedding does not flap.
    * Default 0.6. If three quarters of `startAt` is less than 0.6, that is the default.
    */
-  stopAt?: number;
+  stopAt?: number | undefined;
   /** Number of holds to measure before refusing any call, 1 to 1000. Default 10. */
-  minHolds?: number;
+  minHolds?: number | undefined;
   /**
    * While shedding, the client admits one call in each such interval, to measure the hold time: 1 to 600,000 ms.
    * Default 1000.
    */
-  probeEveryMs?: number;
+  probeEveryMs?: number | undefined;
   /** The resources whose acquires may be shed. Default: all. At most 500 are tracked. */
-  resources?: readonly string[];
+  resources?: readonly string[] | undefined;
 }
 
 /** Maximum number of tracked resources. Further resources are never refused. */

@@ -6,9 +6,9 @@ export interface RetryOptions {
    * Longest first pause, 1 to 60,000 ms. Default 20. A lower value finds a released lock sooner, but puts more load on
    * Redis.
    */
-  baseMs?: number;
+  baseMs?: number | undefined;
   /** Longest pause, `baseMs` to 60,000 ms. A waiter may take this long to notice a free lock. Default 500. */
-  capMs?: number;
+  capMs?: number | undefined;
 }
 
 export const DEFAULT_RETRY_BASE_MS = 20;

@@ -23,11 +23,11 @@ export type EventHandler = (events: LockEvent[]) => void | Promise<void>;
 /** The queue limit for a slow sink, and the handler for its failures. */
 export interface InProcessEmitterOptions {
   /** Maximum events kept while the sink is busy. Default 10,000. The default rises to two events for each held lock. */
-  readonly queueLimit?: number;
+  readonly queueLimit?: number | undefined;
   /** A clock that replaces the machine's in tests. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** Called when the sink fails, at most once in ten minutes. Default: a process warning of type `RedisLockWarning`. */
-  readonly onWarning?: (message: string) => void;
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 /** An emitter whose channels report their event counts; `accepted` means that the sink did not fail. */

@@ -43,10 +43,11 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
    * Makes one attempt to take a lock, and never waits for a lock that is held. A failure is returned, not thrown.
    * @throws RedisLockError `invalid_option`, before anything is sent
    */
-  tryAcquire(key: Key, options?: Options): Promise<AcquireResult<Held>> {
-    if (this.#core.tracer) return this.#takeTraced(key, options, { waitMs: 0 }).then(([result]) => result);
+  tryAcquire(key: Key, options?: Omit<Options, 'waitMs'>): Promise<AcquireResult<Held>> {
+    const given = options as Options | undefined;
+    if (this.#core.tracer) return this.#takeTraced(key, given, { waitMs: 0 }).then(([result]) => result);
     return new Promise((resolve) =>
-      this.#start(key, { ...this.#form.plan(key, options, UNSCOPED), waitMs: 0 }, resolve),
+      this.#start(key, { ...this.#form.plan(key, given, UNSCOPED), waitMs: 0 }, resolve),
     );
   }
 
@@ -73,8 +74,8 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
   /**
    * Acquires a lock as `acquire` does, runs the work, and releases the lock. Resolves with the work's result, after
    * Redis has replied to the release. After a loss, it waits up to `exitFlushMs` to report the loss before it rejects.
-   * Without `leaseMs`, the lease is 30 s and the watchdog renews it.
-   * @throws any error of the work, even if the lease was also lost. `lease.signal` aborts before the release
+   * `lease.signal` aborts before the release, however the work has ended.
+   * @throws any error of the work, even if the lease was also lost
    * @throws LeaseLostError when the work resolved but the lease was lost. The error has the work's `result`, and a
    *   promise for the `release`
    * @throws RedisLockError `client_closed`, with the work's `result`, when the work resolved after the client had
@@ -106,7 +107,7 @@ export class Locks<Key = LockKey, Held extends Releasable = Lease, Options = Acq
         isExiting = holds.some(isToldToStop);
       } catch (error) {
         isExiting = holds.some(isToldToStop);
-        // Failed work may have left steps running, such as the other branches of a `Promise.all`.
+        // Steps that still run, such as the other branches of a `Promise.all`, get the error as the signal's reason.
         for (const hold of holds) hold.stopWork(error);
         throw error;
       } finally {

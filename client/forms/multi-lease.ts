@@ -1,5 +1,6 @@
 import type { LeaseLostError } from '../errors.js';
-import type { Lease } from '../hold/lease.js';
+import { dispose, holdOf, type Lease, releaseAll } from '../hold/lease.js';
+import { WorkSignal } from '../hold/work-signal.js';
 import { invalidOption } from '../options/option-checks.js';
 import type { LockKey } from '../options/options.js';
 import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
@@ -7,7 +8,7 @@ import type { CheckResult, ReleaseResult, RenewResult } from '../results.js';
 /** Several locks that were granted together. The set is lost as soon as one of them is. */
 export class MultiLease implements AsyncDisposable {
   readonly #leases: readonly Lease[];
-  #controller: AbortController | undefined;
+  #signal: WorkSignal | undefined;
 
   /** Made by the lock client. */
   constructor(leases: readonly Lease[]) {
@@ -31,15 +32,13 @@ export class MultiLease implements AsyncDisposable {
 
   /** Aborted as soon as the signal of one of the leases is. */
   get signal(): AbortSignal {
-    const signals = this.#leases.map(({ signal }) => signal);
-    if (this.#controller !== undefined) return this.#controller.signal;
-    const controller = new AbortController();
-    for (const signal of signals) {
-      if (signal.aborted) controller.abort(signal.reason);
-      else signal.addEventListener('abort', () => controller.abort(signal.reason));
+    const holds = this.#leases.map(holdOf);
+    for (const hold of holds) hold.checkDeadline(hold.now());
+    if (this.#signal === undefined) {
+      this.#signal = new WorkSignal();
+      for (const hold of holds) hold.addSignal(this.#signal);
     }
-    this.#controller = controller;
-    return controller.signal;
+    return this.#signal.signal;
   }
 
   /** The loss of the first lock that was lost; undefined when none was. */
@@ -71,9 +70,7 @@ export class MultiLease implements AsyncDisposable {
 
   /** Releases all locks: `released` if all were, otherwise the first other result. */
   async release(): Promise<ReleaseResult> {
-    // Release the first lock last, so that its next holder finds the others free.
-    const results = await Promise.all(this.#leases.toReversed().map((lease) => lease.release()));
-    return firstOtherThan('released', results) ?? { outcome: 'released' };
+    return firstOtherThan('released', await releaseAll(this.#leases)) ?? { outcome: 'released' };
   }
 
   /** Reports the business commit for each lock. */
@@ -81,8 +78,8 @@ export class MultiLease implements AsyncDisposable {
     for (const lease of this.#leases) lease.committed();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#leases.toReversed().map((lease) => lease[Symbol.asyncDispose]()));
+  [Symbol.asyncDispose](): Promise<void> {
+    return dispose(this.#leases, this.#signal);
   }
 }
 

@@ -21,6 +21,7 @@ import { abortAfterNotes } from './overdue-holds.js';
 import { runCheck } from './pre-commit-check.js';
 import { releaseHold } from './release.js';
 import { Renewals } from './renewals.js';
+import type { WorkSignal } from './work-signal.js';
 
 /** Pause before retrying a failed check of whether the lease survived a suspend of the machine, in ms. */
 const RETRY_CHECK_MS = 500;
@@ -41,8 +42,8 @@ type HoldState = 'held' | 'lost' | 'settling' | 'ended';
  * - `lost`: while the work ran, the lease ended or Redis replied that the lock is no longer owned. This is reported
  *   once, by an event and the abort signal, and renewals stop. Reaching `maxHoldMs` also counts as a loss, although the
  *   key protects the work until it expires. If the work is still running then, a second loss is reported.
- * - `settling`: the work has finished, and the release is in flight. A lost hold is released too, because the reply may
- *   show whether another owner got the lock.
+ * - `settling`: the work has finished, its signal has aborted, and the release is in flight. A lost hold is released
+ *   too, because the reply may show whether another owner got the lock.
  * - `ended`: the result of the release was reported, so heartbeats no longer include the hold.
  *
  * The states follow in this order, and only `lost` can be skipped. If the machine may have been suspended past the end
@@ -68,7 +69,8 @@ export class Hold implements DeadlineItem, HeldLock {
   #isClientClosed = false;
   #hasOutlivedKey = false;
   #loss: LeaseLostError | undefined;
-  #controller: AbortController | undefined;
+  /** The signals that the work has asked for: that of its lease, and that of a `multi` lock. */
+  #signals: WorkSignal[] | undefined;
   /** Why the work was told to stop although the lock is not lost. */
   #stop: { readonly reason: unknown } | undefined;
   #renewals: Renewals | undefined;
@@ -146,13 +148,18 @@ export class Hold implements DeadlineItem, HeldLock {
     return this.#loss;
   }
 
-  /** Created on first use. Aborted by a loss or by {@link stopWork}, never by the holder's own release. */
-  get signal(): AbortSignal {
-    const { loss } = this;
-    this.#controller ??= new AbortController();
-    if (this.#stop !== undefined) this.#controller.abort(this.#stop.reason);
-    else if (loss !== undefined) this.#controller.abort(loss);
-    return this.#controller.signal;
+  /** Aborts `signal` at {@link stopWork}, a loss or the release, whichever comes first. */
+  addSignal(signal: WorkSignal): void {
+    this.#signals ??= [];
+    this.#signals.push(signal);
+    this.#abortIfOver();
+  }
+
+  /** Builds the reason of a release only if the work has asked for a signal, so that other releases cost nothing. */
+  #abortIfOver(): void {
+    if (this.#signals === undefined || (this.isHeld && this.#stop === undefined)) return;
+    const reason = this.#stop ? this.#stop.reason : (this.#loss ?? releasedReason(this.identity));
+    for (const signal of this.#signals) signal.abort(reason);
   }
 
   get isToldToStop(): boolean {
@@ -341,9 +348,14 @@ export class Hold implements DeadlineItem, HeldLock {
   /** Releases the lock after the work has finished. Repeated calls share one result. Never rejects. */
   release(): Promise<ReleaseResult> {
     const nowMs = this.now();
-    // Report a loss before `#release` is read, because an abort listener may call `release()` too, and both calls must
-    // share one command.
+    // Abort the signal before `#release` is read, because an abort listener may call `release()` too, and both calls
+    // must share one command.
     this.reportLossOfRunningWork(nowMs);
+    if (!this.isSettled) {
+      this.#state = 'settling';
+      // Steps that still run must stop before the next holder begins.
+      this.#abortIfOver();
+    }
     this.#release ??= this.#sendRelease(nowMs);
     return this.#release;
   }
@@ -359,12 +371,12 @@ export class Hold implements DeadlineItem, HeldLock {
   stopWork(reason: unknown): void {
     if (this.loss !== undefined) return;
     this.#stop ??= { reason };
-    this.#controller?.abort(reason);
+    this.#abortIfOver();
   }
 
   /** Aborts the signal of a running `withLock`, without a loss. After `close()`, the application ends its own work. */
   abortIdleWork(): void {
-    const isListening = this.#controller?.signal.aborted === false;
+    const isListening = this.#signals?.some(({ isAborted }) => !isAborted);
     if (!this.grant.plan.isScoped || this.#isClientClosed || !this.isHeld || !isListening) return;
     // This gives the event loop another turn, after which the emitter can flush the event of the release.
     setImmediate(() =>
@@ -377,7 +389,6 @@ export class Hold implements DeadlineItem, HeldLock {
   }
 
   #sendRelease(nowMs: number): Promise<ReleaseResult> {
-    this.#state = 'settling';
     this.#context.deadlines.ref();
     // Register a forgotten hold again, so that `close()` waits for the reply to its release.
     if (this.rosterIndex === NOT_LISTED) this.#context.holds.add(this);
@@ -400,7 +411,7 @@ export class Hold implements DeadlineItem, HeldLock {
     }
     const facts = emitLoss(this.#context, this, found);
     this.#loss = new LeaseLostError(this.identity.name, facts);
-    abortAfterNotes(this.#context.clock, () => this.#controller?.abort(this.#loss));
+    abortAfterNotes(this.#context.clock, () => this.#abortIfOver());
   }
 
   /** Keeps the process alive until the result is there. */
@@ -414,4 +425,8 @@ export class Hold implements DeadlineItem, HeldLock {
     this.#context.deadlines.cancel(this);
     this.#renewals?.stop(nowMs);
   }
+}
+
+function releasedReason({ name }: HoldIdentity): RedisLockError {
+  return new RedisLockError('lease_released', `A lock of resource "${name.resource}" was released`);
 }

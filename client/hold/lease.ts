@@ -6,6 +6,7 @@ import { checkLease, type LockKey } from '../options/options.js';
 import type { AcquireFailure, CheckResult, ReleaseResult, RenewResult } from '../results.js';
 import type { Hold } from './hold.js';
 import { warnOfCommitAfterRelease } from './hold-warnings.js';
+import { WorkSignal } from './work-signal.js';
 
 /** How `tryAcquire` ends. */
 export type AcquireResult<Held = Lease> =
@@ -15,16 +16,34 @@ export type AcquireResult<Held = Lease> =
 export let holdOf: (lease: Lease) => Hold;
 
 /**
+ * Ends a block of `await using`: releases the leases, and throws the first loss unless the block knew how it had fared.
+ * @param signal the common signal of a `multi` lock
+ */
+export let dispose: (leases: readonly Lease[], signal?: WorkSignal) => Promise<void>;
+
+/**
  * A lock that was granted. It is valid only until a deadline, so call `isValid()` before each step,
  * pass `signal` on, and let the storage refuse late writes by `fence`.
  */
 export class Lease implements AsyncDisposable {
   readonly #hold: Hold;
   readonly #context: ClientContext;
-  #knowsLoss = false;
+  #signal: WorkSignal | undefined;
+  /** The work has been told that its lock is gone, or has reported what became of its write. */
+  #knowsOutcome = false;
 
   static {
     holdOf = (lease) => lease.#hold;
+    dispose = async (leases, signal) => {
+      // Asked before the release, because a loss that only the release notices comes too late for the block.
+      const knew =
+        signal?.hasShownLoss || leases.some((one) => one.#knowsOutcome || one.#signal?.hasShownLoss);
+      await releaseAll(leases);
+      const lost = leases.find(({ loss }) => loss !== undefined);
+      if (lost === undefined) return;
+      await lost.#context.events.flushLosses();
+      if (!knew) throw lost.loss;
+    };
   }
 
   /** Made by the lock client. */
@@ -60,14 +79,18 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Aborts with a `LeaseLostError` when the lease ends or a loss is detected, even if Redis is unreachable. Aborts with
-   * the work's own error if the work of `withLock` rejects. Aborts with a `RedisLockError` `client_closed` if the
-   * process is about to exit, or if `close()` has waited `workMs` for a lease from `acquire`. Your own release does not
-   * abort it.
+   * Aborts when the lock is lost or released, so it is live only while you hold the lock. Its reason is a
+   * `LeaseLostError` after a loss, and has the id `lease_released` after a release. A lease that ends aborts it even if
+   * Redis is unreachable. If the work of `withLock` rejects, the reason is that error. It has the id `client_closed` if
+   * the process is about to exit, or if `close()` has waited `workMs` for a lease from `acquire`.
    */
   get signal(): AbortSignal {
-    this.#knowsLoss = true;
-    return this.#hold.signal;
+    this.#hold.checkDeadline(this.#hold.now());
+    if (this.#signal === undefined) {
+      this.#signal = new WorkSignal();
+      this.#hold.addSignal(this.#signal);
+    }
+    return this.#signal.signal;
   }
 
   /** The cause of the loss; undefined when the lease was not lost. */
@@ -82,7 +105,7 @@ export class Lease implements AsyncDisposable {
    */
   isValid(): boolean {
     const isValid = this.#hold.isValid() && !this.#hold.isToldToStop;
-    if (!isValid) this.#knowsLoss = true;
+    if (!isValid) this.#knowsOutcome = true;
     return isValid;
   }
 
@@ -97,7 +120,7 @@ export class Lease implements AsyncDisposable {
    */
   async check(): Promise<CheckResult> {
     const result = await this.#hold.check();
-    if (result.outcome !== 'held') this.#knowsLoss = true;
+    if (result.outcome !== 'held') this.#knowsOutcome = true;
     return result;
   }
 
@@ -110,16 +133,16 @@ export class Lease implements AsyncDisposable {
     const result = await this.#hold.renew(
       leaseMs === undefined ? this.#hold.term.leaseMs : checkLease(leaseMs),
     );
-    if (result.outcome !== 'renewed') this.#knowsLoss = true;
+    if (result.outcome !== 'renewed') this.#knowsOutcome = true;
     return result;
   }
 
   /**
-   * Releases the lock, once; repeated and concurrent calls share one result. The hold ends at the call, not when Redis
-   * replies. Even after a loss it asks Redis and reports the result. Never rejects.
+   * Aborts `signal` and releases the lock, once; repeated and concurrent calls share one result. The hold ends at the
+   * call, not when Redis replies. Even after a loss it asks Redis and reports the result. Never rejects.
    */
   release(): Promise<ReleaseResult> {
-    this.#knowsLoss = true;
+    this.#knowsOutcome = true;
     return this.#hold.release();
   }
 
@@ -144,6 +167,7 @@ export class Lease implements AsyncDisposable {
     if (!Number.isSafeInteger(seen) || seen < 0) throw invalidOption('seen must be a whole number from 0');
     if (outcome !== 'accepted' && outcome !== 'rejected')
       throw invalidOption('A fencing token is accepted or rejected');
+    this.#knowsOutcome = true;
     this.#hold.recordWrite(outcome === 'accepted' ? 'acceptedMs' : 'rejectedMs');
     this.#context.events.emit(this.#hold.identity, { kind: 'fence', outcome, seen });
   }
@@ -161,15 +185,18 @@ export class Lease implements AsyncDisposable {
 
   /**
    * `await using`: releases at the end of the block.
-   * @throws LeaseLostError when the lease was lost and the block had no way to know: it never read `signal`, and no
-   * `isValid()`, `check()`, `renew()` or `release()` said so
+   * @throws LeaseLostError when the lease was lost and the block had no way to know. It knows if `signal`, `isValid()`,
+   * `check()`, `renew()` or `release()` showed it the loss. A block that has called `reportFence()` gets no error
+   * either, because its storage has decided
    */
-  async [Symbol.asyncDispose](): Promise<void> {
-    const knewLoss = this.#knowsLoss;
-    await this.#hold.release();
-    const { loss } = this.#hold;
-    if (loss === undefined) return;
-    await this.#context.events.flushLosses();
-    if (!knewLoss) throw loss;
+  [Symbol.asyncDispose](): Promise<void> {
+    return dispose([this]);
   }
+}
+
+/** Releases leases in the reverse order of their grants, so that the next holder of the first finds the others free. */
+export function releaseAll(leases: readonly Lease[]): Promise<ReleaseResult[]> {
+  // Losses come first, or the release of another lease would be the reason of their common signal.
+  for (const hold of leases.map(holdOf)) hold.checkDeadline(hold.now());
+  return Promise.all(leases.toReversed().map((lease) => lease.release()));
 }

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import type { Clock, Random } from '../../contract/clock.js';
 import type { LockForm } from '../../contract/forms.js';
 import type { ResourceRule } from '../../contract/resource.js';
@@ -19,7 +20,7 @@ import type { LockTracer } from '../tracing/tracer.js';
 import type { OnWarning } from '../warnings.js';
 import { checkMs, invalidOption, show } from './option-checks.js';
 
-/** The lease of a `withLock` that names none. The watchdog renews it. */
+/** The lease of a call that names none. The watchdog renews it. */
 const DEFAULT_LEASE_MS = 30_000;
 const DEFAULT_MAX_HOLD_MS = 86_400_000;
 /** The default `maxHoldMs` is a day, or this many leases if that is longer. */
@@ -37,50 +38,50 @@ export type { LockKey } from '../events/lock-name.js';
 /** How one lock is taken. A value outside its range is refused before anything is sent (`invalid_option`). */
 export interface AcquireOptions {
   /**
-   * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Default 30 s. Only `withLock` has that
-   * default, and then turns on `watchdog`. `acquire` and `tryAcquire` need this option, here or in `defaults`.
+   * How long Redis keeps the lock without a renewal: an integer, 1 ms to 24 h. Default 30 s. A lease that you set,
+   * here or in `defaults`, is renewed only with `watchdog: true`.
    */
-  leaseMs?: number;
+  leaseMs?: number | undefined;
   /**
    * How long to wait for the lock, from the call: 0 to 1e10 ms. Default 0. With 0 there is one attempt. The reply to
-   * the last attempt may take another 100 ms (`REPLY_GRACE_MS`). `tryAcquire` ignores this option. With the default
+   * the last attempt may take another 100 ms (`REPLY_GRACE_MS`). `tryAcquire` has no such option. With the default
    * `retry`, each waiting caller asks Redis about four times a second.
    */
-  waitMs?: number;
+  waitMs?: number | undefined;
   /**
    * Time after which the lock is no longer useful: a Date, or ms since 1970. Changes of the clock during the call do
    * not move it. A lock granted later, or with less than `workTimeoutMs` left, is released, and the call fails with
    * outcome `timeout` and reason `deadline`.
    */
-  deadline?: Date | number;
+  deadline?: Date | number | undefined;
   /**
    * Ends the wait, with outcome `aborted` and reason `signal`. A lock granted meanwhile is released. The signal never
    * cancels a release. The metrics count a call that `AbortSignal.timeout()` ends as timed out.
    */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /** The random pauses between attempts: see `RetryOptions`. */
-  retry?: RetryOptions;
+  retry?: RetryOptions | undefined;
   /**
    * Renew the lease whenever a third of it has passed, until the work finishes or `maxHoldMs` is reached. Default
-   * false. It is on for a `withLock` without `leaseMs`. Work that hangs keeps its lock until `maxHoldMs`.
+   * false. It is on if neither the call nor `defaults` sets `leaseMs`. Work that hangs keeps its lock until `maxHoldMs`.
    */
-  watchdog?: boolean;
+  watchdog?: boolean | undefined;
   /**
    * Keep others out for this time from the grant, even if the work ends earlier: 0 ms to `leaseMs`. Default 0. For jobs
    * that several servers start by their own clocks. The release then sets the key's expiry instead of deleting it.
    */
-  holdAtLeastMs?: number;
+  holdAtLeastMs?: number | undefined;
   /**
    * Longest hold, 1 to 1e10 ms from the grant. Default 24 h. At this age renewals end, and the signal aborts. The
    * default limits only the watchdog. It is at least ten leases, and never cuts short a lease from `renew()`.
    */
-  maxHoldMs?: number;
+  maxHoldMs?: number | undefined;
   /** Ask for a fencing token. Default true. It costs a second key for each lock. */
-  fence?: boolean;
+  fence?: boolean | undefined;
   /** Your work's own time limit, 1 to 1e10 ms. The client warns if the work could outlive the lease. */
-  workTimeoutMs?: number;
+  workTimeoutMs?: number | undefined;
   /** Resource of the lock, instead of the one from the rules. Use only a few names: each has its own series in Prometheus. */
-  resource?: string;
+  resource?: string | undefined;
 }
 
 /** Options that may be set once for all locks of a client. */
@@ -98,63 +99,63 @@ export interface LockClientOptions {
    * named the exporter's store. Without it, locks in a database above 0 go to that database's store. A process that locks
    * on two stores needs a client and an emitter for each.
    */
-  store?: string;
+  store?: string | undefined;
   /**
    * Where events go: `createHttpEmitter` sends them to an exporter, and `createInProcessEmitter` to your function.
    * Default: nowhere.
    */
-  emitter?: Emitter;
+  emitter?: Emitter | undefined;
   /**
    * With an HTTP emitter, also record each lost lock in a Redis stream, so that the central exporter pages even if this
    * process or its sidecar ends. Default true. The record includes the lock's key.
    */
-  lossNotes?: boolean;
+  lossNotes?: boolean | undefined;
   /**
    * Names resources, such as `[{ pattern: 'bull:<queue>:*:lock', name: 'bull-$queue' }]`. Patterns may include
    * ioredis's `keyPrefix`. The first match applies.
    */
-  resourceRules?: readonly ResourceRule[];
+  resourceRules?: readonly ResourceRule[] | undefined;
   /**
    * Prefixes of lock keys. For a key that matches no rule, the segment after the prefix is the resource. Default
    * `lock:`. The client does not add these prefixes to keys.
    */
-  keyPrefixes?: readonly string[];
+  keyPrefixes?: readonly string[] | undefined;
   /**
    * Acquire options for all locks of this client: all except `signal`, `deadline` and `resource`. The constructor
    * validates them.
    */
-  defaults?: AcquireDefaults;
+  defaults?: AcquireDefaults | undefined;
   /**
    * Time limit of one command: 1 to 600,000 ms. Default 1000. With a higher value, a dead server and a lock that Redis
    * lost are noticed later. With a lower value, more calls end as `unknown`. A reply that takes longer than the lease
    * never counts as a grant.
    */
-  commandTimeoutMs?: number;
+  commandTimeoutMs?: number | undefined;
   /**
    * How long Redis keeps a lock's fence key, which stores its latest fencing token, after the last grant: 1 ms to 366
    * days. Default 1 h. Unless you set it, the key of a plain, reentrant, fair or multi lock stays only 20 s once all
    * its grants were released.
    */
-  fenceTtlMs?: number;
+  fenceTtlMs?: number | undefined;
   /** Refuse locks at once (`aborted`, `shed`) while recent holds of their resource come close to the lease. Default: off. */
-  shedding?: SheddingOptions;
+  shedding?: SheddingOptions | undefined;
   /** Limits of the queues of fair and read/write locks: see `QueueOptions`. */
-  queue?: QueueOptions;
+  queue?: QueueOptions | undefined;
   /** Called once for each kind of problem. Default: `process.emitWarning`. */
-  onWarning?: OnWarning;
+  onWarning?: OnWarning | undefined;
   /** An OpenTelemetry `Tracer`. Each call gets a span for its wait and one for its hold, and a loss carries its trace id to the exporter. */
-  tracer?: LockTracer;
+  tracer?: LockTracer | undefined;
   /**
    * Returns the trace id of each acquire. The client ignores an id that is not 1 to 64 visible ASCII characters. Unlike
    * `tracer`, this option makes every lock's events larger.
    */
-  traceId?: () => string | undefined;
+  traceId?: (() => string | undefined) | undefined;
   /** A clock that a test controls. Default: the machine's clock. */
-  clock?: Clock;
+  clock?: Clock | undefined;
   /** For tests: random numbers for the pauses. Default `Math.random`. */
-  random?: Random;
+  random?: Random | undefined;
   /** For tests: random bytes for the owner tokens. Default: the system's generator. */
-  fillRandom?: FillRandom;
+  fillRandom?: FillRandom | undefined;
   /**
    * Batches the acquires and releases of one turn of the event loop into one command. Default true. Turn it off behind
    * a proxy that replies to INFO and spreads keys over several servers. Without batching, concurrent calls use more
@@ -162,7 +163,7 @@ export interface LockClientOptions {
    */
   jointCommands?: boolean;
   /** For tests: the lock scripts. Default: the package's own. */
-  scripts?: LockScripts;
+  scripts?: LockScripts | undefined;
 }
 
 /** How long `close()` waits. */
@@ -171,13 +172,15 @@ export interface CloseOptions {
    * How long to wait for your code to release its locks, in ms. Default 1000. A higher value lets more running work
    * finish.
    */
-  workMs?: number;
+  workMs?: number | undefined;
   /**
    * How long to wait for the remaining releases, also of leases whose signal `close()` has aborted, and then again for the last events, in ms. Default 1000. Anything not
    * sent by then is lost.
    */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
 }
+
+export type CloseLimits = Record<keyof CloseOptions, number>;
 
 /** Acquire options after validation, with all defaults applied. */
 export interface AcquirePlan {
@@ -231,7 +234,7 @@ export function planAcquire(
   if (typeof options !== 'object' || options === null)
     throw invalidOption(`options must be an object, not ${show(options)}`);
   const givenLeaseMs = pick(options.leaseMs, defaults.leaseMs);
-  const hasDefaultLease = isScoped && givenLeaseMs === undefined;
+  const hasDefaultLease = givenLeaseMs === undefined;
   const watchdog = checkFlag('watchdog', pick(options.watchdog, defaults.watchdog, hasDefaultLease));
   const holdAtLeastMs = pick(options.holdAtLeastMs, defaults.holdAtLeastMs, 0);
   // A lease that is not renewed limits the work, so only the user may choose it.
@@ -283,7 +286,7 @@ export function checkLease(value: unknown): number {
     return value;
   if (value === undefined)
     throw invalidOption(
-      'leaseMs is missing: it must be an integer from 1 to 86400000 ms. Only withLock with the watchdog needs none',
+      'leaseMs is missing: it must be an integer from 1 to 86400000 ms. Only a call with the watchdog needs none',
     );
   throw invalidOption(`leaseMs must be an integer from 1 to ${MAX_LEASE_MS} ms, not ${show(value)}`);
 }
@@ -320,7 +323,7 @@ export function checkDefaults(defaults: AcquireDefaults): void {
  * Checks the options of `close()` and applies the defaults.
  * @throws RedisLockError `invalid_option`
  */
-export function checkCloseOptions(options: CloseOptions): Required<CloseOptions> {
+export function checkCloseOptions(options: CloseOptions): CloseLimits {
   if (typeof options !== 'object' || options === null)
     throw invalidOption(`options must be an object such as { workMs: 10000 }, not ${show(options)}`);
   const { workMs = DEFAULT_CLOSE_MS, timeoutMs = DEFAULT_CLOSE_MS } = options;
@@ -350,7 +353,7 @@ export function checkFlag(name: string, value: unknown): boolean {
 
 function checkDeadline(value: unknown): Date | number | undefined {
   if (value === undefined || (typeof value === 'number' && Number.isFinite(value))) return value;
-  if (value instanceof Date && Number.isFinite(value.getTime())) return value;
+  if (types.isDate(value) && Number.isFinite(value.getTime())) return value;
   throw invalidOption(`deadline must be a valid Date or a wall time in ms, not ${show(value)}`);
 }
 

@@ -48,13 +48,13 @@ const SCRIPT_CAUSES: readonly (readonly [RegExp, string])[] = [
 
 /** Says why a script failed, if the cause is a known one. Never quotes the server, whose text may contain a key. */
 export function scriptCauseOf(cause: unknown): string | undefined {
-  if (!(cause instanceof Error)) return undefined;
+  if (!Error.isError(cause)) return undefined;
   return SCRIPT_CAUSES.find(([pattern]) => pattern.test(cause.message))?.[1];
 }
 
 /** Whether ioredis or Redis refused a command, because the connection has subscribed to a channel. */
 export function isSubscriberMode(cause: unknown): boolean {
-  return cause instanceof Error && /in subscriber mode|only \(P(\|S)?\)SUBSCRIBE/.test(cause.message);
+  return Error.isError(cause) && /in subscriber mode|only \(P(\|S)?\)SUBSCRIBE/.test(cause.message);
 }
 
 /** The failure when a lock key or fence key has another type. */
@@ -127,7 +127,7 @@ export function connectionEnded(): RedisFailure {
 /** Maps whatever a command rejected with, from Redis or from ioredis, to the contract's reasons. Never throws. */
 export function explainFailure(error: unknown): RedisFailure {
   const cause = withoutArguments(error);
-  if (!(error instanceof Error)) return { reason: 'other', notDone: false, cause };
+  if (!Error.isError(error)) return { reason: 'other', notDone: false, cause };
   if (error instanceof RedisLockError) return explainOwn(error, cause);
   if (error.name === 'ReplyError') return explainReply(error.message, cause);
   if (error.name === 'ParserError') return { reason: 'bad_reply', notDone: false, cause };
@@ -182,7 +182,7 @@ function replyInside(message: string): RedisReason | undefined {
  * including the owner token, and some replies repeat them.
  */
 function withoutArguments(error: unknown): unknown {
-  if (!(error instanceof Error) || error instanceof RedisLockError) return error;
+  if (!Error.isError(error) || error instanceof RedisLockError) return error;
   const copy = new Error(withoutSecrets(error.message));
   copy.name = error.name;
   if ('code' in error) Object.assign(copy, { code: error.code });

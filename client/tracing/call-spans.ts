@@ -97,7 +97,7 @@ export class CallSpans implements SubjectObserver {
     } catch (error) {
       if (this.#outcome !== 'lost')
         guarded(() =>
-          error instanceof Error
+          Error.isError(error)
             ? this.#fail(error.constructor.name || error.name, error.message)
             : this.#fail('_OTHER', ''),
         );

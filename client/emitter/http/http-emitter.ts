@@ -34,44 +34,44 @@ export interface HttpEmitterOptions {
    * `/v1/events`. For shards, separate several addresses with commas. Default: `127.0.0.1:9723`, where the exporter
    * listens by default.
    */
-  readonly url?: string;
+  readonly url?: string | undefined;
   /** The exporter's unix socket, an absolute path, instead of `url`: cheaper than loopback, and needs no token. */
-  readonly socketPath?: string;
+  readonly socketPath?: string | undefined;
   /** Name of the application in pages and in the web UI, 1 to 64 characters. */
   readonly app: string;
   /** Name of this process, 1 to 64 characters. Default: host name and process id. */
-  readonly instance?: string;
+  readonly instance?: string | undefined;
   /**
    * A token of the exporter's `--token-file`, or the text of that file, whose first token is sent. If you pass a
    * function, it is called before each request. The token is never logged or shown.
    */
-  readonly token?: Token;
+  readonly token?: Token | undefined;
   /**
    * The login of one of the exporter's web users, instead of `token`. Prefer a token, because a web user may also read
    * the exporter's data.
    */
-  readonly login?: EmitterLogin;
+  readonly login?: EmitterLogin | undefined;
   /** Certificates for `https://` addresses. */
-  readonly tls?: EmitterTls;
+  readonly tls?: EmitterTls | undefined;
   /**
    * Maximum events kept while the exporter is unavailable, 1 to 1,000,000. Default 10,000. The default rises to two
    * events for each held lock. A full queue drops losses last, and counts every drop.
    */
-  readonly queueLimit?: number;
+  readonly queueLimit?: number | undefined;
   /** Time limit of one request to the exporter, 1 to 600,000 ms. Default 5,000. */
-  readonly requestTimeoutMs?: number;
+  readonly requestTimeoutMs?: number | undefined;
   /**
    * When the process has nothing left to do, its exit is delayed by up to this time to deliver the last events, 0 (off)
    * to 600,000 ms. Default 500. `process.exit()` and signals skip this delay, so close the client first. After a loss,
    * `withLock` also waits up to this time before it rejects.
    */
-  readonly exitFlushMs?: number;
+  readonly exitFlushMs?: number | undefined;
   /** A clock that replaces the machine's in tests. */
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
   /** For tests: random numbers for the jitter of retries. Default `Math.random`. */
-  readonly random?: Random;
+  readonly random?: Random | undefined;
   /** Called at most once in ten minutes for each kind of problem. Default: a process warning of type `RedisLockWarning`. */
-  readonly onWarning?: (message: string) => void;
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 /** `HttpEmitterOptions` for several exporters, without `socketPath`. `queueLimit` applies to each shard. */

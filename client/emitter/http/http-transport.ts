@@ -18,11 +18,11 @@ export type Token = string | (() => string);
 /** TLS settings for the connection to the exporter. Each value is the content of a PEM file, not its path. */
 export interface EmitterTls {
   /** The authority that signed the exporter's certificate. Default: the authorities that Node trusts. */
-  readonly ca?: string | Uint8Array;
+  readonly ca?: string | Uint8Array | undefined;
   /** The client certificate, where the exporter requires one. */
-  readonly cert?: string | Uint8Array;
+  readonly cert?: string | Uint8Array | undefined;
   /** The private key of `cert`. */
-  readonly key?: string | Uint8Array;
+  readonly key?: string | Uint8Array | undefined;
 }
 
 /** A user of the exporter's `--web.config.file`. A password function is called before each attempt. */
@@ -160,10 +160,9 @@ function collect(
  * message. Its inner messages are joined, so that every address is named.
  */
 export function describeError(error: unknown): string {
-  if (error instanceof AggregateError && error.errors.length > 0) {
-    return error.errors.map(describeError).join('; ');
-  }
-  if (!(error instanceof Error)) return 'failed';
+  if (!Error.isError(error)) return 'failed';
+  const { errors } = error as Partial<AggregateError>;
+  if (errors?.length) return errors.map(describeError).join('; ');
   return explainTlsFailure(error.message) || (error as NodeJS.ErrnoException).code || error.name;
 }
 

@@ -11,7 +11,7 @@ const open: { client: LockClient; disconnect: () => void; timeoutMs: number }[] 
 /** A lock client on a real Redis, with a log of its events. Closed by {@link closeClients}. */
 export function realClient(
   at: { port: number } | { redis: LockConnection },
-  options: Partial<LockClientOptions> & { commandTimeoutMs?: number } = {},
+  options: Partial<LockClientOptions> = {},
 ) {
   const { redis, disconnect } = 'redis' in at ? { ...at, disconnect: () => {} } : connectTo(at.port, options);
   const log = new EventLog();
@@ -29,7 +29,7 @@ export async function closeClients(): Promise<void> {
   }
 }
 
-function connectTo(port: number, { commandTimeoutMs = 1000 }: { commandTimeoutMs?: number }) {
+function connectTo(port: number, { commandTimeoutMs = 1000 }: Partial<LockClientOptions>) {
   const redis: LockConnection & { disconnect(): void } = createLockConnection({
     host: '127.0.0.1',
     port,

@@ -13,6 +13,7 @@ function reply(text: string): Error {
 test('tryAcquire on a held lock returns contended at once, with the holder’s remaining lease', async () => {
   const { client, server } = makeBench();
   server.steal('lock:a', 700);
+  // @ts-expect-error The type refuses waitMs, which a program without types can still pass.
   expect(await client.tryAcquire('lock:a', { leaseMs: 1000, waitMs: 5000 })).toEqual({
     outcome: 'contended',
     leftMs: 700,

@@ -1,6 +1,7 @@
 // The client keeps a lock while its work may run, and first tells that work to stop.
 import { describe, expect, it } from 'vitest';
 import type { Lease, LockClient, MultiLease } from '../../../client/index.js';
+import { type Held, lockOf } from '../../support/lock-types.js';
 import { makeSite } from './acquire/site.js';
 import { makeBench } from './lock-bench.js';
 
@@ -29,13 +30,43 @@ describe.each(TYPES)('work under a %s lock', (type) => {
     expect([...seen, server.endMsOf(KEY)]).toEqual([error, true, undefined]);
   });
 
-  it('finds its signal aborted if it first reads it after rejecting, but not after resolving', async () => {
+  it.each(['withLock', 'release', 'await using'] as const)(
+    'has its signal aborted with lease_released before %s frees the key, also if it resolves',
+    async (call) => {
+      const { open, play, server } = makeSite();
+      const { locks, keys } = lockOf(open(), type, KEY);
+      const seen: unknown[] = [];
+      const work = (lease: Held) => {
+        const hear = () =>
+          seen.push(lease.signal.reason.id, lease.isValid(), server.endMsOf(KEY) !== undefined);
+        lease.signal.addEventListener('abort', hear);
+      };
+      await play(async () => {
+        if (call === 'withLock') return locks.withLock(keys, {}, work);
+        await using lease = await locks.acquire(keys);
+        work(lease);
+        if (call === 'release') await lease.release();
+      });
+      expect([...seen, server.endMsOf(KEY)]).toEqual(['lease_released', false, true, undefined]);
+    },
+  );
+
+  it('resolves if it releases its lock early, even from a listener of the signal', async () => {
+    const { open, play } = makeSite();
+    const work = async (lease: Held) => {
+      lease.signal.addEventListener('abort', () => void lease.release());
+      return (await lease.release()).outcome;
+    };
+    expect(await play(() => under(open(), type, work))).toBe('released');
+  });
+
+  it('finds its signal aborted if it first reads it after its end', async () => {
     const { open, play } = makeSite();
     const failed = await play(() =>
       under(open(), type, (lease) => Promise.reject({ lease })).catch((thrown) => thrown),
     );
     const resolved = await play(() => under(open(), type, (lease) => ({ lease })));
-    expect([failed.lease.signal.aborted, resolved.lease.signal.aborted]).toEqual([true, false]);
+    expect([failed.lease.signal.aborted, resolved.lease.signal.aborted]).toEqual([true, true]);
   });
 
   it('keeps its lock for twenty leases of 30 s without any option', async () => {
@@ -43,14 +74,29 @@ describe.each(TYPES)('work under a %s lock', (type) => {
     const work = () => sleep(590_000).then(() => Number(server.endMsOf(KEY)) - server.nowMs());
     expect(await play(() => under(open(), type, work))).toSatisfy((ms) => ms > 19_000 && ms <= 30_001);
   });
+
+  it.each(['acquire', 'tryAcquire'] as const)(
+    'keeps a lock from %s as long without any option',
+    async (call) => {
+      const { open, play, sleep } = makeSite();
+      const { locks, keys } = lockOf(open(), type, KEY);
+      const outcome = await play(async () => {
+        const taken = await locks[call](keys);
+        await sleep(590_000);
+        const lease = 'outcome' in taken ? taken.outcome === 'acquired' && taken.lease : taken;
+        return lease && (await lease.release()).outcome;
+      });
+      expect(outcome).toBe('released');
+    },
+  );
 });
 
 describe('a call without leaseMs', () => {
-  it('is refused unless it is a withLock that renews', async () => {
+  it('is refused if it turns the watchdog off', async () => {
     const { client } = makeBench();
     const calls = [
-      client.acquire(KEY),
-      client.tryAcquire(KEY),
+      client.acquire(KEY, { watchdog: false }),
+      client.tryAcquire(KEY, { watchdog: false }),
       client.withLock(KEY, { watchdog: false }, () => {}),
     ];
     for (const call of calls) await expect(call).rejects.toThrow('leaseMs is missing');

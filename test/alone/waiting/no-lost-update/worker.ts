@@ -48,11 +48,27 @@ const report: Report = { saved: [], granted: [], faults: [] };
 const masters = orders.ports.map((port) => createLockConnection({ host: '127.0.0.1', port }));
 
 const JOBS: Record<string, (job: Job) => Promise<unknown>> = {
-  'parallel steps of which one fails': (job) =>
-    job.withLock((held) => Promise.all([job.update(held, job.ms(200, 2000)), job.fail(job.ms(0, 200))])),
+  'parallel steps of which one fails': (job) => job.withLock((held) => job.failingSteps(held)),
 
   'a time limit that wins a race': (job) =>
     job.withLock((held) => Promise.race([job.update(held, job.ms(500, 2000)), job.fail(job.ms(0, 200))])),
+
+  'parallel steps whose error the work catches': (job) =>
+    job.withLock((held) => job.failingSteps(held).catch(unlessOnPurpose)),
+
+  'parallel steps under acquire with finally': async (job) => {
+    const held = await job.acquire();
+    try {
+      await job.failingSteps(held);
+    } finally {
+      await held.release();
+    }
+  },
+
+  'parallel steps under await using': async (job) => {
+    await using held = await job.acquire();
+    await job.failingSteps(held);
+  },
 
   // The end of the holder's task starts the stranger's task, in the holder's async context.
   'a shared task queue': async (job) => {
@@ -174,7 +190,12 @@ class Job {
   }
 
   async acquire(): Promise<Held> {
-    return this.#count(await this.#lock.locks.acquire(this.#lock.keys, FIXED));
+    return this.#count(await this.#lock.locks.acquire(this.#lock.keys, this.random() < 0.5 ? WAIT : FIXED));
+  }
+
+  /** Two parallel steps, of which one fails while the other is still updating the row. */
+  failingSteps(held: Held): Promise<unknown> {
+    return Promise.all([this.update(held, this.ms(200, 2000)), this.fail(this.ms(0, 200))]);
   }
 
   /** An update that stops as soon as the signal aborts. */

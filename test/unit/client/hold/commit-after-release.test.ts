@@ -8,12 +8,12 @@ const warningOf = (resource: string) => ({
   message: expect.stringContaining(`resource "${resource}"`),
 });
 
-test('work that outlives withLock and commits gets one warning for each resource, and its signal stays quiet', async () => {
+test('work that outlives withLock and commits gets one warning for each resource, and its signal has aborted', async () => {
   const { client, warnings } = makeBench();
   for (const key of ['lock:stock:1', 'lock:stock:2', 'lock:mail:1']) {
     const [lease, signal] = await client.withLock(key, OPTIONS, (held) => [held, held.signal] as const);
     lease.committed();
-    expect([signal.aborted, lease.isValid()]).toEqual([false, false]);
+    expect([signal.aborted, lease.isValid()]).toEqual([true, false]);
   }
   expect(warnings).toEqual([warningOf('stock'), warningOf('mail')]);
 });

@@ -25,7 +25,7 @@ test('reading lease.signal after an event loop stall past the deadline returns a
   expect(lease.signal.reason).toBeInstanceOf(LeaseLostError);
 });
 
-test('a lease’s signal aborts at the deadline even if Redis does not reply, but not on a normal release', async () => {
+test('a lease’s signal aborts at the deadline even if Redis does not reply, and keeps the reason of a release', async () => {
   const { grant, clock, server } = makeBench();
   const lost = await grant('lock:a');
   const kept = await grant('lock:b');
@@ -38,7 +38,7 @@ test('a lease’s signal aborts at the deadline even if Redis does not reply, bu
   });
   await clock.advance(1000);
   expect(aborted).toBe(1);
-  expect(signal.aborted).toBe(false);
+  expect(signal.reason).toMatchObject({ id: 'lease_released' });
 });
 
 test('repeated and concurrent release() calls send one command and share its result', async () => {
@@ -72,25 +72,6 @@ test('"await using" releases the lease at the end of the block', async () => {
     expect(lease.isValid()).toBe(true);
   }
   expect(server.leftMs('lock:a')).toBeUndefined();
-});
-
-test('"await using" throws LeaseLostError when the lease expired unnoticed inside the block', async () => {
-  const { client, clock } = makeBench();
-  const block = async () => {
-    await using _lease = await client.acquire('lock:a', { leaseMs: 1000 });
-    await clock.advance(1001);
-  };
-  await expect(block()).rejects.toBeInstanceOf(LeaseLostError);
-});
-
-test('"await using" does not throw a second error when the block has already thrown the LeaseLostError', async () => {
-  const { client, clock } = makeBench();
-  const block = async () => {
-    await using lease = await client.acquire('lock:a', { leaseMs: 1000 });
-    await clock.advance(1001);
-    lease.signal.throwIfAborted();
-  };
-  await expect(block()).rejects.toMatchObject({ name: 'LeaseLostError', by: 'deadline' });
 });
 
 test('with fence: false the lease has no fencing token, and reportFence() throws', async () => {

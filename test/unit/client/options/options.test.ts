@@ -33,9 +33,9 @@ test.each(SPOILT_LEASES)('a default lease of %o is refused when the client is ma
   expect(() => makeBench({ defaults: { leaseMs: leaseMs as number } })).toThrow(/leaseMs must be an integer/);
 });
 
-test('tryAcquire without a lease throws "leaseMs is missing"', async () => {
+test('tryAcquire without a lease or a watchdog throws "leaseMs is missing"', async () => {
   const { client } = makeBench();
-  await expect(client.tryAcquire('lock:a')).rejects.toThrow(/leaseMs is missing/);
+  await expect(client.tryAcquire('lock:a', { watchdog: false })).rejects.toThrow(/leaseMs is missing/);
 });
 
 test('defaults.leaseMs is used when a call gives no leaseMs', async () => {
