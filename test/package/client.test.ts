@@ -66,4 +66,19 @@ describe.each(['5.3.1', '5', '6'])('the client’s package beside ioredis %s', (
     const options = ['--strict', '--noEmit', '--target', 'es2025', '--types', 'node', '--module', 'nodenext'];
     expect(await node(TSC, ...options, 'app.mts')).toBe('');
   });
+
+  it('compiles the README’s program with the settings of tsc --init, also with options from the environment', async () => {
+    const folder = join(application, 'readme');
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+    const [program = ''] = codeBlocks(readMarkdown(ROOT, 'README.md'), 'js');
+    const fromEnvironment = program
+      .replace("app: 'shop'", "app: 'shop', token: process.env.LOCK_TOKEN")
+      .replaceAll(/url: '.*?'/g, 'url: process.env.ADDRESS');
+    expect(fromEnvironment).toMatch(/LOCK_TOKEN.*ADDRESS/);
+    writeFileSync(join(folder, 'first.ts'), program);
+    writeFileSync(join(folder, 'second.ts'), fromEnvironment);
+    await run(process.execPath, [TSC, '--init'], folder);
+    expect(await run(process.execPath, [TSC, '--noEmit'], folder)).toBe('');
+  });
 });
