@@ -44,6 +44,6 @@ export interface ClientContext extends CommandContext {
   readonly isFenceTtlFixed: boolean;
   readonly traceId: () => string | undefined;
   readonly queue: Required<QueueOptions>;
-  /** Detaches the client from its connections, so that its leases no longer affect their reconnect delay. */
+  /** Detaches the client from its connections, so that it no longer affects when they reconnect. */
   readonly detach: () => void;
 }

@@ -49,6 +49,7 @@ import { nameAfter } from './redis/connection-naming.js';
 import { DatabaseCheck } from './redis/database-check.js';
 import { checkConnection, databaseOf, keyPrefixOf, type LockConnection } from './redis/lock-connection.js';
 import { ReconnectPace } from './redis/reconnect-pace.js';
+import { ConnectionRecovery } from './redis/recovery.js';
 import { ScriptSender } from './redis/script-sender.js';
 import { shareConnection } from './redis/shared-connection.js';
 import { Roster } from './roster.js';
@@ -210,6 +211,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
   const stops = servers.connections.flatMap((one) => [
     ReconnectPace.follow(one, () => holds.findShortestValidMs()),
     DatabaseCheck.watch(one, (refusal, db) => warnOfRefusedSelect(refusal, db, warnings)),
+    ConnectionRecovery.watch(one, limits.commandTimeoutMs),
   ]);
   const stopListening = abortIdleWorkAtExit();
   return {

@@ -1,3 +1,4 @@
+import type { RedisReason } from '../../contract/wire/outcomes.js';
 import type { Warnings } from '../warnings.js';
 import type { HeldLock } from './held-lock.js';
 
@@ -12,4 +13,19 @@ export function warnOfCommitAfterRelease({ identity }: HeldLock, warnings: Warni
   const { resource } = identity.name;
   const message = `committed() was called after the release of a lock of resource "${resource}", so another holder may have worked at the same time. Await all work before the release: Promise.race and Promise.all can return while other steps still run. If the write did end under the lock, call committed() right after it.`;
   warnings.give(`commit_after_release ${resource}`, { code: 'commit_after_release', message });
+}
+
+/** Warns, once per resource and cause, of a lock that stays in Redis because its release failed for good. */
+export function warnOfFailedRelease(
+  { identity }: HeldLock,
+  cause: RedisReason | 'closed',
+  warnings: Warnings,
+): void {
+  const { resource } = identity.name;
+  const why =
+    cause === 'closed'
+      ? 'The connection was closed first. Await the work and close() of the lock client before you close its connection.'
+      : `The release failed with the reason "${cause}". Check the connection to Redis and the ACL permissions.`;
+  const message = `A lock of resource "${resource}" could not be released, so it may keep other callers out until its lease ends. ${why}`;
+  warnings.give(`release_failed ${cause} ${resource}`, { code: 'release_failed', message });
 }

@@ -3,9 +3,12 @@ import type { ReleaseReply } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
 import { duration, type EventFields, reasonOf } from '../events/client-event.js';
 import { type Answer, Command, type CommandHandler } from '../redis/command.js';
+import { isClosedForGood } from '../redis/lock-connection.js';
+import type { RedisFailure } from '../redis/redis-errors.js';
 import { latestGrant } from '../reply-to-result.js';
 import type { ReleaseResult } from '../results.js';
 import { type HeldLock, isOnOneServer } from './held-lock.js';
+import { warnOfFailedRelease } from './hold-warnings.js';
 import { hadOtherHolder, judgeReleaseReply, type SettledHold } from './release-verdict.js';
 
 /** A release is overdue after this many command timeouts. The margin covers timers that fire a little late. */
@@ -62,13 +65,29 @@ function shownBy(reply: ReleaseReply, hold: HeldLock, state: SettledHold): Parti
   return hadOther === undefined ? undefined : { hadOtherHolder: hadOther };
 }
 
+/** Retries a failed release in the background if that can help, and warns if the lock is left in Redis. */
+function followUp(
+  { cleanUp, redis, warnings }: ClientContext,
+  hold: HeldLock,
+  { reason }: RedisFailure,
+  { needsCleanUp, wasLost }: { readonly needsCleanUp: boolean; readonly wasLost: boolean },
+): void {
+  const warn = (): void => {
+    if (!wasLost) warnOfFailedRelease(hold, isClosedForGood(redis) ? 'closed' : reason, warnings);
+  };
+  // Do not wait for a retry on a closed connection, because the process is probably about to exit.
+  if (!needsCleanUp || isClosedForGood(redis)) warn();
+  if (needsCleanUp)
+    cleanUp.start({ ...hold.grant.args, leaseMs: hold.term.longestLeaseMs }, hold.keepUntilMs, warn);
+}
+
 function endHold(
   context: ClientContext,
   hold: HeldLock,
   { atMs: settledMs, loopDelayMs }: Settled,
   answer: Answer<ReleaseReply>,
 ): ReleaseResult {
-  const { serverClock, keepUntilMs, grant } = hold;
+  const { serverClock, grant } = hold;
   const earlierClockUs = serverClock.lowerBoundUs(settledMs) ?? 0;
   const server = serverClock.learn(answer);
   const settledUs = serverClock.lowerBoundUs(settledMs);
@@ -94,7 +113,7 @@ function endHold(
       answer: gone,
       work: { ...workOf(hold, settledMs), ...shown },
     });
-  if (needsCleanUp) context.cleanUp.start({ ...grant.args, leaseMs: hold.term.longestLeaseMs }, keepUntilMs);
+  if (!answer.ok) followUp(context, hold, answer.failure, { needsCleanUp, wasLost: state.wasLost });
   const fields = {
     kind: 'release',
     outcome: result.outcome,

@@ -4,11 +4,8 @@ import type { LockWarning, Warnings } from '../warnings.js';
 
 /** The settings that decide whether a connection is safe for locks, of `Redis` and `Cluster` alike. */
 interface Settings {
-  readonly commandTimeout?: unknown;
-  readonly socketTimeout?: unknown;
   readonly enableOfflineQueue?: unknown;
   readonly autoResendUnfulfilledCommands?: unknown;
-  readonly reconnectOnError?: unknown;
   readonly retryStrategy?: unknown;
   readonly clusterRetryStrategy?: unknown;
   readonly enableAutoPipelining?: unknown;
@@ -21,14 +18,6 @@ type Fault = (settings: Settings, connection: LockConnection) => string | undefi
 
 /** The checks, by warning code. Each returns why a setting is unsafe and what to set, or undefined if it is safe. */
 const FAULTS: Readonly<Record<string, Fault>> = {
-  no_command_timeout: ({ commandTimeout }) =>
-    commandTimeout === undefined
-      ? 'The connection has no commandTimeout: when Redis goes silent, commands pile up in ioredis until TCP gives up, after minutes. Set commandTimeout, for example to 1000.'
-      : undefined,
-  no_socket_timeout: ({ socketTimeout }) =>
-    socketTimeout === undefined
-      ? 'The connection has no socketTimeout: when the server or the way to it dies without closing the connection, ioredis goes on with the dead socket for minutes, and every lock fails. Set socketTimeout (ioredis 5.4 or later) to a few times commandTimeout, for example to 3000, and longer than any blocking command on this connection.'
-      : undefined,
   offline_queue: ({ enableOfflineQueue }) =>
     enableOfflineQueue !== false
       ? 'The connection has its offline queue on: a command that meets a breaking connection is kept, and may take a lock later, for a caller who gave up. The client takes such a lock back, but others wait for it meanwhile. Set enableOfflineQueue to false.'
@@ -37,10 +26,6 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     autoResendUnfulfilledCommands === false
       ? 'The connection has autoResendUnfulfilledCommands off: ioredis then never settles a command whose reply was lost with the connection, so that every lost reply costs the whole command time-out. Leave it on; the owner token makes a resend harmless.'
       : undefined,
-  no_reconnect_on_readonly: ({ reconnectOnError }, { isCluster }) =>
-    isCluster || reconnectsOnReadonly(reconnectOnError)
-      ? undefined
-      : 'The connection has no reconnectOnError for READONLY: after a failover it stays with the demoted server, and every lock fails until the process is restarted. Set reconnectOnError to (error) => error.message.includes("READONLY"); Redis 6 does not put the word first.',
   no_reconnect: ({ retryStrategy, clusterRetryStrategy }, { isCluster }) =>
     typeof (isCluster ? clusterRetryStrategy : retryStrategy) === 'function'
       ? undefined
@@ -86,22 +71,6 @@ export function judgeConnection(connection: LockConnection): LockWarning[] {
     const message = fault(settings, connection);
     return message === undefined ? [] : [{ code, message }];
   });
-}
-
-/** The refusal of a lock script by a replica, as Redis 7 and as Redis 6 say it. */
-const READONLY_ERRORS = [
-  "READONLY You can't write against a read only replica.",
-  "ERR Error running script (call to f_1): @user_script:1: @user_script: 1: -READONLY You can't write against a read only replica.",
-];
-
-/** Calls the function with sample errors, because its behaviour cannot be inspected otherwise. */
-function reconnectsOnReadonly(reconnectOnError: unknown): boolean {
-  if (typeof reconnectOnError !== 'function') return false;
-  try {
-    return READONLY_ERRORS.every((text) => Boolean(reconnectOnError(new Error(text))));
-  } catch {
-    return false;
-  }
 }
 
 /** Warns once for each reason why Redis refuses SELECT. */

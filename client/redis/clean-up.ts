@@ -42,14 +42,18 @@ export class CleanUp {
     return this.#dropped;
   }
 
-  /** @param keepUntilMs monotonic time until which the lock must stay; by default it is released at once */
-  start(args: AcquireArgs, keepUntilMs = 0): void {
+  /**
+   * @param keepUntilMs monotonic time until which the lock must stay; by default it is released at once
+   * @param onGiveUp called if the clean-up is dropped, or ends without a reply that settles it
+   */
+  start(args: AcquireArgs, keepUntilMs = 0, onGiveUp?: () => void): void {
     if (this.#isStopped || this.#tasks.size >= this.#limit) {
       this.#dropped += 1;
+      onGiveUp?.();
       return;
     }
     const task = new CleanUpTask(this.#context, args, keepUntilMs, () => {
-      this.#tasks.delete(task);
+      if (this.#tasks.delete(task) && !task.isDone) onGiveUp?.();
       this.#idleWaiters.notify(this.#tasks.size);
     });
     this.#tasks.add(task);
@@ -76,6 +80,8 @@ export class CleanUp {
 class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
   dueMs = 0;
   queueIndex = NOT_QUEUED;
+  /** Redis has run the release. */
+  isDone = false;
   readonly #context: CommandContext;
   readonly #args: AcquireArgs;
   readonly #keepUntilMs: number;
@@ -109,13 +115,14 @@ class CleanUpTask implements DeadlineItem, CommandHandler<ReleaseReply> {
   }
 
   onAnswer(answer: Answer<ReleaseReply>): void {
+    this.isDone ||= answer.ok;
     if (answer.ok || !isTransient(answer.failure.reason) || isEnded(this.#context.redis)) this.stop();
     else this.#pause(answer.receivedMs);
   }
 
   /** A late reply ends the task, even if a retry is already scheduled. */
   onLate(answer: Answer<ReleaseReply>): void {
-    if (answer.ok) this.stop();
+    if (answer.ok) this.onAnswer(answer);
   }
 
   onDue(nowMs: number): void {

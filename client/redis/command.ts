@@ -3,6 +3,7 @@ import { type DeadlineItem, type DeadlineQueue, NOT_QUEUED } from '../scheduling
 import { setImmediate } from '../scheduling/real-time.js';
 import type { LockConnection } from './lock-connection.js';
 import type { GateWaiter, ReadyGate } from './ready-gate.js';
+import { ConnectionRecovery } from './recovery.js';
 import {
   commandTimedOut,
   connectionEnded,
@@ -210,6 +211,7 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
   }
 
   #settle(answer: Answer<Reply>): void {
+    if (!answer.ok) ConnectionRecovery.of(this.#context.redis)?.onFailure(answer.failure.reason);
     if (this.#state === 'over') {
       this.#handler.onLate?.(answer);
       return;

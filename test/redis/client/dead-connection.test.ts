@@ -21,7 +21,7 @@ test.each<[string, (port: number) => Redis]>([
     (port) => createLockConnection({ host, port, commandTimeoutMs: 200, onError: () => {} }),
   ],
   [
-    'of the application, configured as the warnings advise,',
+    'of the application, with timeouts of its own,',
     (port) =>
       new Redis({
         host,

@@ -8,10 +8,7 @@ export function fakeConnection(status = 'ready', runId = 'a'.repeat(40)): Redis 
     isCluster: false,
     options: {
       keyPrefix: '',
-      commandTimeout: 1000,
-      socketTimeout: 3000,
       enableOfflineQueue: false,
-      reconnectOnError: () => true,
       retryStrategy: () => 1,
     },
     info: () => Promise.resolve(`# Server\r\nrun_id:${runId}\r\n`),

@@ -21,25 +21,17 @@ test.each([
   },
 );
 
-test('a default ioredis connection causes a warning for each unsafe setting, with a reason and a fix', () => {
+test('a default ioredis connection causes a warning only for its offline queue, with a reason and a fix', () => {
   const redis = new Redis({ lazyConnect: true });
   const warnings = judgeConnection(redis);
   redis.disconnect();
-  expect(warnings.map(({ code }) => code)).toEqual([
-    'no_command_timeout',
-    'no_socket_timeout',
-    'offline_queue',
-    'no_reconnect_on_readonly',
-  ]);
+  expect(warnings.map(({ code }) => code)).toEqual(['offline_queue']);
   for (const { message } of warnings) expect(message).toMatch(/: .* Set \w+/);
 });
 
 test.each<[object, string]>([
   [{ autoResendUnfulfilledCommands: false }, 'no_auto_resend'],
   [{ retryStrategy: null }, 'no_reconnect'],
-  [{ reconnectOnError: () => false }, 'no_reconnect_on_readonly'],
-  // Enough for Redis 7, but not for Redis 6.
-  [{ reconnectOnError: ({ message }: Error) => message.startsWith('READONLY') }, 'no_reconnect_on_readonly'],
   [{ sentinels: [{ host: 'a', port: 1 }], name: 'm', role: 'slave' }, 'replica_role'],
 ])('the ioredis options %o cause the warning %s', (options, code) => {
   expect(codesOf(new Redis({ lazyConnect: true, ...options }))).toContain(code);
@@ -47,17 +39,11 @@ test.each<[object, string]>([
 
 test('configuration warnings for a Cluster take the redisOptions of its nodes into account', () => {
   const nodes = [{ host: '127.0.0.1', port: 1 }];
-  expect(codesOf(new Cluster(nodes, { lazyConnect: true }))).toEqual([
-    'no_command_timeout',
-    'no_socket_timeout',
-    'offline_queue',
-  ]);
-  const fit = {
-    lazyConnect: true,
-    enableOfflineQueue: false,
-    redisOptions: { commandTimeout: 1000, socketTimeout: 3000 },
-  };
+  expect(codesOf(new Cluster(nodes, { lazyConnect: true }))).toEqual(['offline_queue']);
+  const fit = { lazyConnect: true, enableOfflineQueue: false };
   expect(codesOf(new Cluster(nodes, fit))).toEqual([]);
+  const redisOptions = { autoResendUnfulfilledCommands: false };
+  expect(codesOf(new Cluster(nodes, { ...fit, redisOptions }))).toEqual(['no_auto_resend']);
 });
 
 test.each([
