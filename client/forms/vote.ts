@@ -2,6 +2,8 @@ import type { Clock, Timer } from '../../contract/clock.js';
 import type { ScriptConnection } from '../../lua/connection.js';
 import { guarded, isReady } from '../redis/database-check.js';
 import type { LockConnection } from '../redis/lock-connection.js';
+import { ConnectionRecovery } from '../redis/recovery.js';
+import { explainFailure } from '../redis/redis-errors.js';
 import { setImmediate } from '../scheduling/real-time.js';
 
 /** One command that is sent to all masters of a Redlock. Each reply counts as a yes or a no. */
@@ -55,9 +57,16 @@ export function vote<Reply, Yes extends Reply>(
       if (isYes(reply)) yes.set(master, reply);
       else no.push(reply);
     };
-    for (const master of masters)
+    const nowMs = clock.monoMs();
+    for (const master of masters) {
+      const recovery = ConnectionRecovery.of(master);
       void askOne(master)
-        .catch((error: unknown) => errors.push(error))
+        .catch((error: unknown) => {
+          errors.push(error);
+          recovery?.onFailure(explainFailure(error).reason);
+        })
         .then(count);
+      recovery?.onSent(nowMs);
+    }
   }).finally(() => tieBreak?.cancel());
 }
