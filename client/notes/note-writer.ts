@@ -10,6 +10,7 @@ import { budgetKey, LOSSES_AT_ONCE, NOTE_SCRIPT, REFILL_MS } from '../../lua/not
 import { duration } from '../events/client-event.js';
 import { guarded, isReady } from '../redis/database-check.js';
 import { isEnded, keyPrefixOf, type LockConnection } from '../redis/lock-connection.js';
+import { ConnectionRecovery } from '../redis/recovery.js';
 import { explainFailure, isTransient, type RedisFailure } from '../redis/redis-errors.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
 import type { Warnings } from '../warnings.js';
@@ -320,5 +321,7 @@ function evalAtOnce(
         sendCommand: { value: sendCommand.bind(connection) },
       })
     : connection;
-  return guarded(connection, view).eval(NOTE_SCRIPT, 1 + keys.length, NOTES_KEY, ...keys, ...args);
+  const reply = guarded(connection, view).eval(NOTE_SCRIPT, 1 + keys.length, NOTES_KEY, ...keys, ...args);
+  ConnectionRecovery.of(connection)?.follow(reply);
+  return reply;
 }

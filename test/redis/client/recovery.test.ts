@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { Cluster, Redis } from 'ioredis';
 import { describe, type TestContext, test } from 'vitest';
-import { LockClient, type LockWarning, Redlock } from '../../../client/index.js';
+import { noEmitter } from '../../../client/emitter/emitter.js';
+import { LockClient, type LockClientOptions, type LockWarning, Redlock } from '../../../client/index.js';
+import { NOTES_KEY } from '../../../contract/loss-notes.js';
 import { Redis5 } from '../../peers/ioredis5.js';
 import { startCluster } from '../../support/redis-cluster.js';
 import { startSentinel } from '../../support/redis-sentinel.js';
 import { type RedisServer, type RedisServerOptions, startRedis } from '../../support/redis-server.js';
 import { untilReplicated } from '../../support/replication.js';
+import { startTcpProxy } from '../../support/tcp-proxy.js';
 import { waitFor } from '../../support/wait-for.js';
 import { callsOf, stall } from './real-client.js';
 
@@ -31,7 +34,8 @@ function partsOf({ onTestFinished }: TestContext) {
   };
   return {
     warnings,
-    locksOn: (redis: Redis | Cluster) => closing(new LockClient({ redis, ...settings })),
+    locksOn: (redis: Redis | Cluster, more: Partial<LockClientOptions> = {}) =>
+      closing(new LockClient({ redis, ...settings, ...more })),
     redlockOn: (masters: Redis[]) => closing(new Redlock({ masters, ...settings })),
     async server(options?: RedisServerOptions): Promise<RedisServer> {
       const server = await startRedis(options);
@@ -183,10 +187,46 @@ describe.concurrent('on the application’s own connection with the defaults of 
     context.expect(redis.closes).toBe(2);
   });
 
+  test.for(['demoted master', 'dead socket'])(
+    'a loss note leaves a %s, although no lock command fails',
+    async (fault, context) => {
+      const { server, addressOf, opened, locksOn } = partsOf(context);
+      const [old, next] = [await server(), await server()];
+      const address = await addressOf(old);
+      const emitter = { ...noEmitter(), sender: { app: 'shop', instance: 'pod-1' } };
+      const locks = locksOn(await opened(new Redis(address.port, host)), { emitter });
+      await locks.acquire('lock:a', { leaseMs: 2000, waitMs: 30_000 });
+      if (fault === 'dead socket') address.die();
+      else await demote(old);
+      address.target = next;
+      const admin = next.client();
+      const [note] = await waitFor(async () => (await admin.xrange(NOTES_KEY, '-', '+')).at(0)?.slice(1), {
+        what: 'the note',
+      });
+      context.expect(String(note)).toContain('pod-1');
+    },
+  );
+
+  test('slow replies cause no reconnect, so the application’s INCR runs once', async (context) => {
+    const { server, opened, locksOn } = partsOf(context);
+    const master = await server();
+    const proxy = await startTcpProxy({ target: { port: master.port } });
+    context.onTestFinished(() => proxy.stop());
+    const redis = await opened(new Redis(proxy.port, host));
+    const locks = locksOn(redis);
+    proxy.delayReplies(LONG_MS);
+    const counted = redis.incr('count');
+    context.expect(await locks.tryAcquire('lock:a', LEASE)).toMatchObject({ reason: 'command_timeout' });
+    await counted;
+    proxy.delayReplies(0);
+    await keepLocking(locks);
+    context.expect([redis.closes, await redis.get('count')]).toEqual([0, '1']);
+  });
+
   const SPIN = `local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
     local stop = now() + ARGV[1] while now() < stop do end`;
 
-  test.for<[string, (redis: Redis, server: RedisServer) => Promise<unknown>]>([
+  test.for<[string, (redis: Redis) => Promise<unknown>]>([
     ['a blocking command', (redis) => redis.blpop('list', LONG_MS / 1000)],
     ['WAIT', (redis) => redis.wait(1, LONG_MS)],
     ['a long script', (redis) => redis.eval(SPIN, 0, LONG_MS)],
@@ -197,7 +237,7 @@ describe.concurrent('on the application’s own connection with the defaults of 
     const slow = await server({ args: ['--enable-debug-command', 'yes', '--lua-time-limit', '100'] });
     const redis = await opened(new Redis(slow.port, host));
     const locks = locksOn(redis);
-    const delayed = Promise.all([delay(redis, slow), redis.incr('count')]);
+    const delayed = Promise.all([delay(redis), redis.incr('count')]);
     context.expect(await locks.tryAcquire('lock:a', LEASE)).toMatchObject({ reason: 'command_timeout' });
     await keepLocking(locks);
     await delayed;
