@@ -1,6 +1,6 @@
 import type { Random } from '../contract/clock.js';
 import type { LoadShedding } from './acquire/load-shedding.js';
-import type { QueueOptions } from './acquire/queue.js';
+import type { QueueLimits } from './acquire/queue.js';
 import type { TokenSource } from './acquire/tokens.js';
 import type { WaitingLines } from './acquire/waiting-lines.js';
 import type { EventSink } from './events/event-sink.js';
@@ -43,7 +43,7 @@ export interface ClientContext extends CommandContext {
    */
   readonly isFenceTtlFixed: boolean;
   readonly traceId: () => string | undefined;
-  readonly queue: Required<QueueOptions>;
+  readonly queue: QueueLimits;
   /** Detaches the client from its connections, so that it no longer affects when they reconnect. */
   readonly detach: () => void;
 }

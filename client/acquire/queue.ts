@@ -6,13 +6,15 @@ export interface QueueOptions {
    * Maximum callers that wait for one lock, across all processes: 1 to 10,000. Default 1000. Further callers are
    * refused at once (`contended`).
    */
-  maxWaiters?: number;
+  maxWaiters?: number | undefined;
   /**
    * A waiter that has not polled Redis for this time loses its position: 100 to 600,000 ms. Default 3000. With a higher
    * value, a dead waiter blocks the queue for longer. With a lower value, a stalled waiter has to queue again sooner.
    */
-  waiterTimeoutMs?: number;
+  waiterTimeoutMs?: number | undefined;
 }
+
+export type QueueLimits = Record<keyof QueueOptions, number>;
 
 const DEFAULT_MAX_WAITERS = 1000;
 const MAX_WAITERS_LIMIT = 10_000;
@@ -27,7 +29,7 @@ const NEAR_DISTANCE = 10;
 const ATTEMPTS_PER_TIMEOUT = 3;
 
 /** @throws RedisLockError `invalid_option` */
-export function checkQueueOptions(options: QueueOptions = {}): Required<QueueOptions> {
+export function checkQueueOptions(options: QueueOptions = {}): QueueLimits {
   if (typeof options !== 'object' || options === null)
     throw invalidOption(`queue must be an object such as { maxWaiters: 100 }, not ${show(options)}`);
   const { maxWaiters = DEFAULT_MAX_WAITERS, waiterTimeoutMs = DEFAULT_WAITER_TIMEOUT_MS } = options;
@@ -60,7 +62,7 @@ export class QueuePace {
   /** When the distance last fell. */
   #movedMs = 0;
 
-  constructor({ waiterTimeoutMs }: Required<QueueOptions>) {
+  constructor({ waiterTimeoutMs }: QueueLimits) {
     this.#longestMs = waiterTimeoutMs / ATTEMPTS_PER_TIMEOUT;
   }
 

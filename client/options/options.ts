@@ -161,7 +161,7 @@ export interface LockClientOptions {
    * a proxy that replies to INFO and spreads keys over several servers. Without batching, concurrent calls use more
    * CPU.
    */
-  jointCommands?: boolean;
+  jointCommands?: boolean | undefined;
   /** For tests: the lock scripts. Default: the package's own. */
   scripts?: LockScripts | undefined;
 }

@@ -55,7 +55,7 @@ export class ScriptSender {
     redis: LockConnection,
     scripts: LockScripts,
     redisRuns: Pick<RedisRuns, 'current'>,
-    options: { readonly jointCommands?: boolean },
+    options: { readonly jointCommands?: boolean | undefined },
   ) {
     this.#redis = redis;
     this.#scripts = scripts;
@@ -151,7 +151,7 @@ export class ScriptSender {
     for (const [at, { caller }] of gathered.entries()) {
       const reply = replyTo(at);
       try {
-        if (reply instanceof Error) caller.onError(reply);
+        if (Error.isError(reply)) caller.onError(reply);
         else caller.onReply(reply);
       } catch {
         // Only a custom clock can throw here. The other callers must still get their replies.
@@ -196,10 +196,10 @@ function attempt<Reply>(send: () => Promise<Reply>): Promise<Reply> {
  * nothing was executed, and the other calls may succeed on their own.
  */
 function isAboutOneKey(error: unknown): error is Error {
-  if (!(error instanceof Error) || error.name !== 'ReplyError') return false;
+  if (!Error.isError(error) || error.name !== 'ReplyError') return false;
   return /^(CROSSSLOT|NOPERM|TRYAGAIN)\b/.test(error.message);
 }
 
 function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
+  return Error.isError(error) ? error : new Error(String(error));
 }
