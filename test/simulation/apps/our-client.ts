@@ -90,7 +90,7 @@ export const CHECK = modelScript(BINDINGS.check.source, (call, keys, args) => {
   return reply.startsWith('held') ? `${reply} ${call('PTTL', keys[0] ?? '')}` : reply;
 });
 
-/** Leaves out the search for repeats, which only an exiting process sends. */
+/** Leaves out the search for repeats, which only an exiting process sends, and the limit that `maxmemory` sets. */
 const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
   call('XREVRANGE', key, '+', '-', 'COUNT', String((args.length / 3) * 2 + 10));
   const [used, spent, taken] = [new Map([['', 0]]), new Map<string, number>(), [] as number[]];
