@@ -1,7 +1,7 @@
 // Safety checks for the trace, which reads the output of MONITOR (the stream). Redis buffers what the exporter (the
 // reader) has not read yet, and that buffer can make it evict keys. The room is the memory that the buffer may safely
-// use, and a large value is a request whose MONITOR line may not fit into it. A stream with a lease is one that Redis
-// ends by itself within `LEASE_MS` if the reader stops reading.
+// use, and a large value is a command, script or transaction whose output may not fit into it. A stream with a lease is
+// one that Redis ends by itself within `LEASE_MS` if the reader stops reading.
 
 import type { Clock } from '../../../contract/clock.js';
 import { MS_PER_SECOND } from '../../model/basics.js';
@@ -14,6 +14,7 @@ import { sizeText } from '../../text/plain.js';
 import type { LargeValues } from './large-values.js';
 import { LEASE_MS } from './monitor-timeout.js';
 import { isTooLarge, judgeMemory, type Room, roomOf } from './redis-memory.js';
+import { BLOCKING_BYTES, LARGE_COMMAND_BYTES } from './request-sizes.js';
 import { streamBytesOf, trafficRateOf } from './server-load.js';
 import {
   connectionFailed,
@@ -62,8 +63,6 @@ export const MAX_UNREAD_MS = 15_000;
 const RATE_S = 1.6;
 /** MONITOR makes compressed data about this many times as large. */
 const USUAL_EXPANSION = 3;
-/** Printing a request of this size for MONITOR blocks Redis for about 300 ms. */
-const BLOCKING_BYTES = 2 * MB;
 /** A large request is remembered for this many checks, because it inflates Redis's traffic rate for that long. */
 const RECENT_CHECKS = 5;
 
@@ -145,10 +144,10 @@ export class Guards {
     const reading = await this.#read(this.#canListClients ? clientId : undefined);
     if ('reason' in reading) return reading;
     const { ownOutputBytes, largestOutputBytes } = reading;
-    const lineBytes = takeLargest();
-    const blocking = this.#judgeBlocking(reading, lineBytes);
+    const shownBytes = takeLargest();
+    const blocking = this.#judgeBlocking(reading, shownBytes);
     // Add the output that still waits in Redis, because it may be the rest of a large value that was read only in part.
-    const stop = this.#judge(reading, lineBytes + (ownOutputBytes ?? 0) / USUAL_EXPANSION) ?? blocking;
+    const stop = this.#judge(reading, shownBytes + (ownOutputBytes ?? 0) / USUAL_EXPANSION) ?? blocking;
     this.#hasStopped = stop !== undefined;
     const waitingBytes = ownOutputBytes ?? largestOutputBytes;
     const mayCatchUp = this.#options.protection === 'lease' && !this.#wasBehind;
@@ -167,8 +166,10 @@ export class Guards {
    * Finds out whether a large value has ended the stream. The value can hit a limit of the reader, or stall Redis,
    * before any check sees it. Its size is then estimated as all the input that Redis received beyond its earlier rate.
    * @param shownBytes the largest request that the stream has shown since the last check
+   * @param unfinishedBytes the part shown of a request in which the stream ended. The estimate counts as blocking
+   *   Redis only if this part is large, because the input may otherwise be a burst of small commands
    */
-  async afterEnd(shownBytes: number): Promise<Stopped | undefined> {
+  async afterEnd(shownBytes: number, unfinishedBytes: number): Promise<Stopped | undefined> {
     const now = await this.#read();
     if ('reason' in now) return now;
     this.#judgeBlocking(now, shownBytes);
@@ -178,6 +179,7 @@ export class Guards {
     const usualBytes = (before.bytesPerS * (now.atMs - before.atMs)) / MS_PER_SECOND;
     const extraBytes = (now.inputBytes ?? 0) - (before.inputBytes ?? 0) - usualBytes;
     const isExplained = this.#hasStopped || this.#resumedMs > before.atMs;
+    if (!isExplained && unfinishedBytes >= LARGE_COMMAND_BYTES) this.#judgeBlocking(now, extraBytes);
     const stop = this.#judge(now, Math.max(shownBytes, isExplained ? 0 : extraBytes));
     return stop?.isLargeValue ? stop : undefined;
   }
@@ -250,21 +252,19 @@ export class Guards {
   }
 
   /**
-   * Notices and remembers a value that blocks Redis for too long. Only the size of one request counts, and no estimate
-   * from the traffic, because a burst of small commands must not turn the trace off for hours.
-   * @param lineBytes the longest line since the last check. It is longer than a binary value, so Redis's input limits it
+   * Notices and remembers a value that blocks Redis for too long. Only the size of one request counts, and not the
+   * traffic, because a burst of small commands must not turn the trace off for hours.
+   * @param shownBytes the largest request that the stream has shown since the last check
    */
-  #judgeBlocking({ noticedBytes, inputBytes, bytesPerS }: Reading, lineBytes: number): Stopped | undefined {
+  #judgeBlocking({ noticedBytes, bytesPerS }: Reading, shownBytes: number): Stopped | undefined {
     const { largeValues, isLastWindow } = this.#options;
-    const before = this.#readings.at(-3) ?? this.#readings[0];
-    const shownBytes = Math.min(lineBytes, (inputBytes ?? Infinity) - (before?.inputBytes ?? 0));
     const knownBytes = largeValues?.blockingBytes ?? 0;
     const bytes = Math.max(shownBytes, noticedBytes, bytesPerS * RATE_S >= knownBytes ? knownBytes : 0);
     if (bytes > BLOCKING_BYTES) largeValues?.seen(0, bytes);
     const judgedBytes = isLastWindow ? shownBytes : Math.max(bytes, knownBytes);
     if (judgedBytes <= BLOCKING_BYTES) return undefined;
     return overBudget(
-      `it got a value of at least ${sizeText(judgedBytes)}, and printing that for MONITOR blocks all its clients. The trace stays off while such values recur. Keep each value below ${sizeText(BLOCKING_BYTES)}`,
+      `it got a value or a batch of commands of at least ${sizeText(judgedBytes)}, and printing that for MONITOR blocks all its clients. The trace stays off while such values recur. Keep each value, transaction and script below ${sizeText(BLOCKING_BYTES)}`,
     );
   }
 

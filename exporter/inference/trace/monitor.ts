@@ -193,7 +193,8 @@ class OpenMonitor implements Monitor {
       else socket.send(['AUTH', ...login]);
     });
     const takeLargest = () => this.#reader.takeLargestBytes();
-    this.findLargeValue = () => this.ended.then(() => guards.afterEnd(takeLargest()));
+    this.findLargeValue = () =>
+      this.ended.then(() => guards.afterEnd(takeLargest(), this.#reader.unfinishedBytes));
     this.ended = streaming.then(async () => {
       const stop = await socket.ended;
       stopRenewing();

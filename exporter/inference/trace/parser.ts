@@ -1,6 +1,7 @@
 import { escapeRegex } from '../../../contract/text.js';
 import type { ClientCommand, Command } from './events.js';
 import { OWN_CALLS, OWN_READ } from './own-scripts.js';
+import { RequestSizes } from './request-sizes.js';
 
 /** Characters that are kept of one argument, as it is printed. Enough for the text of a large script. */
 export const MAX_ARGUMENT = 128 * 1024;
@@ -16,13 +17,9 @@ const AFTER_BACKSLASH = -1;
  * arguments after it are kept, because `SET key VALUE NX` and `EVAL SCRIPT 1 key` have their meaning at the end.
  */
 export class LineSplitter {
-  /**
-   * Size of the longest line, without MONITOR's escapes. Only lines that spanned several chunks or were very long are
-   * measured.
-   */
-  largestBytes = 0;
-  readonly #onLine: (line: string) => void;
-  #lineBytes = 0;
+  /** Size of the line that is not complete yet, without MONITOR's escapes. */
+  openBytes = 0;
+  readonly #onLine: (line: string, bytes: number) => void;
   /** The line that is not complete yet. Allocated on first use. */
   #kept: Buffer | undefined;
   #length = 0;
@@ -32,17 +29,21 @@ export class LineSplitter {
   #keepsEscape = false;
   #isFull = false;
 
-  constructor(onLine: (line: string) => void) {
+  /** @param onLine also gets the size of the line before it was shortened, without MONITOR's escapes */
+  constructor(onLine: (line: string, bytes: number) => void) {
     this.#onLine = onLine;
   }
 
   push(chunk: Buffer): void {
     let from = 0;
     for (let to = chunk.indexOf(LF); to >= 0; to = chunk.indexOf(LF, from)) {
-      if (this.#length === 0 && to - from <= MAX_ARGUMENT) this.#onLine(chunk.toString('latin1', from, to));
-      else {
+      if (this.#length === 0 && to - from <= MAX_ARGUMENT) {
+        const line = chunk.toString('latin1', from, to);
+        this.#onLine(line, unescapedLength(line));
+      } else {
         this.#append(chunk, from, to);
-        this.#onLine(this.takeRest());
+        const bytes = this.openBytes;
+        this.#onLine(this.takeRest(), bytes);
       }
       from = to + 1;
     }
@@ -53,7 +54,7 @@ export class LineSplitter {
   takeRest(): string {
     const rest = this.#kept?.toString('latin1', 0, this.#length) ?? '';
     this.#length = 0;
-    this.#lineBytes = 0;
+    this.openBytes = 0;
     this.#argumentAt = undefined;
     this.#escapeLeft = 0;
     this.#isFull = false;
@@ -63,29 +64,29 @@ export class LineSplitter {
   #append(chunk: Buffer, from: number, to: number): void {
     this.#kept ??= Buffer.allocUnsafe(MAX_LINE + MAX_ARGUMENT + 16);
     const kept = this.#kept;
-    for (let at = from; at < to && !this.#isFull; at += 1) {
+    for (let at = from; at < to; at += 1) {
       const byte = chunk[at] as number;
-      if (this.#keeps(byte)) kept[this.#length++] = byte;
+      const wasFull = this.#isFull;
+      if (this.#keeps(byte) && !wasFull) kept[this.#length++] = byte;
     }
-    this.#lineBytes += to - from;
-    this.largestBytes = Math.max(this.largestBytes, this.#lineBytes);
+    this.openBytes += to - from;
   }
 
   /** Consumes one byte, and returns whether to keep it. An escape sequence is kept or dropped as a whole. */
   #keeps(byte: number): boolean {
     if (this.#argumentAt === undefined) {
       if (byte === QUOTE) this.#argumentAt = this.#length + 1;
-      else this.#isFull = this.#length > MAX_LINE + 1;
+      else this.#isFull ||= this.#length > MAX_LINE + 1;
       return true;
     }
     if (this.#escapeLeft !== 0) {
       this.#escapeLeft = this.#escapeLeft === AFTER_BACKSLASH ? (byte === X ? 2 : 0) : this.#escapeLeft - 1;
-      this.#lineBytes -= 1;
+      this.openBytes -= 1;
       return this.#keepsEscape;
     }
     if (byte === QUOTE) {
       this.#argumentAt = undefined;
-      this.#isFull = this.#length >= MAX_LINE;
+      this.#isFull ||= this.#length >= MAX_LINE;
       return true;
     }
     if (byte === BACKSLASH) this.#escapeLeft = AFTER_BACKSLASH;
@@ -147,6 +148,13 @@ function unescaped(text: string): string {
   return text.replace(/\\(x[0-9a-fA-F]{2}|.)/g, (_sequence, code: string) =>
     code.length === 3 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (LETTERS[code] ?? code),
   );
+}
+
+function unescapedLength(text: string): number {
+  let length = text.length;
+  for (let at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', at + 2))
+    length -= text.charCodeAt(at + 1) === X ? 3 : 1;
+  return length;
 }
 
 function closingQuote(text: string, open: number): number {
@@ -222,7 +230,8 @@ export class CommandReader {
   #parts: readonly string[] = [];
   /** Finds any of the parts; undefined without a filter. */
   #needles: RegExp | undefined;
-  readonly #splitter = new LineSplitter((text) => this.#onLine(text));
+  readonly #splitter = new LineSplitter((text, bytes) => this.#onLine(text, bytes));
+  readonly #sizes = new RequestSizes();
   #order: 'before' | 'after' | undefined;
   /**
    * The last line from a client, if it called a script. With the order `after`, that call has already been delivered.
@@ -250,11 +259,14 @@ export class CommandReader {
     return held?.atUs ?? this.lastUs;
   }
 
-  /** The size of the largest request since the last call. It may be 0 for small ones. */
+  /** The size of the largest request since the last call. A transaction or a script counts as one request. */
   takeLargestBytes(): number {
-    const bytes = this.#splitter.largestBytes;
-    this.#splitter.largestBytes = 0;
-    return bytes;
+    return Math.max(this.#sizes.takeLargestBytes(), this.#splitter.openBytes);
+  }
+
+  /** Size so far of the request whose end has not arrived. */
+  get unfinishedBytes(): number {
+    return this.#sizes.unfinishedBytes + this.#splitter.openBytes;
   }
 
   push(chunk: Buffer): void {
@@ -265,9 +277,10 @@ export class CommandReader {
     if (this.#skipped !== undefined) this.lastUs = readHeader(this.#skipped)?.atUs ?? this.lastUs;
   }
 
-  #onLine(text: string): void {
+  #onLine(text: string, bytes: number): void {
     if (this.#intercept?.take(text)) return;
     this.#isInOwnScript &&= OWN_READ.test(text);
+    if (!this.#isInOwnScript) this.#sizes.add(text, bytes);
     this.#skipped = this.#isInOwnScript || this.#isOfNoInterest(text) ? text : undefined;
     if (this.#skipped !== undefined) {
       this.counts.lines += 1;

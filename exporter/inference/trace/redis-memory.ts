@@ -100,7 +100,7 @@ export function judgeMemory(
       : [room.bytes, Math.max(MIN_ROOM_BYTES.leased, MAX_EXPANSION * leaseBytes)];
   const has = `Redis has ${sizeText(hasBytes)} of memory to spare`;
   if (isTooLarge(requestBytes, room)) {
-    const message = `${has}, and got a value of ${sizeText(requestBytes)}, which MONITOR can make four times as large. The trace stays off while such values recur, so that its buffer cannot evict keys. Raise maxmemory, or store smaller values.`;
+    const message = `${has}, and got a value or a batch of commands of ${sizeText(requestBytes)}, which MONITOR can make four times as large. The trace stays off while such values recur, so that its buffer cannot evict keys. Raise maxmemory, or store smaller values.`;
     return { reason: 'low_memory', message, isLargeValue: true };
   }
   if (hasBytes >= neededBytes) return limits && judgeLimits(limits, room.maxBytes, room.freeBytes);

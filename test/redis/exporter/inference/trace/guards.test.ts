@@ -1,6 +1,7 @@
 // Runs again with other versions of Redis.
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import type { Redis } from 'ioredis';
 import { describe, expect, it, vi } from 'vitest';
 import { LargeValues } from '../../../../../exporter/inference/trace/large-values.js';
 import { checkServer, openMonitor } from '../../../../../exporter/inference/trace/monitor.js';
@@ -177,6 +178,42 @@ it('MONITOR stays off for two hours after a value that blocks Redis, however muc
   expect(await checkServer(other)).toEqual(blocked);
   await clock.advance(2000);
   expect(await checkServer(other)).toBeUndefined();
+});
+
+const sets = (count: number, bytes: number) =>
+  Array.from({ length: count }, (_, at) => ['set', `cache:${at}`, randomBytes(bytes)]);
+const COPY = "for at = 1, ARGV[2] do redis.call('SET', 'cache:' .. at, ARGV[1]) end";
+
+it.each<[string, (redis: Redis) => Promise<unknown>, object]>([
+  ['a transaction of large values', (redis) => redis.multi(sets(8, 500_000)).exec(), NO_BUDGET],
+  ['a transaction of many small values', (redis) => redis.multi(sets(4000, 1000)).exec(), NO_BUDGET],
+  ['a script that repeats one argument', (redis) => redis.eval(COPY, 0, randomBytes(50_000), 80), NO_BUDGET],
+  ['a transaction that exceeds the budget', (redis) => redis.multi(sets(12, 500_000)).exec(), {}],
+])('MONITOR stays off after %s that blocks Redis', async (_, send, budget) => {
+  const server = await testServer();
+  const largeValues = new LargeValues(new FakeClock());
+  const { monitor } = await startMonitor(await testNode(server.port), { ...budget, largeValues });
+  await send(server.client());
+  await monitor.ended;
+  await monitor.findLargeValue();
+  const idle = monitorOptions(await testNode((await testServer()).port), { largeValues });
+  expect((await checkServer(idle))?.message).toContain('blocks all its clients');
+});
+
+it('MONITOR goes on beside ordinary transactions and scripts, and a long pipeline of small commands', async () => {
+  const server = await testServer();
+  const settings = { ...NO_BUDGET, largeValues: new LargeValues(new FakeClock()) };
+  const { monitor } = await startMonitor(await testNode(server.port), settings);
+  const client = server.client();
+  for (let turn = 0; turn < 30; turn += 1) {
+    await client.multi(sets(100, 1000)).exec();
+    await client.eval(COPY, 0, 'x'.repeat(1000), 100);
+  }
+  await client.pipeline(sets(3000, 1000)).exec();
+  await waitFor(() => monitor.counts.lines > 9000, { what: 'all commands' });
+  await monitor.close();
+  expect([await monitor.ended, await monitor.findLargeValue()]).toEqual([undefined, undefined]);
+  expect(settings.largeValues.saved).toBeUndefined();
 });
 
 it('MONITOR does not start on a server whose traffic is above the trace budget', async () => {
