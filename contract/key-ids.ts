@@ -46,6 +46,8 @@ const TRAITS: readonly (readonly [RegExp, number])[] = [
   [/([b-z])\1{7}/, -Infinity],
 ];
 const RANDOM_POINTS = 8;
+/** Fewer points suffice after a prefix such as `cus_`, which is itself a sign of an id. */
+const POINTS_AFTER_PREFIX = 3;
 const NANOID_LENGTH = 21;
 /** From this length on, a text can count as a word even if it has a rare pair of letters. */
 const LONG_WORD = 7;
@@ -55,7 +57,10 @@ const MAX_LENGTH = 256;
 const MIN_ONE_CASE_LENGTH = 16;
 
 const RUN = new RegExp(`[\\w+-]{${MIN_LENGTH},}(?:={1,2}(?![\\w*]))?`, 'g');
-const HEX_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/gi;
+const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}';
+const HEX_ID = new RegExp(`${UUID}|[0-9a-f]{24,}`, 'gi');
+/** Matches what may be an id in Stripe's style, after its prefix: `NffrFeUfNV2Hib` in `cus_NffrFeUfNV2Hib`. */
+const AFTER_PREFIX = /(?<=[a-z]{2}_)[A-Za-z\d]{12,}/g;
 /**
  * Fast pre-check: a text that does not match has no random id. Speed matters, because the lock client checks each new
  * key.
@@ -106,7 +111,10 @@ export function isPersonal(name: string): boolean {
  * `order:*:lock`.
  */
 export function replaceIds(key: string): string {
-  const segments = key.replace(IPV6, '*').split(SEGMENT_SEPARATOR);
+  // Secrets come first, because base64 has the separator `/`.
+  const segments = replaceLongRandomTexts(key, () => '*')
+    .replace(IPV6, '*')
+    .split(SEGMENT_SEPARATOR);
   return replaceSessionIds(segments.map(replaceInSegment).join(''), () => '*');
 }
 
@@ -125,9 +133,9 @@ export function isPrefixedId(segment: string): boolean {
   return rest !== '*' && rest.replace(/[*_-]/g, '').length < segment.length / 2;
 }
 
-/** Whether the whole text is a hash or a UUID. */
+/** Whether the whole text is a long random text, such as a hash or a token, or a UUID. */
 export function isHashOrUuid(text: string): boolean {
-  return text.length >= 32 && text.replace(HEX_ID, '*') === '*';
+  return text.length >= MIN_SECRET && replaceLongRandomTexts(text, () => '*').replace(HEX_ID, '*') === '*';
 }
 
 /** Whether a key may contain a secret or a hash, as the keys of sessions and tokens do. */
@@ -140,7 +148,7 @@ export function mayHaveSecret(key: string): boolean {
 function replaceInSegment(segment: string): string {
   const rest = replaceRandomIds(segment);
   if (!EMAIL_OR_UNPRINTABLE.test(segment) && !isLikeBase64(rest.replace(WRAPPING, '')))
-    return rest.replace(/[A-Za-z\d]+/g, replaceInWord);
+    return replaceAfterPrefixes(rest).replace(/[A-Za-z\d]+/g, replaceInWord);
   const [prefix = ''] = ID_PREFIX.exec(segment) ?? [];
   if (isWord(prefix)) return `${prefix}_*`;
   // Keep `_LOCK`, because only this suffix distinguishes the lock key of a PHP session from its data key.
@@ -174,7 +182,20 @@ function replaceRandomIds(text: string): string {
 }
 
 export function includesRandomId(text: string): boolean {
-  return MAY_HAVE_ID.test(text) && replaceRandomIds(text) !== text;
+  if (!MAY_HAVE_ID.test(text)) return false;
+  return replaceAfterPrefixes(replaceRandomIds(replaceLongRandomTexts(text, () => '*'))) !== text;
+}
+
+/**
+ * Replaces the ids that follow a prefix such as `cus_`. They are too short for a reliable score, so a text in mixed
+ * case also counts if little of it consists of words.
+ */
+function replaceAfterPrefixes(text: string): string {
+  return text.replace(AFTER_PREFIX, (id) => {
+    if (!MIXED_CASE.test(id)) return id;
+    const words = (id.match(/[A-Z]?[a-z]+/g) ?? []).filter((word) => isWord(word.toLowerCase()));
+    return words.join('').length < id.length * 0.4 || pointsOf(id) > POINTS_AFTER_PREFIX ? '*' : id;
+  });
 }
 
 /**
@@ -285,7 +306,7 @@ const SHORT_NUMBER = /^[a-z]?\d{1,10}$/;
 const JOINED_SESSION_ID = /^(?:session|s).{22}/;
 
 /** Replaces each long id in a key whose name says that it belongs to a session. */
-export function replaceSessionIds(name: string, replacement: () => string): string {
+function replaceSessionIds(name: string, replacement: () => string): string {
   if (!SESSION.test(name)) return name;
   return name.replace(SESSION_RUN, (run) => {
     const parts = run.split(/([_-])/);
@@ -295,4 +316,82 @@ export function replaceSessionIds(name: string, replacement: () => string): stri
     const isOfSession = JOINED_SESSION_ID.test(id) || SESSION.test(name.replace(id, ''));
     return id.length >= MIN_SESSION_ID && isOfSession ? run.replace(id, replacement) : run;
   });
+}
+
+/** A random text of this length may be a secret. The ids of rows are shorter, or are UUIDs. */
+const MIN_SECRET = 32;
+/** A random text scores 1 to 1.5 points for each character, and a name less than 0. */
+const SECRET_POINTS_PER_CHARACTER = 0.15;
+/** Matches a run of the characters of base64, JWTs and signed cookies, also if they are URL-encoded. */
+const SECRET_RUN = new RegExp(`[\\w+/=.%-]{${MIN_SECRET},}`, 'g');
+const ESCAPE = /%(?:25)?[\da-f]{2}/gi;
+/** Matches one part of such a run. An escape such as `%2F` separates parts, and is matched only to skip it. */
+const PART = new RegExp(`${ESCAPE.source}|(${UUID}|[a-z\\d]+)`, 'gi');
+const FIRST_SEPARATOR = new RegExp(`^(?:${ESCAPE.source}|[\\W_])`, 'i');
+const LAST_SEPARATOR = new RegExp(`(?:${ESCAPE.source}|[\\W_])$`, 'i');
+/** Matches the parts that hardly ever occur in base64: a number, a long word, and a UUID or other id in one case. */
+const NOT_BASE64 = /^(?:\d{4,}|[A-Z]?[a-z]{8,}|[a-z\d-]{16,}|[A-Z\d-]{16,})$/;
+const LONG_ALPHANUMERIC = new RegExp(`[A-Za-z\\d]{${MIN_SECRET},}`, 'g');
+const LONG_HEX = new RegExp(`[\\da-f]{${MIN_SECRET},}`, 'gi');
+/** Matches the API tokens of Stripe, GitLab and Slack after their prefixes. Their random parts can be as short as ids. */
+const SHORT_TOKEN = /(?<=(?<![a-z\d])(?:[rs]k_(?:live|test)_|glpat-|xox[a-z]-))[\w-]{20,}/g;
+
+/** Replaces each text in a key that may be a secret: a long random text, or the id of a session. */
+export function replaceSecrets(name: string, replacement: () => string): string {
+  return replaceSessionIds(replaceLongRandomTexts(name, replacement), replacement);
+}
+
+/** The part of a name before its first long random text, without the separator: `job` for `job_<token>`. */
+export function beforeLongRandomText(name: string): string {
+  const replaced = replaceLongRandomTexts(name, () => '\0');
+  return replaced === name ? name : replaced.slice(0, replaced.indexOf('\0')).replace(LAST_SEPARATOR, '');
+}
+
+function replaceLongRandomTexts(name: string, replacement: () => string): string {
+  return name
+    .replace(SHORT_TOKEN, (token) => (/[A-Z\d]/.test(token) ? replacement() : token))
+    .replace(SECRET_RUN, (run) => replaceBase64(run, replacement))
+    .replace(LONG_HEX, (hex) => (/\D/.test(hex) && /\d/.test(hex) ? replacement() : hex))
+    .replace(LONG_ALPHANUMERIC, (text) =>
+      !MIXED_CASE.test(text) && scoresLikeSecret(text.toLowerCase()) ? replacement() : text,
+    );
+}
+
+/**
+ * Replaces the long random texts in mixed case. They contain separators, so a run is split only at the parts that are
+ * clearly no piece of them, and each stretch between two such parts is judged as a whole.
+ */
+function replaceBase64(run: string, replacement: () => string): string {
+  const replaceStretch = (from: number, to: number) => {
+    const text = run.slice(from, to);
+    const rest = from > 0 ? text.replace(FIRST_SEPARATOR, '') : text;
+    const stretch = to < run.length ? rest.replace(LAST_SEPARATOR, '') : rest;
+    const plain = stretch.replace(ESCAPE, '-');
+    if (plain.length < MIN_SECRET || !MIXED_CASE.test(plain) || !scoresLikeSecret(plain)) return text;
+    return text.replace(withoutShortWords(stretch), replacement);
+  };
+  let result = '';
+  let from = 0;
+  for (const { 1: part = '', index } of run.matchAll(PART)) {
+    if (!NOT_BASE64.test(part) && !(part.length > 3 && isWord(part))) continue;
+    result += replaceStretch(from, index) + part;
+    from = index + part.length;
+  }
+  return result + replaceStretch(from, run.length);
+}
+
+/**
+ * Removes the short words around a secret, such as `job_`, `s3/` or Symfony's `sf_`, because they may name its resource.
+ * They count towards the secret's length, because random texts sometimes begin or end like this too.
+ */
+function withoutShortWords(stretch: string): string {
+  const keepUnlessWord = (match: string, word: string) => (isWord(word) || word === 'sf' ? '' : match);
+  return stretch
+    .replace(/^(?:[A-Za-z][a-z]+\d*[./]|[a-z]\d[./])+/, '')
+    .replace(/^([a-z\d]+)[_=-]/, keepUnlessWord)
+    .replace(/[._/-]([a-z\d]+)$/, keepUnlessWord);
+}
+
+function scoresLikeSecret(text: string): boolean {
+  return pointsOf(text) >= text.length * SECRET_POINTS_PER_CHARACTER && !/^(.)\1*$/.test(text);
 }

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { RedisLockError } from './errors.js';
-import { isHashOrUuid, isPersonal } from './key-ids.js';
+import { beforeLongRandomText, isHashOrUuid, isPersonal } from './key-ids.js';
 import { CONTROL_CHARACTERS, escapeRegex } from './text.js';
 
 /** Name of the resource when no rule and no segment gives one. */
@@ -52,8 +52,8 @@ export function parseResourceRule(text: string): ResourceRule {
 /**
  * Makes the classifier. Rules are tried in order and the first match wins. Without a match the resource is the
  * segment after the prefix when another segment follows (`lock:stock:1` → `stock`). A last segment may be an id, so it
- * is a resource only when it was listed (`lock:nightly-report` → `nightly-report`); all others are `default`, and so is a hash or a
- * UUID. A segment with personal data ({@link isPersonal}) is a resource only when it was listed.
+ * is a resource only when it was listed (`lock:nightly-report` → `nightly-report`); all others are `default`, and so is a hash, a
+ * token or a UUID. A segment with personal data ({@link isPersonal}) is a resource only when it was listed.
  * Only the first 1,024 characters of a key are read.
  * @param names listed resources, such as those with a policy; the names of rules are listed too
  * @param replacePersonal gives the name for a segment with personal data. Default: `default`
@@ -75,9 +75,7 @@ export function createResourceClassifier(
     const ruled = nameByRule(compiled, text);
     if (ruled !== undefined) return cleanResourceName(ruled);
     const segment = segmentAfterPrefix(text, keyPrefixes, listed);
-    return cleanResourceName(
-      isPersonal(segment) && !listed.has(segment) ? replacePersonal(segment) : segment,
-    );
+    return cleanDerivedName(isPersonal(segment) && !listed.has(segment) ? replacePersonal(segment) : segment);
   };
 }
 
@@ -91,6 +89,14 @@ export function cleanResourceName(text: string): string {
   if (clean.length <= MAX_RESOURCE_LENGTH) return clean;
   const hash = createHash('sha256').update(text).digest('hex').slice(0, CUT_HASH_DIGITS);
   return `${clean.slice(0, MAX_RESOURCE_LENGTH - CUT_HASH_DIGITS - 1).toWellFormed()}~${hash}`;
+}
+
+/**
+ * As {@link cleanResourceName}, for a name that comes from a key. A name that is too long ends before its first secret,
+ * because a truncated secret could not be recognised and removed later.
+ */
+export function cleanDerivedName(text: string): string {
+  return cleanResourceName(text.length > MAX_RESOURCE_LENGTH ? beforeLongRandomText(text) : text);
 }
 
 /**

@@ -265,14 +265,14 @@ export const LISTENER_OPTIONS = {
     description:
       'Show keys and holders instead of their hashes in the web UI, the HTTP API and the commands findings, ' +
       'timeline and hot, but not in metrics or logs. With the value masked, which the ADDRESS shortcut sets, ' +
-      'session ids in keys are masked everywhere. Commands that read Redis also mask them unless this is true.',
+      'session ids and tokens in keys are masked everywhere. Commands that read Redis also mask them unless this is true.',
   }),
   publishHotKeys: option('--publish-hot-keys', RESOURCES, {
     count: 'many',
     description:
       'Put the keys of these resources’ hot locks on /metrics, for the dashboards and report --prometheus. ' +
       'Everybody who can read the metrics can then read these keys. A key appears after three minutes in a ' +
-      'row among the ten hottest. Session ids stay masked.',
+      'row among the ten hottest. Session ids and tokens stay masked.',
   }),
 };
 

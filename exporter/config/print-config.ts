@@ -40,7 +40,7 @@ function optionLine(
   const values = count === 'many' ? (value as unknown[]) : [value];
   const texts = values.map((one) => {
     const written = type.write(one);
-    if (option === 'revealKeys' && one && !settings.showsSessionIds) return MASKED;
+    if (option === 'revealKeys' && one && !settings.showsSecrets) return MASKED;
     // A switch must stay unquoted. JSON strings are valid YAML.
     if (type.form === 'switch') return written;
     return JSON.stringify(

@@ -8,7 +8,7 @@ import { ALL_ROWS, OPTION_ROWS, OPTIONS, type OptionName, type OptionSpec } from
 import { ALL_RESOURCES, DEFAULT_POLICY } from './policy.js';
 import { namesDatabase } from './redis-url.js';
 import type { Settings } from './settings.js';
-import { completeStore, findDuplicateStores } from './stores.js';
+import { completeStore, findDuplicateStores, loginServersOf } from './stores.js';
 import { MASKED, quote, suggest, TICKET } from './values.js';
 import type { ReadWebConfig } from './web.js';
 
@@ -118,7 +118,7 @@ export function resolveConfig(
   const options = readOptions(sources, diagnostics);
   const top = {
     ...options,
-    showsSessionIds: options.revealKeys === true && !isMasked(sources),
+    showsSecrets: options.revealKeys === true && !isMasked(sources),
     ...splitPolicies(file.policies),
     teams: file.teams,
     isTraceBudgetSet: 'traceBudgetBytesPerS' in given,
@@ -126,15 +126,20 @@ export function resolveConfig(
     isDatabaseNamed: file.stores.length > 0 || namesDatabase(given.redisUrl?.texts[0] ?? ''),
     stores: [],
   };
-  const stores = file.stores.map((entry) => {
+  const entries = file.stores.map((entry) => ({ entry, ownOptions: readOptions(entry.given, diagnostics) }));
+  const loginServers = loginServersOf(
+    top,
+    entries.map(({ ownOptions }) => ownOptions),
+    { hasTopAddress: 'redisUrl' in given },
+  );
+  const stores = entries.map(({ entry, ownOptions }) => {
     const policies = splitPolicies(new Map([...file.policies, ...entry.policies]));
     const isTraceBudgetSet = top.isTraceBudgetSet || 'traceBudgetBytesPerS' in entry.given;
     const isTraceShareSet = top.isTraceShareSet || 'traceShare' in entry.given;
     const teams = new Map([...file.teams, ...entry.teams]);
-    const ownOptions = readOptions(entry.given, diagnostics);
     const own = {
       ...ownOptions,
-      showsSessionIds: !isMasked(entry.given) && (ownOptions.revealKeys ?? top.showsSessionIds),
+      showsSecrets: !isMasked(entry.given) && (ownOptions.revealKeys ?? top.showsSecrets),
       ...policies,
       teams,
       isTraceBudgetSet,
@@ -142,7 +147,7 @@ export function resolveConfig(
     };
     return {
       entry,
-      settings: completeStore(top, own, entry, problems),
+      settings: completeStore(top, own, entry, loginServers, problems),
       sources: { ...sources, ...entry.given },
     };
   });

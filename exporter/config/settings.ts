@@ -12,9 +12,9 @@ export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[
   readonly isTraceBudgetSet: boolean;
   readonly isTraceShareSet: boolean;
   /**
-   * Whether session ids in keys are shown unmasked. False for `--reveal-keys=masked`, which a bare address implies.
+   * Whether secrets in keys are shown unmasked. False for `--reveal-keys=masked`, which a bare address implies.
    */
-  readonly showsSessionIds: boolean;
+  readonly showsSecrets: boolean;
   /**
    * False if the Redis URL names no database, in which case `--discover` may also monitor the server's other databases.
    */
@@ -80,7 +80,7 @@ export function changedOptions(before: Settings, after: Settings): OptionName[] 
     (option) =>
       comparable(before[option]) !== comparable(after[option]) ||
       (option === 'redisUrl' && before.isDatabaseNamed !== after.isDatabaseNamed) ||
-      (option === 'revealKeys' && before.showsSessionIds !== after.showsSessionIds) ||
+      (option === 'revealKeys' && before.showsSecrets !== after.showsSecrets) ||
       isUnsetLimit(before, option) !== isUnsetLimit(after, option),
   );
 }

@@ -8,15 +8,17 @@ type Unchecked = Partial<Settings>;
 
 /**
  * Completes an entry of `stores:` from the top level. A login in the entry's URL is the entry's own value, so it wins
- * over every login of the top level. The login in the top level's URL goes only to that URL's server. Options that
- * cannot apply to the entry's kind of server are not inherited.
+ * over every login of the top level. A login of the top level goes only to its own servers. Options that cannot apply
+ * to the entry's kind of server are not inherited.
  *
  * @param own the values that the entry gives
+ * @param loginServers the result of {@link loginServersOf}
  */
 export function completeStore(
   top: Unchecked,
   own: Unchecked,
   entry: StoreEntry,
+  loginServers: readonly RedisTarget[],
   problems: string[],
 ): Unchecked {
   const url = 'redisUrl' in own ? own.redisUrl : top.redisUrl;
@@ -30,14 +32,32 @@ export function completeStore(
   if (database && address.kind === 'cluster')
     problems.push(`${origin} ${DATABASE_KEY} must be left out: a cluster has database 0 only`);
   const inherited: Record<string, unknown> = { ...top };
-  for (const option of notInherited(url, own)) inherited[option] = undefined;
+  for (const option of notInherited(url, own, loginServers)) inherited[option] = undefined;
   if (!hasTls(url)) inherited.redisServerNames = [];
   if (address.kind === 'tcp' || address.kind === 'unix') inherited.sampleFrom = 'master';
   if ((own.sampleMode ?? 'watch') !== 'watch') inherited.trace = 'off';
-  const hasLogin = own.redisUrl?.user !== undefined || own.redisUrl?.password !== undefined;
   const { user, password } =
-    !hasLogin && top.redisUrl && mayShareLogin(top.redisUrl, url) ? top.redisUrl : url;
+    !hasLogin(own.redisUrl) && top.redisUrl && mayShareLogin(top.redisUrl, url) ? top.redisUrl : url;
   return { ...inherited, ...own, redisUrl: { address, db: database ?? url.db, user, password } };
+}
+
+/**
+ * The servers to which the top level's login belongs. That is the top-level address if the user gave one, or if an entry
+ * uses its default. Otherwise the login can only be meant for the entries. If some of them have TLS, it belongs to those.
+ */
+export function loginServersOf(
+  top: Unchecked,
+  entries: readonly Unchecked[],
+  { hasTopAddress }: { readonly hasTopAddress: boolean },
+): RedisTarget[] {
+  const usesTopAddress = (own: Unchecked) => !own.redisUrl && (own.sampleMode ?? top.sampleMode) !== 'off';
+  if (hasTopAddress || entries.some(usesTopAddress)) return top.redisUrl ? [top.redisUrl] : [];
+  const urls = entries.flatMap(({ redisUrl }) => redisUrl ?? []);
+  return urls.some(hasTls) ? urls.filter(hasTls) : urls;
+}
+
+function hasLogin(url: RedisTarget | undefined): boolean {
+  return url?.user !== undefined || url?.password !== undefined;
 }
 
 /** Whether `to` is the server of `from`, and would not get a login in clear text that `from` sends with TLS. */
@@ -49,12 +69,20 @@ function hasTls({ address }: RedisTarget): boolean {
   return address.kind !== 'unix' && address.tls;
 }
 
-function notInherited(url: RedisTarget, own: Unchecked): OptionName[] {
-  const hasLogin = own.redisUrl?.user !== undefined || own.redisUrl?.password !== undefined;
+/** The same Sentinels have the same password for each master that they monitor. */
+function mayShareSentinelLogin(from: RedisTarget, to: RedisTarget): boolean {
+  if (from.address.kind !== 'sentinel' || to.address.kind !== 'sentinel') return false;
+  return mayShareLogin({ ...from, address: { ...from.address, master: to.address.master } }, to);
+}
+
+/** A client certificate is inherited by every server with TLS, because its private key is never sent. */
+function notInherited(url: RedisTarget, own: Unchecked, loginServers: readonly RedisTarget[]): OptionName[] {
+  const getsLogin = !hasLogin(own.redisUrl) && loginServers.some((from) => mayShareLogin(from, url));
+  const getsSentinelLogin = loginServers.some((from) => mayShareSentinelLogin(from, url));
   return [
-    ...(hasLogin ? (['redisUser', 'redisPassword', 'redisPasswordFile'] as const) : []),
+    ...(getsLogin ? [] : (['redisUser', 'redisPassword', 'redisPasswordFile'] as const)),
     ...(hasTls(url) ? [] : (['redisCa', 'redisCert', 'redisKey'] as const)),
-    ...(url.address.kind === 'sentinel' ? [] : (['redisSentinelPasswordFile'] as const)),
+    ...(getsSentinelLogin ? [] : (['redisSentinelPasswordFile'] as const)),
   ];
 }
 

@@ -149,7 +149,7 @@ export const SWITCH: ValueType<boolean> = {
   write: String,
 };
 
-/** The value of `--reveal-keys` that the ADDRESS shortcut stands for: on, but not for session ids. */
+/** The value of `--reveal-keys` that the ADDRESS shortcut stands for: on, but not for secrets in keys. */
 export const MASKED = 'masked';
 
 export const SWITCH_OR_MASKED: ValueType<boolean> = {

@@ -161,10 +161,10 @@ export class StateFile {
   }
 
   /** Rewrites the file, so that keys are saved, masked or removed as the settings now say. */
-  async setRevealing({ revealKeys, showsSessionIds }: Revealing): Promise<void> {
-    if (revealKeys === this.#options.revealKeys && showsSessionIds === this.#options.showsSessionIds) return;
+  async setRevealing({ revealKeys, showsSecrets }: Revealing): Promise<void> {
+    if (revealKeys === this.#options.revealKeys && showsSecrets === this.#options.showsSecrets) return;
     while (this.#saving) await this.#saving;
-    this.#options = { ...this.#options, revealKeys, showsSessionIds };
+    this.#options = { ...this.#options, revealKeys, showsSecrets };
     this.#bytes = undefined;
     this.#pausedUntilMs = Number.NEGATIVE_INFINITY;
     this.#watch.dueMs = Number.NEGATIVE_INFINITY;

@@ -4,6 +4,7 @@ import { discovers } from '../config/settings.js';
 import { suggest } from '../config/values.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { FoundSelection } from '../libraries/live-selection.js';
+import { withMaskedKeys } from '../libraries/whole-keys.js';
 import type { ResourceFigures } from '../model/figures.js';
 import type { CountedSample } from '../model/report-series.js';
 import {
@@ -85,6 +86,7 @@ export interface FindsAnswer {
     readonly database: number;
     /** True if `--discover` added this store, and false if the user configured it. */
     readonly isAdded: boolean;
+    /** Without `--reveal-keys`, a pattern that is a whole key is masked. */
     readonly selection: FoundSelection;
   }[];
 }
@@ -188,14 +190,14 @@ export function answersFrom(
         stores: chosen
           .filter(({ settings }) => discovers(settings))
           .map((one) => {
-            const { store, redisUrl } = one.settings;
+            const { store, redisUrl, revealKeys } = one.settings;
             const address = writeRedisTarget({ ...redisUrl, user: undefined, password: undefined });
             return {
               store,
               redisUrl: address,
               database: redisUrl.db,
               isAdded: stores.isAdded(one),
-              selection: one.state.found,
+              selection: revealKeys ? one.state.found : withMaskedKeys(one.state.found),
             };
           }),
       }),

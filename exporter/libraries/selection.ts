@@ -1,4 +1,5 @@
 import {
+  cleanDerivedName,
   cleanResourceName,
   createResourceClassifier,
   DEFAULT_RESOURCE,
@@ -54,7 +55,7 @@ export function createLockClassifier(
   const byRuleOrPrefix = createResourceClassifier(resourceRules, keyPrefixes, resources, safeName);
   const resourceOf = (bytes: string) => {
     const text = Buffer.from(bytes, 'latin1').toString();
-    return cleanResourceName(resources.includes(text) ? text : safeName(text));
+    return cleanDerivedName(resources.includes(text) ? text : safeName(text));
   };
   const prefixes = keyPrefixes.map((prefix) => Buffer.from(prefix).toString('latin1'));
   const libraries = librariesOf(locksOf).map((library) => new LibraryNames(library));

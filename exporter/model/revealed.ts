@@ -1,18 +1,18 @@
-import { maskedKeyOf } from './session-ids.js';
+import { maskedKeyOf } from './masks.js';
 
 /** A lock's key in an API response. The fields are present only with `--reveal-keys`. */
 export interface ShownKey {
   readonly key?: string | undefined;
   /** Replaces `key` if the key is not valid UTF-8. */
   readonly keyBase64?: string | undefined;
-  /** Present, and equal to `key`, if a session id in the key is masked. */
+  /** Present, and equal to `key`, if a secret in the key is masked. */
   readonly maskedKey?: string | undefined;
 }
 
 /** The settings that decide how much of a key may leave the exporter. */
 export interface Revealing {
   readonly revealKeys: boolean;
-  readonly showsSessionIds: boolean;
+  readonly showsSecrets: boolean;
 }
 
 /** Longer keys are left out of findings and timelines, which stay in memory for a long time. */
@@ -32,7 +32,7 @@ export function revealedKey({ key, keyBase64 }: ShownKey): Buffer | undefined {
   return keyBase64 === undefined ? undefined : Buffer.from(keyBase64, 'base64');
 }
 
-/** Copies plain data, and masks the session id in each key, at any depth. Commands accept a masked key. */
+/** Copies plain data, and masks the secrets in each key, at any depth. Commands accept a masked key. */
 export function withMasks<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(withMasks) as T;
@@ -45,14 +45,14 @@ export function withMasks<T>(value: T): T {
 }
 
 /** Removes or masks the keys in plain data that is about to be shown or saved. */
-export function asRevealed<T>(value: T, { revealKeys, showsSessionIds }: Revealing): T {
+export function asRevealed<T>(value: T, { revealKeys, showsSecrets }: Revealing): T {
   if (!revealKeys) return withoutNames(value);
-  return showsSessionIds ? value : withMasks(value);
+  return showsSecrets ? value : withMasks(value);
 }
 
 /** Whether a key may be shown or saved exactly as it is. @param name the key, one character for each byte */
-export function isRevealedWhole(name: string, { revealKeys, showsSessionIds }: Revealing): boolean {
-  return revealKeys && (showsSessionIds || maskedKeyOf(name) === undefined);
+export function isRevealedWhole(name: string, { revealKeys, showsSecrets }: Revealing): boolean {
+  return revealKeys && (showsSecrets || maskedKeyOf(name) === undefined);
 }
 
 /**

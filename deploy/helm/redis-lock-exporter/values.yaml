@@ -30,7 +30,7 @@ discover: false
 # With true, a killed holder can page behind a proxy that shares its connections.
 watchConnections: false
 # Show keys and holders in full, not as hashes, to everybody who can open the web UI or run commands in the pod.
-# The value masked does that too, but hides session ids.
+# The value masked does that too, but hides session ids and tokens.
 revealKeys: false
 
 clients:
@@ -51,7 +51,7 @@ clients:
 settings: {}
 
 # Several Redis servers or databases (docs/deploy.md). An entry has the options of a store, and may name Secrets in
-# passwordSecret and sentinelPasswordSecret. `redis` above is the default for all entries.
+# passwordSecret and sentinelPasswordSecret. `redis` above is the default, but its login goes to no other server.
 #   - { store: jobs, database: 2 }
 #   - store: billing
 #     redis-url: redis://billing:6379

@@ -16,7 +16,7 @@ export interface FoundHolder extends Holder {
 
 /** A lock as stored in Redis, tokens included, for a user who is allowed to read it. */
 export interface FoundLock extends KeyWithCompanions {
-  /** The key with its session id masked, for display. Undefined if nothing is masked. */
+  /** The key with its secrets masked, for display. Undefined if nothing is masked. */
   readonly maskedKey?: string | undefined;
   readonly resource: string;
   readonly type: string | null;

@@ -2,13 +2,14 @@ import type { Clock } from '../../../contract/clock.js';
 import { cleanResourceName, DEFAULT_KEY_PREFIX, DEFAULT_RESOURCE } from '../../../contract/resource.js';
 import type { LiveKey } from '../../../lua/exporter/sampling-scripts.js';
 import { type Settings, selectionOf } from '../../config/settings.js';
-import { withoutPersonalData } from '../../libraries/key-shape.js';
-import { LiveSelection, NOTHING_FOUND } from '../../libraries/live-selection.js';
+import { withoutPersonalData, withoutRandomIds } from '../../libraries/key-shape.js';
+import { NOTHING_FOUND } from '../../libraries/live-selection.js';
 import { ANY_KEY, type LockKeys, lockKeys } from '../../libraries/patterns.js';
 import { LockRecognizer } from '../../libraries/recognizer.js';
 import { createLockClassifier, selectedPatterns } from '../../libraries/selection.js';
+import { unmaskingSelection } from '../../libraries/whole-keys.js';
+import { hasMaskOf, MASK, maskedKeyOf } from '../../model/masks.js';
 import { unwrapped } from '../../model/serialized.js';
-import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
 import { type ConnectionContext, connectRedis } from '../../redis/connect.js';
 import { READY_MS } from '../../redis/connection.js';
 import type { Deployment, SampledNode } from '../../redis/deployment.js';
@@ -28,9 +29,9 @@ interface InspectorOptions {
   readonly classify: (key: Buffer) => string;
   /** Keys that are read. */
   readonly searched: LockKeys;
-  /** Keys that count as locks even if no library is recognised. */
-  readonly selected: LockKeys;
-  readonly showsSessionIds: boolean;
+  /** Whether a key counts as a lock even if no library is recognised. */
+  readonly isSelected: (name: string) => boolean;
+  readonly showsSecrets: boolean;
 }
 
 /** The outcome of one pass through Redis. */
@@ -77,8 +78,11 @@ export function openInspection(
 ): Inspection {
   const { deployment, address, explain } = connectRedis(settings, context);
   const patterns = selectedPatterns(settings);
-  const live = new LiveSelection({ ...selectionOf(settings), discover: found !== NOTHING_FOUND }, found);
-  const selected = live.lockKeys;
+  const selectionFor = unmaskingSelection(
+    { ...selectionOf(settings), discover: found !== NOTHING_FOUND },
+    found,
+  );
+  const isSelected = (name: string) => selectionFor(name).lockKeys.matches(name);
   const searched = lockKeys(
     hasSelection(settings) && !settings.discover
       ? [...patterns, ...suspectPatterns(settings.locksOf)]
@@ -93,13 +97,13 @@ export function openInspection(
       clock: context.clock,
       recognizer,
       searched,
-      selected,
-      showsSessionIds: settings.showsSessionIds,
+      isSelected,
+      showsSecrets: settings.showsSecrets,
       classify: (key) => {
         const name = key.toString('latin1');
-        const resource = selected.matches(name) ? live.classify(key) : classify(key);
-        const beginsWithSessionId = () => MASK.test(maskedKeyOf(name)?.split(':')[0] ?? '');
-        return resource !== DEFAULT_RESOURCE || beginsWithSessionId() ? resource : firstPart(key);
+        const resource = isSelected(name) ? selectionFor(name).classify(key) : classify(key);
+        const beginsWithSecret = () => MASK.test(maskedKeyOf(name)?.split(':')[0] ?? '');
+        return resource !== DEFAULT_RESOURCE || beginsWithSecret() ? resource : firstPart(key);
       },
     }),
     redis: address,
@@ -192,7 +196,7 @@ class Inspector {
     return lock;
   }
 
-  /** Searches for the lock whose key is shown as this text, with a mask in place of its session id. */
+  /** Searches for the lock whose key is shown as this text, with a mask in place of a secret. */
   async findMasked(text: string, deadlineMs: number): Promise<FoundLock | 'cut' | undefined> {
     const { deployment, clock } = this.#options;
     let found: string | undefined;
@@ -230,9 +234,9 @@ class Inspector {
   }
 
   #readOptions(name: string, serverUs: number) {
-    const { recognizer, selected, classify, showsSessionIds } = this.#options;
-    const maskedKey = showsSessionIds ? undefined : maskedKeyOf(name);
-    return { maskedKey, recognizer, classify, serverUs, isSelected: selected.matches(name) };
+    const { recognizer, isSelected, classify, showsSecrets } = this.#options;
+    const maskedKey = showsSecrets ? undefined : maskedKeyOf(name);
+    return { maskedKey, recognizer, classify, serverUs, isSelected: isSelected(name) };
   }
 
   async #nodeOf(name: string): Promise<SampledNode> {
@@ -266,5 +270,7 @@ function firstPart(key: Buffer): string {
   const [first, ...others] = Buffer.from(unwrapped(key.toString('latin1')), 'latin1')
     .toString()
     .split(':');
-  return first && others.length > 0 ? cleanResourceName(withoutPersonalData(first)) : DEFAULT_RESOURCE;
+  return first && others.length > 0
+    ? cleanResourceName(withoutRandomIds(withoutPersonalData(first)))
+    : DEFAULT_RESOURCE;
 }

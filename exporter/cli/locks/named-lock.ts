@@ -1,7 +1,7 @@
 import { serverKey } from '../../config/redis-url.js';
 import { type Settings, storesOf } from '../../config/settings.js';
+import { MASK } from '../../model/masks.js';
 import { storedForms } from '../../model/serialized.js';
-import { MASK } from '../../model/session-ids.js';
 import { ignoreFailure } from '../../redis/errors.js';
 import { keysPrintedAs, keyText } from '../../text/plain.js';
 import { CommandError, type CommandTools } from '../command.js';

@@ -115,7 +115,7 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. Locks ar
       stories: key !== undefined || !(isLive || stories.isCut) ? stories : undefined,
       likelyKeys: likelyKeys.list(),
     });
-    const shown = settings.showsSessionIds ? report : withMasks(report);
+    const shown = settings.showsSecrets ? report : withMasks(report);
     if (json) return tools.writeOut(`${JSON.stringify(shown, null, 2)}\n`);
     const next = { settings, ...typedSelection(line), keys: tally.exampleKeys(), obstacles };
     tools.writeOut(auditText(shown, { width: tools.width, next }));

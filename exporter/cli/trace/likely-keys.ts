@@ -4,7 +4,7 @@ import { operationsOf } from '../../inference/trace/rules/operations.js';
 import { isRandom } from '../../inference/trace/rules/tokens.js';
 import { dataWordOf, saysLock, shapeOf } from '../../libraries/key-shape.js';
 import { copyOf } from '../../model/cached.js';
-import { maskedKeyOf } from '../../model/session-ids.js';
+import { maskedKeyOf } from '../../model/masks.js';
 import { isCall } from './script-grouping.js';
 
 const MAX_KEYS = 2000;

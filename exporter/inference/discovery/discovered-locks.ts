@@ -15,6 +15,7 @@ import {
   NOTHING_FOUND,
 } from '../../libraries/live-selection.js';
 import { lockMatcher, matcherOf } from '../../libraries/patterns.js';
+import { isWholeKey } from '../../libraries/whole-keys.js';
 import { groupBy } from '../../model/basics.js';
 import { isJavaString } from '../../model/serialized.js';
 import type { UnselectedLocks } from '../../store/resources/coverage.js';
@@ -204,10 +205,10 @@ export class DiscoveredLocks {
    */
   save(settings: Settings, wallOf: (monoMs: number) => number): SavedDiscovery {
     const live = new LiveSelection(selectionOf(settings), this.selection);
-    // A shape (key name with `*` for ids) that has no `*` is a full key name. Unless a key pattern already reveals that
-    // name, it is saved only with `--reveal-keys`.
-    const isWholeKey = ({ family, patterns }: DiscoveredLock) =>
-      patterns.length === 0 && !family.shape.includes('*');
+    // A whole key is saved only with `--reveal-keys`, or if it is the pattern without which the lock would not be
+    // monitored after a restart.
+    const isNeedlessKey = ({ family, patterns }: DiscoveredLock) =>
+      patterns.length === 0 && isWholeKey(family.shape);
     // When a lock was last seen in use, by discovery's sample or by regular monitoring, which also sees locks that the
     // sample misses.
     const usedMsOf = ({ family, sampledMs }: DiscoveredLock) =>
@@ -217,7 +218,7 @@ export class DiscoveredLocks {
           sampledMs,
       );
     const locks = [...this.#locks.values()]
-      .filter((lock) => settings.revealKeys || !isWholeKey(lock))
+      .filter((lock) => settings.revealKeys || !isNeedlessKey(lock))
       .flatMap((lock) => saveLock(lock, { live, usedAtMs: wallOf(usedMsOf(lock)) }) ?? []);
     const { locksOf, resourceRules, ignore, siblings } = this.selection;
     const rules = { resourceRules: [...resourceRules], siblings: [...siblings] };
@@ -249,17 +250,27 @@ export class DiscoveredLocks {
     return { ...common, kind, page, pageOn: kind === 'unknown' ? common.pageOn : 'overruns' };
   }
 
-  /** The keys that the user selected plus the discovered locks, ready to be written as a settings file. */
+  /**
+   * The keys that the user selected plus the discovered locks, ready to be written as a settings file. Discovered whole
+   * keys are included only with `--reveal-keys`.
+   */
   plan(settings: Settings): Plan {
     const { resourceRules, policies, commonPolicy, team, teams } = settings;
+    const isShown = (pattern: string) => settings.revealKeys || !isWholeKey(pattern);
+    const merged = this.#merged(settings);
+    const keyPatterns = merged.keyPatterns.filter(
+      (one) => isShown(one) || settings.keyPatterns.includes(one),
+    );
+    const foundRules = [...this.selection.siblings, ...this.selection.resourceRules];
     return {
       team,
       teams,
-      selection: this.#merged(settings),
+      selection: { ...merged, keyPatterns },
+      hasHiddenKeys: keyPatterns.length < merged.keyPatterns.length,
       locks: [...this.#locks.values()],
-      guesses: this.guesses,
-      ignore: this.selection.ignore,
-      rules: [...resourceRules, ...this.selection.siblings, ...this.selection.resourceRules],
+      guesses: this.guesses.filter(({ family }) => isShown(family.shape)),
+      ignore: this.selection.ignore.filter(isShown),
+      rules: [...resourceRules, ...foundRules.filter(({ pattern }) => isShown(pattern))],
       resources: [...this.resources.values()],
       policies:
         commonPolicy === DEFAULT_POLICY ? policies : new Map([[ALL_RESOURCES, commonPolicy], ...policies]),

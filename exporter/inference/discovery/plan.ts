@@ -7,6 +7,7 @@ import type { Library } from '../../libraries/library.js';
 import { LibraryNames } from '../../libraries/names.js';
 import { MAX_INNER_STARS, matcherOf, toRegExp } from '../../libraries/patterns.js';
 import { type KeySelection, selectedPatterns } from '../../libraries/selection.js';
+import { shortenWholeKey } from '../../libraries/whole-keys.js';
 import type { LockCandidate, SelectedLock } from './candidate.js';
 import { judge, kindOf, libraryOf } from './judge.js';
 import { mergeFamilies } from './merge-families.js';
@@ -27,6 +28,8 @@ export interface Plan extends Naming, Teams, Omit<Choice, 'others'> {
   readonly policies?: ReadonlyMap<string, ResourcePolicy>;
   /** Glob patterns of non-lock keys that the locks' key patterns match too, and that the exporter must ignore. */
   readonly ignore: readonly string[];
+  /** Some discovered patterns were left out, because they are whole keys that must not be revealed. Default false. */
+  readonly hasHiddenKeys?: boolean;
 }
 
 /**
@@ -243,7 +246,7 @@ class Selector {
     const ignore = this.#others.ignoredUnder(shape);
     if (ignore) return { patterns: [shape], ignore };
     return {
-      obstacle: `the pattern also selects other keys: ${JSON.stringify(this.#others.matchedBy([shape]) ?? shape)}`,
+      obstacle: `the pattern also selects other keys: ${JSON.stringify(shortenWholeKey(this.#others.matchedBy([shape]) ?? shape))}`,
     };
   }
 }

@@ -85,9 +85,12 @@ const CONNECTIONS_REMARK = [
   '# With true, a killed holder can page behind a proxy that shares its connections.',
 ];
 
+const HIDDEN_REMARK =
+  '# Locks whose keys have no id are left out without reveal-keys. They are found again, or the command discover lists them.';
+
 const REVEAL_REMARK = [
   '# Shows keys and holders instead of digests, to everybody who can reach the web UI and the API (--local-listen).',
-  '# The value masked hides session ids, and true shows them too.',
+  '# The value masked hides session ids and tokens, and true shows them too.',
 ];
 
 /**
@@ -137,8 +140,8 @@ function summaryOf({ search, gaps, databases, unread }: Discovery, { redisUrl }:
 }
 
 /** Keeps the setting that is in force, so that the file never reveals more than the user has chosen. */
-function revealLine({ revealKeys, showsSessionIds }: Settings): string {
-  return revealKeys ? `reveal-keys: ${showsSessionIds || MASKED}` : `# reveal-keys: ${MASKED}`;
+function revealLine({ revealKeys, showsSecrets }: Settings): string {
+  return revealKeys ? `reveal-keys: ${showsSecrets || MASKED}` : `# reveal-keys: ${MASKED}`;
 }
 
 function addressLines(settings: Settings): string[] {
@@ -209,6 +212,7 @@ function planLines(plan: Plan): string[] {
     ...section('key-pattern', patterns),
     ...(guesses.length > 0 && patterns.length === 0 ? [comment('key-pattern:')] : []),
     ...(guesses.length > 0 ? ['  # Guesses. Remove the first # of those that are locks:', ...guesses] : []),
+    ...(plan.hasHiddenKeys ? [HIDDEN_REMARK] : []),
     ...unwatchedLines(plan),
     ...listLines(
       'resource-rule',

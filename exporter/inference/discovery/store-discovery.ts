@@ -311,14 +311,7 @@ export class StoreDiscovery implements Discovery {
         plan: one.#discovered.plan(one.#settings),
       })),
       ...[...this.#others].map(([db, discovered]) => ({ db, plan: discovered.plan(this.#blankSettings()) })),
-    ].map(({ db, plan }) => ({
-      db,
-      // A shape without a wildcard is a whole key.
-      plan: {
-        ...plan,
-        guesses: plan.guesses.filter(({ family }) => settings.revealKeys || family.shape.includes('*')),
-      },
-    }));
+    ];
     return settingsText({ gaps: [], unread: [], ...this.#report, databases }, settings);
   }
 

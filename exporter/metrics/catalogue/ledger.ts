@@ -128,7 +128,7 @@ export const LEDGER_FAMILIES = {
     ...HOT_OR_WATCHED,
     unit: 'info',
     labels: [...RESOURCE, 'lock', 'key'],
-    help: 'The key of a lock that has been among the ten hottest for three minutes in a row. Only resources in --publish-hot-keys have it. Session ids are masked, and long keys are shortened.',
+    help: 'The key of a lock that has been among the ten hottest for three minutes in a row. Only resources in --publish-hot-keys have it. Session ids and tokens are masked, and long keys are shortened.',
   },
   hot_hold_seconds: {
     ...HOT_OR_WATCHED,

@@ -1,7 +1,7 @@
 import { matcherOf } from '../../libraries/patterns.js';
 import type { HotLock } from '../../model/figures.js';
+import { maskedKeyOf } from '../../model/masks.js';
 import { unwrapped } from '../../model/serialized.js';
-import { maskedKeyOf } from '../../model/session-ids.js';
 import { keyText, plainText } from '../../text/plain.js';
 
 /**
@@ -97,7 +97,7 @@ function standsOut({ attempts, holds, refusedAttempts, busyRatio }: HotLock): bo
 }
 
 /**
- * Turns a key into a label value. Session ids are masked before the key is shortened, because shortening could remove
+ * Turns a key into a label value. Secrets are masked before the key is shortened, because shortening could remove
  * the word by which a session key is recognised.
  */
 function labelOf(name: string | undefined): string | undefined {

@@ -45,14 +45,14 @@ export function createAnswers(
 ) {
   const { state } = of;
   const { ledger, findings, sampling, sinceAtMs } = state;
-  const { store, revealKeys, showsSessionIds, traceLink } = state.settings;
-  const masked = <T>(answer: T) => (showsSessionIds ? answer : withMasks(answer));
+  const { store, revealKeys, showsSecrets, traceLink } = state.settings;
+  const masked = <T>(answer: T) => (showsSecrets ? answer : withMasks(answer));
   const linked = <T extends ShownFinding>(finding: T): T => {
     const { traceId } = finding.holder;
     return traceLink && traceId ? { ...finding, traceUrl: traceUrl(traceLink, traceId) } : finding;
   };
   const reveal = <T extends object>(answer: T) => ({
-    ...asRevealed(answer, { revealKeys, showsSessionIds }),
+    ...asRevealed(answer, { revealKeys, showsSecrets }),
     keysRevealed: revealKeys,
   });
   const timeline = (lock: string, name = state.keyOf(lock)) => {
@@ -179,7 +179,7 @@ export function createAnswers(
         resource,
       });
       const verdict = sampled ? { ...judged, blindSpots: blindSpotsOf(judged, sampled, isTraced) } : judged;
-      return asRevealed(verdict, { revealKeys, showsSessionIds });
+      return asRevealed(verdict, { revealKeys, showsSecrets });
     },
     hot: (limit: number) => {
       const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();

@@ -1,8 +1,6 @@
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { Library } from '../../libraries/library.js';
-
-/** Matches the first word of a key with its separator, if more follows. */
-const FIRST_WORD = /^[^\p{L}]*\p{L}+[:/|#{}._-](?=.)/u;
+import { shortenWholeKey } from '../../libraries/whole-keys.js';
 
 /** The result of `--discover`, as shown to users. */
 export interface DiscoveryView {
@@ -49,12 +47,10 @@ interface FoundKeys {
 
 /** Shortens each shape that is a whole key to its first word, such as `user:…`, for an exporter that reveals no keys. */
 export function withoutWholeKeys(view: DiscoveryView): DiscoveryView {
-  const shorten = <Keys extends FoundKeys>(keys: Keys): Keys => {
-    const { shape } = keys.family;
-    return shape.includes('*')
-      ? keys
-      : { ...keys, family: { shape: `${FIRST_WORD.exec(shape)?.[0] ?? ''}…` } };
-  };
+  const shorten = <Keys extends FoundKeys>(keys: Keys): Keys => ({
+    ...keys,
+    family: { shape: shortenWholeKey(keys.family.shape) },
+  });
   const shortenAll = <One extends FoundResource>(one: One): One => ({
     ...one,
     locks: one.locks.map(shorten),

@@ -1,8 +1,8 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { Party } from '../../findings/finding.js';
+import { hasMaskOf, MASK, maskedKeyOf } from '../../model/masks.js';
 import { keepKey, revealedKey, type ShownKey } from '../../model/revealed.js';
 import { storedForms } from '../../model/serialized.js';
-import { hasMaskOf, MASK, maskedKeyOf } from '../../model/session-ids.js';
 import type { StoreState } from '../state.js';
 import type { LocksQuery } from './locks-answer.js';
 
@@ -49,7 +49,7 @@ function textsOf(party: Searched['holder']): (string | undefined)[] {
 }
 
 /**
- * Finds the real key for a text that a user copied from the exporter's output, where session ids are masked and
+ * Finds the real key for a text that a user copied from the exporter's output, where secrets are masked and
  * serializer bytes removed. Returns the text itself if no known key matches.
  */
 function keyShownAs(store: StoreState, text: string): string {
@@ -98,7 +98,7 @@ export function heldKeysMatching(
     const holder = { ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
     const workerName = sampling?.names.ofProcess(facts.owner);
     const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
-    const maskedKey = settings.showsSessionIds ? undefined : maskedKeyOf(name);
+    const maskedKey = settings.showsSecrets ? undefined : maskedKeyOf(name);
     const key = maskedKey ? { key: maskedKey } : keepKey(name);
     const revealed = settings.revealKeys && { ...key, holder: { ...holder, ownerInfo } };
     if (matches({ resource, holder, ...revealed }) && sampling?.view.holdStateOf(known) !== 'released')

@@ -122,10 +122,10 @@ describe('the exporter of the chart', () => {
     [{ revealKeys: 'masked' }, false, true, false],
   ])(
     'enables discovery and reveals lock keys only when configured to, with the Helm values %j',
-    async (values, discover, revealKeys, showsSessionIds) => {
+    async (values, discover, revealKeys, showsSecrets) => {
       const objects = await render(values);
       expect(readSettings(podOf(objects), objects)).toMatchObject({
-        config: { settings: { discover, watchConnections: discover, revealKeys, showsSessionIds } },
+        config: { settings: { discover, watchConnections: discover, revealKeys, showsSecrets } },
       });
     },
   );

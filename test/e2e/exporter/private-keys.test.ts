@@ -1,6 +1,6 @@
-// Takes and loses locks whose keys hold personal data and session ids, and searches everything that leaves an exporter.
+// Takes and loses locks whose keys hold personal data and secrets, and searches everything that leaves an exporter.
 //
-// - A session id appears nowhere.
+// - A session id or a token appears nowhere, whatever its key calls it.
 // - Personal data never appears in metrics or logs.
 // - The README's commands reveal other keys on loopback on purpose, so their API, pages and state folder may have
 //   personal data. Those of the deploy guide may not.
@@ -16,6 +16,7 @@ import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-proce
 import { seededHex, seededRandom, seededUuid } from '../../support/ids.js';
 import { spawnChild } from '../../support/processes.js';
 import { startRedis } from '../../support/redis-server.js';
+import { keyTexts } from '../../support/secret-keys.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { waitFor } from '../../support/wait-for.js';
 
@@ -37,6 +38,9 @@ const SESSION_FORMS = [
   '#:session:lock',
   'SESSION:#_LOCK',
 ];
+const { secrets } = keyTexts(seededRandom);
+const TOKENS = [secrets.hex, secrets.base64, secrets.base64url, secrets.JWT, secrets['Stripe key']];
+const INNOCENT_FORMS = ['lock:cart:#', 'lock:#:refresh', 'lock:{#}:cart', 'refresh-#.lock'];
 const PATHS = [
   ...['verdict', 'findings', 'resources', 'hot', 'locks', 'finds', 'unpublished', 'status'].map(
     (name) => `/api/v1/${name}`,
@@ -73,10 +77,10 @@ it.concurrent.for(
   ].map((one) => ({
     ...one,
     personal: keysOf(PERSONAL_FORMS, PERSONAL),
-    sessions: keysOf(SESSION_FORMS, SESSION_IDS),
+    sessions: [...keysOf(SESSION_FORMS, SESSION_IDS), ...keysOf(INNOCENT_FORMS, TOKENS)],
   })),
 )(
-  'the $title shows no session id, and personal data only where keys are revealed',
+  'the $title shows no session id or token, and personal data only where keys are revealed',
   async ({ isShortcut, flags, personal, sessions }, { onTestFinished }) => {
     const [server, dir] = [await startRedis(), makeTempDir('private-keys')];
     const address = [...(isShortcut ? [] : ['--redis-url']), server.url];

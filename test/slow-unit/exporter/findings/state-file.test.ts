@@ -184,7 +184,7 @@ describe('a problem with the state file is reported, and the exporter keeps work
       store: 'orders',
       maxAgeMs: HOUR_MS,
       revealKeys: true,
-      showsSessionIds: true,
+      showsSecrets: true,
       findings: store.state.findings,
       clock,
       log: createLog('warn', (line) => lines.push(line), clock),
@@ -376,7 +376,7 @@ it('the state file of a removed store is stripped of keys and old findings, and 
     const clock = new FakeClock(START_MS + laterMs);
     const strays = new StrayFiles({ clock, log: createLog('error', () => {}, clock) });
     strays.start(
-      { stateDir: dir, stateMaxAgeMs: 2 * HOUR_MS, revealKeys, showsSessionIds: false },
+      { stateDir: dir, stateMaxAgeMs: 2 * HOUR_MS, revealKeys, showsSecrets: false },
       new Set(stores),
     );
     await strays.stop();

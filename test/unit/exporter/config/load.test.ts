@@ -141,7 +141,7 @@ describe('loading settings from flags, environment and file', () => {
     expect(settings({ argv: ['--reveal-keys'] }).revealKeys).toBe(true);
     expect(settings({ argv: ['--reveal-keys=Masked'] })).toMatchObject({
       revealKeys: true,
-      showsSessionIds: false,
+      showsSecrets: false,
     });
     expect(settings({ argv: ['--reveal-keys=false'] }).revealKeys).toBe(false);
     expect(settings({ argv: ['--reveal-keys', 'true', '--store', 'x'] })).toMatchObject({

@@ -66,12 +66,49 @@ it.each([
   ['redis-user: u\nredis-password-file: top', 'redis-url: "redis://v:own@b"', 'v', 'own'],
   ['redis-user: u\nredis-password-file: top', 'redis-password-file: own', 'u', 'own-file'],
 ])(
-  'a store inherits the top-level Redis login unless it sets its own, or the login is in another server’s URL (top level: %j, store: %j)',
+  'a store inherits the top-level Redis login unless it sets its own, or the login is another server’s (top level: %j, store: %j)',
   (top, own, user, password) => {
     const logins = stores(`${top}\nstores:\n  - { store: a, ${own} }`).map((one) =>
       redisLogin(one, (path) => FILES[path] ?? ''),
     );
     expect(logins.map((one) => [one.user, one.readPassword()])).toEqual([[user, password]]);
+  },
+);
+
+const LOGIN = 'redis-user: u\nredis-password-file: top';
+
+it.each([
+  ['rediss://a', ['rediss://a/1', 'rediss://b', 'redis://a/2', 'unix:/a'], [true, false, false, false]],
+  ['redis://a', ['rediss://a/1', 'redis://a:6380'], [true, false]],
+  [undefined, ['redis://a', 'redis://b'], [true, true]],
+  [undefined, ['rediss://a', 'redis://b'], [true, false]],
+  [undefined, [undefined, 'redis://b'], [true, false]],
+])(
+  'with the top-level address %s, the stores %j get a login from a file or variable: %j',
+  (top, urls, gets) => {
+    const list = urls.map((url, at) => ({ store: `s${at}`, 'redis-url': url }));
+    const text = `stores: ${JSON.stringify(list)}`;
+    const env: Record<string, string> = top ? { REDIS_URL: top } : {};
+    const variables = { ...env, REDIS_LOCK_REDIS_USER: 'u', REDIS_LOCK_REDIS_PASSWORD: 'top-file' };
+    for (const all of [stores(`${LOGIN}\n${text}`, [], env), stores(text, [], variables)]) {
+      const logins = all.map((one) => redisLogin(one, (path) => FILES[path] ?? ''));
+      expect(logins.map((one) => [one.user, one.readPassword()])).toEqual(
+        gets.map((isGiven) => (isGiven ? ['u', 'top-file'] : [undefined, undefined])),
+      );
+    }
+  },
+);
+
+it.each([
+  ['rediss+sentinel://b,a/other', 'top'],
+  ['rediss+sentinel://c/m', undefined],
+  ['redis+sentinel://a,b/m/1', undefined],
+])(
+  'the Sentinels’ password goes only to the same Sentinels, and not from TLS to clear text (%s)',
+  (url, file) => {
+    const top = 'redis-url: rediss+sentinel://a,b/m\nredis-sentinel-password-file: top';
+    const [store] = stores(`${top}\nstores: [{ store: a, redis-url: "${url}" }]`);
+    expect(store?.redisSentinelPasswordFile).toBe(file);
   },
 );
 

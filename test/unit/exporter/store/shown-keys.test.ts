@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { isRandom } from '../../../../exporter/inference/trace/rules/tokens.js';
 import { holderOf } from '../../../../exporter/libraries/holders.js';
 import { shapeOf } from '../../../../exporter/libraries/key-shape.js';
+import { MASK, maskedKeyOf } from '../../../../exporter/model/masks.js';
 import { keepKey } from '../../../../exporter/model/revealed.js';
 import { asJavaString } from '../../../../exporter/model/serialized.js';
-import { MASK, maskedKeyOf } from '../../../../exporter/model/session-ids.js';
 import { revealedKeyText } from '../../../../exporter/text/names.js';
 import { findingPage, lockPage } from '../../../../exporter/web/lock-page.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
@@ -55,16 +55,16 @@ it.each([
 });
 
 it('shows session ids only when reveal-keys is set explicitly, not when keys are revealed by default', () => {
-  expect(settingsOf('', '--reveal-keys').showsSessionIds).toBe(true);
-  expect(settingsOf('', 'redis://redis')).toMatchObject({ revealKeys: true, showsSessionIds: false });
+  expect(settingsOf('', '--reveal-keys').showsSecrets).toBe(true);
+  expect(settingsOf('', 'redis://redis')).toMatchObject({ revealKeys: true, showsSecrets: false });
   const { stores } = settingsOf('stores: [{ store: a, reveal-keys: true }, { store: b, database: 1 }]');
-  expect(stores.map(({ showsSessionIds }) => showsSessionIds)).toEqual([true, false]);
+  expect(stores.map(({ showsSecrets }) => showsSecrets)).toEqual([true, false]);
 });
 
 it('the settings file that discover writes replaces session ids with a wildcard, and does not reveal them', () => {
   const story = new Story();
   story.use([`PHPREDIS_SESSION:${ID}_LOCK`]);
-  expect(story.file()).toMatchObject({ keyPatterns: ['PHPREDIS_SESSION:*_LOCK'], showsSessionIds: false });
+  expect(story.file()).toMatchObject({ keyPatterns: ['PHPREDIS_SESSION:*_LOCK'], showsSecrets: false });
 });
 
 it('the web UI never shows a session id, and a search for the masked key finds its lock', async () => {

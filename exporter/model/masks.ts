@@ -1,20 +1,24 @@
-import { replaceSessionIds } from '../../contract/key-ids.js';
+import { replaceSecrets } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
 import { unwrapped } from './serialized.js';
 
 const MASK_DIGITS = 12;
-/** Matches the placeholder that replaces a session id when a key is displayed. */
+/** Matches the placeholder that replaces a secret when a key is displayed. */
 export const MASK = new RegExp(`\\[masked-[0-9a-f]{${MASK_DIGITS}}\\]`);
 
+/** The placeholder for a key, or for a secret in it. It contains a hash of the key, so that commands can find the key. */
+export function maskOf(key: string | Buffer): string {
+  return `[masked-${lockId('', key).slice(0, MASK_DIGITS)}]`;
+}
+
 /**
- * Returns the key with its session id masked, because anyone who sees that id could take over the session. Undefined if
- * the key has no session id. The mask contains a hash of the key, so that CLI commands can still find the key.
+ * Returns the key with its session ids and long random texts masked, because anyone who sees them might log in with
+ * them. Undefined if the key has none.
  * @param name the key, one character for each byte
  */
 export function maskedKeyOf(name: string): string | undefined {
   const text = unwrapped(name);
-  const mask = () => `[masked-${lockId('', Buffer.from(name, 'latin1')).slice(0, MASK_DIGITS)}]`;
-  const masked = replaceSessionIds(text, mask);
+  const masked = replaceSecrets(text, () => maskOf(Buffer.from(name, 'latin1')));
   return masked === text ? undefined : Buffer.from(masked, 'latin1').toString();
 }
 
