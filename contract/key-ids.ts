@@ -331,6 +331,12 @@ const FIRST_SEPARATOR = new RegExp(`^(?:${ESCAPE.source}|[\\W_])`, 'i');
 const LAST_SEPARATOR = new RegExp(`(?:${ESCAPE.source}|[\\W_])$`, 'i');
 /** Matches the parts that hardly ever occur in base64: a number, a long word, and a UUID or other id in one case. */
 const NOT_BASE64 = /^(?:\d{4,}|[A-Z]?[a-z]{8,}|[a-z\d-]{16,}|[A-Z\d-]{16,})$/;
+/** Matches the words in small letters at both ends of a text, as in `kyc-run-<id>`. */
+const SMALL_WORDS_AROUND = /^(?:(?:[a-z]{2,8}|v\d)[_./-]){1,8}|(?:[_./-](?:[a-z]{2,8}|v\d)){1,8}$/g;
+/** A random text hardly ever has this many characters in such words, so they do not count as a part of it. */
+const MIN_WORDS_AROUND = 6;
+/** Length of the longest usual id in mixed case, which is Firebase's. */
+const MAX_ORDINARY_ID = 28;
 const LONG_ALPHANUMERIC = new RegExp(`[A-Za-z\\d]{${MIN_SECRET},}`, 'g');
 const LONG_HEX = new RegExp(`[\\da-f]{${MIN_SECRET},}`, 'gi');
 /** Matches the API tokens of Stripe, GitLab and Slack after their prefixes. Their random parts can be as short as ids. */
@@ -341,10 +347,13 @@ export function replaceSecrets(name: string, replacement: () => string): string 
   return replaceSessionIds(replaceLongRandomTexts(name, replacement), replacement);
 }
 
-/** The part of a name before its first long random text, without the separator: `job` for `job_<token>`. */
+/**
+ * The part of a name before its first long random text, without the separator: `job` for `job_<token>`.
+ * An earlier escape such as `%3A` ends it too, because it begins an encoded value.
+ */
 export function beforeLongRandomText(name: string): string {
   const replaced = replaceLongRandomTexts(name, () => '\0');
-  return replaced === name ? name : replaced.slice(0, replaced.indexOf('\0')).replace(LAST_SEPARATOR, '');
+  return replaced === name ? name : replaced.slice(0, replaced.search(/[%\0]/)).replace(LAST_SEPARATOR, '');
 }
 
 function replaceLongRandomTexts(name: string, replacement: () => string): string {
@@ -365,10 +374,13 @@ function replaceBase64(run: string, replacement: () => string): string {
   const replaceStretch = (from: number, to: number) => {
     const text = run.slice(from, to);
     const rest = from > 0 ? text.replace(FIRST_SEPARATOR, '') : text;
-    const stretch = to < run.length ? rest.replace(LAST_SEPARATOR, '') : rest;
-    const plain = stretch.replace(ESCAPE, '-');
+    const whole = to < run.length ? rest.replace(LAST_SEPARATOR, '') : rest;
+    const inner = whole.replace(SMALL_WORDS_AROUND, '');
+    const hasWords = whole.length - inner.length >= MIN_WORDS_AROUND;
+    if (hasWords && inner.length <= MAX_ORDINARY_ID) return text;
+    const plain = whole.replace(ESCAPE, '-');
     if (plain.length < MIN_SECRET || !MIXED_CASE.test(plain) || !scoresLikeSecret(plain)) return text;
-    return text.replace(withoutShortWords(stretch), replacement);
+    return text.replace(withoutShortWords(hasWords ? inner : whole), replacement);
   };
   let result = '';
   let from = 0;

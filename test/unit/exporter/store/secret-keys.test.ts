@@ -58,7 +58,14 @@ it.each([
 });
 
 it.each(Object.entries(ids))('does not mask a %s', (_, draw) => {
-  const forms = [...FORMS.slice(0, -1), 'invoice_export_#_2027-01-08', 'tenants/#/orders/#'];
+  const forms = [
+    ...FORMS.slice(0, -1),
+    'invoice_export_#_2027-01-08',
+    'tenants/#/orders/#',
+    'kyc-run-#',
+    'api/v1/#',
+    'job_#_run',
+  ];
   const keys = forms.flatMap((form) => draws(200, () => form.replaceAll('#', draw)));
   expect(keys.filter(maskedKeyOf)).toEqual([]);
 });

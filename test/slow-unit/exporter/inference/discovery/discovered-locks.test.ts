@@ -555,7 +555,9 @@ it('data keys that appear under a discovered pattern are ignored until they beha
 });
 
 it('discovery’s settings file has the user’s settings, the discovered locks with their names, and a store for another database', () => {
-  const { see, discovery, state } = start('key-pattern: ["mine:*"]\nresources: { mine: { kind: cron } }');
+  const { see, discovery, state } = start(
+    'key-pattern: ["mine:*"]\nresources: { mine: { kind: cron } }\nreveal-keys: masked',
+  );
   see((story) => story.use(['report:daily'], handWritten(story)));
   see(using('seat:1'), { db: 3 });
   const [home, other] = settingsOf(discovery.settingsText()).stores;
