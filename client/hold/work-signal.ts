@@ -30,13 +30,13 @@ export class WorkSignal {
   abort(reason: unknown): void {
     if (this.#isAborted) return;
     this.#isAborted = true;
-    if (reason instanceof LeaseLostError) this.#watchReaders();
+    if (reason instanceof LeaseLostError)
+      for (const signal of [this.signal, ...dependentsOf(this.signal)]) this.#watchReaders(signal);
     this.#controller.abort(reason);
   }
 
-  #watchReaders(): void {
-    const { signal } = this;
-    this.#hasShownLoss = getEventListeners(signal, 'abort').length > 0 || hasDependents(signal);
+  #watchReaders(signal: AbortSignal): void {
+    this.#hasShownLoss ||= getEventListeners(signal, 'abort').length > 0;
     for (const name of ['aborted', 'reason', 'throwIfAborted'] as const) {
       const get = (): unknown => {
         this.#hasShownLoss = true;
@@ -48,12 +48,13 @@ export class WorkSignal {
 }
 
 /**
- * Whether the signal was passed to `AbortSignal.any`, which adds no listener. Node.js has no public way to ask. If its
- * private field changes, the disposal throws once too often, so no loss is hidden.
+ * The signals that `AbortSignal.any` has made from this one, to which it adds no listener. Node.js has no public way to
+ * list them. Without its private field, the disposal throws once too often, so no loss is hidden.
  */
-function hasDependents(signal: AbortSignal): boolean {
+function dependentsOf(signal: AbortSignal): AbortSignal[] {
   const field = Object.getOwnPropertySymbols(signal).find(
     ({ description }) => description === 'kDependantSignals',
   );
-  return field !== undefined && Reflect.get(signal, field) !== undefined;
+  const references: Iterable<WeakRef<AbortSignal>> | undefined = field && Reflect.get(signal, field);
+  return [...(references ?? [])].flatMap((reference) => reference.deref() ?? []);
 }

@@ -160,6 +160,9 @@ export class Command<Reply> implements DeadlineItem, GateWaiter, Caller<Reply> {
     // Poll the connection's state, because ioredis emits `ready` in the next tick, which a test's fake timers may have
     // dropped.
     if (this.#state === 'waiting') this.#context.gate.recheck();
+    // A renewal waits until its lease ends, which would be too late to leave a dead socket.
+    else if (nowMs - this.#sentMs >= this.#context.commandTimeoutMs)
+      ConnectionRecovery.of(this.#context.redis)?.onFailure('command_timeout');
     this.#stepsLeft -= 1;
     this.#handler.onWaiting?.(nowMs);
     if (this.#stepsLeft > 0) this.#context.deadlines.set(this, nowMs + this.#limitMs / LIMIT_STEPS);

@@ -18,9 +18,8 @@ const SILENT_TIMEOUTS = 3;
 const SHORTEST_TIMEOUT_MS = 500;
 /** The slowest upload that is waited for. Redis sends nothing until it has read a whole command. */
 const UPLOAD_BYTES_PER_MS = 100;
-
-/** Commands that can keep their own connection waiting while Redis serves others. A name with a dot is a module's. */
-const MAY_BLOCK = /^(b[lrz]|xread|wait|flush|shutdown)|\./i;
+/** A command that may block for longer is treated as one without a limit. */
+const MAX_BLOCK_MS = 3_600_000;
 
 const RECOVERIES = new WeakMap<object, ConnectionRecovery>();
 
@@ -30,8 +29,8 @@ const RECOVERIES = new WeakMap<object, ConnectionRecovery>();
  * connection to the same address, the probe, does better:
  *
  * - After READONLY, the probe must reach a master, while the old socket still leads to a replica.
- * - After a timeout, the probe must run two scripts, one command timeout apart, while the old socket receives no byte and
- *   waits for no blocking command. A stalled server delays both connections alike.
+ * - After a timeout, the probe must run two scripts, one command timeout apart, while the old socket receives no byte,
+ *   also after the time limit of a blocking command. A stalled server delays both connections alike.
  *
  * Nothing is sent while commands succeed.
  */
@@ -130,13 +129,14 @@ export class ConnectionRecovery {
 
   async #leaveDeadSocket(server: Redis, signal: AbortSignal): Promise<void> {
     const oldest = oldestCommandOf(server);
-    if (oldest === undefined || MAY_BLOCK.test(oldest.name)) return;
+    const blockMs = oldest ? longestBlockMs(oldest) : Infinity;
+    if (oldest === undefined || blockMs > MAX_BLOCK_MS) return;
     const { stream } = server;
     const { bytesRead } = stream;
     const isSilent = (): boolean => !signal.aborted && isInUse(server) && stream.bytesRead === bytesRead;
     const timeoutMs = this.#timeoutMs;
     const keys = oldest.getKeys().slice(0, 1);
-    await pause(SILENT_TIMEOUTS * timeoutMs + sizeOf(oldest) / UPLOAD_BYTES_PER_MS, signal);
+    await pause(blockMs + SILENT_TIMEOUTS * timeoutMs + sizeOf(oldest) / UPLOAD_BYTES_PER_MS, signal);
     while (isSilent()) {
       const works = await withProbe(
         server,
@@ -186,6 +186,19 @@ function isInUse(redis: Redis): boolean {
 /** Whether ioredis opens a new socket after this one. Otherwise, closing it would end the application's connection. */
 function willReconnect({ options }: Redis): boolean {
   return typeof options.retryStrategy?.(1) === 'number';
+}
+
+/** How long a command can keep its own connection waiting while Redis serves others; `Infinity` without a known limit. */
+function longestBlockMs({ name, args }: Command): number {
+  const limitMs = (given: unknown, unitMs: number): number => Number(given) * unitMs || Infinity;
+  if (/^xread/i.test(name)) {
+    const at = args.findIndex((arg) => /^block$/i.test(String(arg)));
+    return at < 0 ? 0 : limitMs(args[at + 1], 1);
+  }
+  if (/^b[lz]mpop$/i.test(name)) return limitMs(args[0], 1000);
+  if (/^b[lrz]/i.test(name)) return limitMs(args.at(-1), 1000);
+  // A name with a dot is a module's, which may work in another thread.
+  return /^(wait|flush|shutdown|(?!json\.).*\.)/i.test(name) ? Infinity : 0;
 }
 
 /** The command whose reply must come next. */

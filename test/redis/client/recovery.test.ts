@@ -174,6 +174,31 @@ describe.concurrent('on the application’s own connection with the defaults of 
     },
   );
 
+  test('the watchdog alone leaves a dead socket before its lease ends', async (context) => {
+    const { server, addressOf, opened, locksOn } = partsOf(context);
+    const address = await addressOf(await server());
+    const redis = await opened(new Redis(address.port, host));
+    const lease = await locksOn(redis).acquire('lock:a', { leaseMs: 15_000, watchdog: true });
+    address.die();
+    await waitFor(() => lease.loss ?? (redis.closes > 0 && redis.status === 'ready'), {
+      what: 'a new socket',
+    });
+    context.expect(await lease.release()).toEqual({ outcome: 'released' });
+  });
+
+  test.for<[string, (redis: Redis) => Promise<unknown>]>([
+    ['BLPOP with a time limit', (redis) => redis.blpop('list', 1)],
+    ['XREAD without BLOCK', (redis) => redis.xread('STREAMS', 'stream', '0')],
+  ])('locks leave a socket that died during %s', async ([, send], context) => {
+    const { server, addressOf, opened, locksOn } = partsOf(context);
+    const address = await addressOf(await server());
+    const redis = await opened(new Redis(address.port, host));
+    address.die();
+    const reply = send(redis);
+    await keepLocking(locksOn(redis));
+    context.expect([redis.closes, await reply]).toEqual([1, null]);
+  });
+
   test('locks leave a socket that died during its handshake', async (context) => {
     const { server, addressOf, opened, locksOn } = partsOf(context);
     const address = await addressOf(await server());

@@ -21,6 +21,11 @@ const UNAWARE: Record<string, Block> = {
     await Promise.all([once(target, 'end', { signal }), target.dispatchEvent(new Event('end'))]);
     await expire();
   },
+  'passes it through AbortSignal.any to a step that ends before the loss': async (lease, expire) => {
+    const [target, signal] = [new EventTarget(), AbortSignal.any([lease.signal])];
+    await Promise.all([once(target, 'end', { signal }), target.dispatchEvent(new Event('end'))]);
+    await expire();
+  },
   'checks the signal only before the loss': async ({ signal }, expire) => {
     signal.throwIfAborted();
     await expire();
@@ -32,6 +37,11 @@ const AWARE: Record<string, Block> = {
   'has a step that the signal aborts': ({ signal }, expire) => Promise.all([never(signal), expire()]),
   'has a step that AbortSignal.any aborts': ({ signal }, expire) =>
     Promise.all([never(AbortSignal.any([signal])), expire()]),
+  'checks the result of AbortSignal.any after the loss': async (lease, expire) => {
+    const signal = AbortSignal.any([lease.signal]);
+    await expire();
+    signal.throwIfAborted();
+  },
   'first takes the signal after the loss': (lease, expire) =>
     expire().then(() => lease.signal.throwIfAborted()),
   'calls throwIfAborted() after the loss': ({ signal }, expire) =>
