@@ -182,7 +182,7 @@ function replaceRandomIds(text: string): string {
 }
 
 export function includesRandomId(text: string): boolean {
-  if (!MAY_HAVE_ID.test(text)) return false;
+  if (text.length < MIN_LENGTH || !MAY_HAVE_ID.test(text)) return false;
   return replaceAfterPrefixes(replaceRandomIds(replaceLongRandomTexts(text, () => '*'))) !== text;
 }
 
@@ -342,6 +342,26 @@ const LONG_HEX = new RegExp(`[\\da-f]{${MIN_SECRET},}`, 'gi');
 /** Matches the API tokens of Stripe, GitLab and Slack after their prefixes. Their random parts can be as short as ids. */
 const SHORT_TOKEN = /(?<=(?<![a-z\d])(?:[rs]k_(?:live|test)_|glpat-|xox[a-z]-))[\w-]{20,}/g;
 
+/** Matches a run of the characters of generated passwords and licence keys. It ends at a `/`, so that paths stay readable. */
+const PASSWORD_RUN = new RegExp(`[\\w+=.%~,!@#$^&*()-]{${MIN_SECRET},}`, 'g');
+const PASSWORD_PUNCTUATION = /[~,!@#$^&*()]/;
+/** Names with abbreviations and numbers score above 0, so a text with separators needs more points than base64. */
+const PASSWORD_POINTS_PER_CHARACTER = 0.3;
+/** A text with shorter parts on average, separator included, is a list of codes such as `EU-B2B-Q4`. */
+const MIN_GROUP_LENGTH = 4.5;
+const ULID = '[0-7][\\dA-HJKMNP-TV-Z]{25}';
+const CUID = 'c[a-z\\d]{24}';
+const POD_SUFFIX = '[\\da-hj-np-tv-z]{8,10}-[\\da-z]{5}';
+/** Matches one part of a password's run. The first group has an ordinary id or a number, and the second any other part. */
+const ID_OR_PART = new RegExp(
+  `${ESCAPE.source}|(${UUID}|${ULID}|${CUID}|(?<=-)${POD_SUFFIX}|[\\da-f]{8,}|\\d{4,})(?![a-z\\d])|([a-z\\d]+)`,
+  'gi',
+);
+/** Matches the groups of a licence key. They are judged together, because one group often looks like a word by chance. */
+const LICENCE_KEY = /(?<![A-Za-z\d])[A-Z\d]{4,6}(?:-[A-Z\d]{4,6}){4,}(?![A-Za-z\d])/g;
+/** Random letters can score as low as this. Unlike words with such a score, they have few vowels. */
+const LETTERS_POINTS_PER_CHARACTER = -0.3;
+
 /** Replaces each text in a key that may be a secret: a long random text, or the id of a session. */
 export function replaceSecrets(name: string, replacement: () => string): string {
   return replaceSessionIds(replaceLongRandomTexts(name, replacement), replacement);
@@ -359,10 +379,14 @@ export function beforeLongRandomText(name: string): string {
 function replaceLongRandomTexts(name: string, replacement: () => string): string {
   return name
     .replace(SHORT_TOKEN, (token) => (/[A-Z\d]/.test(token) ? replacement() : token))
+    .replace(LICENCE_KEY, (key) =>
+      key.length >= MIN_SECRET && scoresLikeSecret(key.toLowerCase()) ? replacement() : key,
+    )
+    .replace(PASSWORD_RUN, (run) => replacePasswords(run, replacement))
     .replace(SECRET_RUN, (run) => replaceBase64(run, replacement))
     .replace(LONG_HEX, (hex) => (/\D/.test(hex) && /\d/.test(hex) ? replacement() : hex))
     .replace(LONG_ALPHANUMERIC, (text) =>
-      !MIXED_CASE.test(text) && scoresLikeSecret(text.toLowerCase()) ? replacement() : text,
+      !MIXED_CASE.test(text) && isOneCaseSecret(text.toLowerCase()) ? replacement() : text,
     );
 }
 
@@ -371,6 +395,35 @@ function replaceLongRandomTexts(name: string, replacement: () => string): string
  * clearly no piece of them, and each stretch between two such parts is judged as a whole.
  */
 function replaceBase64(run: string, replacement: () => string): string {
+  const ends = run
+    .matchAll(PART)
+    .filter(({ 1: part = '' }) => NOT_BASE64.test(part) || (part.length > 3 && isWord(part)));
+  return replaceStretches(run, ends, (text) => MIXED_CASE.test(text) && scoresLikeSecret(text), replacement);
+}
+
+/** Replaces the long random texts that have punctuation, or that are in one case and have separators. */
+function replacePasswords(run: string, replacement: () => string): string {
+  const ends = run
+    .matchAll(ID_OR_PART)
+    .filter(({ 1: id, 2: part = '' }) => id !== undefined || (part.length > 4 && isWord(part)));
+  return replaceStretches(run, ends, isLikePassword, replacement);
+}
+
+function isLikePassword(text: string): boolean {
+  if (pointsOf(text.toLowerCase()) < text.length * PASSWORD_POINTS_PER_CHARACTER) return false;
+  if (PASSWORD_PUNCTUATION.test(text)) return true;
+  // Base64 and secrets without separators have their own rules, which keep more of the words around them.
+  if ((/[a-z]/.test(text) && /[A-Z]/.test(text)) || text.search(LONG_ALPHANUMERIC) >= 0) return false;
+  return text.length / text.split(/[\W_]+/).length >= MIN_GROUP_LENGTH;
+}
+
+/** Splits a run at `ends`, and replaces each stretch between them that is long enough and passes `isSecret`. */
+function replaceStretches(
+  run: string,
+  ends: Iterable<RegExpExecArray>,
+  isSecret: (text: string) => boolean,
+  replacement: () => string,
+): string {
   const replaceStretch = (from: number, to: number) => {
     const text = run.slice(from, to);
     const rest = from > 0 ? text.replace(FIRST_SEPARATOR, '') : text;
@@ -379,13 +432,12 @@ function replaceBase64(run: string, replacement: () => string): string {
     const hasWords = whole.length - inner.length >= MIN_WORDS_AROUND;
     if (hasWords && inner.length <= MAX_ORDINARY_ID) return text;
     const plain = whole.replace(ESCAPE, '-');
-    if (plain.length < MIN_SECRET || !MIXED_CASE.test(plain) || !scoresLikeSecret(plain)) return text;
+    if (plain.length < MIN_SECRET || !isSecret(plain)) return text;
     return text.replace(withoutShortWords(hasWords ? inner : whole), replacement);
   };
   let result = '';
   let from = 0;
-  for (const { 1: part = '', index } of run.matchAll(PART)) {
-    if (!NOT_BASE64.test(part) && !(part.length > 3 && isWord(part))) continue;
+  for (const { 0: part, index } of ends) {
     result += replaceStretch(from, index) + part;
     from = index + part.length;
   }
@@ -402,6 +454,13 @@ function withoutShortWords(stretch: string): string {
     .replace(/^(?:[A-Za-z][a-z]+\d*[./]|[a-z]\d[./])+/, '')
     .replace(/^([a-z\d]+)[_=-]/, keepUnlessWord)
     .replace(/[._/-]([a-z\d]+)$/, keepUnlessWord);
+}
+
+function isOneCaseSecret(text: string): boolean {
+  if (scoresLikeSecret(text)) return true;
+  const hasFewVowels = text.replace(/[^aeiou]/g, '').length < text.length / 3;
+  const isVaried = /^[a-z]+$/.test(text) && new Set(text).size > 12;
+  return isVaried && hasFewVowels && pointsOf(text) >= text.length * LETTERS_POINTS_PER_CHARACTER;
 }
 
 function scoresLikeSecret(text: string): boolean {

@@ -2,7 +2,7 @@
 // the resource (the label that groups locks in metrics). A resource or store that the user did not choose is only a
 // guess. The client then sends the key with its events, so that the exporter can replace the guess.
 
-import { includesRandomId, isPersonal, replacePossibleIds } from '../../contract/key-ids.js';
+import { includesRandomId, isPersonal, replaceIds, replacePossibleIds } from '../../contract/key-ids.js';
 import { lockId } from '../../contract/lock-id.js';
 import {
   cleanResourceName,
@@ -20,8 +20,26 @@ import { ExampleKeys } from './example-keys.js';
 /** Name of a lock as the application knows it: without ioredis's `keyPrefix`. */
 export type LockKey = string | Buffer;
 
-/** Size of the cache in {@link LockNames}. A full cache is cleared and refills on demand. */
+/** Size of each cache of names. A full cache is cleared and refills on demand. */
 const MAX_CACHED_NAMES = 2048;
+
+const namesWithoutId = new Map<string, string>();
+
+/**
+ * Cuts a name before its random id: `cus` for `cus_NffrFeUfNV2Hib`. A name without one stays whole. The result is
+ * cached, because many keys share one name.
+ */
+function withoutRandomId(name: string): string {
+  let result = namesWithoutId.get(name);
+  if (result === undefined) {
+    result = includesRandomId(name)
+      ? replaceIds(name).replace(/^\{|[_./-]*\*.*/gs, '') || DEFAULT_RESOURCE
+      : name;
+    if (namesWithoutId.size >= MAX_CACHED_NAMES) namesWithoutId.clear();
+    namesWithoutId.set(name, result);
+  }
+  return result;
+}
 
 /** The names that the exporter may replace with its own. */
 interface Guesses {
@@ -53,6 +71,8 @@ export class LockName implements LockLabel {
   #fenceKey: LockKey | undefined;
   #lock: string | undefined;
   #resource: string | undefined;
+  /** Whether the classifier's name has a random id. Set together with `#resource`. */
+  #hasRandomId = false;
   #keyBase64: string | null | undefined;
 
   constructor(
@@ -83,8 +103,21 @@ export class LockName implements LockLabel {
   }
 
   get resource(): string {
-    this.#resource ??= this.#findResource(this.#classify);
+    this.#resource ??= this.#nameResource();
     return this.#resource;
+  }
+
+  /** A random id, such as a customer's, names a resource only if the user chose that name. */
+  #nameResource(): string {
+    const found = this.#findResource(this.#classify);
+    const cut = withoutRandomId(found);
+    this.#hasRandomId = cut !== found;
+    return this.#hasRandomId && this.#isGuessed() ? cut : found;
+  }
+
+  #isGuessed(): boolean {
+    const { classifyChosen } = this.#guesses;
+    return classifyChosen !== undefined && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
   }
 
   /** Classifies the key with the `keyPrefix`, and then without it, because users may write their rules for either. */
@@ -118,9 +151,9 @@ export class LockName implements LockLabel {
     const isWord = resource !== DEFAULT_RESOURCE && !/\d/.test(resource);
     // If the word looks like a random id, always send the key. `guessedResource` then shows whether the user chose the
     // word.
-    const isLikeId = isWord && includesRandomId(resource);
+    const isLikeId = isWord && this.#hasRandomId;
     const isPlain = this.#keyPrefix === '' && isWord && !isLikeId;
-    const isGuessed = !isPlain && classifyChosen && this.#findResource(classifyChosen) === DEFAULT_RESOURCE;
+    const isGuessed = !isPlain && this.#isGuessed();
     const isExample = isPlain && classifyChosen && examples?.choose(String(this.key), resource);
     const keyBase64 = isGuessed || isLikeId || isExample || mayChangeStore ? this.keyBase64 : undefined;
     if (keyBase64 === undefined) return null;
@@ -188,7 +221,7 @@ export function createChosenClassifier(
   const byRuleOrPrefix = createResourceClassifier(rules, keyPrefixes);
   return (key) => {
     const resource = byRuleOrPrefix(key);
-    return includesRandomId(resource) ? byRule(key) : resource;
+    return withoutRandomId(resource) === resource ? resource : byRule(key);
   };
 }
 

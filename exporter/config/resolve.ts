@@ -144,6 +144,7 @@ export function resolveConfig(
       teams,
       isTraceBudgetSet,
       isTraceShareSet,
+      isStoreEntry: true as const,
     };
     return {
       entry,

@@ -21,6 +21,8 @@ export type Settings = { readonly [N in OptionName]: FlagValue<(typeof OPTIONS)[
   readonly isDatabaseNamed: boolean;
   /** Set, with the sample mode `off`, for a database of which only the loss notes are read. */
   readonly isNotesOnly?: true;
+  /** Set for an entry of `stores:`. */
+  readonly isStoreEntry?: true;
   readonly policies: ReadonlyMap<string, ResourcePolicy>;
   /** Applies to every resource without a policy of its own. */
   readonly commonPolicy: ResourcePolicy;

@@ -19,7 +19,7 @@ const SENTINEL_HINT =
 const MAX_PATTERNS = 16;
 
 type HintSettings = Pick<Settings, 'keyPrefixes' | 'keyPatterns' | 'locksOf' | 'redisUrl'> &
-  Partial<Pick<Settings, 'redisCa' | 'redisUser'>>;
+  Partial<Pick<Settings, 'redisCa' | 'redisUser' | 'isStoreEntry'>>;
 
 interface ConnectionHistory {
   /** Text of the server's refusal, or of the connection's last error. */
@@ -34,6 +34,8 @@ export function failureHint(
   settings: HintSettings,
   history: ConnectionHistory = {},
 ): string | undefined {
+  if (reason === 'no_auth' && settings.isStoreEntry)
+    return 'give this entry of stores its own login: redis-password-file, redis-user, and redis-sentinel-password-file for Sentinels. A top-level login goes only to its own server';
   if (reason === 'no_auth')
     return 'give the right password with --redis-password-file, its user with --redis-user, and the password of the Sentinels with --redis-sentinel-password-file';
   if (reason === 'cluster_down')
@@ -51,9 +53,10 @@ export function failureHint(
   const more = patterns.length > MAX_PATTERNS ? ' …' : '';
   const keys = patterns.slice(0, MAX_PATTERNS).join(' ');
   const hasUser = (settings.redisUser ?? settings.redisUrl.user) !== undefined;
-  const give = hasUser
-    ? 'give the user'
-    : 'log in with --redis-user and --redis-password-file, or give the default user';
+  const logIn = settings.isStoreEntry
+    ? 'give this entry of stores its own redis-user and redis-password-file'
+    : 'log in with --redis-user and --redis-password-file';
+  const give = hasUser ? 'give the user' : `${logIn}, or give the default user`;
   return `${give} the commands of docs/reference/redis-rights.md, and the keys that are locks: ${keys}${more}`;
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { loadConfig } from '../../../../exporter/config/load.js';
 import { readRedisUrl } from '../../../../exporter/config/redis-url.js';
 import { failureHint } from '../../../../exporter/redis/failure-hint.js';
 
@@ -21,6 +22,18 @@ it('the hint for no_auth names --redis-password-file, and a plain connection fai
   expect(failureHint('connection', { ...settings, keyPrefixes: ['lock:'] })).toBeUndefined();
   expect(failureHint(undefined, { ...settings, keyPrefixes: ['lock:'] })).toBeUndefined();
 });
+
+it.each(['no_auth', 'no_permission'] as const)(
+  'the hint for %s tells an entry of stores to get its own login',
+  (reason) => {
+    const readFile = () => 'stores: [{ store: b, redis-url: "redis://b" }]';
+    const reading = loadConfig({ argv: ['--config=c.yml'], env: {}, readFile });
+    if (!reading.ok) expect.fail(reading.problems.join());
+    const [hint] = reading.config.settings.stores.map((store) => failureHint(reason, store));
+    expect(hint).toContain('give this entry of stores its own');
+    expect(hint).not.toContain('--redis-password-file');
+  },
+);
 
 it.each([
   ['self-signed certificate in certificate chain', undefined, 'with --redis-ca'],

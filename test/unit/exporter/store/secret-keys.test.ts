@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { createChosenClassifier, LockNames } from '../../../../client/events/lock-name.js';
+import { createResourceClassifier } from '../../../../contract/resource.js';
 import { selectionOf } from '../../../../exporter/config/settings.js';
 import { DiscoveredLocks } from '../../../../exporter/inference/discovery/discovered-locks.js';
 import { settingsText } from '../../../../exporter/inference/discovery/settings-text.js';
@@ -49,6 +51,13 @@ it.each([
   ['job_#.lock', 'Zq8Lr2VxT0aYb7NcK4mWd9HsE1uPf6Gj'],
   ['s3/#/upload', 'Zq8Lr2VxT0aYb7NcK4mWd9HsE1uPf6Gj'],
   ['lock:api:sk_live_#', 'Zq8Lr2VxT0aYb7NcK4mWd9Hs'],
+  ['lock:cart:#', 'k3x9_q7zt2mw8vb4n-c6hj1yd5rf0gp_s8lu2ex7'],
+  ['lock:licence:#', 'K3X9Q-7ZT2M-W8VB4-NC6HJ-1YD5R-F0GPS-8LU2E-X7QA9'],
+  ['lock:cart:#', 'k3x!9q7(zt2m@w8v^b4n-c6h$j1y=d5r&f0g#ps8)lu2+ex7q_'],
+  ['lock:cart:#', 'Zq8Lr~2xT0aYb7N.cK4m_d9Hs~E1uPf6GjR3oXi5'],
+  ['lock:cart:#', 'Zq8Lr2xT0aYb7N,cK4md9HsE1uPf-6GjR3oXi5,Bt0wQz7Vn'],
+  ['lock:cart:#', 'fulrcouavawhytomufkhlsisjgffmblw'],
+  ['lock:cart:#', '285475da91524c83822a67ee2f116a79'],
   ['285475da-9152-4c83-822a-67ee2f116a79-#', '9e107d9d372bb6826bd81d3542a419d6'],
 ])('keeps the words around the secret in %s, and finds the key by its mask', (form, secret) => {
   const key = form.replace('#', secret);
@@ -84,6 +93,13 @@ it.each([
   'https%3A%2F%2Fexample.com%2Fapi%2Fv2%2FgetUserById%3Fid%3D17',
   'report_2027-01-08T13.16.49.000Z_2027-01-09T13.16.49.000Z',
   '01J9ZK3V7Q8XW2M4N6P0R5T1YB_01J9ZK3V7Q8XW2M4N6P0R5T1YC',
+  '507f1f77bcf86cd799439011_507f191e810c19729de860ea',
+  'k8s-eu1-api-gw-v2-7d9f8b6c5d-x2k4p',
+  'SKU-AB12-XL-RED-EU42-FW26-DE-B2B-X1',
+  's3/acme-prod/dt=2027-01-08/hr=13/part-00000-c000.snappy.parquet',
+  'T024BE7LD-C024BE91L-1704721500.123456',
+  'monthlyReport(tenant=acme,region=eu-west-1,format=pdf)',
+  'nightlycustomerinvoicereconciliationjob',
   'x'.repeat(200),
 ])('does not mask the long name %s', (name) => {
   expect(maskedKeyOf(`lock:${name}`)).toBeUndefined();
@@ -107,6 +123,19 @@ it.each(Object.entries(secrets))('a secret in %s names no resource', (_, draw) =
 it('a customer’s id is counted under its prefix, by a sidecar and by a central exporter', () => {
   expect(namer()('lock:cus_NffrFeUfNV2Hib:invoice')).toEqual(['cus', 'cus']);
   expect(namer()('lock:cus_NffrFeUfNVxHib:invoice')).toEqual(['cus', 'cus']);
+});
+
+it('a customer’s id names a resource in the client only by a rule or the option resource', () => {
+  const id = 'cus_NffrFeUfNV2Hib';
+  const rules = [{ pattern: 'ruled:<customer>:*', name: '$customer' }];
+  const names = new LockNames('orders', '', createResourceClassifier(rules, ['lock:', 'own:']), {
+    classifyChosen: createChosenClassifier(rules, ['own:']),
+  });
+  for (const key of [`lock:${id}:invoice`, `lock:{${id}}:invoice`, `own:${id}:invoice`])
+    expect(names.of(key)).toMatchObject({ resource: 'cus', batchKey: { guessedResource: 'cus' } });
+  expect(names.of(`ruled:${id}:invoice`).resource).toBe(id);
+  expect(names.of('lock:invoice:1', id).resource).toBe(id);
+  expect(names.of('lock:oauth2-refresh:1').resource).toBe('oauth2-refresh');
 });
 
 it.each([
