@@ -51,10 +51,12 @@ it('the locks command lists a library’s helper key without expiry as a leftove
   await redis.hset(`${DIGEST}:GRABBED`, JOB, 1);
   await redis.set(`${DIGEST}:VERSION`, 1, 'EX', 600);
   await redis.zadd('uniquejobs:digests', 1, DIGEST);
-  expect(await listed()).toEqual([{ key: `${DIGEST}:EXISTS`, waiters: null, trouble: [] }]);
+  expect(await listed('--reveal-keys')).toEqual([{ key: `${DIGEST}:EXISTS`, waiters: null, trouble: [] }]);
   expect((await runCommand(server.url, ['who', `${DIGEST}:GRABBED`])).out).toContain('a helper key');
   await redis.del(`${DIGEST}:EXISTS`);
-  expect(await listed()).toEqual([{ key: `${DIGEST}:GRABBED`, waiters: null, trouble: ['leftover'] }]);
+  expect(await listed('--reveal-keys')).toEqual([
+    { key: `${DIGEST}:GRABBED`, waiters: null, trouble: ['leftover'] },
+  ]);
 });
 
 it('the release command refuses to delete a library’s helper key', async () => {
