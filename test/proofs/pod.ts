@@ -19,6 +19,8 @@ export type Outcome = 'done' | 'lost' | AcquireError['outcome'];
 
 interface PodOptions {
   readonly name: string;
+  /** The `app` of its events. Default: `shop`. */
+  readonly service?: string;
   readonly server: ModelRedis;
   readonly chance: Chance;
   readonly db?: number;
@@ -39,7 +41,7 @@ export class Pod {
   readonly #running = new Set<Promise<unknown>>();
 
   constructor(options: PodOptions) {
-    const { name, server, db = 0, chance, connect, emitter, report = () => undefined } = options;
+    const { name, service, server, db = 0, chance, connect, emitter, report = () => undefined } = options;
     const process = new AppProcess(server, name, chance.uuid());
     this.process = process;
     this.#options = options;
@@ -47,7 +49,7 @@ export class Pod {
       { process, chance: chance.of('tokens') },
       {
         redis: connect?.(process) ?? steadyConnection(process, server, db),
-        emitter: emitter?.(process) ?? emitterOf({ process, chance, report }, 'heard'),
+        emitter: emitter?.(process) ?? emitterOf({ process, chance, report, service }, 'heard'),
         random: chance.of('client').random,
       },
     );

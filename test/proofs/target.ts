@@ -31,11 +31,11 @@ interface TargetOptions {
 
 /** An exporter as Prometheus sees it: discovered after a few seconds, and scraped at a phase of its own. */
 export class Target {
-  readonly exporter: SimulatedExporter;
+  exporter: SimulatedExporter;
   readonly #name: string;
   readonly #config: ScrapeConfig;
   readonly #isReachable: () => boolean;
-  readonly #startS: number;
+  #startS: number;
   readonly #firstScrapeMs: number;
   readonly #scrapes: Scrapes;
   /** After the exporter has ended, one scrape fails before the target is removed. */
@@ -58,6 +58,12 @@ export class Target {
   async terminate(): Promise<void> {
     await this.exporter.terminate();
     this.end();
+  }
+
+  /** Another run of the exporter takes over this address. */
+  replace(exporter: SimulatedExporter, startMs: number): void {
+    this.exporter = exporter;
+    this.#startS = startMs / SECOND;
   }
 
   end(): void {

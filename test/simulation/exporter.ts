@@ -99,6 +99,12 @@ export class SimulatedExporter {
     return { status: result.status, body: result.status === 200 ? result.answer : result.refusal };
   };
 
+  /** Answers a batch without a valid token, as the local listener does. */
+  readonly refuse: Caller['report'] = () => {
+    this.#parts.metrics.count('exporter_batches_total', 1, 'unauthorized');
+    return { status: 401, body: { error: { id: 'unauthorized', message: 'A token is needed' } } };
+  };
+
   /** Puts the verdict into the next scrape. No alert reads it, so worlds save the time. */
   publishVerdict(): void {
     const { stores, ingest } = this.#parts;

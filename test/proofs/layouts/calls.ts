@@ -1,31 +1,13 @@
 // The ways in which a pod takes a lock.
 import type { Lease, LockClient } from '../../../client/index.js';
-import { TEXTS } from '../../../lua/texts.js';
+import { FORMS } from '../../simulation/apps/lock-types.js';
 import type { AppProcess } from '../../simulation/apps/process.js';
 import { evalScript, type Send } from '../../simulation/apps/recipe.js';
 import { RELEASE, RENEW } from '../../simulation/apps/string-recipes.js';
-import { callTime, modelScript } from '../../simulation/redis/script.js';
 import type { ModelRedis } from '../../simulation/redis/server.js';
 import type { Job } from './workload.js';
 
-/** Covers only readers without a fencing token, who meet no writer and release in time. */
-const READERS = modelScript(
-  TEXTS['forms/holders'] +
-    TEXTS['fence-life'] +
-    TEXTS['forms/fence-life'] +
-    TEXTS['forms/queue'] +
-    TEXTS['forms/operations'],
-  (call, [key = ''], [operation, token = '', leaseMs = '']) => {
-    const nowUs = callTime(call);
-    if (operation === 'release')
-      return call('ZREM', key, token) ? `released ${nowUs}` : `expired ${nowUs} - -`;
-    call('ZADD', key, String(Math.floor(nowUs / 1000) + Number(leaseMs)), token);
-    call('PEXPIRE', key, leaseMs);
-    return `granted ${nowUs} - ${(call('ZRANGE', key) as string[]).length / 2}`;
-  },
-);
-
-export const SCRIPTS = [READERS, RELEASE, RENEW];
+export const SCRIPTS = [FORMS, RELEASE, RENEW];
 
 /** Runs the work under a lock of our client. */
 export async function runLocked(

@@ -9,7 +9,7 @@ import type { Truth } from './traffic.js';
 import { TREES, type Tree } from './trees.js';
 
 /** Seconds between two evaluations: of the fastest group, and of a group that does not set its own. */
-const INTERVAL_S = { shortest: 5, default: 30 };
+export const INTERVAL_S = { shortest: 5, default: 30 };
 
 export interface PlayedNight {
   readonly truth: Truth;
@@ -50,6 +50,6 @@ export async function playNights(plans: readonly Plan[]): Promise<Map<Plan, Play
   }
 }
 
-function stepsUntil(endMs: number, step: number): Steps {
+export function stepsUntil(endMs: number, step: number): Steps {
   return { start: START_MS / SECOND, end: Math.floor((START_MS + endMs) / SECOND), step };
 }

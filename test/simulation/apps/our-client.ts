@@ -24,7 +24,7 @@ const NO_HOLD_LIMIT_MS = 1e10;
 const [LONG_MS, SHORT_MS] = [3_600_000, 20_000];
 
 /** The twins cover locks without a fence, and with a fence of the default life. */
-const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
+export const ACQUIRE = modelScript(BINDINGS.acquire.source, (call, [key = '', fence = ''], args) => {
   const [token = '', leaseMs = ''] = args;
   const nowUs = callTime(call);
   const holder = call('GET', key);
@@ -59,7 +59,7 @@ function ownScript(source: string, act: (call: ScriptCall, lock: OwnLock, args: 
   });
 }
 
-const RENEW = ownScript(BINDINGS.renew.source, (call, lock, [, leaseMs = '', fenceLife]) => {
+export const RENEW = ownScript(BINDINGS.renew.source, (call, lock, [, leaseMs = '', fenceLife]) => {
   const { key, fence } = lock;
   const extraMs = Number(call('PTTL', fence)) - LONG_MS;
   if (extraMs > 0) {
@@ -74,7 +74,7 @@ const RENEW = ownScript(BINDINGS.renew.source, (call, lock, [, leaseMs = '', fen
   return 'renewed';
 });
 
-const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
+export const RELEASE = ownScript(BINDINGS.release.source, (call, lock) => {
   const { key, fence } = lock;
   const extraMs = Number(call('PTTL', fence)) - LONG_MS;
   const lifeMs =
@@ -108,28 +108,37 @@ const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
   return taken;
 });
 
-export function connectionOf(caller: Pick<Caller, 'send'>): LockConnection {
+export function connectionOf(caller: Pick<Caller, 'send'>, keyPrefix = ''): LockConnection {
   const send = async (...words: ScriptArgument[]) => {
     const reply = await caller.send(...words.map(wordOf));
     if (reply instanceof Error) throw reply;
     return decodeReply(reply, String);
   };
+  // As in ioredis, the prefix is read from `this` at each call. The client turns it off in that way for its loss notes,
+  // if the connection has `sendCommand`.
+  const scriptCommand = (command: string) =>
+    function (this: LockConnection, script: string, keyCount: number, ...words: ScriptArgument[]) {
+      const { keyPrefix = '' } = this.options;
+      const prefixed = words.map((word, at) => (at < keyCount ? keyPrefix + wordOf(word) : word));
+      return send(command, script, keyCount, ...prefixed);
+    };
   return {
     status: 'ready',
     isCluster: false,
     options: {},
+    ...(keyPrefix && { options: { keyPrefix }, sendCommand() {} }),
     on() {},
     off() {},
     connect: () => Promise.resolve(),
     info: (section) => send('INFO', section),
-    evalsha: (...words) => send('EVALSHA', ...words),
-    eval: (...words) => send('EVAL', ...words),
+    evalsha: scriptCommand('EVALSHA'),
+    eval: scriptCommand('EVAL'),
   };
 }
 
 /** The real channel of events, which posts to the exporter without HTTP. */
 export function emitterOf(
-  caller: Pick<Caller, 'process' | 'chance' | 'report'>,
+  caller: Pick<Caller, 'process' | 'chance' | 'report'> & { readonly service?: string | undefined },
   state: EmitterState,
   parts: Partial<HttpChannelParts> = {},
 ): HttpEmitter {
@@ -145,7 +154,7 @@ export function emitterOf(
   const identity = {
     producer: chance.uuid(),
     startedAtMs: clock.wallMs(),
-    app: 'shop',
+    app: caller.service ?? 'shop',
     instance: clock.host,
   };
   return {

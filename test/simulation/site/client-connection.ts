@@ -9,7 +9,12 @@ import { Connection } from './connection.js';
 import type { Site } from './site.js';
 
 /** Stands in for `createLockConnection` with its defaults. @param clock delays its replies and timers while its process is paused */
-export function lockConnection(site: Site, host: string, clock: Clock = site.clock): LockConnection {
+export function lockConnection(
+  site: Site,
+  host: string,
+  clock: Clock = site.clock,
+  keyPrefix = '',
+): LockConnection {
   const pace = new ReconnectPace();
   const connection = new Connection({
     site,
@@ -40,7 +45,7 @@ export function lockConnection(site: Site, host: string, clock: Clock = site.clo
     return reply;
   };
   const redis: LockConnection = {
-    ...connectionOf({ send }),
+    ...connectionOf({ send }, keyPrefix),
     get status() {
       return connection.status;
     },

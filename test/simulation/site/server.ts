@@ -1,5 +1,6 @@
 import type { Clock } from '../../../contract/clock.js';
 import type { HostPort } from '../../../exporter/redis/connection-options.js';
+import { FORMS } from '../apps/lock-types.js';
 import { CHECK, ourClient } from '../apps/our-client.js';
 import type { Client } from '../redis/client.js';
 import type { Fields } from '../redis/info.js';
@@ -31,7 +32,7 @@ export class Server extends ModelRedis {
   readonly #errors: Record<string, number> = {};
 
   constructor(clock: Clock, host: string) {
-    super(clock, [...ourClient('heard').scripts, CHECK]);
+    super(clock, [...ourClient('heard').scripts, CHECK, FORMS]);
     this.address = { host, port: 6379 };
     this.keys.observe((_name, change) => {
       if (change !== 'expired') this.#offset += 1;
