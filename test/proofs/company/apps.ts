@@ -31,6 +31,8 @@ export const APPS = {
   cronjob: { replicas: 0, fromMs: 0, untilMs: Infinity, deployMs: Infinity },
   site: { replicas: 1, ...hours(2, 10), deployMs: 3.3 * HOUR },
   travel: { replicas: 1, ...hours(12, 12.5), deployMs: Infinity },
+  jobs: { replicas: 1, ...hours(14, 15), deployMs: Infinity },
+  leaders: { replicas: 2, ...hours(16, 17.2), deployMs: 0.8 * HOUR },
   market: { replicas: 2, ...hours(21, 23), deployMs: 0.8 * HOUR },
   // A stall stops the whole process, so these two have no other locks.
   render: { replicas: 1, ...hours(21, 22), deployMs: 0.7 * HOUR },

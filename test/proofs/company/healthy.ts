@@ -6,6 +6,7 @@ import type { Pod } from '../pod.js';
 import type { Traffic, Use } from './apps.js';
 
 const WATCHED = { leaseMs: 3000, watchdog: true };
+const LEADER = { leaseMs: 10_000, watchdog: true, maxHoldMs: 1e10, workMs: 0 };
 
 /** Calls at random times, for one of 50 ids. The work takes between half of `workMs` and all of it. */
 function requests(job: Job): Use['start'] {
@@ -50,6 +51,27 @@ function rush({ atRandom, every, anyPod, chance }: Traffic): void {
     for (let call = 0; call < 400; call += 1)
       process.setTimer(() => void anyPod().run(job), chance.between(0, MINUTE));
   });
+}
+
+/** A job that finds nothing to do nine times, and then works for ten minutes. */
+function uneven(job: Omit<Job, 'leaseMs' | 'workMs'>): Use['start'] {
+  return ({ every, anyPod }) =>
+    every(
+      2 * MINUTE,
+      MINUTE,
+      (run) =>
+        anyPod().run({ ...job, leaseMs: MINUTE, watchdog: true, workMs: run < 9 ? SECOND : 10 * MINUTE }),
+      10,
+    );
+}
+
+/** A leader and its standbys, with the options of `examples/leader.mjs`. Each standby waits in this way, again and again. */
+function standby(job: Omit<Job, 'leaseMs' | 'workMs'>): Use['start'] {
+  return loop(SECOND, (pod) => pod.run({ ...LEADER, ...job }, () => lead(pod)));
+}
+
+async function lead({ process }: Pod): Promise<void> {
+  while (!process.isStopping) await process.sleep(SECOND);
 }
 
 const RECIPES: Readonly<Record<string, Use>> = {
@@ -100,14 +122,7 @@ const RECIPES: Readonly<Record<string, Use>> = {
     what: 'the example of a leader with standbys',
     app: 'office',
     kind: 'leader',
-    start: loop(SECOND, (pod) =>
-      pod.run(
-        { key: 'outbox:leader', leaseMs: 10_000, watchdog: true, maxHoldMs: 1e10, workMs: 0 },
-        async () => {
-          while (!pod.process.isStopping) await pod.process.sleep(SECOND);
-        },
-      ),
-    ),
+    start: standby({ key: 'outbox:leader' }),
   },
 };
 
@@ -247,4 +262,34 @@ const PATTERNS: Readonly<Record<string, Use>> = {
   },
 };
 
-export const HEALTHY: Readonly<Record<string, Use>> = { ...RECIPES, ...CALLS, ...PATTERNS };
+/** Long holds that must not be taken for a hang. */
+const LONG_HOLDS: Readonly<Record<string, Use>> = {
+  archive: {
+    what: 'a job that takes a second nine times, and then ten minutes',
+    app: 'jobs',
+    start: uneven({ key: 'archive:all' }),
+  },
+  compact: {
+    what: 'a job with `holdAtLeastMs` that takes a second nine times, and then ten minutes',
+    app: 'jobs',
+    start: uneven({ key: 'compact:all', holdAtLeastMs: 30_000 }),
+  },
+  reconcile: {
+    what: 'a job of the kind cron that takes a second nine times, and then ten minutes',
+    app: 'jobs',
+    kind: 'cron',
+    start: uneven({ key: 'reconcile:all' }),
+  },
+  relay: {
+    what: 'a leader without a kind, whose standbys wait by `waitMs`',
+    app: 'leaders',
+    start: standby({ key: 'relay:leader', waitMs: 5000 }),
+  },
+  dispatch: {
+    what: 'a leader without a kind, whose standbys wait by `AbortSignal.timeout()`',
+    app: 'leaders',
+    start: standby({ key: 'dispatch:leader', waitMs: HOUR, timeoutMs: 5000 }),
+  },
+};
+
+export const HEALTHY: Readonly<Record<string, Use>> = { ...RECIPES, ...CALLS, ...PATTERNS, ...LONG_HOLDS };

@@ -16,15 +16,16 @@ export async function runLocked(
   job: Job,
   work: (lease: Lease) => Promise<void>,
 ): Promise<void> {
-  const { key: name, workMs, pods, renewsLate, retryMs, call, deadlineMs, abortMs, ...own } = job;
+  const { key: name, workMs, pods, renewsLate, retryMs, call, deadlineMs, abortMs, timeoutMs, ...own } = job;
   const stop = new AbortController();
   if (abortMs) process.setTimer(() => stop.abort(), abortMs);
+  if (timeoutMs) process.setTimer(() => stop.abort(new DOMException('', 'TimeoutError')), timeoutMs);
   const key = `lock:${name}`;
   const options = {
     watchdog: false,
     ...own,
     ...(deadlineMs && { deadline: process.wallMs() + deadlineMs }),
-    ...(abortMs && { signal: stop.signal }),
+    ...((abortMs || timeoutMs) && { signal: stop.signal }),
   };
   const hold = (lease: Lease) => work(lease).finally(() => lease.release());
   if (call === 'acquire') return hold(await client.acquire(key, options));

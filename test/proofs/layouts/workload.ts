@@ -28,6 +28,8 @@ export interface Job extends AcquireOptions {
   /** Its `deadline`, and the time at which its `signal` aborts, both counted from the call. */
   readonly deadlineMs?: number;
   readonly abortMs?: number;
+  /** Like `abortMs`, with the reason of `AbortSignal.timeout()`. */
+  readonly timeoutMs?: number;
   /** After a refusal, it calls again by itself after this pause. */
   readonly retryMs?: number;
 }
