@@ -36,6 +36,10 @@ export const EXCEPTIONS: readonly Exception[] = [
     reason: 'the user has said that callers may give up',
   },
   {
+    where: { incident: ['a key is saturated'], policy: ['kind cron'] },
+    reason: 'the user has said that callers are meant to queue',
+  },
+  {
     where: { incident: ['events do not arrive'], layout: ['a sidecar alone'] },
     reason:
       'a sidecar reads only the locks that were reported to it, so the service looks as if it had ended',

@@ -34,6 +34,7 @@ describe('the table', () => {
   it('covers every pair of values, except those that cannot hold in any cell', () => {
     const covered = new Set(DRAWN.filter((cell) => !isExcepted(cell)).flatMap(pairsOf));
     expect([...new Set(ALL_CELLS.flatMap(pairsOf)).difference(covered)].sort()).toEqual([
+      'a key is saturated + kind cron',
       'a loss while the exporter is down + a sidecar alone',
       'events do not arrive + a key outside lock:',
       'events do not arrive + a sidecar alone',
