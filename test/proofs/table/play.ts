@@ -4,6 +4,7 @@ import type { Chance } from '../../simulation/chance.js';
 import { SECOND } from '../../simulation/clock.js';
 import { AlertmanagerModel, type Message } from '../../support/alertmanager-model.js';
 import { startHistory, writeHistory } from '../../support/history.js';
+import type { WrittenSeries } from '../../support/remote-write.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { statesOf } from '../company/notifications.js';
 import { intervalOf, namesIn, replayRules, rulesFor } from '../company/rules.js';
@@ -57,7 +58,7 @@ export async function playCells(cells: readonly Cell[], seed: Chance): Promise<M
         throw new Error(`cannot play "${titleOf(cell)}"`, { cause });
       });
       stories.set(cell, { ...story, namespace });
-      for (const target of world.targets) await writeHistory(url, target.series());
+      for (const target of world.targets) await writeHistory(url, withOwnStore(target.series(), namespace));
     }
     const lastMs = Math.max(0, ...stories.values().map(({ endMs }) => endMs));
     const stepsOf = (rule: Rule) => stepsUntil(lastMs, intervalOf(rule) ?? INTERVAL_S.default);
@@ -77,6 +78,11 @@ export async function playCells(cells: readonly Cell[], seed: Chance): Promise<M
     stateDirs.remove();
     await stop();
   }
+}
+
+/** Gives the cell's Redis a name of its own, because rules may join the exporters of one store across namespaces. */
+function withOwnStore(series: readonly WrittenSeries[], store: string): WrittenSeries[] {
+  return series.map((one) => (one.labels.store ? { ...one, labels: { ...one.labels, store } } : one));
 }
 
 async function play(world: World, cell: Cell): Promise<Omit<Story, 'namespace'>> {
