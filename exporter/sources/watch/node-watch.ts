@@ -93,6 +93,8 @@ export class NodeWatch {
   #following: Following | undefined;
   /** The last stream, if it was lost. */
   #lost: (Following & { readonly atMs: number }) | undefined;
+  /** When a master last replied before its stream ended. A stream on a demoted server does not change it. */
+  #masterHeardMs: number | undefined;
   #whyNot: 'starting' | 'refused' | 'too_many_changes' = 'starting';
   #timer: Timer | undefined;
   /**
@@ -292,9 +294,12 @@ export class NodeWatch {
     const { clock, formerMasters, onDeposed } = this.#options;
     const [lost, nowMs] = [this.#lost, clock.monoMs()];
     this.#lost = undefined;
+    // In a Cluster, the watch of a new master does not know when the old one fell silent.
+    const failoverFromMs = this.#masterHeardMs ?? nowMs - INTERRUPTED_MS;
+    // A demotion shows the failover already, however long the address still leads to the old master.
+    if (server?.data.isReplica && lost?.data?.isReplica === false && lost.serverId === serverId)
+      Object.assign(this.#disturbances, { failoverFromMs, failover: nowMs });
     if (server && formerMasters?.wereSucceededBy(server.data)) {
-      // In a Cluster, the watch of a new master does not know when the old one fell silent.
-      const failoverFromMs = lost?.follower.reader.heardMs ?? nowMs - INTERRUPTED_MS;
       Object.assign(this.#disturbances, { failoverFromMs, failover: nowMs, unsyncedMs: nowMs + REJOIN_MS });
       const onAlive = () => {
         this.#disturbances.failover = nowMs + REJOIN_MS;
@@ -317,6 +322,7 @@ export class NodeWatch {
     const { stream, follower } = this.#following;
     const data = stream.data ?? this.#following.data;
     if (why === 'starting') this.#lost = { ...this.#following, data, atMs: clock.monoMs() };
+    if (!data?.isReplica) this.#masterHeardMs = follower.reader.heardMs;
     if (data) formerMasters?.add(data);
     this.#following = undefined;
     this.#whyNot = why;
