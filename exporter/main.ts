@@ -122,6 +122,7 @@ export function createParts(settings: Settings, context: ExporterContext, onInte
     portOfDatabase: (db) => stores.portOfDatabase(db),
     count: metrics.count,
     onEvents: context.onEvents,
+    onRefused: (batch) => stores.batchRefused(batch),
   });
   const finalScrape = new FinalScrape({ clock, log, metrics, firstIncrementHoldMs });
   const connections = new Connections(settings.maxConnections, context);
@@ -157,7 +158,7 @@ class Exporter implements RunningExporter {
   metricsAddress = '';
   localAddress = '';
   #phase: 'starting' | 'serving' | 'closing' = 'starting';
-  #judged = { atMs: Number.NEGATIVE_INFINITY, pagingEvents: 0 };
+  #judged = { atMs: Number.NEGATIVE_INFINITY, pagingEvents: 0, recovering: 0 };
   #refusedMs: number | undefined;
   #stopped: Promise<void> | undefined;
   #reloaded: Promise<void> = Promise.resolve();
@@ -325,14 +326,16 @@ class Exporter implements RunningExporter {
 
   /**
    * Updates the metrics of the health verdict. This reads every resource and held lock, so scrapes in quick succession
-   * share one result, unless a lock was lost in between.
+   * share one result, unless a lock was lost or Redis was interrupted in between.
    */
   #publishVerdicts(): void {
     const { clock } = this.#context;
     const { stores, ingest, metrics } = this.#parts;
     const [atMs, pagingEvents] = [clock.monoMs(), metrics.pagingEvents()];
-    if (atMs - this.#judged.atMs < VERDICT_MAX_AGE_MS && pagingEvents === this.#judged.pagingEvents) return;
-    this.#judged = { atMs, pagingEvents };
+    const recovering = stores.all().filter(({ state }) => state.outages.recovery).length;
+    const isSame = pagingEvents === this.#judged.pagingEvents && recovering === this.#judged.recovering;
+    if (atMs - this.#judged.atMs < VERDICT_MAX_AGE_MS && isSame) return;
+    this.#judged = { atMs, pagingEvents, recovering };
     try {
       publishVerdicts(stores, ingest.producersByStore(), clock);
     } catch (error) {
@@ -356,6 +359,7 @@ class Exporter implements RunningExporter {
       receiveBatch: (body) => ingest.receive(body),
       receiveLoss: (body) => receiveLoss(body, stores),
       countBatch: (result) => metrics.count('exporter_batches_total', 1, result),
+      onBatchRefused: (batch) => stores.batchRefused(batch),
       logins: this.#logins,
       isLoginByProxy: this.#web?.().isByProxy,
       isClosing: () => this.#phase !== 'serving',

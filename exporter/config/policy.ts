@@ -81,7 +81,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     type: choice('expected', 'none'),
     default: DEFAULT_POLICY.events,
     description:
-      'Set none if these locks do not use our lock client. The alert on missing events then skips them.',
+      'Set none if the holders of these locks are not meant to report to an exporter. The status and the alert then do not miss their events.',
   },
   'page-on': {
     type: choice('expiries', 'overruns'),

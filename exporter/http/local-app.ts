@@ -4,9 +4,11 @@ import type { Clock } from '../../contract/clock.js';
 import type { Answer, Refusal } from '../../contract/wire/batch.js';
 import { EVENTS_PATH, MAX_BODY_BYTES } from '../../contract/wire/constants.js';
 import type { RefusalId } from '../../contract/wire/refusals.js';
+import type { RefusedBatch } from '../model/missing-events.js';
 import { type AccessRules, checkAccess, checkOpen } from './access.js';
 import type { AnswersOf } from './answers.js';
 import { addApiRoutes } from './api.js';
+import { identifySender } from './batch-sender.js';
 import { ANY_CHARSET, BodyBuffers, type BodyReading, readJsonBody } from './body.js';
 import { LOSSES_PATH, type LossAnswer } from './losses.js';
 import {
@@ -29,6 +31,8 @@ interface BatchHandlerOptions extends AccessRules {
   ): { readonly status: 200; readonly answer: Answer } | { readonly status: 400; readonly refusal: Refusal };
   /** Counts a batch that was refused here, or not read to its end; `receiveBatch` counts the others. */
   countBatch(result: RefusalId | 'aborted'): void;
+  /** Receives each batch that was refused here, unless a web page sent it. Must not throw. */
+  onBatchRefused?(batch: RefusedBatch): void;
   /** Called with an error that a callback threw, which is a bug of this program and no problem of the request. */
   onInternalError(error: unknown): void;
 }
@@ -111,6 +115,8 @@ function createBatchHandler(options: BatchHandlerOptions, reading: BodyReading) 
     } catch (error) {
       const note = refusalOf(error, options.onInternalError);
       options.countBatch(note.id);
+      if (request.headers.origin === undefined)
+        identifySender(request, (sender) => options.onBatchRefused?.({ ...sender, id: note.id }));
       sendRefusal(request, response, note, options.clock);
     }
   };

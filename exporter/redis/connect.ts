@@ -42,6 +42,8 @@ export interface ConnectionContext {
   readonly latestInfos?: LatestInfos;
   /** Called when a server that worked becomes unreachable, and when a reconnect leads to another run id. */
   readonly onIncident?: (kind: IncidentKind, agoMs?: number) => void;
+  /** Called when a server that worked stops replying, also if that is no incident yet. */
+  readonly onInterrupted?: (() => void) | undefined;
 }
 
 interface ConnectedRedis {
@@ -95,7 +97,7 @@ function connectDeployment(
   const connect = (address: ServerAddress, name: string, { readOnly = false } = {}): ConnectedNode => {
     const connection = { ...login, address, readOnly, clock, random, name: context.connectionName };
     const listeners = { onError, onIgnoredLogin, onNewLogin, onUnreachable: () => onIncident?.('outage') };
-    const redis = connector.commands({ ...connection, ...listeners });
+    const redis = connector.commands({ ...connection, ...listeners, onInterrupted: context.onInterrupted });
     const listen: Listen = (handlers) => connector.changes(connection, handlers);
     const sharing = latest && { latest, address: `${serverKey(settings.redisUrl)} ${name}` };
     return createNode(name, redis, scripts, clock, { ...options, listen, sharing });

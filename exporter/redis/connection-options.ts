@@ -54,6 +54,11 @@ export interface ConnectionSettings {
   readonly onError?: (error: Error) => void;
   /** Called at the first failed attempt to reconnect. */
   readonly onUnreachable?: (() => void) | undefined;
+  /**
+   * Called when a server that replied stops doing so: a command times out, or the attempt to reconnect fails in any way.
+   * Not called again until the server has replied.
+   */
+  readonly onInterrupted?: (() => void) | undefined;
   /** Called with the result of logging an open connection in again with a changed password. */
   readonly onNewLogin?: (result: 'accepted' | 'refused') => void;
   /** Called at each connect at which Redis ignores a part of the login. */

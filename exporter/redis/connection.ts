@@ -54,6 +54,8 @@ export class SampleRedis {
   readonly #waiters = new Set<() => void>();
   /** Redis has answered on this connection. */
   #isAnswered = false;
+  /** Redis has answered, and `onInterrupted` was not called since. */
+  #isServed = false;
   #connections = 0;
   /** No attempt to connect has failed since the last one that worked. */
   #wasReachable = false;
@@ -110,6 +112,7 @@ export class SampleRedis {
       if (redis.status === 'connect') this.reconnect();
     });
     redis.on('close', () => {
+      if (!this.#isAnswered) this.#interrupt();
       this.#isDisconnecting = false;
       this.#isAnswered = false;
     });
@@ -215,6 +218,7 @@ export class SampleRedis {
   async #handshake(): Promise<void> {
     const [reply] = await this.batch([['CLIENT', 'SETNAME', this.settings.name ?? CONNECTION_NAME]]);
     this.#isAnswered = isReply(reply);
+    this.#isServed ||= this.#isAnswered;
     this.#releaseWaiters();
     if (this.#isAnswered) for (const callback of this.#readyCallbacks) callback();
   }
@@ -230,6 +234,11 @@ export class SampleRedis {
    */
   #preferAuthError<T>(answer: T): T | Error {
     return redisReasonOf(answer) === 'no_permission' ? (this.#ignoredPassword ?? answer) : answer;
+  }
+
+  #interrupt(): void {
+    if (this.#isServed && !this.#isClosed) this.settings.onInterrupted?.();
+    this.#isServed = false;
   }
 
   #releaseWaiters(): void {
@@ -259,6 +268,8 @@ export class SampleRedis {
    */
   #recordReplies(answers: readonly unknown[]): void {
     if (answers.some(isReply)) this.#pauses.reset();
+    this.#isServed ||= this.#isAnswered && answers.some(isReply);
+    if (answers.some((answer) => redisReasonOf(answer) === 'command_timeout')) this.#interrupt();
     if (answers.some((answer) => !(answer instanceof Error))) {
       this.#lastError = undefined;
       this.#ignoredPassword = undefined;

@@ -4,6 +4,7 @@ import { LockReader } from '../libraries/lock-reader.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { type ConnectionContext, connectRedis } from '../redis/connect.js';
 import type { Deployment } from '../redis/deployment.js';
+import { ignoreFailure } from '../redis/errors.js';
 import { BlockWatch } from './blocked/block-watch.js';
 import type { HeldKeys } from './client/held-keys.js';
 import type { HeldSamplePort } from './held/held-sampler.js';
@@ -29,7 +30,9 @@ import type { LiveWatch } from './watch/watch.js';
 const NO_KEYS = { keyPrefixes: [], keyPatterns: [], locksOf: [] };
 
 /** The callbacks through which the sources report to their store and query it. */
-export interface SourcePorts extends Pick<ConnectionContext, 'onIncident'> {
+export interface SourcePorts extends Pick<ConnectionContext, 'onIncident' | 'onInterrupted'> {
+  /** Called each time that Redis replies on a new connection. */
+  readonly onConnected?: () => void;
   readonly emit: EmitEvent;
   readonly port: SamplePort;
   readonly heldKeys: HeldKeys;
@@ -165,6 +168,16 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       unused.check();
     },
   });
+  deployment.onReady(() => {
+    context.onConnected?.();
+    // A quick reconnect shows no outage, but may have led to another server. Reading the run id reports that now, and the
+    // next sample reuses the reply.
+    if (sweep.sampler.state().status !== 'ok') return;
+    deployment
+      .knownNodes()
+      .then(({ masters }) => Promise.all(masters.map((node) => node.readServerInfo())), ignoreFailure)
+      .catch(onInternalError);
+  });
   const followers = context.connectFollowers({
     ...shared,
     settings,
@@ -192,7 +205,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
           connect: () =>
             connectRedis(
               { ...settings, sampleFrom: 'master' },
-              { ...context, connectionName, onIncident() {} },
+              { ...context, connectionName, onIncident() {}, onInterrupted() {} },
             ).deployment,
           isReady: () => notes.state === 'ok' && sweep.sampler.state().status === 'ok',
           databases: context.databases,

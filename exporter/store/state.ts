@@ -18,6 +18,8 @@ import type { NotesOnly } from '../sources/notes/notes-only.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
+import { RefusedBatches } from './events/refused-batches.js';
+import { UnreportedHolds } from './events/unreported-holds.js';
 import { StoreHotKeys } from './hot/store-hot-keys.js';
 import type { Inference } from './inference-port.js';
 import { Incidents, type ServerIncidents } from './losses/incidents.js';
@@ -81,6 +83,8 @@ export class StoreState {
   // The holds that lock clients report.
   readonly ledger: Ledger;
   readonly reports: ClientReports;
+  readonly unreportedHolds: UnreportedHolds;
+  readonly refusedBatches = new RefusedBatches();
   clientNames: ClientNames;
   readonly clientDatabases: ClientDatabases = new ClientDatabases(this);
   readonly noteStatus: NoteStatus = new NoteStatus(this);
@@ -131,6 +135,7 @@ export class StoreState {
     this.incidents = new Incidents(clock, () => this.#server()?.incidents);
     this.ledger = new Ledger({}, store, () => this.settings.redisUrl.db);
     this.reports = context.reports ?? new ClientReports();
+    this.unreportedHolds = new UnreportedHolds(this.reports);
     this.clientNames = new ClientNames(settings, metrics);
     const coverage = new Coverage({ metrics, hasOwner: (owner) => this.ledger.hasOwner(owner) });
     this.coverage = coverage;

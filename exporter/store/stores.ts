@@ -11,6 +11,7 @@ import {
 import type { Metrics } from '../metrics/metrics.js';
 import { asPart, type OnInternalError } from '../model/internal-errors.js';
 import { MESSAGES, withFields } from '../model/log.js';
+import type { RefusedBatch } from '../model/missing-events.js';
 import { Quota } from '../model/quota.js';
 import type { ReportPort, StorePort } from '../sources/client/ingest.js';
 import { WaitingPort } from '../sources/client/waiting-port.js';
@@ -161,6 +162,13 @@ export class Stores {
     this.#ofClients.set(db, port);
     this.#addFoundStoresSoon();
     return { store: storeOfDatabase(db), port };
+  }
+
+  /** Records a refused batch in the store that it names. Any store may be meant if the name is unknown. */
+  batchRefused(batch: RefusedBatch): void {
+    const named = this.#byName.get(batch.store ?? '');
+    for (const { state } of named ? [named] : this.all())
+      if (!state.settings.isNotesOnly) state.refusedBatches.add(batch, state.clock.monoMs());
   }
 
   readonly #noted: NotedDatabases = {

@@ -184,6 +184,13 @@ export const STORE_FAMILIES = {
     labels: ['store', 'databases'],
     help: '1 while the exporter reads the loss notes of this store (databases="own"), or checks the server’s other databases for notes ("others"). Both are absent in sidecars and shards. Any exporter shows 0 with databases="clients" if a lock client of this store uses another database.',
   },
+  missing_events_info: {
+    ...GAUGE,
+    created: 'lazy',
+    unit: 'info',
+    labels: ['store', 'resource', 'reason'],
+    help: 'Always 1, while the events of a lock client are missing. If its batches are refused, reason is their result in redis_lock_exporter_batches_total, and resource is absent. If Redis shows holds that were not reported to this exporter, reason is "not_arriving", or "not_here" if a sidecar may get the reports.',
+  },
   verdict: {
     sources: [],
     type: 'gauge',

@@ -3,6 +3,7 @@ import type { Answer, Envelope, Refusal, Wishes } from '../../../contract/wire/b
 import { DEFAULT_COMMAND_TIMEOUT_MS, DEFAULT_STORE } from '../../../contract/wire/constants.js';
 import type { EventKind, LockEvent } from '../../../contract/wire/event.js';
 import type { BatchResult, RefusalId } from '../../../contract/wire/refusals.js';
+import type { RefusedBatch } from '../../model/missing-events.js';
 import { DropCounts, type DropIncrement, SeqWindow } from './batch-counts.js';
 import { ProducerTable, SAME_START_MS } from './producers.js';
 import { type BatchFacts, type EventsRead, type HoldsPart, readEnvelope, readEvents } from './read-batch.js';
@@ -53,6 +54,7 @@ export interface IngestOptions {
   readonly count: (counter: IngestCounter, amount: number, ...labels: readonly string[]) => void;
   /** Receives the number of events in each accepted batch. */
   readonly onEvents?: ((events: number) => void) | undefined;
+  readonly onRefused?: (batch: RefusedBatch) => void;
   /** Called when a `ReportPort` throws. That means a bug in the exporter, not an invalid batch. */
   readonly onInternalError: (error: unknown) => void;
   readonly limits?: Partial<typeof DEFAULT_LIMITS>;
@@ -112,7 +114,8 @@ export class Ingest {
     if (!('envelope' in read)) return this.#refuse('bad_envelope', read.message);
     const { envelope } = read;
     const { store, port } = this.#route(envelope);
-    if (port === undefined) return this.#refuse('wrong_store', this.#describeStores(envelope.store));
+    if (port === undefined)
+      return this.#refuse('wrong_store', this.#describeStores(envelope.store), envelope.app);
     const nowMonoMs = this.#options.clock.monoMs();
     this.forgetIdle();
     const known = this.#producers.get(nameOf(envelope));
@@ -209,7 +212,8 @@ export class Ingest {
     for (const [reason, events] of drops) count('exporter_producer_dropped_total', events, reason);
   }
 
-  #refuse(id: BatchResult & RefusalId, message: string): IngestResult {
+  #refuse(id: BatchResult & RefusalId, message: string, app?: string): IngestResult {
+    this.#options.onRefused?.({ id, app });
     this.#options.count('exporter_batches_total', 1, id);
     return { status: 400, refusal: { error: { id, message } } };
   }

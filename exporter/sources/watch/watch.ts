@@ -93,6 +93,11 @@ export class LiveWatch {
     return this.#nodes.of(name)?.lastStall;
   }
 
+  /** The latest monotonic time at which any master did not reply. */
+  get stalledMs(): number {
+    return Math.max(...[...this.#nodes.values()].map(({ lastStall }) => lastStall?.untilMs ?? -Infinity));
+  }
+
   lastFailoverOf(name: string): TimeSpan | undefined {
     return this.#nodes.of(name)?.lastFailover;
   }

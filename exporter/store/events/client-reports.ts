@@ -44,6 +44,8 @@ export class ClientReports {
    */
   readonly #unused = new BoundedMap<string, TimeSpan>(MAX_ENDS);
   readonly #awaited = new BoundedMap<string, ReportDelivery>(MAX_ENDS);
+  /** Owners that Redis has shown, and whose reports have not arrived. */
+  readonly #expected = new BoundedMap<string, true>(MAX_ENDS);
   /** The lost holds by owner. Only `Losses` reads and writes it. */
   readonly losses = new BoundedMap<string, LossRecord>(MAX_ENDS);
   /**
@@ -82,7 +84,23 @@ export class ClientReports {
     this.#awaited.set(owner, delivery);
   }
 
+  /** Begins to wait for any report of this owner's hold. */
+  expect(owner: string): void {
+    this.#expected.set(owner, true);
+  }
+
+  stopExpecting(owner: string): void {
+    this.#expected.delete(owner);
+  }
+
+  /** Whether an expected hold is still not reported. A reported one is no longer expected. */
+  isOverdue(owner: string): boolean {
+    if (this.of(owner) !== 'nothing') this.stopExpecting(owner);
+    return this.#expected.has(owner);
+  }
+
   heard(owner: string, wallMs: number): void {
+    this.stopExpecting(owner);
     const delivery = this.#awaited.get(owner);
     if (delivery === undefined) return;
     this.#awaited.delete(owner);

@@ -18,6 +18,7 @@ import { findTroubles } from '../troubles/troubles.js';
 import { blindSpotsOf } from './blind-spots.js';
 import { findLock, type LockName, lockStateOf, missesShortHolds } from './lock-state.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
+import { missingEventReasons } from './missing-events.js';
 import { withOpenPage } from './open-pages.js';
 import { describeResources } from './resource-figures.js';
 import { heldKeysMatching, lockShownAs, type Matcher, unmasked } from './search.js';
@@ -159,6 +160,8 @@ export function createAnswers(
         isNotesOnly: state.settings.isNotesOnly,
         isWatchMode: state.settings.sampleMode === 'watch',
         outage: state.outages.describe(monoMs),
+        recovery: state.outages.recovery,
+        missingEvents: missingEventReasons(state, monoMs),
         resources: state.history.followed(monoMs),
         recent,
         records: state.coverage.all,

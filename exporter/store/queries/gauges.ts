@@ -1,6 +1,7 @@
 import { isGuess } from '../../libraries/advice.js';
 import { PagingReport } from '../resources/paging-report.js';
 import type { StoreState } from '../state.js';
+import { missingEventSeries } from './missing-events.js';
 
 /**
  * Publishes the metrics that are computed from the current state of one monitored database, rather than updated by a
@@ -29,6 +30,7 @@ export class StateGauges {
       (resource) => coverage.of(resource).library,
       (library) => isGuess(library, settings.locksOf),
     );
+    metrics.publishMissingEvents(missingEventSeries(this.#state, nowMs));
     this.#paging.tick(nowMs);
     hotKeys.publish();
     this.#publishNotes();

@@ -15,6 +15,7 @@ import type { PagingEvent } from '../../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../../model/reasons.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
 import { ANSWERS, type Answer, PAGING_COUNTS, VERDICT_COUNTERS } from '../../model/verdict.js';
+import type { Recovery } from '../outages.js';
 import { type RecentCounts, sumOf } from '../resources/count-history.js';
 import type { ResourceRecord } from '../resources/record.js';
 import { byUrgency, type Trouble } from '../troubles/troubles.js';
@@ -92,9 +93,16 @@ export interface VerdictInput {
   /** The store runs with `--sample-mode watch`, which `status` reports as `sweep`. Default false. */
   readonly isWatchMode?: boolean;
   readonly outage?: Pick<Warning, 'statement' | 'advice'> | undefined;
+  readonly recovery?: Recovery | undefined;
+  /** The lock clients whose events are refused or do not arrive. Default none. */
+  readonly missingEvents?: readonly Reason[];
   readonly resources: readonly Pick<CountedFigures, 'store' | 'resource' | 'sources' | 'followedMs'>[];
   readonly recent: RecentCounts;
-  readonly records: ReadonlyMap<string, Pick<ResourceRecord, 'earlierCounts' | 'unselected'>>;
+  readonly records: ReadonlyMap<
+    string,
+    Pick<ResourceRecord, 'earlierCounts' | 'unselected'> &
+      Partial<Pick<ResourceRecord, 'hasClient' | 'isMarked'>>
+  >;
   /** Sorted with the latest first. */
   readonly findings: readonly ShownFinding[];
   /** By resource, the events that page now. Default none. */
@@ -129,6 +137,18 @@ const INTERNAL_ERROR = unknown(
   'the exporter had an internal error, so it may have missed a loss',
   'Report the error with the stack from the exporter’s log.',
 );
+const RECOVERING: Readonly<Record<Recovery, ReasonText>> = {
+  unread: unknown(
+    'not_read',
+    'Redis stopped replying or was replaced, and its locks have not been read since',
+    'Check Redis. Once it replies, this ends shortly after the next sample.',
+  ),
+  settling: unknown(
+    'not_read',
+    'Redis replies again, but a lock that was lost meanwhile may not have shown yet',
+    'Wait a few seconds.',
+  ),
+};
 const SELECT_THEM = 'Select them with --key-pattern, or leave them out with --ignore.';
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
@@ -139,7 +159,7 @@ export function judgeStore(all: VerdictInput): Verdict {
   const { status, resources, troubles, recent, kindOf, nowMs } = input;
   const { store } = status;
   const found = findingReasons(input);
-  const unread = input.isNotesOnly ? undefined : unreadReason(status);
+  const unread = input.isNotesOnly ? undefined : unreadReason(input);
   const paging = [...(input.pagingEvents?.keys() ?? [])].filter((name) => (input.resource ?? name) === name);
   const counted = [...new Set([WHOLE_STORE, ...input.records.keys(), ...paging])].flatMap((resource) =>
     countedReasons(resource, input, found),
@@ -170,17 +190,23 @@ export function judgeStore(all: VerdictInput): Verdict {
   );
   const interrupted: Reason[] = input.hadInternalError ? [{ store, ...INTERNAL_ERROR }] : [];
   const overloaded: Reason[] = input.overload ? [{ store, ...overloadText(input.overload) }] : [];
-  const reasons = [...found, ...overloaded, ...blind, ...interrupted, ...counted, ...troubled]
-    .filter(
+  // The expiries of a scheduled job are no doubt, but its missing events are.
+  const unexcused = (some: readonly Reason[]) =>
+    some.filter(
       ({ answer, resource }) => answer !== 'unknown' || resource === undefined || kindOf(resource) !== 'cron',
-    )
-    .sort(byAnswer);
+    );
+  const others = [...overloaded, ...blind, ...interrupted, ...counted, ...troubled];
+  const reasons = [...unexcused(found), ...(input.missingEvents ?? []), ...unexcused(others)].sort(byAnswer);
   const answers = [...new Set([...resources.map(({ resource }) => resource), ...paging])].map((resource) => {
     const reason = reasons.find((one) => concerns(one, store, resource));
+    // Our client reports the losses of a scheduled job too, so its job is safe unless a doubt was excused.
+    const { hasClient, isMarked } = input.records.get(resource) ?? {};
+    const isInDoubt = () => [...found, ...others].some((one) => one.resource === resource);
+    const isUnjudged = kindOf(resource) === 'cron' && (!(hasClient || isMarked) || isInDoubt());
     return {
       store,
       resource,
-      answer: reason?.answer ?? (kindOf(resource) === 'cron' ? 'unjudged' : 'safe'),
+      answer: reason?.answer ?? (isUnjudged ? 'unjudged' : 'safe'),
     } as const;
   });
   const followed = resources.filter(({ sources }) => followsHolds(sources));
@@ -274,6 +300,9 @@ function narrowed(input: VerdictInput): VerdictInput {
     resources: chosen(input.resources),
     records: new Map([...input.records].filter(([name]) => (input.resource ?? name) === name)),
     findings: chosen(input.findings),
+    missingEvents: (input.missingEvents ?? []).filter(
+      ({ resource }) => resource === undefined || (input.resource ?? resource) === resource,
+    ),
     troubles: input.troubles.filter(({ resource }) =>
       [WHOLE_STORE, input.resource ?? resource].includes(resource),
     ),
@@ -379,8 +408,9 @@ function overloadText(givenUp: readonly GivenUp[]): ReasonText {
   return unknown('overloaded', statement);
 }
 
-function unreadReason({ sampler: { mode, status, reason, last } }: StoreStatus): ReasonText | undefined {
-  if (status === 'ok' && !last?.failedNodes.length) return undefined;
+function unreadReason({ status: { sampler }, recovery }: VerdictInput): ReasonText | undefined {
+  const { mode, status, reason, last } = sampler;
+  if (status === 'ok' && !last?.failedNodes.length) return recovery && RECOVERING[recovery];
   if (status === 'ok') return unknown('not_read', 'a node of the cluster cannot be read');
   if (mode === 'off') return unknown('sampling_off', 'Redis is not read');
   if (status === 'starting') return unknown('starting', 'Redis has not been read yet');

@@ -21,35 +21,13 @@ const UNMATCHED = {
   advice:
     'That is a bug of the application. Without a token, such an unlock can also free another’s lock. Unlock only once, with the token of the lock, and only after a successful acquire: take the lock before the `try` whose `finally` releases it.',
 };
-export const UNHEARD = {
-  statement: 'the reports of a lock client do not arrive at this exporter',
-  advice:
-    'That is as intended if it reports to a sidecar or a shard, but none was seen on this Redis. Otherwise check the `url` and `token` of its emitter, and the warnings in its log. Here its losses are known from its notes in Redis, or else judged like those of any library, without overlaps.',
-};
 
 /**
  * Warnings about risky ways of using locks. The usage may be intended, so they do not affect whether a resource is
  * shown as safe, and raise no alert.
  */
 export function lockWarnings(sampled: SampledStore): Warning[] {
-  return [
-    ...oldMarkers(sampled),
-    ...withoutExpiry(sampled),
-    ...unmatched(sampled),
-    ...unheard(sampled),
-    ...twins(sampled),
-  ];
-}
-
-/**
- * Warns about lock clients whose reports do not reach this exporter. There is no warning if other exporters use this
- * Redis, because the clients then normally report to those.
- */
-function unheard({ store, records, mayHaveSidecars }: SampledStore): Warning[] {
-  if (mayHaveSidecars) return [];
-  return [...records]
-    .filter(([, { delivery, isMarked }]) => isMarked && delivery.isUnheard)
-    .map(([resource]) => ({ store, resource, ...UNHEARD }));
+  return [...oldMarkers(sampled), ...withoutExpiry(sampled), ...unmatched(sampled), ...twins(sampled)];
 }
 
 function twins({ store, hasTwin }: SampledStore): Warning[] {

@@ -84,8 +84,10 @@ class Commands implements CommandConnection {
     const answers = replies.map((reply) => decodeReply(reply, (text) => Buffer.from(text, 'latin1')));
     if (answers.some(isReply)) this.#pauses.reset();
     if (answers.some((answer) => !(answer instanceof Error))) this.#lastError = undefined;
-    if (answers.some((answer) => redisReasonOf(answer) === 'command_timeout'))
+    if (answers.some((answer) => redisReasonOf(answer) === 'command_timeout')) {
+      if (this.#lastError === undefined) this.settings.onInterrupted?.();
       this.#lastError = 'command_timeout';
+    }
     return answers;
   }
 

@@ -62,7 +62,7 @@ describe.each([[[]], [['--trace', 'auto']]])(
 );
 
 it.each(['--watch-connections', '--watch-connections=false'])(
-  'with %s, the web UI warns of missing client reports only if no other exporter is connected',
+  'with %s, the web UI shows missing client reports only if no other exporter is connected',
   async (flag) => {
     const beside = await fleet(flag);
     const alone = await busyShop(flag);
@@ -70,7 +70,7 @@ it.each(['--watch-connections', '--watch-connections=false'])(
     beside.every(1000, () => beside.pods[0]?.('lock:stock:1', 100));
     alone.every(1000, () => take('lock:stock:1', 100));
     for (const { pass } of [beside, alone]) await pass(MINUTE);
-    expect(beside.answers().verdict().warnings).toEqual([]);
+    expect(beside.answers().verdict()).toMatchObject({ answer: 'safe', warnings: [] });
     expect(beside.answers().resources().resources).toMatchObject([{ isUnheard: true }]);
     expect(beside.page()).not.toContain('do not arrive at this exporter');
     const page = overviewPage(alone.exporter.answers(), {}, alone.clock.wallMs());

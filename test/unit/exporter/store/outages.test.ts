@@ -24,3 +24,29 @@ it.each([
   const { statement } = outages.describe(seconds.length * 1000) ?? {};
   expect(statement).toBe(expected && `Redis could not be read ${expected}`);
 });
+
+// `i` is an interruption, and `s` a second in which pings get no reply. The result has a letter for each second too:
+// `u` for unread, and `s` for settling.
+it.each([
+  ['g..g', '....'],
+  ['gc..g.', '.uuuss'],
+  ['gi.g', '.uus'],
+  ['gss.g', '.uuus'],
+  ['gfgig', '.usus'],
+  ['gnng', '.uus'],
+  ['fg', '..'],
+  [`gcg${'.'.repeat(15)}`, `.u${'s'.repeat(15)}.`],
+])('doubts Redis until a while after the next good sample: %s', (seconds, expected) => {
+  const outages = new Outages();
+  let sampling: NonNullable<Parameters<Outages['tick']>[1]> = { status: 'starting', last: undefined };
+  const states = [...seconds].map((letter, at) => {
+    const last = { failedNodes: letter === 'n' ? ['node'] : [] } as unknown as LastSample;
+    if (letter === 'g' || letter === 'n') sampling = { status: 'ok', last };
+    if (letter === 'f') sampling = { ...sampling, status: 'failed' };
+    if (letter === 'c') outages.note(at * 1000, sampling.last);
+    if (letter === 'i') outages.interrupted(sampling.last);
+    outages.tick(at * 1000, sampling, letter === 's' ? at * 1000 : undefined);
+    return outages.recovery?.[0] ?? '.';
+  });
+  expect(states.join('')).toBe(expected);
+});

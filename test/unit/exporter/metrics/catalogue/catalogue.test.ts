@@ -153,6 +153,7 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.publishVerdict([['stock', 'safe']]);
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishReadingNotes({ own: true, others: false, clients: undefined });
+    metrics.publishMissingEvents([['stock', 'not_here']]);
     metrics.publishSaving('ok');
     const holder = { ...NOBODY, app: 'shop' };
     const loss = showFinding(
