@@ -118,6 +118,12 @@ function listOf(label: string, series: string): string {
   return `{{ range $i, $_ := ${found} }}{{ if $i }}, {{ end }}{{ label "${label}" . }}{{ end }}`;
 }
 
+/** Template that names the first values of a label in the series of the alert's store. @param before precedes any names */
+export function namesIn(label: string, series: string, before: string): string {
+  const found = `${lookUp(`group by (${label}) (${series})`, 'store')} | sortByLabel "${label}"`;
+  return firstOf(found, `{{ label "${label}" . }}`, before);
+}
+
 /** Template that looks up the resource's lock library. It leaves out our own client, whose name would add nothing. */
 const LIBRARY = `{{ range ${lookUp('topk(1, redis_lock_resource_library_info{library!="redis-lock-exporter",%s})', 'resource')} }}{{ if .Labels.guessed }}perhaps {{ end }}{{ label "library" . }}{{ end }}`;
 
