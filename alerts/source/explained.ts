@@ -85,7 +85,6 @@ export function explanations({ durations }: Thresholds): Explanation[] {
     { alert: 'ContentionHigh', resource: [...failing, 'AcquireWaitHigh'], store: [outage] },
     { alert: 'RenewalFailures', resource: ['Deadlock'], store: [{ ...stall, afterS: afterOutageRun }] },
     { alert: 'NotAcquired', store: [{ ...outage, afterS: afterOutageRun }] },
-    { alert: 'EventsMissing', store: [lateOutage] },
     // A lease that is too short is one ticket, whether its holds are renewed or not, and frequent or rare.
     { alert: 'HoldNearLease', store: [stall] },
     { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: [stall] },

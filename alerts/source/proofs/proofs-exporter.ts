@@ -11,7 +11,6 @@ import {
   once,
   TARGET,
 } from './lines.js';
-import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 
 const WARNING = { severity: 'warning', page: 'false', signal: 'state' };
@@ -88,41 +87,59 @@ function incomplete({ counter: metric, more = {}, silent = {}, ...given }: Incom
 }
 
 function eventsMissing(): Proof {
-  const handovers = counter('redis_lock_observed_reporting_handovers_total', AT_RESOURCE, fault(0, 1));
-  const acquires = (growth: (now: number) => number) =>
-    counter('redis_lock_acquire_total', { ...AT_RESOURCE, mode: 'wait' }, growth);
+  const missing = (reason: string, at = AT_RESOURCE, until = Infinity) =>
+    during(
+      gauge('redis_lock_missing_events_info', { ...at, reason }, () => 1),
+      (now) => now >= ONSET && now < until,
+    );
+  const atSidecar = { ...AT_RESOURCE, instance: 'sidecar' };
+  const sidecar = (until = Infinity) =>
+    during(
+      gauge('redis_lock_store_info', { ...AT_STORE, instance: 'sidecar', mode: 'held' }, () => 1),
+      (now) => now < until,
+    );
+  const calls = (more: Record<string, string>, growth = (_now: number) => 1) =>
+    counter('redis_lock_acquire_total', { ...atSidecar, mode: 'wait', ...more }, growth);
+  const holders = (count: number) => gauge('redis_lock_holders', atSidecar, () => count);
+  const scanned = (resource: string, source = 'sweep') =>
+    gauge('redis_lock_resource_source_info', { ...AT_RESOURCE, resource, source }, () => 1);
+  const notHere = [missing('not_here'), sidecar()];
   return {
     alert: 'EventsMissing',
-    why: 'Handovers every minute from minute 70 on, and no acquire was ever reported.',
-    lines: [handovers],
-    notYet: 78,
-    firesAt: 81,
+    why: 'Batches are refused from minute 70 on.',
+    lines: [missing('unauthorized', AT_STORE)],
+    notYet: 88,
+    firesAt: 91,
     labels: { ...WARNING, subject: 'events' },
     scope: 'store',
-    says: 'locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them.',
+    says: 'for 20m or longer, a lock client has reached no exporter; refused as unauthorized. Its failing calls and overlaps would not be seen.',
     silent: {
-      'one client reports': [handovers, acquires((now) => (now % 10 === 0 ? 1 : 0))],
-      'locks of another library': [handovers, policyLine({ events: 'none' })],
-      'locks change hands that no client of ours wrote': [
-        counter('redis_lock_observed_handovers_total', AT_RESOURCE, fault(0, 1)),
+      'the token is corrected after a quarter of an hour': [missing('unauthorized', AT_STORE, ONSET + 15)],
+      'a sidecar gets the calls': [...notHere, calls({}), scanned('stock')],
+      'a sidecar in another namespace gets the calls': [
+        ...notHere,
+        calls({ namespace: 'shop' }),
+        scanned('stock'),
       ],
-      'nothing changes hands': [
-        counter('redis_lock_observed_reporting_handovers_total', AT_RESOURCE, () => 0),
+      'a sidecar knows the one long hold': [...notHere, holders(1), scanned('stock')],
+      'the client has its own name for the resource': [
+        ...notHere,
+        calls({ resource: 'own' }),
+        scanned('own', 'client'),
       ],
+      'the other exporter is not ours': [
+        missing('not_here'),
+        gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1),
+      ],
+      'the sidecar of a job has gone': [missing('not_arriving'), sidecar(ONSET - 10)],
     },
     alsoFires: {
-      'an application counts its own calls': [
-        handovers,
-        counter('redis_lock_acquire_total', { ...AT_RESOURCE, ...APPLICATION, mode: 'try' }, () => 1),
-      ],
-      'the trace counts calls of another library': [
-        handovers,
-        counter('redis_lock_acquire_total', { ...AT_RESOURCE, mode: 'unknown' }, () => 1),
-      ],
-      'clients reported until the handovers began': [
-        handovers,
-        acquires((now) => (now < ONSET - 20 ? 1 : 0)),
-      ],
+      'a sidecar refuses batches': [missing('wrong_store', AT_STORE), sidecar(), calls({ resource: 'own' })],
+      'the only exporter gets no reports': [missing('not_arriving')],
+      'no sidecar gets the reports': [...notHere, holders(0)],
+      'only another service reaches its sidecar': [...notHere, calls({ resource: 'cart' }), scanned('cart')],
+      'the calls are counted from Redis': [...notHere, calls({ mode: 'unknown' })],
+      'the sidecar got calls until a deploy': [...notHere, calls({}, (now) => (now < ONSET - 10 ? 1 : 0))],
     },
   };
 }

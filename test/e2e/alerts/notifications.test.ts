@@ -97,7 +97,6 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
     [orphans]: 1,
     [unsure]: 8,
     [series('holders', { store: 'deaf', resource: 'seat' })]: 8,
-    [series('resource_info', { store: 'quiet', resource: 'legacy', events: 'none' })]: 1,
     [down]: 0,
   });
   const outage = await desk.notified('/page firing RedisLockRedisDown frozen');
@@ -108,8 +107,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   );
   await script.add({
     [series('zombie_renewals_total', { store: 'orders', resource: 'lamp' })]: 4,
-    [series('observed_reporting_handovers_total', { store: 'blind', resource: 'cart' })]: 5,
-    [series('observed_reporting_handovers_total', { store: 'quiet', resource: 'legacy' })]: 5,
+    [series('missing_events_info', { store: 'blind', resource: 'cart', reason: 'not_arriving' })]: 1,
   });
 
   const ticket = { ...TICKET, signal: 'state' };
@@ -139,7 +137,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   const blind = await desk.notified('/ticket firing RedisLockEventsMissing blind');
   expect(blind.labels).toMatchObject({ ...ticket, subject: 'events' });
   expect(blind.annotations.description).toMatch(
-    /^Store blind: locks went from holder to holder, and not one acquire was reported\. /,
+    /^Store blind: for \w+ or longer, a lock client has reached no exporter; it locks cart\. /,
   );
 
   await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });
