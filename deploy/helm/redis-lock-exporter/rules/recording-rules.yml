@@ -250,6 +250,7 @@ groups:
         or 202 * ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"} # other_ticket
         or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group) # exporter_down
         or resource:redis_lock_verdict_of_stopped:max
+        or 345 * (resource:redis_lock_events_missing:max and resource:redis_lock_events_missing:max offset 3m) # missing_events
         or 210 * resource:redis_lock_near_lease:over_sidecars # near_lease
         or 190 * group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max and on (job) redis_lock_loss_would_page offset 2m unless on (job) resource:redis_lock_loss_would_page:max_share10m) # no_rules
       )

@@ -1751,14 +1751,21 @@ groups:
 - name: redis-lock-alerts-exporter
   interval: 30s
   rules:
-  # Changes of holder in the last 15m, in stores where no lock client has reported a call.
-  - record: store:redis_lock_unreported_handovers:max_increase15m
+  # Resources for which a lock client has reported a call within 7m, or holds a lock.
+  - record: resource:redis_lock_reported:group
+    expr: group by (cluster, namespace, job, store, resource) (increase(redis_lock_acquire_total{mode!="unknown"}[7m]) > 0 or max_over_time(redis_lock_holders[2m]) > 0)
+  # The resources whose events reach no exporter, and without a resource the stores that refuse batches.
+  - record: resource:redis_lock_events_missing:max
     expr: |-
-      max by (cluster, namespace, job, store) (
-        increase(redis_lock_observed_reporting_handovers_total[15m])
-        unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{events="none"}[30m])
+      max by (cluster, namespace, job, store, resource) (
+        max_over_time(redis_lock_missing_events_info{reason!~"not_.+"}[2m])
+        # An exporter can overlook sidecars, such as those of a job.
+        or redis_lock_missing_events_info{reason="not_arriving"} unless on (store) last_over_time(redis_lock_store_info{mode!="sweep"}[3h])
+        or redis_lock_missing_events_info{reason="not_here"} and on (store) redis_lock_store_info{mode!="sweep"}
+        unless on (store, resource) resource:redis_lock_reported:group
+        # A reported name that no scan has found may be a client’s own name for these keys.
+        unless on (store) (resource:redis_lock_reported:group unless on (store, resource) max_over_time(redis_lock_resource_source_info{source="sweep"}[2m]))
       )
-      unless sum by (cluster, namespace, job, store) (increase(redis_lock_acquire_total{mode!="unknown",role!="application"}[15m])) > 0
   # Share of the holds for which the exporter does not know whether they have ended. Needs at least 5 holds.
   - record: store:redis_lock_unsure_holders:ratio
     expr: |-
@@ -1777,24 +1784,18 @@ groups:
       unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
   - alert: RedisLockEventsMissing
     expr: |-
-      (
-        store:redis_lock_unreported_handovers:max_increase15m > 0
-        unless on (cluster, namespace, job, store) (
-          last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
-          unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockEventsMissing",alertstate="firing"}
-        )
-      )
+      (count without (resource) (resource:redis_lock_events_missing:max) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unreported_handovers:max_increase15m) ^ 0
-    for: 10m
+        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max) ^ 0
+    for: 20m
     labels:
       severity: warning
       page: "false"
       subject: events
       signal: state
     annotations:
-      summary: Redis locks change hands, but no client reports
-      description: '{{ if ne (or $labels.store ``) "default" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: locks went from holder to holder, and not one acquire was reported. Overlaps would not be seen, and lost locks only as far as Redis shows them. Check the address to which the clients post.'
+      summary: The events of a lock client are refused or do not arrive
+      description: "{{ if ne (or $labels.store ``) \"default\" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: for 20m or longer, a lock client has reached no exporter{{ range $i, $_ := query (printf \"group by (resource) (resource:redis_lock_events_missing:max{resource!='',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}; it locks {{ end }}{{ label \"resource\" . }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}{{ range $i, $_ := query (printf \"group by (reason) (redis_lock_missing_events_info{reason!~'not_.+',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}; refused as {{ end }}{{ label \"reason\" . }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}. Its failing calls and overlaps would not be seen. The web UI names a refused service. Check the url, token and store of its emitter."
       command: *ofStore
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md
