@@ -102,6 +102,7 @@ export class SimulatedExporter {
   /** Answers a batch without a valid token, as the local listener does. */
   readonly refuse: Caller['report'] = () => {
     this.#parts.metrics.count('exporter_batches_total', 1, 'unauthorized');
+    this.#parts.stores.batchRefused({ id: 'unauthorized' });
     return { status: 401, body: { error: { id: 'unauthorized', message: 'A token is needed' } } };
   };
 
