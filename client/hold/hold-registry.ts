@@ -1,4 +1,5 @@
 import type { Hold as HoldReport } from '../../contract/wire/batch.js';
+import { maxHoldOf } from '../acquire/acquire-event.js';
 import type { RedisRun, RedisRuns } from '../redis/redis-run.js';
 import { NOT_LISTED, Roster } from '../roster.js';
 import { IdleWaiters } from '../scheduling/idle-waiters.js';
@@ -185,6 +186,7 @@ function reportOf(
 ): HoldReport {
   const { name, owner, fence, form } = identity;
   const { id } = grant.grantedBy;
+  const maxHold = maxHoldOf(grant.plan);
   return {
     lock: name.lock,
     owner,
@@ -198,6 +200,7 @@ function reportOf(
     // only way for the exporter to learn of the loss.
     leftMs: knownLoss === undefined ? Math.max(0, Math.round(term.endMs - nowMs)) : 0,
     renewals: term.renewals,
+    ...(maxHold && { maxHold }),
     ...(name.keyBase64 === undefined ? {} : { keyBase64: name.keyBase64 }),
     ...(name.batchKey?.guessedResource === undefined ? {} : { isResourceGuessed: true }),
     ...(name.batchKey?.isResourceChosen && { isResourceChosen: true }),

@@ -22,7 +22,7 @@ import { checkMs, invalidOption, show } from './option-checks.js';
 
 /** The lease of a call that names none. The watchdog renews it. */
 const DEFAULT_LEASE_MS = 30_000;
-const DEFAULT_MAX_HOLD_MS = 86_400_000;
+export const DEFAULT_MAX_HOLD_MS = 86_400_000;
 /** The default `maxHoldMs` is a day, or this many leases if that is longer. */
 export const DEFAULT_MAX_HOLD_LEASES = 10;
 /** Default time for which Redis keeps a lock's latest fencing token after a grant that was not released, in ms. */

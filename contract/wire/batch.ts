@@ -34,6 +34,7 @@ export const holdSchema = z.object({
   leaseMs: field.leaseMs,
   leftMs: field.durationMs.describe('Remaining lease by the holder’s clock; 0 once it has ended'),
   renewals: field.count.describe('Confirmed extensions so far'),
+  maxHold: field.maxHold,
   keyBase64: field.keyBase64
     .optional()
     .describe(
