@@ -59,6 +59,8 @@ export interface Observation {
  * A hold that has ended. An expired hold is measured up to its expiry, or up to its late release if MONITOR shows one.
  */
 export interface ObservedEnd extends Observation {
+  /** Time until the release, if the key then stayed for its `holdAtLeastMs`. */
+  readonly workMs?: number;
   /** Redis's clock at the grant; without `holdMs`, when the hold was first seen. */
   readonly sinceUs: number;
   /** Duration of the hold. Undefined unless its grant was observed. */

@@ -128,9 +128,10 @@ export class HoldFollower {
   }
 
   /** Records that a write has shortened the TTL. */
-  shortened({ facts, hold, leftMs }: KnownKey): void {
+  shortened(key: KnownKey): void {
+    const { hold, leftMs } = key;
     if (hold) hold.shortenedToMs = leftMs ?? undefined;
-    if (hold && facts.hasMinimumHold) hold.isRewritten = true;
+    markRewritten(key);
   }
 
   /**
@@ -158,10 +159,11 @@ export class HoldFollower {
    * Marks a hold's duration as unknown after Redis reported a write that left owner and TTL unchanged. The write either
    * went to a key of the same name in another database, or was a release that keeps the key and its TTL.
    */
-  mayBeRewritten({ facts, hold }: KnownKey): void {
+  mayBeRewritten(key: KnownKey): void {
+    const { facts, hold } = key;
     if (facts.staysAfterRelease && hold?.state === 'granted') hold.state = 'joined';
     if (hold?.isLeaseCertain) hold.isLeaseCertain = false;
-    if (hold && facts.hasMinimumHold) hold.isRewritten = true;
+    markRewritten(key);
   }
 
   /** Marks a lock as released while its key stays in Redis until it expires. */
@@ -257,12 +259,23 @@ export class HoldFollower {
         lastWrite: key.hold?.lastWrite,
         ...(key.hold?.isLeaseCertain && { isLeaseCertain: true }),
         ...(mayBeMinimumHold(key) && { mayBeMinimumHold: true }),
-        ...(key.hold?.isRewritten && { endsMinimumHold: true }),
+        ...(key.hold?.isRewritten && { endsMinimumHold: true, workMs: workMsOf(key.hold) }),
         ...(key.hold?.shortenedToMs !== undefined && { shortenedToMs: key.hold.shortenedToMs }),
         disturbedBy,
         ...end,
       });
   }
+}
+
+function markRewritten({ facts, hold, lastSeen }: KnownKey): void {
+  if (!hold || !facts.hasMinimumHold) return;
+  hold.isRewritten = true;
+  hold.writtenMs = lastSeen.monoMs;
+}
+
+/** Time from the grant to the last write, which was the release of a lock with a minimum hold. */
+function workMsOf({ sinceMs, extendedMs, writtenMs = extendedMs }: NonNullable<KnownKey['hold']>): number {
+  return Math.max(writtenMs, extendedMs) - sinceMs;
 }
 
 /**

@@ -126,6 +126,8 @@ interface FollowedHold {
   isLeaseCertain?: boolean;
   /** With `holdAtLeastMs`: the last write was neither the grant nor a renewal, so it was the release. */
   isRewritten?: boolean;
+  /** With `holdAtLeastMs`: time of the last write that was read. */
+  writtenMs?: number;
   /** The remaining TTL, if the last write shortened it. */
   shortenedToMs?: number | undefined;
   /** Largest share of a lease that passed before the next renewal. */
