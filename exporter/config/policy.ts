@@ -102,7 +102,7 @@ export const POLICY_FIELDS: Readonly<Record<string, PolicyField>> = {
     default: '–',
     description:
       'A longer hold opens a ticket, even if the lock looks like a leader’s or a unique job’s. The default ' +
-      'for a mutex is ten times its longest recent hold, and at least a minute.',
+      'is ten times the longest recent hold, and at least a minute.',
   },
   team: {
     type: TEAM,

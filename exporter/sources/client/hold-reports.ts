@@ -93,6 +93,8 @@ export class HoldReports {
     if (hold.state === 'ended') this.#table.revive(hold, producer);
     if (hold.state !== 'lost') hold.state = report.leftMs > 0 ? 'live' : 'lost';
     hold.keyBase64 ??= report.keyBase64;
+    hold.learnMaxHold(report.maxHold);
+    if (report.renewals > 0) hold.mark('renewed');
     hold.goneSamples = 0;
     hold.leaseMs = report.leaseMs;
     hold.endLeaseBy(nowMs + report.leftMs);
@@ -135,6 +137,7 @@ export class HoldReports {
       if (hold.state === 'unknown') hold.state = 'live';
     }
     if (event.watchdog) hold.mark('watchdog');
+    hold.learnMaxHold(event.maxHold);
     if (hold.leaseEndMs === 0) hold.endLeaseBy(this.#nowMs + event.leaseMs);
     return this.#granted(hold, event.fence, event.serverUs, serverId);
   }
@@ -172,6 +175,7 @@ export class HoldReports {
 
   #renewed(event: RenewEvent, producer: Producer, serverId: string | undefined): readonly Finding[] {
     const hold = this.#holdOf(event, producer);
+    hold.mark('renewed');
     // A renewal with `lateMs` came from a watchdog, because only a scheduled renewal can be late.
     if (event.lateMs !== undefined) hold.mark('watchdog');
     if (producer.isOutOfOrder) this.#reportedOutOfOrder(hold);

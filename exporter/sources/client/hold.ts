@@ -1,4 +1,5 @@
 import type { LossFacts } from '../../../contract/loss-cause.js';
+import type { MaxHold } from '../../../contract/wire/event.js';
 import type { Party, SuspectWindow } from '../../findings/finding.js';
 import type { Linked, LinkedList } from '../../model/linked-list.js';
 import type { Producer } from './producers.js';
@@ -39,6 +40,11 @@ const MARKS = {
   forgotten: 65_536,
   /** The key that the client reported was checked, and matches the lock id. */
   keyChecked: 131_072,
+  /** Its lease was renewed at least once. */
+  renewed: 262_144,
+  /** The two values of the reported `maxHold`. */
+  defaultMaxHold: 524_288,
+  setMaxHold: 1_048_576,
 } as const;
 type HoldMark = keyof typeof MARKS;
 
@@ -160,6 +166,16 @@ export class Hold implements Linked<Hold> {
     this.#state = state;
     if (wasLive === (state === 'live') || this.is('forgotten')) return;
     this.producer.countLive(this.resource, wasLive ? -1 : 1);
+  }
+
+  /** Set if the client has reported the hold as work that a watchdog renews, and that is meant to end. */
+  get maxHold(): MaxHold | undefined {
+    if (this.is('defaultMaxHold')) return 'default';
+    return this.is('setMaxHold') ? 'set' : undefined;
+  }
+
+  learnMaxHold(maxHold: MaxHold | undefined): void {
+    if (maxHold) this.mark(maxHold === 'set' ? 'setMaxHold' : 'defaultMaxHold');
   }
 
   /** Latest possible end of the lease, in whole ms of awake time. The lease is counted from when its report arrived. */

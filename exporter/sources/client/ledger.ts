@@ -17,6 +17,7 @@ import { HoldReports } from './hold-reports.js';
 import { type Evicted, HoldTable, type LedgerLimits } from './hold-table.js';
 import { type ForgetReason, Producer, ProducerTable } from './producers.js';
 import type { BatchFacts, HoldsPart } from './read-batch.js';
+import { type RunningHold, runningHolds } from './running-holds.js';
 
 /** A running hold, and whether its client is alive. */
 export interface ClientHold extends Pick<Party, 'owner' | 'app' | 'instance' | 'fence'> {
@@ -282,6 +283,17 @@ export class Ledger {
     for (const producer of this.#producers.values())
       for (const hold of this.#table.activeOf(producer)) knownMs = Math.min(knownMs, hold.knownMs);
     return this.#nowMs - knownMs;
+  }
+
+  /**
+   * The holds that still run after `minAgeMs` of their resource.
+   * @param locks look only at the locks with these ids
+   */
+  runningHolds(minAgeMs: (resource: string) => number, locks?: readonly string[]): RunningHold[] {
+    const table = this.#table;
+    const lists =
+      locks?.map((lock) => table.holdsOf(lock)) ?? [...table.producers()].map((one) => table.activeOf(one));
+    return runningHolds(lists, this.heldKeys, minAgeMs, this.#nowMs);
   }
 
   /** Whether a client has reported the hold of this owner. */

@@ -1,11 +1,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import { DIGEST_DIGITS } from '../../../contract/lock-id.js';
+import { DIGEST_DIGITS, lockId } from '../../../contract/lock-id.js';
 import type { Party } from '../../findings/finding.js';
+import { UNREAD } from '../../libraries/lock-reader.js';
 import { groupBy } from '../../model/basics.js';
 import type { OwnerInfo } from '../../model/events.js';
 import { showKey } from '../../model/revealed.js';
 import type { ClientHold } from '../../sources/client/ledger.js';
 import type { LastSample, SampledLocks, Sampler, SamplerState } from '../../sources/sweep/sampler.js';
+import { type HungHold, judgeHolds } from '../troubles/hung-holds.js';
 import { type LockParties, partiesOf } from '../troubles/lock-parties.js';
 import { lockTroubles, type SampledStore } from '../troubles/troubles.js';
 
@@ -51,9 +53,12 @@ export function answerLocks(
   const state = source?.state();
   const good = state?.status === 'ok' ? state.last : undefined;
   const found = 'keys' in query ? source?.findKeys(query.keys) : source?.find(query.resource, query.limit);
-  const { matching, locks } = found ?? { matching: 0, locks: [] };
+  const { matching, locks: read } = found ?? { matching: 0, locks: [] };
   const { sampled } = options;
-  const troubles = groupBy(sampled ? troublesOf(locks, sampled) : [], ({ key }) => key.name);
+  const unsampled = sampled ? unsampledHangs(query, sampled) : [];
+  const locks = [...unsampled.map(lockOfHang), ...read].slice(0, 'limit' in query ? query.limit : undefined);
+  const troubled = [...unsampled, ...(sampled ? troublesOf(read, sampled) : [])];
+  const troubles = groupBy(troubled, (one) => ('hold' in one ? one.hold.key : one.key.name));
   return {
     store,
     /** The sampler's `status`, or `off` if sampling is turned off. */
@@ -65,7 +70,7 @@ export function answerLocks(
     /** Whether the last sample missed keys. */
     truncated: good?.truncated ?? false,
     /** Number of locks that match the query, including those beyond `limit`. */
-    matching,
+    matching: matching + unsampled.length,
     /** The list of held locks, which is empty without a successful sample of Redis. */
     locks: locks.map((lock) => ({
       store,
@@ -83,6 +88,22 @@ export function answerLocks(
 function troublesOf(locks: readonly SampledLock[], sampled: SampledStore) {
   const keys = locks.flatMap(({ key }) => sampled.sources.view.get(key.toString('latin1')) ?? []);
   return lockTroubles(sampled, new Set(keys));
+}
+
+/** The hung holds that the query selects, and whose keys no scan finds. Only their clients' reports show them. */
+function unsampledHangs(query: LocksQuery, sampled: SampledStore): HungHold[] {
+  const ids = 'keys' in query ? query.keys.map((key) => lockId(sampled.store, key)) : undefined;
+  const resource = 'keys' in query ? undefined : query.resource;
+  return judgeHolds(sampled, ids).hung.filter(
+    (one) => !one.key && one.hold.key !== undefined && (resource ?? one.resource) === one.resource,
+  );
+}
+
+function lockOfHang({ hold }: HungHold): SampledLock {
+  const { lock, key = '', resource, owner, leftMs, heldMs, grantUs = 0, confirmedUs = 0 } = hold;
+  const unread = { type: null, firstSeenUs: grantUs, lastSeenUs: confirmedUs, renewals: null, waiters: null };
+  const times = { leftMs: Math.round(leftMs), heldMs: Math.round(heldMs) };
+  return { lock, key: Buffer.from(key, 'latin1'), resource, owner, facts: UNREAD, ...times, ...unread };
 }
 
 function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) {

@@ -20,9 +20,6 @@ const SILENT_GAPS = 3;
  */
 export const MUCH_LEFT_MS = 180_000;
 
-/** Lets the first runs of a nightly job take two and a half hours with the client's default lease. */
-const LONG_JOB_FACTOR = 10;
-
 type Sources = Pick<ResourceRecord, 'sources'> | undefined;
 
 /**
@@ -33,10 +30,13 @@ export function usualHoldMs(habit: Habit | undefined, record: Sources): number |
   return followsHolds(record?.sources ?? []) ? habit?.usualMs : undefined;
 }
 
-/** Age above which a hold counts as overdue or stuck; `Infinity` if nothing shows how long it should take. */
+/**
+ * Age above which a hold counts as overdue or stuck, by what Redis shows of its use; `Infinity` if nothing shows how long
+ * it should take. Work that our lock client renews has its limits in `work-limits.ts` instead.
+ */
 export function holdLimitMs(
   key: KnownKey,
-  { use, isKnown, habit, isUntimed, mayBeLongJob }: KeyUse,
+  { use, isKnown, habit, isUntimed }: KeyUse,
   record: Sources,
   policy: ResourcePolicy,
 ): number {
@@ -46,8 +46,7 @@ export function holdLimitMs(
   const isReleased = ['mutex', 'try'].includes(policy.kind) && habit.hasLimit;
   if (isReleased && !isUntimed && usualHoldMs(habit, record) !== undefined) return habit.longMs;
   const byUse = TROUBLE_LIMITS.longHoldFactor * habit.longestMs;
-  const byLease = stuckMsOf(key.longestLeftMs) * (mayBeLongJob ? LONG_JOB_FACTOR : 1);
-  return key.isRenewed ? Math.max(byUse, byLease) : Infinity;
+  return key.isRenewed ? Math.max(byUse, stuckMsOf(key.longestLeftMs)) : Infinity;
 }
 
 /** Whether a holder that used to renew has stopped, with much of its lease left. */

@@ -1,6 +1,7 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import type { LongestHold, ResourceFigures } from '../../model/figures.js';
+import { stuckMsOf } from '../../model/verdict.js';
 import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { CurrentHold } from '../hot/hot-locks.js';
 import { countWaiters } from './lock-parties.js';
@@ -70,6 +71,9 @@ export function withRunningHolds(
     const leaseMs = (hold && longestLeftMs) || null;
     if (holdMs > knownMs) longest.set(resource, { holdMs, leaseMs, hasExpired: false, isRunning: true });
   }
+  // No sample has a key that the settings do not select, so only its client's reports show a long hold of it.
+  for (const { key = '', resource, heldMs } of judge.ledger.runningHolds(() => stuckMsOf(0)))
+    if (!judge.sources.view.find(key)) oldest.set(resource, Math.max(oldest.get(resource) ?? 0, heldMs));
   return resources.map((one) => ({
     ...one,
     longestHold: longest.get(one.resource) ?? null,

@@ -19,6 +19,7 @@ export interface SampledState {
   readonly refused: RefusedCallers;
   readonly sampling: RedisSources | undefined;
   readonly inference: Inference | undefined;
+  lockOf(key: string): string;
 }
 
 /** The locks that Redis has now. Undefined until Redis has been sampled, and while sampling fails. */
@@ -45,7 +46,8 @@ export function locksOfSources(state: SampledState, { view, names, blocks }: Red
       inference?.tracing?.state().mode === 'always' && inference.reach.knowsCalls(resource),
     hasTwin: inference?.connections?.others === 'twin',
     mayHaveSidecars: mayHaveSidecars(state),
-    hasReturned: (owner) => ledger.hasReturned(owner),
+    ledger,
+    lockOf: (key) => state.lockOf(key),
     monoMs: state.clock.monoMs(),
   };
 }

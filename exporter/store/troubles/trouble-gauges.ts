@@ -3,7 +3,7 @@ import { groupBy, MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { expiryMonoMs } from '../../sources/keys/known-key.js';
 import { MUCH_LEFT_MS } from './hold-limits.js';
 import { countWaiters, partiesOf } from './lock-parties.js';
-import { findTroubledKeys, type TroubledKey } from './troubled-locks.js';
+import { findTroubledLocks, type Troubled } from './troubled-locks.js';
 import type { SampledStore } from './troubles.js';
 
 /**
@@ -29,10 +29,10 @@ export function publishTroubles(
 
 function troubledKeys(sampled: SampledStore) {
   const { sources, monoMs } = sampled;
-  const held = findTroubledKeys(sampled).filter((troubled) => needsOperator(troubled, sampled));
-  for (const { key } of held.slice(0, PREFETCHED_LOCKS)) partiesOf(key, sources, monoMs);
+  const held = findTroubledLocks(sampled).filter((troubled) => needsOperator(troubled, sampled));
+  for (const { key } of held.slice(0, PREFETCHED_LOCKS)) if (key) partiesOf(key, sources, monoMs);
   const all = [
-    ...held.map(({ kind, key }) => ({ kind, resource: key.resource })),
+    ...held,
     ...sampled.wrongTokens.recent(monoMs).map((resource) => ({ kind: 'wrong_token', resource })),
     ...sources.blocks
       .deadQueues()
@@ -45,13 +45,17 @@ function troubledKeys(sampled: SampledStore) {
 }
 
 /**
- * Whether a problem needs an operator, and so counts in the gauge. Two cases are only shown in the API: `blocking`,
- * because a lock with too little history may be healthy, and `overdue` without a `hold-limit` if the lock will soon
- * expire by itself.
+ * Whether a problem needs an operator, and so counts in the gauge. Three cases are only shown in the API: `blocking`
+ * and an early hang, because a lock with too little history may be healthy, and `overdue` without a `hold-limit` if the
+ * lock will soon expire by itself.
  */
-function needsOperator({ kind, key }: TroubledKey, { policyOf, monoMs }: SampledStore): boolean {
-  if (kind !== 'overdue' || policyOf(key.resource).holdLimitMs !== undefined) return kind !== 'blocking';
-  return (expiryMonoMs(key) ?? Infinity) - monoMs >= MUCH_LEFT_MS;
+function needsOperator(troubled: Troubled, { policyOf, monoMs }: SampledStore): boolean {
+  const { kind, resource, isEarly } = troubled;
+  if (kind === 'blocking' || isEarly) return false;
+  if (kind !== 'overdue' || policyOf(resource).holdLimitMs !== undefined) return true;
+  const leftMs =
+    'hold' in troubled ? troubled.hold.leftMs : (expiryMonoMs(troubled.key) ?? Infinity) - monoMs;
+  return leftMs >= MUCH_LEFT_MS;
 }
 
 function waiters({ sources, monoMs }: SampledStore) {

@@ -4,7 +4,9 @@
 
 import type { ResourcePolicy } from '../../config/policy.js';
 import { libraryById, worksWithoutExpiry } from '../../libraries/all.js';
+import { followsHolds } from '../../model/figures.js';
 import { type LockTrouble, TROUBLE_LIMITS } from '../../model/verdict.js';
+import type { Ledger } from '../../sources/client/ledger.js';
 import {
   expiryMonoMs,
   hasCompanionExpiry,
@@ -18,25 +20,32 @@ import type { RefusedCallers } from '../usage/refused-callers.js';
 import type { KeyUse, Uses } from '../usage/uses.js';
 import { findDeadlocks } from './deadlocks.js';
 import { hasFallenSilent, holdLimitMs, isOneRunningHold, MUCH_LEFT_MS } from './hold-limits.js';
+import { type HungHold, judgeHolds } from './hung-holds.js';
 import { heldMsOf, type PartySources, tracedHolderOf, waitersOf } from './lock-parties.js';
+import { type WorkLimits, workLimits } from './work-limits.js';
 
 /** A held lock that needs attention. */
 export interface TroubledKey {
   readonly kind: LockTrouble;
   readonly key: KnownKey;
+  readonly resource: string;
   readonly heldMs: number;
   /** For a deadlock: its locks, beginning with this one. */
   readonly cycle?: readonly KnownKey[];
+  /** The hold is too long for the status, but not yet for a ticket. */
+  readonly isEarly?: boolean;
 }
+
+export type Troubled = TroubledKey | HungHold;
 
 export interface LockJudge {
   readonly sources: PartySources & Pick<RedisSources, 'view'>;
   readonly records: ReadonlyMap<string, ResourceRecord>;
-  readonly uses: Pick<Uses, 'ofKey'>;
+  readonly uses: Pick<Uses, 'ofKey' | 'runsOf'>;
+  readonly ledger: Pick<Ledger, 'runningHolds' | 'hasReturned'>;
+  readonly lockOf: (key: string) => string;
   readonly refused: Pick<RefusedCallers, 'of' | 'suffers'>;
   readonly policyOf: (resource: string) => ResourcePolicy;
-  /** Whether the lock client has released this hold, and left its key in Redis for a minimum hold time. */
-  readonly hasReturned: (owner: string) => boolean;
   /** Whether MONITOR currently shows the acquire calls of this resource that fail because the lock is held. */
   readonly knowsCalls: (resource: string) => boolean;
   readonly monoMs: number;
@@ -46,31 +55,70 @@ export interface LockJudge {
  * Finds the held locks that need attention. Callers filter out those without expiry that a policy excuses.
  * @param only judge these keys instead of all
  */
-export function findTroubledKeys(judge: LockJudge, only?: ReadonlySet<KnownKey>): TroubledKey[] {
+export function findTroubledLocks(judge: LockJudge, only?: ReadonlySet<KnownKey>): Troubled[] {
+  const { lockOf } = judge;
+  const { hung, judged } = judgeHolds(judge, only && [...only].map(({ name }) => lockOf(name)));
+  const isJudged = ({ kind, key }: TroubledKey) =>
+    kind !== 'no_expiry' && kind !== 'deadlock' && judged.has(lockOf(key.name));
+  return [...hung, ...findTroubledKeys(judge, only).filter((one) => !isJudged(one))];
+}
+
+function findTroubledKeys(judge: LockJudge, only?: ReadonlySet<KnownKey>): TroubledKey[] {
   const { sources, uses, monoMs } = judge;
   const troubled = only ? deadlockedAmong(only, judge) : deadlockedKeys(judge);
   const deadlocked = new Set(troubled.map(({ key }) => key));
   for (const key of only ?? sources.view.values()) {
-    const use = uses.ofKey(key);
+    const [use, { resource }] = [uses.ofKey(key), key];
     if (lacksExpiry(key) && !normallyLacksExpiry(key, use, judge))
-      troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
-    const kind = deadlocked.has(key) ? undefined : hangOf(key, use, judge);
-    if (kind) troubled.push({ kind, key, heldMs: heldMsOf(key, sources, monoMs) });
+      troubled.push({ kind: 'no_expiry', key, resource, heldMs: monoMs - key.heldSince.monoMs });
+    const hang = deadlocked.has(key) ? undefined : hangOf(key, use, judge);
+    if (hang) troubled.push({ key, resource, heldMs: heldMsOf(key, sources, monoMs), ...hang });
   }
   return troubled;
 }
 
-function hangOf(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | undefined {
+function hangOf(
+  key: KnownKey,
+  use: KeyUse,
+  judge: LockJudge,
+): Pick<TroubledKey, 'kind' | 'isEarly'> | undefined {
+  const { ledger, monoMs } = judge;
+  if (
+    hasFallenSilent(key, use, monoMs) &&
+    key.hold?.state !== 'released' &&
+    !ledger.hasReturned(key.owner ?? '')
+  )
+    return { kind: 'left_over' };
+  const limits = markedWorkLimits(key, judge);
+  if (limits) {
+    const heldMs = runningMs(key, judge);
+    return heldMs > limits.statusMs ? { kind: 'stuck', isEarly: heldMs <= limits.ticketMs } : undefined;
+  }
+  const kind = hangByUse(key, use, judge);
+  return kind && { kind };
+}
+
+/**
+ * The limits of a renewed key whose token marks it as our client's work. The central exporter has nothing else to go by
+ * if the holder reports to a sidecar. The mark of a minimum hold replaces that of work, and does not rule out a leader.
+ */
+function markedWorkLimits(
+  key: KnownKey,
+  { uses, records, policyOf, lockOf }: LockJudge,
+): WorkLimits | undefined {
+  const { name, resource, facts, isRenewed, longestLeftMs: leaseMs } = key;
+  if (!isRenewed || !(facts.isFiniteWork || facts.hasMinimumHold)) return undefined;
+  const runs = uses.runsOf({ resource, key: name, lock: lockOf(name) });
+  if (!facts.isFiniteWork && runs.habit.isKept(name)) return undefined;
+  const seesEveryRun = followsHolds(records.get(resource)?.sources ?? []);
+  return workLimits({ maxHold: 'default', leaseMs, seesEveryRun }, runs, policyOf(resource));
+}
+
+function hangByUse(key: KnownKey, use: KeyUse, judge: LockJudge): LockTrouble | undefined {
   const { sources, records, policyOf, monoMs } = judge;
   const policy = policyOf(key.resource);
   const isOlder = (limitMs: number) =>
     monoMs - key.heldSince.monoMs > limitMs && runningMs(key, judge) > limitMs;
-  if (
-    hasFallenSilent(key, use, monoMs) &&
-    key.hold?.state !== 'released' &&
-    !judge.hasReturned(key.owner ?? '')
-  )
-    return 'left_over';
   const limitMs = holdLimitMs(key, use, records.get(key.resource), policy);
   if (isOlder(limitMs)) return key.isRenewed ? 'stuck' : 'overdue';
   // A mutex without a TTL never frees itself, so it can be overdue even with little history or an unknown owner.
@@ -122,10 +170,10 @@ function mayBlock(key: KnownKey, { use, habit }: KeyUse, judge: LockJudge): bool
  * How long the current holder has held the lock. 0 if it has released the lock, or if the key's age may span several
  * holds.
  */
-export function runningMs(key: KnownKey, { sources, hasReturned, monoMs }: LockJudge): number {
+export function runningMs(key: KnownKey, { sources, ledger, monoMs }: LockJudge): number {
   const heldMs = heldMsOf(key, sources, monoMs);
   const isTraced = tracedHolderOf(key, sources)?.address !== undefined;
-  const isHeld = sources.view.holdStateOf(key) === 'held' && !hasReturned(key.owner ?? '');
+  const isHeld = sources.view.holdStateOf(key) === 'held' && !ledger.hasReturned(key.owner ?? '');
   return isHeld && isOneRunningHold(key, heldMs, { isTraced }) ? heldMs : 0;
 }
 
@@ -162,7 +210,8 @@ function deadlockedKeys(judge: LockJudge): TroubledKey[] {
   return findDeadlocks(awaitedOldLocks(judge.sources.view.values(), judge)).flatMap((locks) => {
     const keys = locks.map(({ key }) => key);
     return locks.map(({ key, heldMs }, at): TroubledKey => {
-      return { kind: 'deadlock', key, heldMs, cycle: [...keys.slice(at), ...keys.slice(0, at)] };
+      const cycle = [...keys.slice(at), ...keys.slice(0, at)];
+      return { kind: 'deadlock', key, resource: key.resource, heldMs, cycle };
     });
   });
 }

@@ -1,5 +1,6 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
+import type { Party } from '../../findings/finding.js';
 import { TRACED_MODE } from '../../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
@@ -16,7 +17,7 @@ import type { Discovery, Inference } from '../inference-port.js';
 import { leaseUseOf, type RecentCounts, sumOf } from '../resources/count-history.js';
 import { usualHoldMs } from './hold-limits.js';
 import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
-import { findTroubledKeys, type LockJudge, type TroubledKey } from './troubled-locks.js';
+import { findTroubledLocks, type LockJudge, type Troubled } from './troubled-locks.js';
 
 /** A problem that needs attention but is not a lost lock. */
 export interface Trouble {
@@ -32,8 +33,9 @@ export interface Trouble {
   readonly critical: boolean;
   /**
    * The longest-held lock with this problem. `held` has `lock`, `key`, `owner`, `ownerInfo`, `address`, `heldMs`,
-   * `leftMs`, `waiters` and `waiting` of a held lock, and `usualHoldMs`. `held.locks` counts the locks with this
-   * problem. `held.refused` has the number of `calls` that did not get the lock, with or without waiting, and the
+   * `leftMs`, `waiters` and `waiting` of a held lock, and `usualHoldMs`. `app` and `instance` name a holder that
+   * reports to this exporter. `held.locks` counts the locks with this problem.
+   * `held.refused` has the number of `calls` that did not get the lock, with or without waiting, and the
    * last caller's `address`.
    */
   readonly held:
@@ -61,7 +63,7 @@ export interface Trouble {
   readonly cause?: RefusalCause;
 }
 
-export interface TroubledLock extends ShownKey, LockParties {
+export interface TroubledLock extends ShownKey, LockParties, Partial<Pick<Party, 'app' | 'instance'>> {
   readonly lock: string;
   readonly owner: string | undefined;
   readonly heldMs: number;
@@ -101,6 +103,8 @@ const UNMONITORED = {
 /** Text of a `stuck` problem whose hold has already ended, because the lock client gave it up at `maxHoldMs`. */
 const GIVEN_UP = { statement: 'a holder kept its lock until maxHoldMs, and may have hung' };
 
+const NO_PARTIES: LockParties = { ownerInfo: undefined, address: undefined, waiters: null, waiting: [] };
+
 const MAX_OTHERS = 3;
 const KINDS = Object.keys(TROUBLES) as readonly TroubleKind[];
 
@@ -131,14 +135,19 @@ export function byUrgency(a: Trouble, b: Trouble): number {
  * longest held first.
  * @param only judge these keys instead of all
  */
-export function lockTroubles(sampled: SampledStore, only?: ReadonlySet<KnownKey>): TroubledKey[] {
+export function lockTroubles(sampled: SampledStore, only?: ReadonlySet<KnownKey>): Troubled[] {
   const { sources, policyOf, monoMs } = sampled;
-  const troubled = findTroubledKeys(sampled, only).filter(
-    ({ kind, key }) => kind !== 'no_expiry' || policyOf(key.resource).expiry === 'optional',
+  const troubled = findTroubledLocks(sampled, only).filter(
+    ({ kind, resource }) => kind !== 'no_expiry' || policyOf(resource).expiry === 'optional',
   );
   for (const key of only ?? sources.view.values())
     if (key.leftMs === null && policyOf(key.resource).expiry === 'required')
-      troubled.push({ kind: 'no_expiry', key, heldMs: monoMs - key.heldSince.monoMs });
+      troubled.push({
+        kind: 'no_expiry',
+        key,
+        resource: key.resource,
+        heldMs: monoMs - key.heldSince.monoMs,
+      });
   return troubled.sort((a, b) => b.heldMs - a.heldMs);
 }
 
@@ -149,29 +158,40 @@ function troubleOf(kind: TroubleKind, store: string, resource: string): Trouble 
 }
 
 function heldTroubles(sampled: SampledStore): Trouble[] {
-  const { store, records, policyOf } = sampled;
-  const groups = groupBy(lockTroubles(sampled), ({ kind, key }) => `${kind} ${key.resource}`);
+  const { store, policyOf } = sampled;
+  const groups = groupBy(lockTroubles(sampled), ({ kind, resource }) => `${kind} ${resource}`);
   return [...groups.values()].map((group) => {
-    const [{ kind, key, cycle }] = group;
-    const usual =
-      kind === 'no_expiry'
-        ? undefined
-        : usualHoldMs(sampled.uses.ofKey(key).habit, records.get(key.resource));
+    const [first] = group;
+    const { kind, resource } = first;
+    const cycle = 'cycle' in first ? first.cycle : undefined;
     return {
-      ...troubleOf(kind, store, key.resource),
-      ...(kind === 'no_expiry' && { critical: policyOf(key.resource).expiry === 'required' }),
-      held: { ...showLock(key, sampled), locks: group.length, usualHoldMs: usual },
+      ...troubleOf(kind, store, resource),
+      ...(kind === 'no_expiry' && { critical: policyOf(resource).expiry === 'required' }),
+      held: { ...showTroubled(first, sampled), locks: group.length, usualHoldMs: usualOf(first, sampled) },
       ...(!cycle &&
         group.length > 1 && {
           others: group
             .slice(1)
             .slice(-MAX_OTHERS)
             .reverse()
-            .map((one) => showLock(one.key, sampled)),
+            .map((one) => showTroubled(one, sampled)),
         }),
       ...(cycle && { cycle: cycle.map((one) => showLock(one, sampled)) }),
     };
   });
+}
+
+function usualOf(troubled: Troubled, { uses, records }: SampledStore): number | undefined {
+  if ('hold' in troubled) return troubled.usualHoldMs;
+  const { kind, key, resource } = troubled;
+  return kind === 'no_expiry' ? undefined : usualHoldMs(uses.ofKey(key).habit, records.get(resource));
+}
+
+function showTroubled(troubled: Troubled, sampled: SampledStore): TroubledLock {
+  if (!('hold' in troubled)) return showLock(troubled.key, sampled);
+  const { lock, key, owner, app, instance, heldMs, leftMs } = troubled.hold;
+  const seen = troubled.key ? showLock(troubled.key, sampled) : { ...NO_PARTIES, ...keepKey(key), leftMs };
+  return { ...seen, lock, owner, app, instance, heldMs };
 }
 
 /**
@@ -184,18 +204,11 @@ function unmonitored({ store, sources, refusingKeys, monoMs }: SampledStore): Tr
     .sort((a, b) => b.calls - a.calls);
   return [...groupBy(keys, ({ resource }) => resource)].map(([resource, group]) => {
     const [{ key, sinceMs, calls }] = group;
-    const parties = {
-      owner: undefined,
-      ownerInfo: undefined,
-      address: undefined,
-      waiters: null,
-      waiting: [],
-    };
     const held = { heldMs: monoMs - sinceMs, leftMs: null, refused: { calls, address: undefined } };
     return {
       ...troubleOf('blocking', store, resource),
       ...UNMONITORED,
-      held: { ...namesOf(key, store), ...parties, ...held, locks: group.length },
+      held: { ...namesOf(key, store), owner: undefined, ...NO_PARTIES, ...held, locks: group.length },
     };
   });
 }

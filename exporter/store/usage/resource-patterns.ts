@@ -24,7 +24,11 @@ const groupSchema = z.object({
   usedMs: z.number().finite(),
   habit: savedHabitSchema,
 });
-export const savedHabitsSchema = z.object({ whole: savedHabitSchema, groups: z.array(groupSchema) });
+export const savedHabitsSchema = z.object({
+  whole: savedHabitSchema,
+  groups: z.array(groupSchema),
+  locks: z.array(z.object({ lock: z.string(), habit: savedHabitSchema })).optional(),
+});
 type SavedHabits = z.infer<typeof savedHabitsSchema>;
 
 export interface UsedGroup extends KeyGroup {
@@ -44,8 +48,8 @@ export class ResourceHabits {
   whole = new Habit();
   readonly #groups = new Map<string, UsedGroup>();
   #hasUnnamedHistory = false;
-  /** Ids of the locks whose reported holds have made the usual hold time. It stops growing beyond `MAX_GROUPS`. */
-  readonly #usualLocks = new Set<string>();
+  /** The reported holds of each lock, by its id. It is given up beyond `MAX_GROUPS` locks, whose names must be ids. */
+  #locks: Map<string, Habit> | undefined = new Map();
   /**
    * The longest and the shortest usual hold time, from holds whose acquisition was seen. The shortest is tracked as the
    * largest inverse (1 / ms). These are kept apart from the usage patterns, which also learn from estimated hold times,
@@ -88,13 +92,22 @@ export class ResourceHabits {
   /** Learns from a release that a lock client reports. Such a report names its lock only by id. */
   reported(lock: string, hold: EndedHold, nowMs: number): void {
     this.whole.released(hold, nowMs);
-    if (this.#usualLocks.size <= MAX_GROUPS && hold.heldMs <= this.whole.longMs) this.#usualLocks.add(lock);
+    if (this.#locks === undefined) return;
+    const own = this.#locks.get(lock) ?? new Habit();
+    this.#locks.set(lock, own);
+    own.released(hold, nowMs);
+    if (this.#locks.size > MAX_GROUPS) this.#locks = undefined;
+  }
+
+  /** The reported holds of one lock, which may be none. Undefined if the resource's locks are not kept apart. */
+  ofLock(lock: string): Habit | undefined {
+    return this.#locks?.size ? (this.#locks.get(lock) ?? new Habit()) : undefined;
   }
 
   /** Whether the usual hold time comes from a few other locks, such as the frequent jobs beside a nightly one. */
   isUsualOfOthers(lock: string): boolean {
-    const { size } = this.#usualLocks;
-    return size > 0 && size <= MAX_GROUPS && !this.#usualLocks.has(lock);
+    const own = this.ofLock(lock);
+    return own !== undefined && (own.counts.released === 0 || own.longestMs > this.whole.longMs);
   }
 
   find({ id }: KeyGroup): UsedGroup | undefined {
@@ -129,11 +142,15 @@ export class ResourceHabits {
     return {
       whole: this.whole.saved,
       groups: groups.map(({ key: _, ...group }) => ({ ...group, habit: group.habit.saved })),
+      locks: [...(this.#locks ?? [])]
+        .filter(([, { counts }]) => counts.released >= MIN_ENDS)
+        .map(([lock, { saved }]) => ({ lock, habit: saved })),
     };
   }
 
-  restore({ whole, groups }: SavedHabits): void {
+  restore({ whole, groups, locks = [] }: SavedHabits): void {
     this.whole = new Habit(whole);
+    this.#locks = new Map(locks.slice(0, MAX_GROUPS).map(({ lock, habit }) => [lock, new Habit(habit)]));
     for (const group of groups.slice(0, MAX_GROUPS))
       this.#groups.set(group.id, { ...group, use: group.use, habit: new Habit(group.habit) });
   }

@@ -8,7 +8,7 @@ import type { ResourcePolicy } from '../../config/policy.js';
 import { libraryById } from '../../libraries/all.js';
 import { isCatchAll, isFixedName } from '../../libraries/fixed-names.js';
 import { US_PER_MS } from '../../model/basics.js';
-import type { ClientEvent, ObservedEnd, ObservedEvent } from '../../model/events.js';
+import type { ClientEvent, ExpiredEvent, ObservedEnd, ObservedEvent } from '../../model/events.js';
 import type { Use } from '../../model/figures.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
@@ -26,8 +26,12 @@ export interface KeyUse {
   readonly holdLimitMs?: number | undefined;
   /** The key has a fixed name, and `habit` has only the hold times of other keys, which say nothing about its work. */
   readonly isUntimed?: true;
-  /** The key has a fixed name, and too few of its holds have ended to tell a long job from work that hangs. */
-  readonly mayBeLongJob?: boolean;
+}
+
+/** The earlier runs of the work that a lock protects. */
+export interface Runs {
+  readonly habit: Habit;
+  readonly group: KeyGroup;
 }
 
 /** The properties of a hold that decide the use of its key. */
@@ -77,6 +81,20 @@ export class Uses {
     const { habits } = this.#context.coverage.of(resource);
     const isUntimed = use.habit === habits.whole && habits.isUsualOfOthers(this.#context.lockOf(key));
     return isUntimed ? { ...use, isUntimed } : use;
+  }
+
+  /**
+   * The earlier runs by which a hold of our lock client is judged. A key with a fixed name is a job of its own, so the
+   * other keys of its resource do not count for it.
+   */
+  runsOf({ resource, key = '', lock }: { resource: string; key: string | undefined; lock: string }): Runs {
+    const group = groupOf(key, { hasLease: true });
+    const seen = this.#decide({ resource, key, isRenewed: true }, group).habit;
+    const { habits } = this.#context.coverage.of(resource);
+    const reported = group.isFixed ? habits.ofLock(lock) : undefined;
+    if (reported === undefined) return { group, habit: seen };
+    const knowsMore = seen.usualMs === undefined && reported.counts.released >= seen.counts.released;
+    return { group, habit: seen === habits.whole || knowsMore ? reported : seen };
   }
 
   /** The use of a key whose hold has ended, or for which a caller was refused. */
@@ -204,7 +222,7 @@ export class Uses {
     if (!isRenewed && habit.isLeftToExpire(clock.wallMs())) return learned('expiring');
     if (group.use === 'marker') return known('marker');
     if (!isRenewed || !habit.isKept(key)) return learned('mutex');
-    return isFiniteWork ? { ...learned('mutex'), mayBeLongJob: group.isFixed } : learned('leader');
+    return learned(isFiniteWork ? 'mutex' : 'leader');
   }
 }
 
@@ -252,7 +270,8 @@ function learn(habit: Habit, event: ObservedEvent, nowMs: number): void {
       habit.released(endedOf(event), nowMs);
       break;
     case 'expired':
-      if (event.mayBeRelease || event.disturbedBy) habit.endedUnseen();
+      if (event.endsMinimumHold && event.reports === 'yes') habit.released(endedOf(event), nowMs);
+      else if (event.mayBeRelease || event.disturbedBy) habit.endedUnseen();
       else habit.expired(endedOf(event));
       break;
     case 'dropped':
@@ -266,20 +285,23 @@ function learn(habit: Habit, event: ObservedEvent, nowMs: number): void {
 
 /**
  * Converts an event to an `EndedHold`. If only a scan saw the end, a duration up to `longHoldMs` counts as 0, because a
- * scan notices the end many seconds late.
+ * scan notices the end many seconds late. So does the life of a key that may have stayed for its minimum hold.
  */
 function endedOf({
   key,
   owner,
   holdMs,
+  workMs,
+  mayBeMinimumHold,
   leaseMs,
   renewals,
   source,
   sinceUs,
   serverUs,
-}: ObservedEnd): EndedHold {
+}: ObservedEnd & Pick<ExpiredEvent, 'mayBeMinimumHold'>): EndedHold {
   const seenMs = (serverUs - sinceUs) / US_PER_MS;
-  const heldMs = holdMs ?? (source !== 'sweep' || seenMs > TROUBLE_LIMITS.longHoldMs ? seenMs : 0);
+  const keyMs = holdMs ?? (source !== 'sweep' || seenMs > TROUBLE_LIMITS.longHoldMs ? seenMs : 0);
+  const heldMs = workMs ?? (mayBeMinimumHold ? 0 : keyMs);
   return {
     key,
     owner,

@@ -120,7 +120,7 @@ function mayBeSilent({ closed, heardMs }: Producer, nowMs: number): boolean {
 }
 
 /** Whether the hold's client has missed three heartbeats or has shut down. */
-function isSilent({ producer, leaseMs }: Hold, nowMs: number): boolean {
+export function isSilent({ producer, leaseMs }: Hold, nowMs: number): boolean {
   return producer.closed || nowMs - producer.heardMs >= silenceMs(leaseMs);
 }
 

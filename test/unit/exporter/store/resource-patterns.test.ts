@@ -32,9 +32,16 @@ describe('the usual hold time that a sidecar learns from reports', () => {
     expect(habits.isUsualOfOthers('a new user')).toBe(false);
   });
 
-  it('applies to every key if it was restored after a restart', () => {
+  it('keeps the runs of each job across a restart', () => {
     const restored = new ResourceHabits();
     restored.restore(having(['clean']).habits.save());
+    expect(['clean', 'archive'].map((lock) => restored.ofLock(lock)?.counts.released)).toEqual([20, 0]);
+  });
+
+  it('applies to every key if the state of an older release was restored', () => {
+    const restored = new ResourceHabits();
+    const { whole, groups } = having(['clean']).habits.save();
+    restored.restore({ whole, groups });
     expect(restored.isUsualOfOthers('clean')).toBe(false);
   });
 });
