@@ -6,7 +6,7 @@ import { FENCE_MARKER } from './fence-key.js';
 /**
  * The budget of a resource, which keeps its storm from evicting the notes of the others. All clients together may note
  * this many of its losses at once, and then one every `REFILL_MS`. With their ends and answers, that fills 60 % of the
- * stream in the 15 minutes in which a loss can page.
+ * stream in 15 minutes.
  */
 export const LOSSES_AT_ONCE = 500;
 export const REFILL_MS = 3000;
@@ -34,8 +34,11 @@ const ENDS_PART = 0.2;
 /** A crowded stream takes one note of each resource in this time, as far as its last `RECENT_ENTRIES` show. */
 const CROWDED_PAUSE_MS = 60_000;
 const RECENT_ENTRIES = 100;
-/** Age at which a note can no longer page, so that a crowded stream removes it. */
-const PAGING_MS = 900_000;
+/**
+ * Age at which a crowded stream removes a note. A running exporter has long read it. One that is down would still page
+ * for it when it is back, but a new loss must not be refused for that.
+ */
+const KEEP_MS = 900_000;
 /** MAXLEN removes entries that the tally still includes. The stream is counted again after this many. */
 const MAX_TALLY_DRIFT = 200;
 /** Identifies an end or an answer, because the client writes `delayMs` last. */
@@ -71,7 +74,7 @@ end`;
  * such a read is always added. `size_of` includes the rounding of Redis's allocator.
  *
  * `room` is a quarter of the free memory, or the share if that is less. A storm is refused before it fills the room,
- * so that it evicts no note that can still page. Ends and answers are refused first, to leave room for a budget of
+ * so that it evicts no note younger than `KEEP_MS`. Ends and answers are refused first, to leave room for a budget of
  * notes. Only the first notes of very many resources reach `limit`, and then evict the oldest entries.
  */
 const ADD_WITHIN_SHARE = `local count, bytes, room, limit, now_ms, has_old, noted
@@ -98,7 +101,7 @@ local function measure()
   if is_recounted then recount(math.huge, math.huge) end
   room = math.min(share, math.max(${MIN_BYTES}, (free + bytes) / 4))
   limit = math.min(share, 2 * room)
-  local old_id = string.format('%.0f', now_ms - ${PAGING_MS + CROWDED_PAUSE_MS})
+  local old_id = string.format('%.0f', now_ms - ${KEEP_MS + CROWDED_PAUSE_MS})
   has_old = #latest > 0 and #redis.call('XREVRANGE', KEYS[1], old_id, '-', 'COUNT', 1) > 0
   return is_recounted
 end
@@ -118,7 +121,7 @@ local function add_within_share(note, budget)
   local group, crowded_at = is_end and '' or string.sub(budget, -8), room * ${CROWDED}
   if is_end then crowded_at = math.max(room * ${ENDS_PART}, crowded_at - ${LOSSES_AT_ONCE} * size) end
   if has_old and bytes + size > crowded_at then
-    recount(math.huge, ${PAGING_MS})
+    recount(math.huge, ${KEEP_MS})
     has_old, is_recounted = false, true
   end
   local is_crowded = bytes + size > crowded_at

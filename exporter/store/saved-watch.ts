@@ -7,6 +7,7 @@ import { COUNT_NAMES } from '../model/counts.js';
 import { RECENT_MS } from '../model/figures.js';
 import { type SavedHold, savedHoldSchema } from '../sources/keys/saved-hold.js';
 import type { Inference } from './inference-port.js';
+import { savedNoteProgressSchema } from './losses/note-progress.js';
 import type { StoreState } from './state.js';
 import { savedHabitsSchema } from './usage/resource-patterns.js';
 
@@ -47,6 +48,8 @@ const savedWatchSchema = z.object({
    * to Redis do not page after a restart.
    */
   freed: z.array(z.string()).optional(),
+  /** How far the loss notes were applied. Absent in the files of 0.6 and earlier. */
+  notes: savedNoteProgressSchema.optional(),
   // The next two fields belong to the inference, which validates them itself.
   finds: z.unknown().optional(),
   largeValue: z.unknown().optional(),
@@ -78,6 +81,7 @@ export class SavedWatch implements SavedWatchPort {
       holds: [],
       omittedHolds: 0,
       ...(state.reports.freed.size > 0 && { freed: [...state.reports.freed.keys()].slice(-MAX_SAVED_FREED) }),
+      notes: state.noteProgress.save(),
       largeValue: this.#largeValue,
       ...state.watched?.save(),
       ...state.inference?.save(),
@@ -94,6 +98,7 @@ export class SavedWatch implements SavedWatchPort {
     if (saved?.redis !== redisOf(state.settings)) return saved !== undefined;
     restoreResources(state, saved);
     for (const owner of saved.freed ?? []) state.reports.freed.set(owner, {});
+    state.noteProgress.restore(saved.notes);
     if (state.inference?.restore(saved) === false) return false;
     this.#largeValue = saved.largeValue;
     if (!isStillWatched) restoreHolds(state, saved);

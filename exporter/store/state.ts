@@ -15,6 +15,7 @@ import type { OnInternalError } from '../model/internal-errors.js';
 import type { Log } from '../model/log.js';
 import { Ledger } from '../sources/client/ledger.js';
 import type { NotesOnly } from '../sources/notes/notes-only.js';
+import { OwnClients } from '../sources/notes/own-clients.js';
 import type { RedisSources } from '../sources/redis-sources.js';
 import { ClientNames } from './events/client-names.js';
 import { ClientReports } from './events/client-reports.js';
@@ -26,6 +27,7 @@ import { Incidents, type ServerIncidents } from './losses/incidents.js';
 import { LossDetails, type SeenInRedis } from './losses/loss-details.js';
 import { Losses } from './losses/losses.js';
 import { NoteBudgets } from './losses/note-budgets.js';
+import { NoteProgress } from './losses/note-progress.js';
 import { Outages } from './outages.js';
 import { ClientDatabases } from './resources/client-databases.js';
 import { CountHistory } from './resources/count-history.js';
@@ -87,6 +89,7 @@ export class StoreState {
   readonly refusedBatches = new RefusedBatches();
   clientNames: ClientNames;
   readonly clientDatabases: ClientDatabases = new ClientDatabases(this);
+  readonly ownClients = new OwnClients();
   readonly noteStatus: NoteStatus = new NoteStatus(this);
 
   // State that is kept for each resource (a group of locks).
@@ -103,6 +106,7 @@ export class StoreState {
   readonly timelines = new Timelines();
   readonly outages = new Outages();
   readonly noteBudgets = new NoteBudgets();
+  readonly noteProgress: NoteProgress = new NoteProgress(this);
   readonly findings: Findings;
   readonly findingLog: FindingLog;
 
@@ -209,6 +213,11 @@ export class StoreState {
     return this.sampling?.ownNotes;
   }
 
+  /** The running stores of the same Redis server. */
+  get serverStores(): readonly StoreState[] {
+    return this.#server()?.stores ?? [];
+  }
+
   /** Whether sampling is on, and does not work at the moment. */
   get isSamplingBroken(): boolean {
     return this.sampling !== undefined && this.sampling.sampler.state().status !== 'ok';
@@ -229,7 +238,7 @@ export class StoreState {
    */
   seenInRedis(lock: string): SeenInRedis {
     const key = this.keyOf(lock) ?? '';
-    const watches = [this, ...(this.#server()?.stores ?? [])].flatMap((one) => one.sampling?.watch ?? []);
+    const watches = [this, ...this.serverStores].flatMap((one) => one.sampling?.watch ?? []);
     const { sampleMode, redisUrl } = this.settings;
     const stall = watches.map((watch) => watch.lastStallOf(key)).find(Boolean);
     return {

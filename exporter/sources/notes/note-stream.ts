@@ -60,7 +60,7 @@ export const RECONNECT_MS = 3000;
  */
 export class NoteStream {
   /**
-   * Whether the stream can be read. It is `unknown` before the first reply, and while Redis redirects the key to
+   * Whether the stream can be read. It is `unknown` before the first complete read, and while Redis redirects the key to
    * another node. An outage does not change it.
    */
   state: 'unknown' | 'ok' | NoteProblem = 'unknown';
@@ -116,7 +116,6 @@ export class NoteStream {
     const [reply, leftMs, time] = await node.redis.batch([pageUpTo('+'), ['PTTL', NOTES_KEY], ['TIME']]);
     position.bytes = bytes;
     if (!Array.isArray(reply)) return this.#failed(reply, position);
-    this.state = 'ok';
     const nowMs = (readTimeUs(time) ?? this.#clock.wallMs() * US_PER_MS) / US_PER_MS;
     const isAfterReconnect = this.#clock.monoMs() - position.reconnectedMs < RECONNECT_MS;
     const entries = reply.flatMap((entry) => entryOf(entry) ?? []);
@@ -131,6 +130,7 @@ export class NoteStream {
       entries.push(...unread);
     }
     entries.reverse();
+    this.state = 'ok';
     const last = entries.at(-1);
     position.expiresMs = Number(leftMs) > 0 ? nowMs + Number(leftMs) : 0;
     // If the size or expiry has changed without a new entry, the stream was deleted and may have been recreated with

@@ -104,7 +104,7 @@ it('a loss note from a client with keyPrefix and auto-pipelining counts once acr
 });
 
 it.each([0, 2])(
-  'in database %i, a sidecar reads notes only once its client is silent, and names each loss as the central exporter does',
+  'in database %i, a sidecar names the loss in each note of a silent client as the central exporter does',
   async (db) => {
     const redis = await own(startRedis());
     const admin = redis.client({ db });
@@ -136,7 +136,6 @@ it.each([0, 2])(
       holds.push({ key: keyPrefix + key, lease });
     }
     await expect.poll(async () => JSON.parse(await sidecar.get('/api/v1/locks')).matching).toBe(calls.length);
-    expect(await admin.info('commandstats')).not.toMatch(/xrevrange|memory/);
 
     const central = await start('--redis-url', redis.url);
     isSilent = true;

@@ -3,6 +3,7 @@ import { ownerDigest } from '../../../../contract/lock-id.js';
 import { END_DELAY_MS } from '../../../../contract/loss-notes.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
 import { wholeFinding } from '../../../../exporter/findings/list.js';
+import type { BatchFacts } from '../../../../exporter/sources/client/read-batch.js';
 import { freedByPerson } from '../../../../exporter/store/losses/freed-by-person.js';
 import { mergeFindings } from '../../../../exporter/store/queries/merge-answers.js';
 import { SavedWatch } from '../../../../exporter/store/saved-watch.js';
@@ -279,9 +280,13 @@ it.each([
 describe('a sidecar', () => {
   async function sidecar() {
     const made = await bench({ argv: ['--sample-mode', 'held'] });
-    const grant = (owner = HOLD.owner) =>
+    const beat = (change: Partial<BatchFacts> = {}) =>
+      made.store.clientEvents.heartbeat({ ...BATCH, receivedMonoMs: made.clock.monoMs(), ...change });
+    const grant = (owner = HOLD.owner) => {
       made.store.clientEvents.applyEvents([acquired({ ...HOLD, owner, leaseMs: 1000 })], BATCH);
-    return { ...made, grant, read: vi.spyOn(made.notes, 'read') };
+      beat();
+    };
+    return { ...made, beat, grant, read: vi.spyOn(made.notes, 'read') };
   }
 
   it.each([0, 300])('pages for the note that its holder writes after %i s of silence', async (seconds) => {
@@ -296,25 +301,67 @@ describe('a sidecar', () => {
   it('pages for the note of a silent holder that had reached maxHoldMs', async () => {
     const { grant, play, counts } = await sidecar();
     grant();
-    await play('maxHold outlivedNote wait');
+    await play('maxHold outlivedNote wait wait');
     expect(await counts()).toEqual({ max_hold: 1, note: 1 });
   });
 
-  it('reads no notes for a holder that has reported its loss', async () => {
-    const { grant, play, read } = await sidecar();
-    grant();
-    await play('post wait wait');
+  /** The note of a hold that began a second after the client's last batch. */
+  const unreported = (sender = {}) => noteOf({ atMs: BATCH.sentAtMs + 2000, sinceGrantMs: 1000 }, sender);
+
+  it.each([0, 7200])(
+    'pages for the note of a hold that it never heard of, after %i idle seconds',
+    async (seconds) => {
+      const { beat, wait, write, counts, times } = await sidecar();
+      beat();
+      await wait(seconds);
+      write(unreported());
+      await wait(15);
+      expect([await counts(), Object.keys(await times())]).toEqual([{ note: 1 }, ['lost']]);
+    },
+  );
+
+  it('pages for such a note although the process has started again under the same name', async () => {
+    const { beat, wait, write, counts } = await sidecar();
+    beat();
+    write(unreported());
+    beat({ producer: 'producer-b', startedAtMs: BATCH.sentAtMs + 3000, sentAtMs: BATCH.sentAtMs + 4000 });
+    await wait(15);
+    expect(await counts()).toEqual({ note: 1 });
+  });
+
+  it.each([
+    ['another pod', { instance: 'shop-2' }, 0],
+    ['another service', { app: 'mail' }, 0],
+    [
+      'a client that has sent a heartbeat since the grant, and so reports the hold to another shard',
+      {},
+      2000,
+    ],
+  ])('takes no note of %s', async (_, sender, laterMs) => {
+    const { beat, wait, write, findings, read } = await sidecar();
+    beat({ sentAtMs: BATCH.sentAtMs + laterMs });
+    write(unreported(sender));
+    await wait(15);
+    expect([read.mock.calls.length, findings()]).toEqual([2, []]);
+  });
+
+  it('reads no notes while its client keeps sending, nor after it has closed', async () => {
+    const { beat, wait, read } = await sidecar();
+    for (let second = 0; second < 30; second += 1) {
+      beat();
+      await wait(1);
+    }
+    beat({ closing: true });
+    await wait(30);
     expect(read).not.toHaveBeenCalled();
   });
 
-  it('reads seldom for 500 killed holders, then stops, and takes no other note', async () => {
+  it('reads every ten seconds for 500 killed holders, and takes no other note', async () => {
     const { grant, write, wait, read, counts, times, values } = await sidecar();
     for (let id = 0; id < 500; id += 1) grant(ownerDigest(`${id}`));
-    for (const json of [noteOf(), '{']) write(json);
-    await wait(620);
-    const reads = read.mock.calls.length;
+    for (const json of [noteOf({}, { instance: 'shop-2' }), '{']) write(json);
     await wait(100);
-    expect([reads > 0, reads < 30, read.mock.calls.length]).toEqual([true, true, reads]);
+    expect(read).toHaveBeenCalledTimes(10);
     const rejected = await values('exporter_events_rejected_total', 'reason');
     expect([await counts(), await times(), rejected]).toEqual([{}, {}, {}]);
   });
