@@ -90,8 +90,6 @@ export interface FreedHold {
  */
 export class Ledger {
   readonly heldKeys: HeldKeys;
-  /** Number of holds whose client had fallen silent at the last {@link tick}, without reporting their end. */
-  silentHolds = 0;
   readonly #database: () => number;
   readonly #time = new AwakeTime();
   readonly #evicted: Evicted = { holds: 0, ended: 0, producers: 0 };
@@ -239,10 +237,8 @@ export class Ledger {
   tick(nowMonoMs: number): readonly Finding[] {
     this.#nowMs = this.#time.advance(nowMonoMs);
     const findings: Finding[] = [];
-    this.silentHolds = 0;
     for (const producer of this.#producers.values()) {
-      if (this.#table.hasActive(producer))
-        this.silentHolds += this.#silence.tick(producer, this.#nowMs, findings);
+      if (this.#table.hasActive(producer)) this.#silence.tick(producer, this.#nowMs, findings);
       else if (this.#nowMs - producer.heardMs > PRODUCER_IDLE_MS) this.#producers.forget(producer);
     }
     if (this.#nowMs - this.#lostCheckedMs >= CHECK_LOST_MS) this.#endForgotten();
@@ -275,14 +271,6 @@ export class Ledger {
     hold.mark('loss');
     const { lock, resource, leaseMs, knownMs } = hold;
     return { lock, resource, leaseMs, holdMs: this.#time.advance(nowMonoMs) - knownMs };
-  }
-
-  /** Time since the oldest hold that has not ended was first reported; 0 without one. */
-  oldestHoldMs(): number {
-    let knownMs = this.#nowMs;
-    for (const producer of this.#producers.values())
-      for (const hold of this.#table.activeOf(producer)) knownMs = Math.min(knownMs, hold.knownMs);
-    return this.#nowMs - knownMs;
   }
 
   /**

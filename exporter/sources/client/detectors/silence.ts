@@ -44,19 +44,16 @@ export class Silence {
     }
   }
 
-  /** Returns the number of the client's holds whose loss it may have failed to report. */
-  tick(producer: Producer, nowMs: number, findings: Finding[]): number {
-    if (!mayBeSilent(producer, nowMs)) return 0;
-    let silentHolds = 0;
+  /** Judges the holds of a client that may have fallen silent. */
+  tick(producer: Producer, nowMs: number, findings: Finding[]): void {
+    if (!mayBeSilent(producer, nowMs)) return;
     for (const hold of this.#table.activeOf(producer)) {
       if (hold.state === 'live' && isSilentSinceKeyGone(hold, nowMs)) silence(hold);
       const isOverdue = nowMs > hold.leaseEndMs && isSilent(hold, nowMs);
-      if (isOverdue ? !isKnownLost(hold) : hold.state === 'silent') silentHolds += 1;
       if (!isOverdue) continue;
       if (nowMs > Math.max(hold.leaseEndMs, producer.heardMs) + KEEP_SILENT_MS) this.#reports.end(hold);
       else if (findings.length < MAX_ABANDONED_IN_TICK) this.#judge(hold, findings);
     }
-    return silentHolds;
   }
 
   #judge(hold: Hold, findings: Finding[]): void {
@@ -122,11 +119,6 @@ function mayBeSilent({ closed, heardMs }: Producer, nowMs: number): boolean {
 /** Whether the hold's client has missed three heartbeats or has shut down. */
 export function isSilent({ producer, leaseMs }: Hold, nowMs: number): boolean {
   return producer.closed || nowMs - producer.heardMs >= silenceMs(leaseMs);
-}
-
-/** A hold that has only reached `maxHoldMs` has the state `lost` too, but its loss is still to come. */
-function isKnownLost({ state, measured }: Hold): boolean {
-  return state === 'lost' && measured?.by !== 'max_hold';
 }
 
 function silence(hold: Hold): void {
