@@ -5,6 +5,7 @@ import { DEFAULT_STORE } from '../../contract/wire/constants.js';
 import { duration, STORE } from './promql.js';
 import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
+import type { Thresholds } from './thresholds.js';
 import { EXPORTERS_TO_QUERY, REPORTERS, unlessOnlyReading } from './witnesses.js';
 
 /** Maximum number of names in a list, so that a page stays readable when a failover hits every pod. */
@@ -14,10 +15,10 @@ const MAX_ASKED = 5;
 /** Name of the exporter's container in the Helm chart and in the Kubernetes manifests. */
 const CONTAINER = 'redis-lock-exporter';
 
-/** Builds all annotations of one alert. @param eventWindow how far back to look for events, in seconds */
+/** Builds all annotations of one alert. */
 export function annotationsOf(
   spec: AlertSpec,
-  eventWindow: number,
+  { eventWindow, laterEventWindow }: Thresholds['durations'],
   { links }: RuleOptions,
 ): Record<string, string> {
   const { name, signal, lists, events, runbook = name } = spec;
@@ -27,7 +28,7 @@ export function annotationsOf(
   const run =
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
-    summary: summaryOf(spec, eventWindow),
+    summary: summaryOf(spec, laterEventWindow),
     description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}`,
     ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
     ...(namesLibrary(spec) && { library: LIBRARY }),
@@ -50,12 +51,11 @@ export function describesLoss({ events = [] }: AlertSpec): boolean {
 
 /**
  * The title of an alert. Service and cause must not be labels, because a corrected cause would then be a new alert.
- * They are looked up for as long as the page stays open, because the holder's pod may be gone.
+ * They are looked up for as long as the alert's condition can hold, because the holder's pod may be gone.
  */
-function summaryOf(spec: AlertSpec, eventWindow: number): string {
-  const { summary, scope, events, keep = 0 } = spec;
+function summaryOf(spec: AlertSpec, window: number): string {
+  const { summary, scope, events } = spec;
   if (!describesLoss(spec)) return summary;
-  const window = eventWindow + keep;
   const latest = (kind: string) =>
     lookUp(
       `topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{${kind},%s}[${duration(window)}])) > time() - ${window}`,

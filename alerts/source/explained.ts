@@ -1,6 +1,7 @@
 // Which alert explains which, so that one cause notifies once, with any configuration of Alertmanager. An explained
 // alert does not open while its source fires, and its `for` begins when the source has ended.
 
+import type { PagingEvent } from '../../exporter/model/paging-events.js';
 import { REFUSING } from './alerts-blocked.js';
 import { OWNERS } from './policy.js';
 import { duration, indent, RESOURCE, STORE } from './promql.js';
@@ -47,6 +48,9 @@ export function explanations({ durations }: Thresholds): Explanation[] {
   const pages = (...names: string[]) => ({ names, having: 'page="true"' });
   const states = (...names: string[]) => ({ names, having: 'signal="state"' });
   const overlap = within(lateRelease, recent('overlap'));
+  // An event that only awaits the repeat of its page must not hide one that this page would not announce.
+  const fresh = (seconds: number, kind: PagingEvent) =>
+    `${within(seconds, recent(kind))} > time() - ${durations.eventWindow + seconds}`;
   const loss = ['Overlap', 'Overrun', 'Lost'];
   const massLoss = { names: ['MassLost'], isForOwnTeam: true } as const;
   const incident = pages('SplitBrain', 'Failover', 'MassLost');
@@ -57,9 +61,9 @@ export function explanations({ durations }: Thresholds): Explanation[] {
   const failing = ['AcquireFailing', 'AcquireFailureRateHigh'];
   return [
     // Every detector sees the same bad hold. Of an overrun and a reported loss, the earlier one pages.
-    { alert: 'Overrun', event: within(eventPageKeep, recent('lost')) },
+    { alert: 'Overrun', event: fresh(eventPageKeep, 'lost') },
     { alert: 'Lost', event: overlap, resource: ['Overrun'] },
-    { alert: 'DuplicateExecution', event: overlap },
+    { alert: 'DuplicateExecution', event: fresh(lateRelease, 'overlap') },
     { alert: 'HoldBeyondLease', resource: loss },
     { alert: 'LocksExpired', only: { severity: 'critical' }, resource: loss },
     { alert: 'LocksExpired', only: { sign: 'wrong_token' }, resource: [...loss, 'LocksExpired'] },

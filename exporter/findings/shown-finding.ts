@@ -241,7 +241,7 @@ export interface FindingPaging {
   readonly pages: boolean;
   /** Name of the alert that pages, or the reason why none does. */
   readonly text: string;
-  /** Id of an earlier finding for which the alert was still firing, so that this finding causes no new notification. */
+  /** Id of an earlier finding for which the alert was still firing, so that only its repeat announces this finding. */
   readonly joins?: string;
 }
 

@@ -17,6 +17,8 @@ export type LossAlert = keyof typeof LOSS_ALERTS;
 
 /** The least time for which an alert fires after the last loss: its rule's window plus its `keep_firing_for`. */
 export const PAGE_OPEN_MS = 35 * 60_000;
+/** The same time after a loss that joined an open page. It includes the hourly repeat, which announces that loss. */
+export const JOINED_PAGE_OPEN_MS = 61 * 60_000;
 
 const ADD_TRACE = 'use --trace auto';
 

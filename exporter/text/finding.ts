@@ -105,7 +105,7 @@ function alertText({ pages, text, joins }: FindingPaging, finding: ShownFinding)
   if (!pages && finding.kind === 'abandoned')
     return `none from this exporter, because ${text}. If the holder noted a loss in Redis, the central exporter lists it and may page`;
   if (!pages) return `none pages, because ${text}`;
-  return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may bring no new notification` : ''}`;
+  return `${text} pages for it${joins ? `. It joins the open page of finding ${joins}, so it may be announced only by that page’s hourly repeat` : ''}`;
 }
 
 function reportText({ atMs, holdMs }: ReportFacts): string {

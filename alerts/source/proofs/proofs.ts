@@ -7,6 +7,7 @@ import { EXPORTER_PROOFS } from './proofs-exporter.js';
 import { HOT_LOCK_PROOFS } from './proofs-hot-locks.js';
 import { incidentProofs } from './proofs-incidents.js';
 import { LASTING_TICKET } from './proofs-lasting.js';
+import { LATER_EVENT_FILES } from './proofs-later.js';
 import { LEASE_PROOFS } from './proofs-lease.js';
 import { NEAR_LEASE_PROOFS } from './proofs-near-lease.js';
 import { OWNERSHIP_PROOFS } from './proofs-ownership.js';
@@ -37,5 +38,6 @@ export function proofFiles(specs: readonly AlertSpec[]): Map<string, string> {
   return new Map([
     ...PROOFS.map((proof) => [proofFileName(proof), proofFile(proof, specs)] as const),
     ['RedisLockLastHoldNearLease-lasting.yml', LASTING_TICKET],
+    ...LATER_EVENT_FILES,
   ]);
 }
