@@ -93,6 +93,7 @@ export const CHECK = modelScript(BINDINGS.check.source, (call, keys, args) => {
 /** Leaves out the search for repeats, which only an exiting process sends, and the limit that `maxmemory` sets. */
 const NOTE = modelScript(NOTE_SCRIPT, (call, [key = ''], args) => {
   call('XREVRANGE', key, '+', '-', 'COUNT', String((args.length / 3) * 2 + 10));
+  call('INFO', 'memory');
   const [used, spent, taken] = [new Map([['', 0]]), new Map<string, number>(), [] as number[]];
   for (let at = 0; at < args.length; at += 3) {
     const [budget = '', costMs, note = ''] = args.slice(at);
