@@ -59,6 +59,16 @@ export function countedAs(failure: AcquireFailure): AcquireFailure {
   return reason?.name === 'TimeoutError' ? { outcome: 'timeout', reason: 'wait_limit' } : failure;
 }
 
+/**
+ * Like {@link countedAs}, for a call that found a leader's lock held. Such a standby is meant to wait in vain, so its
+ * time-out counts as a refusal, and not as a failed call.
+ */
+export function countedAsStandby(failure: AcquireFailure): AcquireFailure {
+  const counted = countedAs(failure);
+  if (counted.outcome !== 'timeout' || counted.reason === 'slow_reply') return counted;
+  return { outcome: 'contended', leftMs: counted.leftMs ?? null };
+}
+
 /** "You do not own this lock": it is gone (`expired`), or has another owner (`stolen`). */
 export interface NotOwnedResult {
   readonly outcome: NotOwnedOutcome;

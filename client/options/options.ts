@@ -73,7 +73,8 @@ export interface AcquireOptions {
   holdAtLeastMs?: number | undefined;
   /**
    * Longest hold, 1 to 1e10 ms from the grant. Default 24 h. At this age renewals end, and the signal aborts. The
-   * default limits only the watchdog. It is at least ten leases, and never cuts short a lease from `renew()`.
+   * default limits only the watchdog. It is at least ten leases, and never cuts short a lease from `renew()`. A call
+   * that sets it above 24 h is a leader's: if it times out while the lock is held, it counts as refused, not as failed.
    */
   maxHoldMs?: number | undefined;
   /** Ask for a fencing token. Default true. It costs a second key for each lock. */
@@ -193,6 +194,11 @@ export interface AcquirePlan {
   readonly maxHoldMs: number;
   /** Whether the user set `maxHoldMs`. The default limit applies only to the watchdog. */
   readonly isMaxHoldSet: boolean;
+  /**
+   * Whether the call raises `maxHoldMs` above a day, as a leader's does. A limit in `defaults` does not count, because it
+   * would hide the time-outs of all other locks.
+   */
+  readonly isForLeader: boolean;
   readonly fence: boolean;
   readonly workTimeoutMs: number | undefined;
   readonly deadline: Date | number | undefined;
@@ -263,6 +269,7 @@ export function planAcquire(
       checkOptionalMs('maxHoldMs', maxHoldMs) ??
       Math.max(DEFAULT_MAX_HOLD_MS, leaseMs * DEFAULT_MAX_HOLD_LEASES),
     isMaxHoldSet: maxHoldMs !== undefined,
+    isForLeader: (options.maxHoldMs ?? 0) > DEFAULT_MAX_HOLD_MS,
     fence: checkFlag('fence', pick(options.fence, defaults.fence, true)),
     workTimeoutMs: checkOptionalMs('workTimeoutMs', pick(options.workTimeoutMs, defaults.workTimeoutMs)),
     deadline: checkDeadline(options.deadline),

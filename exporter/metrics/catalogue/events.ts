@@ -95,7 +95,7 @@ export const EVENT_FAMILIES = {
       ['try', 'connection'],
       ['wait', 'connection'],
     ],
-    help: 'Calls that did not get their lock. reason="contended" is a normal result: the lock was held, and the call gave up after one attempt.',
+    help: 'Calls that did not get their lock. reason="contended" is a normal result: the lock was held, and the call gave up after one attempt or was a leader’s standby.',
     on: {
       acquire: (event, series) => {
         if (event.outcome === 'acquired') return;

@@ -1,3 +1,4 @@
+import { ReplyError } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import type { EmitterSource } from '../../../../client/index.js';
 import { EventLog, makeBench } from '../lock-bench.js';
@@ -22,6 +23,48 @@ it.each([
     expect([(await call).name, log.story]).toEqual(['AcquireAbortedError', [event]]);
   },
 );
+
+describe('a call that waits in vain for a held lock', () => {
+  const LEADER = { leaseMs: 1000, watchdog: true, maxHoldMs: 1e10, waitMs: 500 };
+
+  it.each([
+    ['above a day', { maxHoldMs: 86_400_001 }, {}, 'acquire contended'],
+    ['of a day', { maxHoldMs: 86_400_000 }, {}, 'acquire timeout (wait_limit)'],
+    [
+      'above a day for all calls',
+      { maxHoldMs: undefined },
+      { maxHoldMs: 1e10 },
+      'acquire timeout (wait_limit)',
+    ],
+  ])('with a maxHoldMs %s times out, and is reported accordingly', async (_, options, defaults, event) => {
+    const { client, server, clock, log } = makeBench({ defaults });
+    server.steal(KEY, 60_000);
+    const call = client.acquire(KEY, { ...LEADER, ...options }).catch((error) => error);
+    await clock.advance(1000);
+    expect([(await call).outcome, log.story]).toEqual(['timeout', [event]]);
+  });
+
+  it('is a failure also for a standby, if Redis has failed since', async () => {
+    let isLoading = false;
+    const { client, server, clock, log } = makeBench({
+      wrapScripts: (scripts) => ({
+        ...scripts,
+        acquire: (connection, args) =>
+          isLoading
+            ? Promise.reject(new ReplyError('LOADING the dataset'))
+            : scripts.acquire(connection, args),
+      }),
+    });
+    server.steal(KEY, 60_000);
+    const call = client
+      .acquire(KEY, { ...LEADER, waitMs: 60_000, deadline: clock.wallMs() + 5000 })
+      .catch((error) => error);
+    await clock.advance(500);
+    isLoading = true;
+    await clock.advance(6000);
+    expect([(await call).outcome, log.story]).toEqual(['timeout', ['acquire timeout (deadline)']]);
+  });
+});
 
 describe('a failed call', () => {
   function benchWithExporter(postMs: number) {
