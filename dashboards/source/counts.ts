@@ -4,7 +4,7 @@
 // One loss may be counted twice: by the sidecar to which the lock client reports it, and by the central exporter, which
 // sees it in Redis. An overrun is a loss that the central exporter infers: a lock expired while its holder was alive.
 
-import { PARTIAL, UNREPORTED_RULE } from '../../exporter/model/across-exporters.js';
+import { PARTIAL, UNREPORTED_RULE, withValue } from '../../exporter/model/across-exporters.js';
 import { COUNTS, type CountName, matchersOf } from '../../exporter/model/counts.js';
 import { LAST_EVENT_METRIC } from '../../exporter/model/paging-events.js';
 import { anyOf, type By, increaseShown, maxBy, ONE_RESOURCE, sumBy } from './expressions.js';
@@ -100,7 +100,7 @@ export const LOSS_TIMES_SHOWN = `max_over_time(${LOSS_TIMES}[$__range]) > time()
 export function lost(period: Period): string {
   const [each, overruns] = [events('lost', period), events('overruns', period)];
   if (period === 'bar') return once(each, period, [overruns]);
-  const atLeastOne = `sgn(${LOSS_TIMES_SHOWN})`;
+  const atLeastOne = withValue(1, LOSS_TIMES_SHOWN);
   const counter = family('lost_total', ...matchersOf(COUNTS.lost));
   const exact = (value: string) => `(${value}\n  and ${STARTED_IN_RANGE}\nor ${each})`;
   // Lock clients also record each loss in Redis, which the central exporter counts as detected_by="note". If it gets
@@ -125,7 +125,7 @@ export function ofReporters(series: string): string {
 export function lostBy(pod: By): string {
   const counter = family('lost_total', ...matchersOf(COUNTS.lost));
   const exact = `(last_over_time(${counter}[$__range]) and ${STARTED_IN_RANGE}\nor ${events('lost', 'shown')})`;
-  return maxBy(pod, anyOf(sumBy(pod, ofReporters(exact)), ofReporters(`sgn(${LOSS_TIMES_SHOWN})`)));
+  return maxBy(pod, anyOf(sumBy(pod, ofReporters(exact)), ofReporters(withValue(1, LOSS_TIMES_SHOWN))));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { RECORDED } from '../../exporter/model/across-exporters.js';
+import { RECORDED, withValue } from '../../exporter/model/across-exporters.js';
 import { COUNTS, LEASE_USE as LEASE } from '../../exporter/model/counts.js';
 import { LEVELS, VERDICT_RULE } from '../../exporter/model/reasons.js';
 import { TROUBLE_LIMITS } from '../../exporter/model/verdict.js';
@@ -25,8 +25,8 @@ const ON = `on (${BY_RESOURCE.join(', ')})`;
 const most = (selector: string) => `max_over_time(${selector}[$__range])`;
 const RENEWED = `${most(RECORDED.renewals)} > 0`;
 /** The quantile of the longest hold. With 1, a rounding error in the sum of a bucket would count as a hold. */
-const LONGEST = 0.99999999;
-const leaseUse = (buckets: string, quantile = LONGEST) =>
+const LONGEST = '1 - 1e-8';
+const leaseUse = (buckets: string, quantile: number | string = LONGEST) =>
   `histogram_quantile(${quantile}, sum_over_time(${buckets}[$__range]))`;
 const USED = leaseUse(recorded(RECORDED.leaseUse));
 
@@ -115,10 +115,10 @@ function advice(): string {
   const lost = `${most(VERDICT_RULE)} >= ${LEVELS.unsafe}`;
   const expired = `${increaseShown(lookup(COUNTS.expired.metrics[0]))} > 0`;
   const cases = anyOf(
-    `4 * sgn(${usesAtLeast(HALF)} unless ${RENEWED})`,
-    `3 * sgn(${usesAtLeast(TROUBLE_LIMITS.nearLease)})`,
-    `2 * sgn(${lost} or ${expired} unless ${ON} ${lookup('resource_info', 'kind="cron"')})`,
-    `sgn(${most(RECORDED.holds)} > 0)`,
+    withValue(4, `${usesAtLeast(HALF)} unless ${RENEWED}`),
+    withValue(3, usesAtLeast(TROUBLE_LIMITS.nearLease)),
+    withValue(2, `${lost} or ${expired} unless ${ON} ${lookup('resource_info', 'kind="cron"')}`),
+    withValue(1, `${most(RECORDED.holds)} > 0`),
   );
   const chosen = most(recorded(RECORDED.resources, 'team=~"$team"', 'kind!="unknown"'));
   const leaders = lookup('resource_info', 'kind="leader"');

@@ -1,6 +1,7 @@
 // The advice on a hot lock. The recording rules, the dashboard, `report`, `hot` and the web UI take its thresholds and
 // words from here. Each minute is judged by itself, and a longer period gets the advice of its worst minute.
 
+import { withValue } from './across-exporters.js';
 import { SATURATED_BUSY } from './hot-choice.js';
 
 /** The busy share up to which a key may grow. Callers that can wait for about ten holds still get it then. */
@@ -148,7 +149,8 @@ export function gaveUpMinutesQuery({ gaveUp, level }: Omit<CallSelectors, 'holds
 export function badMinutesQuery({ gaveUp, holds, level }: CallSelectors, range: string): string {
   const holdsPerCall = 1 / GIVING_UP.share - 1;
   return callsQuery(
-    (offset) => `sgn((${gaveUp}${offset} >= ${GIVING_UP.calls}) > ${holds}${offset} / ${holdsPerCall})`,
+    (offset) =>
+      withValue(1, `(${gaveUp}${offset} >= ${GIVING_UP.calls}) > ${holds}${offset} / ${holdsPerCall}`),
     level,
     range,
   );

@@ -102,7 +102,6 @@ function ofCall(node: SyntaxNode, text: string): Measure {
       return times(measure(lastArgument(node), text), PER_SECOND);
     case 'count_over_time':
       return NOTHING;
-    case 'sgn':
     case 'changes':
       return THINGS;
     case 'histogram_quantile':
@@ -141,14 +140,15 @@ function textOf(node: SyntaxNode, text: string): string {
 function ofBinary(node: SyntaxNode, text: string): Measure {
   const { firstChild: left, lastChild: right } = node;
   if (!left || !right) throw new Error('an operation without a side');
+  // Nothing of anything fits everything.
+  if (textOf(left, text) === '0' && left.nextSibling?.name === 'Mul') return 'number';
   const [a, b] = [measure(left, text), measure(right, text)];
   // Summed up, the results of such a comparison count the series that fulfil it.
   if (node.getChild('BoolModifier')) return THINGS;
   const op = left.nextSibling?.name ?? '';
   switch (op) {
     case 'Mul':
-      // Nothing of anything fits everything.
-      return text.slice(left.from, left.to) === '0' ? 'number' : times(a, b);
+      return times(a, b);
     case 'Div':
       return times(a, inverse(b));
     case 'And':

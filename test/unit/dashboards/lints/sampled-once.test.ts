@@ -21,7 +21,7 @@ function isSampled(name: string): boolean {
 
 /** The largest or smallest is taken first, or each exporter stays by itself. */
 function isOneByOne(within: readonly string[]): boolean {
-  const outer = within.find((name) => !['rate', 'increase', 'floor', 'sgn', 'min_over_time'].includes(name));
+  const outer = within.find((name) => !['rate', 'increase', 'floor', 'min_over_time'].includes(name));
   return outer !== undefined && ['max', 'min', 'changes', 'avg_over_time'].includes(outer);
 }
 
