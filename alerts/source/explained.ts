@@ -3,9 +3,10 @@
 
 import type { PagingEvent } from '../../exporter/model/paging-events.js';
 import { REFUSING } from './alerts-blocked.js';
+import { SHORT_AGAIN } from './alerts-near-lease.js';
 import { OWNERS } from './policy.js';
 import { duration, indent, RESOURCE, STORE } from './promql.js';
-import { recent } from './recent-events.js';
+import { LOST, recent } from './recent-events.js';
 import { type AlertSpec, figureOf, type RuleOptions } from './rule.js';
 import type { Thresholds } from './thresholds.js';
 
@@ -39,6 +40,8 @@ interface StoreSources {
   readonly during?: string;
   /** They explain only the resources of their own team, because nobody else hears of them. */
   readonly isForOwnTeam?: true;
+  /** They explain only the resources of this query, whoever owns them. */
+  readonly among?: string;
 }
 
 /** The one table. The first row that fits an alert counts. */
@@ -56,8 +59,8 @@ export function explanations({ durations }: Thresholds): Explanation[] {
   const incident = pages('SplitBrain', 'Failover', 'MassLost');
   const outage = pages('RedisDown', 'RedisRefusing');
   const lateOutage = { ...outage, afterS: afterOutageTicket };
-  // This only delays a ticket about a state, whoever owns the resource.
-  const stall = { ...lateOutage, names: [...outage.names, 'MassLost'] };
+  // The losses of others may recur every hour, so they do not explain holds that are still slow.
+  const stall = { ...pages('MassLost'), afterS: afterOutageTicket, among: `(${SHORT_AGAIN} or ${LOST})` };
   const failing = ['AcquireFailing', 'AcquireFailureRateHigh'];
   return [
     // Every detector sees the same bad hold. Of an overrun and a reported loss, the earlier one pages.
@@ -87,11 +90,15 @@ export function explanations({ durations }: Thresholds): Explanation[] {
     { alert: 'AcquireFailureRateHigh', resource: ['AcquireFailing', 'HotLockSaturated'], store: [outage] },
     { alert: 'AcquireWaitHigh', resource: ['AcquireFailing'], store: [lateOutage] },
     { alert: 'ContentionHigh', resource: [...failing, 'AcquireWaitHigh'], store: [outage] },
-    { alert: 'RenewalFailures', resource: ['Deadlock'], store: [{ ...stall, afterS: afterOutageRun }] },
+    {
+      alert: 'RenewalFailures',
+      resource: ['Deadlock'],
+      store: [outage, massLoss].map((sources) => ({ ...sources, afterS: afterOutageRun })),
+    },
     { alert: 'NotAcquired', store: [{ ...outage, afterS: afterOutageRun }] },
     // A lease that is too short is one ticket, whether its holds are renewed or not, and frequent or rare.
-    { alert: 'HoldNearLease', store: [stall] },
-    { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: [stall] },
+    { alert: 'HoldNearLease', store: [lateOutage, stall] },
+    { alert: 'LeaseNearlyUsedUp', resource: ['HoldNearLease'], store: [lateOutage, stall] },
     { alert: 'LastHoldNearLease', resource: [...loss, 'HoldNearLease'], store: [massLoss] },
     { alert: 'WatchdogRunaway', only: { sign: 'oldest_hold' }, resource: ['Deadlock'] },
     { alert: 'WatchdogRunaway', only: { sign: 'further_hold' }, resource: ['Deadlock'], isBrief: true },
@@ -142,7 +149,7 @@ export function unlessExplained(spec: AlertSpec, thresholds: Thresholds): string
   if (!row) return spec.expr;
   const on = `on (${spec.scope === 'resource' ? RESOURCE : STORE})`;
   const sources = [
-    ...Map.groupBy(row.store ?? [], ({ isForOwnTeam }) => isForOwnTeam)
+    ...Map.groupBy(row.store ?? [], ({ isForOwnTeam, among }) => among ?? isForOwnTeam)
       .values()
       .map((alike) => ofStore(alike, spec)),
     row.event,
@@ -164,7 +171,8 @@ function ofStore(sources: readonly StoreSources[], spec: AlertSpec): string {
     [firing(names, having, afterS), during].filter(Boolean).join(` and on (${STORE}) `),
   );
   const alerts = each.length > 1 ? `(\n  ${each.join('\n  or ')}\n)` : each.join('');
-  const explained = spec.scope === 'resource' ? `${figureOf(spec)} and on (${STORE}) ${alerts}` : alerts;
+  const explained =
+    spec.scope === 'resource' ? `${sources[0]?.among ?? figureOf(spec)} and on (${STORE}) ${alerts}` : alerts;
   if (!sources.some(({ isForOwnTeam }) => isForOwnTeam)) return explained;
   return `${explained}\n    unless on (${RESOURCE}) (${OWNERS} unless on (${STORE}, team) ${alerts})`;
 }

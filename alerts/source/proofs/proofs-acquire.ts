@@ -163,8 +163,8 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
     alert: 'AcquireWaitHigh',
     why: '2 % wait between 5 and 10 s: the P99 lies in the middle of that bucket.',
     lines: waits(1.334, 0.02668),
-    notYet: 90,
-    firesAt: 102,
+    notYet: 95,
+    firesAt: 107,
     labels: { severity: 'warning', page: 'false', subject: 'acquire', signal: 'state' },
     scope: 'resource',
     says: 'the slowest 1 % of the callers wait 7.5s or longer for the lock.',
@@ -172,6 +172,11 @@ export const ACQUIRE_PROOFS: readonly Proof[] = [
       'everybody waits nearly 5 s': histogram('redis_lock_acquire_wait_seconds', AT_RESOURCE, {
         '2.5': () => 0,
         '5': () => 100,
+        '10': () => 100,
+        '+Inf': () => 100,
+      }),
+      'everybody waits long for two minutes': histogram('redis_lock_acquire_wait_seconds', AT_RESOURCE, {
+        '5': fault(100, 0, ONSET + 2),
         '10': () => 100,
         '+Inf': () => 100,
       }),

@@ -1,4 +1,4 @@
-import { AT_RESOURCE, counter, fault, histogram, type Line, once } from './lines.js';
+import { AT_RESOURCE, counter, fault, histogram, type Line, ONSET, once } from './lines.js';
 import { policyLine } from './policy-line.js';
 import type { Proof } from './proof.js';
 import { atSidecar } from './sidecar-lines.js';
@@ -71,13 +71,14 @@ export const LEASE_PROOFS: readonly Proof[] = [
     alert: 'RenewalFailures',
     why: '20 renewals in 15 minutes are the floor; 6 % of them fail.',
     lines: renewals(1.334, 0.08004),
-    notYet: 91,
-    firesAt: 96,
+    notYet: 101,
+    firesAt: 106,
     labels: { ...WARNING, subject: 'renewal' },
     scope: 'resource',
     says: '6% of the renewals failed or found the lock gone; each one brings a live hold closer to its end.',
     silent: {
       'exactly 5 %': renewals(100, 5),
+      'all fail for two minutes': renewals(100, 100, ONSET + 2),
       '4 % in a pod, which the trace counts again': [
         ...atSidecar(1, ...renewals(100, 4)),
         ...renewals(100, 4).slice(1),
@@ -87,10 +88,14 @@ export const LEASE_PROOFS: readonly Proof[] = [
   },
 ];
 
-function renewals(perMinute: number, failed: number): Line[] {
+function renewals(perMinute: number, failed: number, end?: number): Line[] {
   return [
-    counter('redis_lock_renewals_total', AT_RESOURCE, fault(perMinute, perMinute - failed)),
-    counter('redis_lock_renewal_failures_total', { ...AT_RESOURCE, reason: 'connection' }, fault(0, failed)),
+    counter('redis_lock_renewals_total', AT_RESOURCE, fault(perMinute, perMinute - failed, end)),
+    counter(
+      'redis_lock_renewal_failures_total',
+      { ...AT_RESOURCE, reason: 'connection' },
+      fault(0, failed, end),
+    ),
   ];
 }
 
@@ -99,10 +104,10 @@ function watchdogRunaway(): Proof[] {
   const labels = { ...WARNING, subject: 'renewal' };
   const leader = policyLine({ kind: 'leader' });
   const maxHold = counter('redis_lock_lost_total', { ...AT_RESOURCE, detected_by: 'max_hold' }, once());
-  const longHolds = (perMinute: number, long: number) =>
+  const longHolds = (perMinute: number, long: number, end?: number) =>
     histogram('redis_lock_renewals_per_hold', AT_RESOURCE, {
-      '50': fault(perMinute, perMinute - long),
-      '100': fault(perMinute, perMinute - long),
+      '50': fault(perMinute, perMinute - long, end),
+      '100': fault(perMinute, perMinute - long, end),
       '300': () => perMinute,
       '1000': () => perMinute,
       '+Inf': () => perMinute,
@@ -131,9 +136,9 @@ function watchdogRunaway(): Proof[] {
       variant: 'renewals',
       why: '20 renewed holds in 15 minutes are the floor; 2 % were renewed 100 to 300 times.',
       lines: longHolds(1.334, 0.02668),
-      notYet: 85,
-      stillAt: 90,
-      firesAt: 97,
+      notYet: 95,
+      stillAt: 100,
+      firesAt: 107,
       labels: { ...labels, sign: 'renewals' },
       says: 'the P99 of renewals per hold is 200.',
       silent: {
@@ -144,6 +149,7 @@ function watchdogRunaway(): Proof[] {
           '+Inf': () => 100,
         }),
         'all of 19 holds in the window': longHolds(1.266, 1.266),
+        'all holds are long for two minutes': longHolds(100, 100, ONSET + 2),
         'a leader': [...longHolds(100, 100), leader],
       },
     },

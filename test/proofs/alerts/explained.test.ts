@@ -50,7 +50,7 @@ it('an alert does not open while its source fires, opens beside another’s sour
         ? [{ name: resource.at(-1) ?? '', same: { resource: stock }, other: { resource: 'order' } }]
         : []),
       ...store
-        .filter(({ during }) => !during)
+        .filter(({ during, among }) => !during && !among)
         .map(({ names }) => ({ name: names.at(-1) ?? '', same: {}, other: { store: 'cache' } })),
     ];
     const selector = own.map(([name, value]) => `${name}="${value}"`).join(',');
