@@ -79,7 +79,7 @@ export function leases(): PanelSource {
     columns: [
       {
         title: 'Advice',
-        unit: 'locale',
+        unit: 'none',
         words: {
           '4': ['Lengthen the lease, unless its slowest holder hung', 'warn'],
           '3': ['Renew earlier: the lease nearly runs out', 'warn'],
