@@ -83,9 +83,9 @@ const STATE = { severity: 'warning', page: 'false', subject: 'lease', signal: 's
 const AT_LIMIT = { perMinute: () => 100, use: 0.8, seconds: 1 };
 /** Thirty long holds that end within three minutes. */
 const BATCH = { perMinute: fault(0, 10, ONSET + 3), use: 0.85 };
-/** Sixty short holds a minute. In the two minutes from each of these, they use 85 % of their lease. */
+/** Sixty short holds a minute. In the five minutes from each of these, they use 85 % of their lease. */
 function slowSpells(starts: readonly number[], more: Partial<Holds> = {}): Line[] {
-  const slow: PerMinute = (now) => (starts.some((start) => now >= start && now < start + 2) ? 60 : 0);
+  const slow: PerMinute = (now) => (starts.some((start) => now >= start && now < start + 5) ? 60 : 0);
   return holdLines([
     { perMinute: slow, use: 0.85, seconds: 1, ...more },
     healthy(0, { perMinute: (now) => 60 - slow(now), ...more }),
@@ -119,7 +119,7 @@ const HOLD_NEAR_LEASE: Proof = {
     'fixed leases beside many healthy renewed holds': holdLines([...stream(2, 0.5), healthy(500, WATCHDOG)]),
     'fixed leases of a library that renews late': [...holdLines(stream(100, 50)), library('redlock')],
     'a stream of long holds': LONG_STREAM,
-    'two slow minutes that come back after an hour': slowSpells([26, 86]),
+    'five slow minutes that come back after an hour': slowSpells([26, 86]),
     'other resources keep losing locks': [...holdLines(stream(100, 50)), massLoss(ONSET - 5)],
     'a batch that is over': holdLines([{ perMinute: fault(0, 30, ONSET + 3), use: 0.85 }]),
     'a slow hold in each of two bursts': holdLines(
@@ -130,7 +130,7 @@ const HOLD_NEAR_LEASE: Proof = {
     ),
   },
   silent: {
-    'two slow minutes, and then short holds again': slowSpells([ONSET]),
+    'five slow minutes, and then short holds again': slowSpells([ONSET]),
     'a second slow spell, in which many resources lose locks': [...slowSpells([26, 86]), massLoss(86)],
     'every hold takes 0.8 of its lease': holdLines([AT_LIMIT]),
     'all of 19 holds in the window': without('redis_lock_release_total', holdLines(stream(1.266, 1.266))),
@@ -167,7 +167,7 @@ const LEASE_NEARLY_USED_UP: Proof = {
   scope: 'resource',
   says: 'the P99 of the largest share of a lease used before it was extended is 85%; a healthy watchdog shows about 35%.',
   silent: {
-    'two slow minutes, and then punctual renewals again': slowSpells([ONSET], OTHERS),
+    'five slow minutes, and then punctual renewals again': slowSpells([ONSET], OTHERS),
     'every hold uses 0.8': holdLines([{ ...AT_LIMIT, ...OTHERS }]),
     'all of 19 holds in the window, beside a busy resource and a busy cluster': [
       ...holdLines(stream(1.266, 1.266, OTHERS)),

@@ -110,7 +110,8 @@ const TOLERANCE = { share: 0.2, amount: 0.05 };
 it.each([HEALTHY_MINUTE, LAST_MINUTE])(
   'in minute %d, every panel shows the same series with about the same values',
   async (minute) => {
-    const end = secondsOf(minute);
+    // Between two evaluations, because only Prometheus 2 counts a sample at the very start of a window.
+    const end = secondsOf(minute) + 10;
     const differences: string[] = [];
     let compared = 0;
     for (const { where, expr, instant } of QUERIES) {
