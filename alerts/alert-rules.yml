@@ -113,7 +113,7 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -134,7 +134,7 @@ groups:
     expr: |-
       (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -159,7 +159,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m]) > time() - 2100
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -187,7 +187,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -217,7 +217,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -244,7 +244,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -273,7 +273,7 @@ groups:
         ) >= 5
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent)))
     keep_firing_for: 30m
     labels:
       severity: critical
@@ -296,7 +296,7 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -320,7 +320,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m]) > time() - 1200
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -366,7 +366,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)), "page", "true", "page", "")
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -409,7 +409,7 @@ groups:
     expr: |-
       (store_reason:redis_lock_refusing_seconds:max2m >= 120)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m)))
     for: 5s
     keep_firing_for: 3m
     labels:
@@ -431,7 +431,7 @@ groups:
         unless store_reason:redis_lock_refusing_seconds:max2m >= 120
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max)))
     for: 3m
     keep_firing_for: 3m
     labels:
@@ -450,7 +450,7 @@ groups:
     expr: |-
       (store:redis_lock_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m)))
     for: 2m
     labels:
       severity: critical
@@ -469,7 +469,7 @@ groups:
     expr: |-
       (store:redis_lock_accepted:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m)))
     for: 5m
     labels:
       severity: warning
@@ -541,7 +541,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m)), "page", "true", "page", "")
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -559,7 +559,7 @@ groups:
     expr: |-
       (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)), "page", "true", "page", "")
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -583,7 +583,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -609,7 +609,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -635,7 +635,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m)), "page", "true", "page", "")
     for: 5m
     keep_firing_for: 10m
     labels:
@@ -653,7 +653,7 @@ groups:
     expr: |-
       (resource:redis_lock_required_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m) ^ 0, "page", "true", "page", "")
+        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m)), "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -711,7 +711,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -737,7 +737,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -764,7 +764,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -792,7 +792,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -819,7 +819,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -842,7 +842,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(FenceRegression|DuplicateExecution)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -869,7 +869,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)))
     for: 1m
     keep_firing_for: 15m
     labels:
@@ -896,7 +896,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h)))
     for: 15m
     labels:
       severity: warning
@@ -942,6 +942,14 @@ groups:
         0
       )
       unless on (cluster, namespace, job, store, resource) resource_kind:redis_lock_event:recent
+  # Holds per second that used over 0.8 of a lease.
+  - record: resource:redis_lock_holds_near_lease:rate5m
+    expr: resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases{le="+Inf"} - ignoring (le) resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases{le="0.8"}
+  # Resources that still take locks, and whose holds near their lease have nearly ceased.
+  - record: resource:redis_lock_lease_used:recovered
+    expr: |-
+      resource:redis_lock_holds_near_lease:rate5m < 0.1 * max_over_time(resource:redis_lock_holds_near_lease:rate5m[15m])
+      and ignoring (le) resource_le:redis_lock_lease_peak_use_ratio_bucket:for_leases{le="+Inf"} > 0
   # The P99, or in a quiet hour the last repeated one within 25h.
   - record: resource:redis_lock_lease_used:open
     expr: |-
@@ -992,13 +1000,17 @@ groups:
     expr: |-
       (
         resource:redis_lock_lease_used:open > 0.8
+        unless (resource:redis_lock_lease_used:recovered unless max_over_time(resource:redis_lock_lease_used:p99_15m[25h] offset 15m) > 0.8)
         unless on (cluster, namespace, job, store, resource) (
-          resource:redis_lock_lease_used:open and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
+          (
+            resource:redis_lock_lease_used:open and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
+            or (resource:redis_lock_lease_used:recovered or resource:redis_lock_lost:recent) and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}[5m])
+          )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"}
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open)))
     for: 15m
     labels:
       severity: warning
@@ -1015,17 +1027,19 @@ groups:
     expr: |-
       (
         resource:redis_lock_lease_peak_use_ratio:p99_15m > 0.8
+        unless (resource:redis_lock_lease_used:recovered unless max_over_time(resource:redis_lock_lease_used:p99_15m[25h] offset 15m) > 0.8)
         unless resource:redis_lock_hold_lease_ratio:p99_15m > 0.8
         unless on (cluster, namespace, job, store, resource) (
           (
-            resource:redis_lock_lease_peak_use_ratio:p99_15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[5m])
+            resource:redis_lock_lease_peak_use_ratio:p99_15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[5m])
+            or (resource:redis_lock_lease_used:recovered or resource:redis_lock_lost:recent) and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname="RedisLockMassLost",alertstate="firing",page="true"}[5m])
             or ALERTS{alertname="RedisLockHoldNearLease",alertstate="firing"}
           )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockLeaseNearlyUsedUp",alertstate="firing"}
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m)))
     for: 15m
     labels:
       severity: warning
@@ -1053,7 +1067,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -1109,7 +1123,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered)))
     for: 5m
     labels:
       severity: warning
@@ -1127,7 +1141,7 @@ groups:
     expr: |-
       (resource:redis_lock_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m)))
     for: 5m
     labels:
       severity: warning
@@ -1145,7 +1159,7 @@ groups:
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m)))
     for: 10m
     labels:
       severity: warning
@@ -1217,7 +1231,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m)))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -1238,8 +1252,8 @@ groups:
     expr: |-
       (resource:redis_lock_renewals_per_hold:p99_15m > 100)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m) ^ 0
-    for: 10m
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m)))
+    for: 20m
     labels:
       severity: warning
       page: "false"
@@ -1263,7 +1277,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum)))
     for: 2m
     keep_firing_for: 3m
     labels:
@@ -1286,7 +1300,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m)))
     for: 1m
     labels:
       severity: warning
@@ -1307,15 +1321,17 @@ groups:
         resource:redis_lock_failed_renewals:ratio15m > 0.05
         unless on (cluster, namespace, job, store, resource) (
           (
-            resource:redis_lock_failed_renewals:ratio15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing|MassLost)",alertstate="firing",page="true"}[20m])
+            resource:redis_lock_failed_renewals:ratio15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname=~"RedisLock(RedisDown|RedisRefusing)",alertstate="firing",page="true"}[20m])
+            or resource:redis_lock_failed_renewals:ratio15m and on (cluster, namespace, job, store) last_over_time(ALERTS{alertname="RedisLockMassLost",alertstate="firing"}[20m])
+              unless on (cluster, namespace, job, store, resource) (resource:redis_lock_owner:info unless on (cluster, namespace, job, store, team) last_over_time(ALERTS{alertname="RedisLockMassLost",alertstate="firing"}[20m]))
             or ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
           )
           unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockRenewalFailures",alertstate="firing"}
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m) ^ 0
-    for: 10m
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m)))
+    for: 20m
     labels:
       severity: warning
       page: "false"
@@ -1332,7 +1348,7 @@ groups:
     expr: |-
       (resource:redis_lock_zombie_renewals:increase5m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m)))
     for: 10m
     labels:
       severity: warning
@@ -1404,7 +1420,7 @@ groups:
     expr: |-
       (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m)))
     keep_firing_for: 30m
     labels:
       severity: warning
@@ -1434,7 +1450,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m)))
     for: 20m
     keep_firing_for: 5m
     labels:
@@ -1461,8 +1477,8 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m) ^ 0
-    for: 15m
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m)))
+    for: 20m
     labels:
       severity: warning
       page: "false"
@@ -1488,7 +1504,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m)))
     for: 30m
     labels:
       severity: info
@@ -1512,7 +1528,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share)))
     for: 30m
     labels:
       severity: info
@@ -1578,7 +1594,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min)))
     for: 5m
     labels:
       severity: warning
@@ -1602,7 +1618,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m)))
     for: 15m
     labels:
       severity: warning
@@ -1624,7 +1640,7 @@ groups:
         unless store:redis_lock_up:max2m == 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m)))
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1651,7 +1667,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m)))
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1674,7 +1690,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m)))
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1699,7 +1715,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m)))
     for: 1h
     labels:
       severity: warning
@@ -1753,7 +1769,7 @@ groups:
     expr: |-
       (count without (resource) (resource:redis_lock_events_missing:max) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max)))
     for: 20m
     labels:
       severity: warning
@@ -1771,7 +1787,7 @@ groups:
     expr: |-
       (store:redis_lock_unsure_holders:ratio > 0.1)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio)))
     for: 15m
     labels:
       severity: warning
@@ -1854,7 +1870,7 @@ groups:
     expr: |-
       (instance_reason:redis_lock_state_file_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m)))
     for: 10m
     labels:
       severity: warning
@@ -1898,7 +1914,7 @@ groups:
     expr: |-
       (store:redis_lock_central_absent:recent > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent) ^ 0
+        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent)))
     for: 10m
     labels:
       severity: warning

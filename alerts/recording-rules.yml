@@ -201,30 +201,30 @@ groups:
   - record: resource:redis_lock_verdict_of_figures:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        550 * sgn(resource_kind:redis_lock_event:recent{kind="overlap"}) # overlap
-        or 540 * sgn(resource_kind:redis_lock_event:recent{kind="split_brain"}) # split_brain
-        or 530 * sgn(resource_kind:redis_lock_event:recent{kind="duplicate"}) # duplicate
-        or 520 * sgn(resource_kind:redis_lock_event:recent{kind=~"lost|failover|overrun"} or resource:redis_lock_release_not_owned:increase15m > 0) # lost
-        or 510 * sgn(resource_kind:redis_lock_event:recent{kind="fence_regression"}) # fence_regression
-        or 470 * sgn(resource:redis_lock_max_hold_reached:increase15m > 0) # stuck
-        or 425 * sgn(resource_lock:redis_lock_hot_advice:level == 6) unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"} # saturated
-        or 420 * sgn(max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[10m]) > 0.5) # failing_calls
+        550 + 0 * (resource_kind:redis_lock_event:recent{kind="overlap"}) # overlap
+        or 540 + 0 * (resource_kind:redis_lock_event:recent{kind="split_brain"}) # split_brain
+        or 530 + 0 * (resource_kind:redis_lock_event:recent{kind="duplicate"}) # duplicate
+        or 520 + 0 * (resource_kind:redis_lock_event:recent{kind=~"lost|failover|overrun"} or resource:redis_lock_release_not_owned:increase15m > 0) # lost
+        or 510 + 0 * (resource_kind:redis_lock_event:recent{kind="fence_regression"}) # fence_regression
+        or 470 + 0 * (resource:redis_lock_max_hold_reached:increase15m > 0) # stuck
+        or 425 + 0 * (resource_lock:redis_lock_hot_advice:level == 6 unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"}) # saturated
+        or 420 + 0 * (max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[10m]) > 0.5) # failing_calls
       )
   # The reasons that a stopped exporter can no longer report. Scheduled jobs are left out.
   - record: resource:redis_lock_verdict_of_stopped:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
-        380 * last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info # not_read
-        or 370 * sgn(increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) # likely_split_brain
-        or 355 * sgn(increase(redis_lock_abandoned_total[15m]) > 0) # abandoned
-        or 350 * sgn(increase(redis_lock_zombie_renewals_total[15m]) > 0) # zombie_renewal
-        or 345 * sgn(increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) # missing_events
+        380 + 0 * (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info) # not_read
+        or 370 + 0 * (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) # likely_split_brain
+        or 355 + 0 * (increase(redis_lock_abandoned_total[15m]) > 0) # abandoned
+        or 350 + 0 * (increase(redis_lock_zombie_renewals_total[15m]) > 0) # zombie_renewal
+        or 345 + 0 * (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) # missing_events
       )
       unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
   # Resources whose P99 of the lease used is high in the sum over their sidecars.
   - record: resource:redis_lock_near_lease:over_sidecars
     expr: |-
-      sgn(sum by (cluster, namespace, job, store, resource) (
+      1 + 0 * (sum by (cluster, namespace, job, store, resource) (
         delta(redis_lock_lease_peak_use_ratio_count[15m])
         - ignoring (le) delta(redis_lock_lease_peak_use_ratio_bucket{le="0.8"}[15m])
       ) > (1 - 0.99) * sum by (cluster, namespace, job, store, resource) (increase(redis_lock_lease_peak_use_ratio_count[15m])))
@@ -243,24 +243,24 @@ groups:
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         resource_reason:redis_lock_verdict:max or resource:redis_lock_verdict_of_figures:max
-        or 400 * ALERTS{alertname=~"RedisLock.+",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry",alertstate="firing"} # paging
-        or 208 * ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing"} # saturation_ticket
-        or 206 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} # failure_ticket
-        or 204 * ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"} # lease_ticket
-        or 202 * ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"} # other_ticket
-        or 390 * group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group) # exporter_down
+        or 400 + 0 * (ALERTS{alertname=~"RedisLock.+",page="true",signal="state",resource!="",alertname!="RedisLockWithoutExpiry",alertstate="firing"}) # paging
+        or 208 + 0 * (ALERTS{alertname=~"RedisLockHotLockSaturated",alertstate="firing"}) # saturation_ticket
+        or 206 + 0 * (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"}) # failure_ticket
+        or 204 + 0 * (ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"}) # lease_ticket
+        or 202 + 0 * (ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"}) # other_ticket
+        or 390 + 0 * (group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group)) # exporter_down
         or resource:redis_lock_verdict_of_stopped:max
-        or 345 * (resource:redis_lock_events_missing:max and resource:redis_lock_events_missing:max offset 3m) # missing_events
-        or 210 * resource:redis_lock_near_lease:over_sidecars # near_lease
-        or 190 * group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max and on (job) redis_lock_loss_would_page offset 2m unless on (job) resource:redis_lock_loss_would_page:max_share10m) # no_rules
+        or 345 + 0 * ((resource:redis_lock_events_missing:max and resource:redis_lock_events_missing:max offset 3m)) # missing_events
+        or 210 + 0 * (resource:redis_lock_near_lease:over_sidecars) # near_lease
+        or 190 + 0 * (group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max and on (job) redis_lock_loss_would_page offset 2m unless on (job) resource:redis_lock_loss_would_page:max_share10m)) # no_rules
       )
   # The verdict as the dashboards show it. A ticket about calls that still fail ranks above "Not known". So does a lease that is nearly used up, unless a lock has no expiry.
   - record: resource:redis_lock_status:max
     expr: |-
       max by (cluster, namespace, job, store, resource) (
         resource:redis_lock_verdict:max > 373
-        or 373 * ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0 # failure_warning
-        or 372 * sgn(resource_reason:redis_lock_verdict:max{reason="near_lease"} or resource:redis_lock_near_lease:over_sidecars) unless on (cluster, namespace, job, store, resource) resource_reason:redis_lock_verdict:max{reason="no_expiry"} # lease_warning
+        or 373 + 0 * (ALERTS{alertname=~"RedisLockAcquireFailureRateHigh",alertstate="firing"} and on (cluster, namespace, job, store, resource) resource:redis_lock_failed_calls:ratio_rate5m > 0) # failure_warning
+        or 372 + 0 * ((resource_reason:redis_lock_verdict:max{reason="near_lease"} or resource:redis_lock_near_lease:over_sidecars) unless on (cluster, namespace, job, store, resource) resource_reason:redis_lock_verdict:max{reason="no_expiry"}) # lease_warning
         or resource:redis_lock_verdict:max
       )
 - name: redis-lock-report
