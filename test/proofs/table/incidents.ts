@@ -29,8 +29,11 @@ export interface Notice {
   /** What the status may say when the notification arrives. */
   readonly status: readonly Answer[];
   readonly showsKey?: true;
-  /** No exporter can have the status if the events go to a sidecar. */
-  readonly needsCentral?: true;
+  /**
+   * Only an exporter that is alone on its Redis can have the status. Beside sidecars, it cannot know whether one of them
+   * gets the events, so only the notification and the dashboards show it.
+   */
+  readonly needsOneExporter?: true;
 }
 
 export interface Period {
@@ -135,7 +138,7 @@ export const INCIDENTS = {
       world.keepWorking();
     },
     lengthMs: () => TICKETS_MS,
-    notifies: { ...MISSING_EVENTS, needsCentral: true },
+    notifies: { ...MISSING_EVENTS, needsOneExporter: true },
     shownBy: 'events',
   },
   'Redis is down': {

@@ -141,7 +141,8 @@ function statusFaults(check: Check): string[] {
   const faults = exporters.flatMap((exporter) =>
     periods.flatMap((period) => periodFaults(statuses, exporter, period)),
   );
-  if (!notifies || (notifies.needsCentral && link !== 'central')) return faults;
+  const hasSidecars = [setup.layout.reportsTo, setup.layout.neighbour].includes('sidecar');
+  if (!notifies || (notifies.needsOneExporter && hasSidecars)) return faults;
   // Without a notification, the status is read at the deadline.
   const arrivals = new Set(messages.values().map((all) => noticeIn(all, check)?.afterMs ?? Infinity));
   for (const arrivalMs of arrivals) {

@@ -113,7 +113,7 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -134,7 +134,7 @@ groups:
     expr: |-
       (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -159,7 +159,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m]) > time() - 2100
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -187,7 +187,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -217,7 +217,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -244,7 +244,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -273,7 +273,7 @@ groups:
         ) >= 5
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent))
     keep_firing_for: 30m
     labels:
       severity: critical
@@ -296,7 +296,7 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -320,7 +320,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m]) > time() - 1200
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
     keep_firing_for: 20m
     labels:
       severity: critical
@@ -366,7 +366,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m), "page", "true", "page", "")
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -409,7 +409,7 @@ groups:
     expr: |-
       (store_reason:redis_lock_refusing_seconds:max2m >= 120)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m))
     for: 5s
     keep_firing_for: 3m
     labels:
@@ -431,7 +431,7 @@ groups:
         unless store_reason:redis_lock_refusing_seconds:max2m >= 120
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max))
     for: 3m
     keep_firing_for: 3m
     labels:
@@ -450,7 +450,7 @@ groups:
     expr: |-
       (store:redis_lock_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m))
     for: 2m
     labels:
       severity: critical
@@ -469,7 +469,7 @@ groups:
     expr: |-
       (store:redis_lock_accepted:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m))
     for: 5m
     labels:
       severity: warning
@@ -541,7 +541,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m), "page", "true", "page", "")
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -559,7 +559,7 @@ groups:
     expr: |-
       (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max), "page", "true", "page", "")
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -583,7 +583,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max))
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -609,7 +609,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max))
     for: 1m
     keep_firing_for: 3m
     labels:
@@ -635,7 +635,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m), "page", "true", "page", "")
     for: 5m
     keep_firing_for: 10m
     labels:
@@ -653,7 +653,7 @@ groups:
     expr: |-
       (resource:redis_lock_required_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m), "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -711,7 +711,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -737,7 +737,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -764,7 +764,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -792,7 +792,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -819,7 +819,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -842,7 +842,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(FenceRegression|DuplicateExecution)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -869,7 +869,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m))
     for: 1m
     keep_firing_for: 15m
     labels:
@@ -896,7 +896,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h))
     for: 15m
     labels:
       severity: warning
@@ -1010,7 +1010,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open))
     for: 15m
     labels:
       severity: warning
@@ -1039,7 +1039,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m))
     for: 15m
     labels:
       severity: warning
@@ -1067,7 +1067,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -1123,7 +1123,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered))
     for: 5m
     labels:
       severity: warning
@@ -1141,7 +1141,7 @@ groups:
     expr: |-
       (resource:redis_lock_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m))
     for: 5m
     labels:
       severity: warning
@@ -1159,7 +1159,7 @@ groups:
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m))
     for: 10m
     labels:
       severity: warning
@@ -1231,7 +1231,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m))
     for: 5s
     keep_firing_for: 15m
     labels:
@@ -1252,7 +1252,7 @@ groups:
     expr: |-
       (resource:redis_lock_renewals_per_hold:p99_15m > 100)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m))
     for: 20m
     labels:
       severity: warning
@@ -1277,7 +1277,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum))
     for: 2m
     keep_firing_for: 3m
     labels:
@@ -1300,7 +1300,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m))
     for: 1m
     labels:
       severity: warning
@@ -1330,7 +1330,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m))
     for: 20m
     labels:
       severity: warning
@@ -1348,7 +1348,7 @@ groups:
     expr: |-
       (resource:redis_lock_zombie_renewals:increase5m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m))
     for: 10m
     labels:
       severity: warning
@@ -1420,7 +1420,7 @@ groups:
     expr: |-
       (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m))
     keep_firing_for: 30m
     labels:
       severity: warning
@@ -1450,7 +1450,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m))
     for: 20m
     keep_firing_for: 5m
     labels:
@@ -1477,7 +1477,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m))
     for: 20m
     labels:
       severity: warning
@@ -1504,7 +1504,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m))
     for: 30m
     labels:
       severity: info
@@ -1528,7 +1528,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share))
     for: 30m
     labels:
       severity: info
@@ -1594,7 +1594,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min))
     for: 5m
     labels:
       severity: warning
@@ -1618,7 +1618,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m))
     for: 15m
     labels:
       severity: warning
@@ -1640,7 +1640,7 @@ groups:
         unless store:redis_lock_up:max2m == 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m))
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1667,7 +1667,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m))
     for: 5m
     keep_firing_for: 5m
     labels:
@@ -1690,7 +1690,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m))
     keep_firing_for: 15m
     labels:
       severity: warning
@@ -1715,7 +1715,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m))
     for: 1h
     labels:
       severity: warning
@@ -1769,7 +1769,7 @@ groups:
     expr: |-
       (count without (resource) (resource:redis_lock_events_missing:max) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max))
     for: 20m
     labels:
       severity: warning
@@ -1787,7 +1787,7 @@ groups:
     expr: |-
       (store:redis_lock_unsure_holders:ratio > 0.1)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio))
     for: 15m
     labels:
       severity: warning
@@ -1870,7 +1870,7 @@ groups:
     expr: |-
       (instance_reason:redis_lock_state_file_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m))
     for: 10m
     labels:
       severity: warning
@@ -1914,7 +1914,7 @@ groups:
     expr: |-
       (store:redis_lock_central_absent:recent > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent))
     for: 10m
     labels:
       severity: warning

@@ -113,11 +113,11 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       or last_over_time((
         (max without (kind) (resource_kind:redis_lock_event:recent{kind="overlap"}) > 0)
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -138,11 +138,11 @@ groups:
     expr: |-
       (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
       or last_over_time((
         (count without (resource, kind) (resource_kind:redis_lock_event:recent{kind="split_brain"}) > 0)
         * on (cluster, namespace, job, store) group_left (team)
-          (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+          (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
       )[20m:30s])
     labels:
       severity: critical
@@ -167,14 +167,14 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m]) > time() - 2100
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent), "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_overrun:recent > 0
           unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="lost"}[20m]) > time() - 2100
         )
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_overrun:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -202,7 +202,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent), "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_lost:recent > 0
@@ -213,7 +213,7 @@ groups:
           )
         )
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -243,7 +243,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent), "page", "true", "page", "")
       or last_over_time((
         (
           resource:redis_lock_lost_in_incident:recent > 0
@@ -254,7 +254,7 @@ groups:
           )
         )
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lost_in_incident:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -281,7 +281,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
       or last_over_time((
         (
           count without (resource, kind) (
@@ -290,7 +290,7 @@ groups:
           ) > 0
         )
         * on (cluster, namespace, job, store) group_left (team)
-          (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+          (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
       )[20m:30s])
     labels:
       severity: critical
@@ -319,7 +319,7 @@ groups:
         ) >= 5
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent))
       or last_over_time((
         (
           count without (resource) (
@@ -329,7 +329,7 @@ groups:
           ) >= 5
         )
         * on (cluster, namespace, job, store) group_left (team)
-          (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent)))
+          (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_time:recent))
       )[30m:30s])
     labels:
       severity: critical
@@ -352,11 +352,11 @@ groups:
     expr: |-
       (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       or last_over_time((
         (max without (kind) (resource_kind:redis_lock_event:recent{kind="fence_regression"}) > 0)
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -380,14 +380,14 @@ groups:
         unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m]) > time() - 1200
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       or last_over_time((
         (
           max without (kind) (resource_kind:redis_lock_event:recent{kind="duplicate"}) > 0
           unless on (cluster, namespace, job, store, resource) last_over_time(resource_kind:redis_lock_event:recent{kind="overlap"}[5m]) > time() - 1200
         )
         * on (cluster, namespace, job, store, resource) group_left (team, page)
-          label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)), "page", "true", "page", "")
+          label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent), "page", "true", "page", "")
       )[20m:30s])
     labels:
       severity: critical
@@ -433,7 +433,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(Overlap|Overrun|Lost)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m), "page", "true", "page", "")
     for: 5s
     labels:
       severity: critical
@@ -475,7 +475,7 @@ groups:
     expr: |-
       (store_reason:redis_lock_refusing_seconds:max2m >= 120)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max2m))
     for: 5s
     labels:
       severity: critical
@@ -496,7 +496,7 @@ groups:
         unless store_reason:redis_lock_refusing_seconds:max2m >= 120
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store_reason:redis_lock_refusing_seconds:max))
     for: 3m
     labels:
       severity: warning
@@ -514,7 +514,7 @@ groups:
     expr: |-
       (store:redis_lock_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_up:max2m))
     for: 2m
     labels:
       severity: critical
@@ -533,7 +533,7 @@ groups:
     expr: |-
       (store:redis_lock_accepted:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_accepted:max2m))
     for: 5m
     labels:
       severity: warning
@@ -605,7 +605,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio5m), "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -622,7 +622,7 @@ groups:
     expr: |-
       (max without (reason) (resource_reason:redis_lock_troubled_keys:max{reason="deadlock"}) > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max), "page", "true", "page", "")
     for: 1m
     labels:
       severity: critical
@@ -645,7 +645,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max))
     for: 1m
     labels:
       severity: warning
@@ -670,7 +670,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_reason:redis_lock_troubled_keys:max))
     for: 1m
     labels:
       severity: warning
@@ -695,7 +695,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hold_lease_ratio:p99_5m), "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -712,7 +712,7 @@ groups:
     expr: |-
       (resource:redis_lock_required_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team, page)
-        label_replace(1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m)), "page", "true", "page", "")
+        label_replace(1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_required_expiry_missing:max2m), "page", "true", "page", "")
     for: 5m
     labels:
       severity: critical
@@ -770,7 +770,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource_kind:redis_lock_event:recent))
     for: 5s
     labels:
       severity: warning
@@ -795,7 +795,7 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname=~"RedisLock(SplitBrain|Failover|MassLost)",alertstate="firing",page="true"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_likely_lost:max_increase15m))
     for: 5s
     labels:
       severity: warning
@@ -821,7 +821,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_cause:redis_lock_release_not_owned:increase15m))
     for: 5s
     labels:
       severity: warning
@@ -848,7 +848,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_ghost_holders:increase15m))
     for: 5s
     labels:
       severity: warning
@@ -874,7 +874,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_taken_over:increase15m))
     for: 5s
     labels:
       severity: warning
@@ -896,7 +896,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname=~"RedisLock(FenceRegression|DuplicateExecution)",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_fence_rejections:increase15m))
     for: 5s
     labels:
       severity: warning
@@ -922,7 +922,7 @@ groups:
         ) > 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_increase15m))
     for: 1m
     labels:
       severity: warning
@@ -948,7 +948,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expired:max_ratio1h))
     for: 15m
     labels:
       severity: warning
@@ -1062,7 +1062,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_lease_used:open))
     for: 15m
     labels:
       severity: warning
@@ -1091,7 +1091,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_lease_peak_use_ratio:p99_15m))
     for: 15m
     labels:
       severity: warning
@@ -1119,7 +1119,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0.5 * last_over_time(resource:redis_lock_owner:info[25h:5m]) or 0 * resource:redis_lock_last_hold_lease_ratio:open))
     for: 5s
     labels:
       severity: warning
@@ -1174,7 +1174,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_last_acquired_timestamp_seconds:remembered))
     for: 5m
     labels:
       severity: warning
@@ -1192,7 +1192,7 @@ groups:
     expr: |-
       (resource:redis_lock_expiry_missing:max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_expiry_missing:max2m))
     for: 5m
     labels:
       severity: warning
@@ -1210,7 +1210,7 @@ groups:
     expr: |-
       (resource:redis_lock_orphan_keys:sum_max2m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_orphan_keys:sum_max2m))
     for: 10m
     labels:
       severity: warning
@@ -1282,7 +1282,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_max_hold_reached:increase15m))
     for: 5s
     labels:
       severity: warning
@@ -1302,7 +1302,7 @@ groups:
     expr: |-
       (resource:redis_lock_renewals_per_hold:p99_15m > 100)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_renewals_per_hold:p99_15m))
     for: 20m
     labels:
       severity: warning
@@ -1327,7 +1327,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:sum))
     for: 2m
     labels:
       severity: warning
@@ -1349,7 +1349,7 @@ groups:
         unless on (cluster, namespace, job, store, resource) ALERTS{alertname="RedisLockDeadlock",alertstate="firing"}
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hanging_keys:delta3m))
     for: 1m
     labels:
       severity: warning
@@ -1379,7 +1379,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_failed_renewals:ratio15m))
     for: 20m
     labels:
       severity: warning
@@ -1397,7 +1397,7 @@ groups:
     expr: |-
       (resource:redis_lock_zombie_renewals:increase5m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_zombie_renewals:increase5m))
     for: 10m
     labels:
       severity: warning
@@ -1469,11 +1469,11 @@ groups:
     expr: |-
       (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0)
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m))
       or last_over_time((
         (resource_lock:redis_lock_hot_busy_ratio:saturated30m > 0)
         * on (cluster, namespace, job, store, resource) group_left (team)
-          (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m)))
+          (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource_lock:redis_lock_hot_busy_ratio:saturated30m))
       )[30m:30s])
     labels:
       severity: warning
@@ -1503,7 +1503,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_failures:max_ratio15m))
     for: 20m
     labels:
       severity: warning
@@ -1529,7 +1529,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_acquire_wait_seconds:p99_15m))
     for: 20m
     labels:
       severity: warning
@@ -1556,7 +1556,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_contended:ratio15m))
     for: 30m
     labels:
       severity: info
@@ -1580,7 +1580,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store, resource) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share)))
+        (1 + 0 * topk by (cluster, namespace, job, store, resource) (1, resource:redis_lock_owner:info or 0 * resource:redis_lock_hot_attempts:max_share))
     for: 30m
     labels:
       severity: info
@@ -1646,7 +1646,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_age_seconds:min))
     for: 5m
     labels:
       severity: warning
@@ -1670,7 +1670,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_sample_truncated:max2m))
     for: 15m
     labels:
       severity: warning
@@ -1692,7 +1692,7 @@ groups:
         unless store:redis_lock_up:max2m == 0
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_watching:max_share3m))
     for: 5m
     labels:
       severity: warning
@@ -1718,7 +1718,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_tracing:max_share3m))
     for: 5m
     labels:
       severity: warning
@@ -1740,14 +1740,14 @@ groups:
         unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m))
       or last_over_time((
         (
           store:redis_lock_unfollowed_expiries:max_increase15m > 0
           unless on (cluster, namespace, job, store) ALERTS{alertname="RedisLockNotTraced",alertstate="firing",signal="state"}
         )
         * on (cluster, namespace, job, store) group_left (team)
-          (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m)))
+          (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unfollowed_expiries:max_increase15m))
       )[15m:30s])
     labels:
       severity: warning
@@ -1772,7 +1772,7 @@ groups:
         )
       )
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_loss_would_page:max_share10m))
     for: 1h
     labels:
       severity: warning
@@ -1826,7 +1826,7 @@ groups:
     expr: |-
       (count without (resource) (resource:redis_lock_events_missing:max) > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max))
     for: 20m
     labels:
       severity: warning
@@ -1844,7 +1844,7 @@ groups:
     expr: |-
       (store:redis_lock_unsure_holders:ratio > 0.1)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_unsure_holders:ratio))
     for: 15m
     labels:
       severity: warning
@@ -1927,7 +1927,7 @@ groups:
     expr: |-
       (instance_reason:redis_lock_state_file_up:max2m == 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * instance_reason:redis_lock_state_file_up:max2m))
     for: 10m
     labels:
       severity: warning
@@ -1971,7 +1971,7 @@ groups:
     expr: |-
       (store:redis_lock_central_absent:recent > 0)
       * on (cluster, namespace, job, store) group_left (team)
-        (1 + 0 * (topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent)))
+        (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * store:redis_lock_central_absent:recent))
     for: 10m
     labels:
       severity: warning
