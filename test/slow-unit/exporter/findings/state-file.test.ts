@@ -78,9 +78,11 @@ it('the state file restores findings with their timelines and later updates, but
     key: 'order:1',
     entries: { length: 3 },
   });
-  expect(
-    [...(await readSeries(second.metrics)).keys()].filter((name) => name.includes('resource="')),
-  ).toEqual([]);
+  // A loss keeps its own time for two hours, because a later one may wait for the repeat of its page.
+  const [before, after] = [await readSeries(first.metrics), await readSeries(second.metrics)];
+  const time = 'redis_lock_last_event_timestamp_seconds{store="orders",resource="stock",kind="lost"}';
+  expect([...after.keys()].filter((name) => /(?<!_info)\{.*resource="/.test(name))).toEqual([time]);
+  expect(after.get(time)).toBe(before.get(time));
 });
 
 it('restores every finding from a state file of format 1, without warnings', async () => {
