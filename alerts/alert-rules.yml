@@ -1,25 +1,5 @@
 # Generated from alerts/source/ by `npm run alerts`; the tests compare. Do not edit.
 groups:
-# Events that join an open page, which must then stay open until it is repeated.
-- name: redis-lock-alerts-repeats
-  interval: 5s
-  rules:
-  # Time of the last event of each kind within 15m, for sidecars and for central exporters.
-  - record: mode_kind:redis_lock_event:time
-    expr: |-
-      max by (cluster, namespace, job, store, resource, kind, mode) ((
-        max_over_time(redis_lock_last_event_timestamp_seconds[15m]) > time() - 900
-        unless max_over_time(redis_lock_last_event_timestamp_seconds{kind="lost"}[15m]) < ignoring (kind) group_left () max_over_time(redis_lock_last_event_timestamp_seconds{kind="incident"}[15m]) + 30
-      ) * on (cluster, namespace, job, store, instance) group_left (mode) topk by (cluster, namespace, job, store, instance) (1, max_over_time(redis_lock_store_info[15m])))
-  # Time of an event that has just joined the open page of an earlier one.
-  - record: mode_kind:redis_lock_event:later
-    expr: |-
-      mode_kind:redis_lock_event:time{kind!~"incident|failover"} > 30 + (
-        max_over_time(mode_kind:redis_lock_event:time[20m] offset 1m)
-        or max_over_time(mode_kind:redis_lock_event:time[46m] offset 1m) > 30 + min_over_time(mode_kind:redis_lock_event:time[107m])
-      )
-      # A second incident of Redis in the same time_slot.
-      or mode_kind:redis_lock_event:time > 300 + (max_over_time(mode_kind:redis_lock_event:time[20m] offset 1m) >= (time() - 60) - (time() - 60) % 1800)
 # Pages about lost locks and the damage that they do. They are evaluated together, because some explain others.
 - name: redis-lock-alerts-events
   interval: 5s
@@ -38,16 +18,14 @@ groups:
         or label_replace(increase(redis_lock_duplicate_executions_total{absorbed="false"}[15m]), "kind", "duplicate", "", ""),
         "kind", "failover", "detected_by", "failover"
       ) > 0)
-      # An event that joined an open page keeps it open until its repeat, as long as the settings of its resource are known.
-      or max_over_time(redis_lock_last_event_timestamp_seconds[41m]) > time() - 2460
-      and on (cluster, namespace, job, store, resource, kind) last_over_time(mode_kind:redis_lock_event:later[41m])
-      and on (cluster, namespace, job, store, resource) max_over_time(redis_lock_resource_info[30m])
+      # An event that joined an open page keeps it open until its repeat.
+      or redis_lock_joined_timestamp_seconds
   # Time of the last recent event of each kind in each resource, over all exporters.
   - record: resource_kind:redis_lock_event:recent
     expr: max by (cluster, namespace, job, store, resource, kind) (instance_kind:redis_lock_event:recent)
   # Resources that have lost a lock within 15m, or whose page awaits its repeat.
   - record: resource:redis_lock_lost:recent
-    expr: max without (kind) (resource_kind:redis_lock_event:recent{kind=~"lost|failover|incident"})
+    expr: max without (kind) (resource_kind:redis_lock_event:recent{kind=~"lost|failover"})
   # Resources whose last loss belongs to an incident of Redis. The label time_slot is the time of that loss in steps of 30m, so that a later incident creates a new alert.
   - record: resource:redis_lock_lost_in_incident:recent
     expr: |-
@@ -1740,7 +1718,7 @@ groups:
   # The resources whose events reach no exporter, and without a resource the stores that refuse batches.
   - record: resource:redis_lock_events_missing:max
     expr: |-
-      max by (cluster, namespace, job, store, resource) (
+      max by (cluster, namespace, job, store, resource, reason) (
         max_over_time(redis_lock_missing_events_info{reason!~"not_.+"}[2m])
         # An exporter can overlook sidecars, such as those of a job.
         or redis_lock_missing_events_info{reason="not_arriving"} unless on (store) last_over_time(redis_lock_store_info{mode!="sweep"}[3h])
@@ -1767,7 +1745,7 @@ groups:
       unless on (cluster, namespace, job, store) (last_over_time(redis_lock_store_info{mode="sweep"}[24h]) and on (cluster, namespace, instance) up{job="redis-lock"} == 0)
   - alert: RedisLockEventsMissing
     expr: |-
-      (count without (resource) (resource:redis_lock_events_missing:max) > 0)
+      (count without (resource, reason) (resource:redis_lock_events_missing:max) > 0)
       * on (cluster, namespace, job, store) group_left (team)
         (1 + 0 * topk by (cluster, namespace, job, store) (1, store:redis_lock_owner:info or 0 * resource:redis_lock_events_missing:max))
     for: 20m
@@ -1778,7 +1756,7 @@ groups:
       signal: state
     annotations:
       summary: The events of a lock client are refused or do not arrive
-      description: "{{ if ne (or $labels.store ``) \"default\" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: for 20m or longer, a lock client has reached no exporter{{ range $i, $_ := query (printf \"group by (resource) (resource:redis_lock_events_missing:max{resource!='',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"resource\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}; it locks {{ end }}{{ label \"resource\" . }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}{{ range $i, $_ := query (printf \"group by (reason) (redis_lock_missing_events_info{reason!~'not_.+',cluster=%q,namespace=%q,job=%q,store=%q})\" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel \"reason\" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}; refused as {{ end }}{{ label \"reason\" . }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}. Its failing calls and overlaps would not be seen. The web UI names a refused service. Check the url, token and store of its emitter."
+      description: '{{ if ne (or $labels.store ``) "default" }}Store {{ $labels.store }}{{ else }}Redis{{ end }}: for 20m or longer, a lock client has reached no exporter{{ range $i, $_ := query (printf "resource:redis_lock_events_missing:max{cluster=%q,namespace=%q,job=%q,store=%q}" (or $labels.cluster ``) (or $labels.namespace ``) (or $labels.job ``) (or $labels.store ``)) | sortByLabel "resource" }}{{ if lt $i 3 }}{{ if $i }}, {{ else }}: {{ end }}{{ with .Labels.resource }}locks of {{ . }}{{ else }}batches refused as {{ label "reason" . }}{{ end }}{{ else if eq $i 3 }} and more{{ end }}{{ end }}. Its failing calls and overlaps would not be seen. The web UI names a refused service. Check the url, token and store of its emitter.'
       command: *ofStore
       findings_url: *findings_url1
       runbook_url: https://runbooks.example.com/redis-lock/RedisLockEventsMissing.md

@@ -118,10 +118,9 @@ function listOf(label: string, series: string): string {
   return `{{ range $i, $_ := ${found} }}{{ if $i }}, {{ end }}{{ label "${label}" . }}{{ end }}`;
 }
 
-/** Template that names the first values of a label in the series of the alert's store. @param before precedes any names */
-export function namesIn(label: string, series: string, before: string): string {
-  const found = `${lookUp(`group by (${label}) (${series})`, 'store')} | sortByLabel "${label}"`;
-  return firstOf(found, `{{ label "${label}" . }}`, before);
+/** Template that shows the first series of the alert's store, each as `item`. @param before precedes any of them */
+export function listIn(series: string, item: string, before: string): string {
+  return firstOf(`${lookUp(series, 'store')} | sortByLabel "resource"`, item, before);
 }
 
 /** Template that looks up the resource's lock library. It leaves out our own client, whose name would add nothing. */

@@ -10,7 +10,7 @@ import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
 import type { MissingReason } from '../model/missing-events.js';
 import type { PagingReason } from '../model/paging.js';
-import { type EventKind, LAST_EVENT_METRIC } from '../model/paging-events.js';
+import { type EventKind, JOINED_METRIC, LAST_EVENT_METRIC } from '../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../model/reasons.js';
 import { EVENT_FAMILIES } from './catalogue/events.js';
 import {
@@ -185,6 +185,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     },
     /** Describes the recent losses, and finishes the removal of resources whose events no longer page. */
     prepareScrape: () => {
+      ledger[JOINED_METRIC].publish(lastEvents.joined());
       ledger.recent_loss_rank.publish(recentLosses.rows(lossSources));
       for (const resource of info.kept) if (lastEvents.recentOf(resource).length === 0) remove(resource);
     },

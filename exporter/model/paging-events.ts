@@ -1,5 +1,7 @@
 /** Name, without `redis_lock_`, of the gauge with the time of each resource's last event that pages the on-call. */
 export const LAST_EVENT_METRIC = 'last_event_timestamp_seconds';
+/** The gauge that has the same time while that event keeps an earlier page open until its repeat. */
+export const JOINED_METRIC = 'joined_timestamp_seconds';
 
 /** Values of the label `kind` of {@link LAST_EVENT_METRIC}. Each kind has one alert. */
 export const PAGING_EVENTS = [

@@ -19,6 +19,10 @@ export type LossAlert = keyof typeof LOSS_ALERTS;
 export const PAGE_OPEN_MS = 35 * 60_000;
 /** The same time after a loss that joined an open page. It includes the hourly repeat, which announces that loss. */
 export const JOINED_PAGE_OPEN_MS = 61 * 60_000;
+/** How long such a loss is published as joined. The alert's `keep_firing_for` of 20 minutes adds the rest. */
+export const JOINED_MS = JOINED_PAGE_OPEN_MS - 20 * 60_000;
+/** An incident of Redis in another period of this length is a new alert, with another label `time_slot`. */
+export const INCIDENT_SLOT_MS = 30 * 60_000;
 
 const ADD_TRACE = 'use --trace auto';
 

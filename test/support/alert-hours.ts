@@ -42,9 +42,8 @@ interface PlayOptions {
   readonly silences?: readonly PlayedSilence[];
 }
 
-/** A loss joins the open alert of its resource for this long, and for longer if that loss had joined it too. */
+/** A loss joins the open alert of its resource for this long. */
 const OPEN_MINUTES = 35;
-const JOINED_OPEN_MINUTES = 61;
 /** The manual's limit for the page of a loss whose earlier alert ended while it was muted. */
 const MAX_LATE_MINUTES = 30;
 const KINDS = { own: ['lost'], restart: ['lost', 'incident'], failover: ['failover', 'incident'] };
@@ -54,15 +53,9 @@ const teamOf = (resource: string) => resource.replace(/-.*/, '');
 
 /** The losses of resources that have no open alert. */
 export function newLosses(losses: readonly PlayedLoss[]): PlayedLoss[] {
-  const within = (minutes: number, { resource, minute }: PlayedLoss) =>
-    losses.filter(
-      (one) => one.resource === resource && one.minute < minute && minute - one.minute <= minutes,
-    );
-  const mayHaveJoined = (loss: PlayedLoss) => within(2 * JOINED_OPEN_MINUTES, loss).length > 0;
-  return losses.filter(
-    (loss) =>
-      within(OPEN_MINUTES, loss).length === 0 && !within(JOINED_OPEN_MINUTES, loss).some(mayHaveJoined),
-  );
+  const precedes = (earlier: PlayedLoss, { resource, minute }: PlayedLoss) =>
+    earlier.resource === resource && earlier.minute < minute && minute - earlier.minute <= OPEN_MINUTES;
+  return losses.filter((loss) => !losses.some((earlier) => precedes(earlier, loss)));
 }
 
 /**
@@ -275,7 +268,7 @@ async function firingByMinute(losses: readonly PlayedLoss[], minutes: number): P
   const { path, remove } = makeTempDir('hours');
   writeFileSync(
     join(path, 'rules.yml'),
-    JSON.stringify({ groups: groupsOf('starter-rules.yml').slice(0, 2) }),
+    JSON.stringify({ groups: groupsOf('starter-rules.yml').slice(0, 1) }),
   );
   writeFileSync(join(path, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], tests: [test] }));
   const { output } = await promtool(['test', 'rules', join(path, 'test.yml')]).finally(remove);

@@ -112,7 +112,7 @@ function eventsMissing(): Proof {
     firesAt: 91,
     labels: { ...WARNING, subject: 'events' },
     scope: 'store',
-    says: 'for 20m or longer, a lock client has reached no exporter; refused as unauthorized. Its failing calls and overlaps would not be seen.',
+    says: 'for 20m or longer, a lock client has reached no exporter: batches refused as unauthorized. Its failing calls and overlaps would not be seen.',
     silent: {
       'the token is corrected after a quarter of an hour': [missing('unauthorized', AT_STORE, ONSET + 15)],
       'a sidecar gets the calls': [...notHere, calls({}), scanned('stock')],

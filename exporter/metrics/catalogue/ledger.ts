@@ -1,5 +1,5 @@
 import { MS_PER_SECOND } from '../../model/basics.js';
-import { LAST_EVENT_METRIC } from '../../model/paging-events.js';
+import { JOINED_METRIC, LAST_EVENT_METRIC } from '../../model/paging-events.js';
 import { COUNT, RESOURCE } from './events.js';
 import { type FamilyTable, OVERLAP_SECONDS } from './spec.js';
 
@@ -92,6 +92,13 @@ export const LEDGER_FAMILIES = {
     unit: 'timestamp_seconds',
     labels: [...RESOURCE, 'kind'],
     help: 'Time of the last event that pages, by the exporter’s clock. It appears with the first event, without delay. The kinds are lost (except at maxHoldMs or with detected_by="failover"), failover, overrun, overlap, split_brain (if certain), fence_regression and duplicate (if not absorbed). A loss in a restart, failover, flush or outage of Redis also has the kind incident. Two exporters may show the same event.',
+  },
+  [JOINED_METRIC]: {
+    ...GAUGE,
+    sources: ['client', 'trace', 'watch'],
+    unit: 'timestamp_seconds',
+    labels: [...RESOURCE, 'kind'],
+    help: 'Time of the last event that pages, if it came while the page of an earlier one was open. It is published for 41 minutes, which keeps that alert firing until Alertmanager repeats it.',
   },
   recent_loss_rank: {
     ...GAUGE,

@@ -137,7 +137,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   const blind = await desk.notified('/ticket firing RedisLockEventsMissing blind');
   expect(blind.labels).toMatchObject({ ...ticket, subject: 'events' });
   expect(blind.annotations.description).toMatch(
-    /^Store blind: for \w+ or longer, a lock client has reached no exporter; it locks cart\. /,
+    /^Store blind: for \w+ or longer, a lock client has reached no exporter: locks of cart\. /,
   );
 
   await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });

@@ -209,7 +209,19 @@ groups:
         or 470 + 0 * (resource:redis_lock_max_hold_reached:increase15m > 0) # stuck
         or 425 + 0 * (resource_lock:redis_lock_hot_advice:level == 6 unless on (cluster, namespace, job, store, resource) redis_lock_resource_info{kind!~"mutex|try"}) # saturated
         or 420 + 0 * (max_over_time(resource:redis_lock_acquire_failures:max_ratio5m[10m]) > 0.5) # failing_calls
+        or 345 + 0 * (resource:redis_lock_events_missing:max and resource:redis_lock_events_missing:max offset 3m) # missing_events
       )
+  # The reasons that a stopped exporter can no longer report. Scheduled jobs are left out.
+  - record: resource:redis_lock_verdict_of_stopped:max
+    expr: |-
+      max by (cluster, namespace, job, store, resource) (
+        380 + 0 * (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info) # not_read
+        or 370 + 0 * (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) # likely_split_brain
+        or 355 + 0 * (increase(redis_lock_abandoned_total[15m]) > 0) # abandoned
+        or 350 + 0 * (increase(redis_lock_zombie_renewals_total[15m]) > 0) # zombie_renewal
+        or 345 + 0 * (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) # missing_events
+      )
+      unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
   # Resources whose P99 of the lease used is high in the sum over their sidecars.
   - record: resource:redis_lock_near_lease:over_sidecars
     expr: |-
@@ -238,14 +250,7 @@ groups:
         or 204 + 0 * (ALERTS{alertname=~"RedisLock(Last)?HoldNearLease",alertstate="firing"}) # lease_ticket
         or 202 + 0 * (ALERTS{alertname=~"RedisLock.+",page="false",severity!="info",alertstate="firing"}) # other_ticket
         or 390 + 0 * (group by (cluster, namespace, job, store, resource) (job:redis_lock_exporter_down:group or resource_reason:redis_lock_verdict:max and on (cluster, namespace, job) job:redis_lock_exporter_down:group)) # exporter_down
-        or (
-          380 + 0 * (last_over_time(redis_lock_store_info[1h]) unless on (cluster, namespace, job, store) redis_lock_store_info) # not_read
-          or 370 + 0 * (increase(redis_lock_split_brains_total{certain="false"}[15m]) > 0) # likely_split_brain
-          or 355 + 0 * (increase(redis_lock_abandoned_total[15m]) > 0) # abandoned
-          or 350 + 0 * (increase(redis_lock_zombie_renewals_total[15m]) > 0) # zombie_renewal
-          or 345 + 0 * (increase(redis_lock_exporter_producer_dropped_total[15m]) > 0 or increase(redis_lock_exporter_seq_gaps_total[15m]) > 0 or increase(redis_lock_exporter_events_rejected_total[15m]) > 0) # missing_events
-        ) unless on (cluster, namespace, job, store, resource) last_over_time(redis_lock_resource_info{kind="cron"}[15m])
-        or 345 + 0 * (resource:redis_lock_events_missing:max and resource:redis_lock_events_missing:max offset 3m) # missing_events
+        or resource:redis_lock_verdict_of_stopped:max
         or 210 + 0 * (resource:redis_lock_near_lease:over_sidecars) # near_lease
         or 190 + 0 * (group by (cluster, namespace, job, store, resource) (resource_reason:redis_lock_verdict:max and on (job) redis_lock_loss_would_page offset 2m unless on (job) resource:redis_lock_loss_would_page:max_share10m)) # no_rules
       )

@@ -116,6 +116,7 @@ it.each(['trace', 'report'])(
     const later = await restart(first, 40);
     later.write(noteOf({ resource: 'payout' }));
     await later.wait();
-    expect(await later.values(TIME, 'resource')).toEqual({});
+    expect(await later.values(TIME, 'resource')).toEqual(await first.values(TIME, 'resource'));
+    expect(later.metrics.lastEvents.recent().size).toBe(0);
   },
 );

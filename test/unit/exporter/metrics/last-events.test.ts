@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { DEFAULT_POLICY } from '../../../../exporter/config/policy.js';
 import { RECENT_MS } from '../../../../exporter/model/figures.js';
+import { INCIDENT_SLOT_MS, JOINED_MS } from '../../../../exporter/model/paging.js';
 import { FakeClock } from '../../../support/clocks.js';
 import { labelOf, type Metrics, makeMetrics, readPage, readSeries } from './page-reader.js';
 
@@ -95,4 +96,60 @@ it('a removed resource that is used again keeps its new series when the delayed 
   metrics.recordFinding({ kind: 'zombie_renewal', resource });
   await clock.advance(RECENT_MS);
   expect(await readPage(metrics)).toMatch(/^redis_lock_zombie_renewals_total.* 1$/m);
+});
+
+type Loss = readonly [minute: number, where?: 'in an incident'];
+
+it.each<[string, readonly Loss[], boolean]>([
+  ['a single loss', [[5]], false],
+  ['a loss 24 s after the first', [[5], [5.4]], false],
+  ['a loss 48 s after the first', [[5], [5.8]], true],
+  ['a loss just before the page would end', [[5], [38]], true],
+  ['a loss after the page has ended', [[5], [45]], false],
+  ['a loss under a page that another has kept open', [[5], [15], [74]], true],
+  ['a loss after the end of a page that another had kept open', [[5], [15], [80]], false],
+  [
+    'a loss that is noticed minutes into one incident',
+    [
+      [5, 'in an incident'],
+      [9, 'in an incident'],
+    ],
+    false,
+  ],
+  [
+    'a second incident in the same half hour',
+    [
+      [5, 'in an incident'],
+      [12, 'in an incident'],
+    ],
+    true,
+  ],
+  [
+    'an incident in the next half hour',
+    [
+      [25, 'in an incident'],
+      [35, 'in an incident'],
+    ],
+    false,
+  ],
+  ['an incident after an ordinary loss', [[5], [15, 'in an incident']], false],
+  ['the first loss after an incident', [[5, 'in an incident'], [15]], false],
+  ['the second loss after an incident', [[5, 'in an incident'], [7], [9]], true],
+])('publishes as joined only a loss that no other message announces: %s', async (_, losses, hasJoined) => {
+  const clock = new FakeClock();
+  const metrics = makeMetrics({ clock });
+  const joinedMs = async () =>
+    [...(await readSeries(metrics))].filter(([name]) => name.includes('_joined_')).map(([, s]) => s * 1000);
+  await clock.advance(INCIDENT_SLOT_MS - (clock.wallMs() % INCIDENT_SLOT_MS));
+  const startMs = clock.wallMs();
+  for (const [minute, where] of losses) {
+    await clock.advance(startMs + minute * 60_000 - clock.wallMs());
+    metrics.markEvent(resource, 'lost');
+    if (where) metrics.markEvent(resource, 'incident');
+  }
+  const lastMs = clock.wallMs();
+  await clock.advance(JOINED_MS - 1000);
+  expect(await joinedMs()).toEqual(hasJoined ? [lastMs] : []);
+  await clock.advance(1000);
+  expect(await joinedMs()).toEqual([]);
 });
