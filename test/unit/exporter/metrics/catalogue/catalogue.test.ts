@@ -18,6 +18,7 @@ import { EVENT_FAMILIES } from '../../../../../exporter/metrics/catalogue/events
 import { EXPORTER_FAMILIES } from '../../../../../exporter/metrics/catalogue/exporter.js';
 import type { FamilySpec } from '../../../../../exporter/metrics/catalogue/spec.js';
 import { createProcessRegistry } from '../../../../../exporter/metrics/process.js';
+import { FakeClock } from '../../../../support/clocks.js';
 import { itNeeds } from '../../../../support/platform.js';
 import { exampleBatch } from '../../../contract/examples.js';
 import { makeMetrics, readPage, sampleReport } from '../page-reader.js';
@@ -154,6 +155,8 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishReadingNotes({ own: true, others: false, clients: undefined });
     metrics.publishMissingEvents([['stock', 'not_here']]);
+    metrics.markEvent('joined', 'lost', new FakeClock().wallMs() - 60_000);
+    metrics.markEvent('joined', 'lost');
     metrics.publishSaving('ok');
     const holder = { ...NOBODY, app: 'shop' };
     const loss = showFinding(
