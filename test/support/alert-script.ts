@@ -85,6 +85,12 @@ export class AlertScript {
     await this.scraped();
   }
 
+  /** Takes a series off the page, as the exporter does with a gauge that no longer applies. */
+  async remove(name: string): Promise<void> {
+    this.#values.delete(name);
+    await this.scraped();
+  }
+
   /** Increments all counters in one scrape. A new counter is scraped as 0 first, as with the exporter. */
   async add(increments: Values): Promise<void> {
     const fresh = Object.keys(increments).filter((name) => !this.#values.has(name));

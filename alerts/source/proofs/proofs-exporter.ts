@@ -101,8 +101,7 @@ function eventsMissing(): Proof {
   const calls = (more: Record<string, string>, growth = (_now: number) => 1) =>
     counter('redis_lock_acquire_total', { ...atSidecar, mode: 'wait', ...more }, growth);
   const holders = (count: number) => gauge('redis_lock_holders', atSidecar, () => count);
-  const scanned = (resource: string, source = 'sweep') =>
-    gauge('redis_lock_resource_source_info', { ...AT_RESOURCE, resource, source }, () => 1);
+  const earlier = (more: Record<string, string>) => calls(more, (now) => (now < ONSET - 10 ? 1 : 0));
   const notHere = [missing('not_here'), sidecar()];
   return {
     alert: 'EventsMissing',
@@ -115,31 +114,30 @@ function eventsMissing(): Proof {
     says: 'for 20m or longer, a lock client has reached no exporter: batches refused as unauthorized. Its failing calls and overlaps would not be seen.',
     silent: {
       'the token is corrected after a quarter of an hour': [missing('unauthorized', AT_STORE, ONSET + 15)],
-      'a sidecar gets the calls': [...notHere, calls({}), scanned('stock')],
-      'a sidecar in another namespace gets the calls': [
-        ...notHere,
-        calls({ namespace: 'shop' }),
-        scanned('stock'),
-      ],
-      'a sidecar knows the one long hold': [...notHere, holders(1), scanned('stock')],
-      'the client has its own name for the resource': [
+      'a sidecar gets the calls': [...notHere, calls({})],
+      'a sidecar in another namespace gets the calls': [...notHere, calls({ namespace: 'shop' })],
+      'a sidecar knows the one long hold': [...notHere, holders(1)],
+      'the client has its own name for the resource': [...notHere, calls({ resource: 'own' })],
+      'only another store has had calls of that name': [
         ...notHere,
         calls({ resource: 'own' }),
-        scanned('own', 'client'),
+        earlier({ store: 'other' }),
       ],
       'the other exporter is not ours': [
         missing('not_here'),
         gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1),
       ],
+      'the exporter has overlooked a sidecar': [missing('not_arriving'), sidecar()],
       'the sidecar of a job has gone': [missing('not_arriving'), sidecar(ONSET - 10)],
     },
     alsoFires: {
       'a sidecar refuses batches': [missing('wrong_store', AT_STORE), sidecar(), calls({ resource: 'own' })],
       'the only exporter gets no reports': [missing('not_arriving')],
       'no sidecar gets the reports': [...notHere, holders(0)],
-      'only another service reaches its sidecar': [...notHere, calls({ resource: 'cart' }), scanned('cart')],
+      'only another service reaches its sidecar': [...notHere, calls({ resource: 'cart' }), earlier({})],
+      'only another store gets calls': [...notHere, calls({ store: 'other' })],
       'the calls are counted from Redis': [...notHere, calls({ mode: 'unknown' })],
-      'the sidecar got calls until a deploy': [...notHere, calls({}, (now) => (now < ONSET - 10 ? 1 : 0))],
+      'the sidecar got calls until a deploy': [...notHere, earlier({})],
     },
   };
 }

@@ -88,6 +88,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   const script = await AlertScript.start(context);
   const { desk } = script;
   const orphans = series('orphan_keys', { store: 'dead', resource: 'report' });
+  const missing = series('missing_events_info', { store: 'blind', resource: 'cart', reason: 'not_arriving' });
   const unsure = series('unsure_holders', { store: 'deaf', resource: 'seat' });
   const [down, up] = ['command_timeout', 'ok'].map((reason) => series('up', { store: 'frozen', reason })) as [
     string,
@@ -107,7 +108,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   );
   await script.add({
     [series('zombie_renewals_total', { store: 'orders', resource: 'lamp' })]: 4,
-    [series('missing_events_info', { store: 'blind', resource: 'cart', reason: 'not_arriving' })]: 1,
+    [missing]: 1,
   });
 
   const ticket = { ...TICKET, signal: 'state' };
@@ -141,7 +142,7 @@ it.concurrent('each alert about an ongoing state notifies once when it fires, an
   );
 
   await script.set({ [orphans]: 0, [unsure]: 0, [up]: 1 });
-  await script.add({ [series('acquire_total', { store: 'blind', resource: 'cart', mode: 'try' })]: 1 });
+  await script.remove(missing);
   await desk.notified('/page resolved RedisLockRedisDown frozen');
 
   await script.passWindows();
