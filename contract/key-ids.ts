@@ -322,6 +322,8 @@ function replaceSessionIds(name: string, replacement: () => string): string {
 const MIN_SECRET = 32;
 /** A random text scores 1 to 1.5 points for each character, and a name less than 0. */
 const SECRET_POINTS_PER_CHARACTER = 0.15;
+/** A text with fewer distinct characters is padding, although it scores like a secret. */
+const MIN_DISTINCT = 5;
 /** Matches a run of the characters of base64, JWTs and signed cookies, also if they are URL-encoded. */
 const SECRET_RUN = new RegExp(`[\\w+/=.%-]{${MIN_SECRET},}`, 'g');
 const ESCAPE = /%(?:25)?[\da-f]{2}/gi;
@@ -464,5 +466,5 @@ function isOneCaseSecret(text: string): boolean {
 }
 
 function scoresLikeSecret(text: string): boolean {
-  return pointsOf(text) >= text.length * SECRET_POINTS_PER_CHARACTER && !/^(.)\1*$/.test(text);
+  return pointsOf(text) >= text.length * SECRET_POINTS_PER_CHARACTER && new Set(text).size >= MIN_DISTINCT;
 }

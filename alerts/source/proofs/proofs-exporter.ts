@@ -127,9 +127,15 @@ function eventsMissing(): Proof {
         missing('not_here'),
         gauge('redis_lock_store_info', { ...AT_STORE, mode: 'sweep' }, () => 1),
       ],
+      'the last reported call is remembered for longer than its hold is missed': [
+        missing('not_here', AT_RESOURCE, ONSET + 22),
+        sidecar(),
+        calls({}, (now) => (now <= ONSET - 4 ? 1 : 0)),
+      ],
       'the exporter has overlooked a sidecar': [missing('not_arriving'), sidecar()],
       'the sidecar of a job has gone': [missing('not_arriving'), sidecar(ONSET - 10)],
     },
+    skip: { traffic: 'it looks at a state, not at traffic' },
     alsoFires: {
       'a sidecar refuses batches': [missing('wrong_store', AT_STORE), sidecar(), calls({ resource: 'own' })],
       'the only exporter gets no reports': [missing('not_arriving')],

@@ -57,6 +57,11 @@ export const LATER_EVENT_FILES = [
   file('Lost', {
     ...staysOpen('lost'),
     'fires: a second incident in the same half hour': [[...twice('lost'), events('incident', 5, 15)], 75, 78],
+    'silent: a second incident does not also page as an ordinary loss': [
+      [...twice('lost'), events('incident', 5, 15)],
+      50,
+      78,
+    ],
     'silent: one loss': [[events('lost', 5)], 38, 42],
     'silent: later events of another kind, resource or cluster': [
       [

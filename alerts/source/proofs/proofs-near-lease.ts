@@ -91,6 +91,14 @@ function slowSpells(starts: readonly number[], more: Partial<Holds> = {}): Line[
     healthy(0, { perMinute: (now) => 60 - slow(now), ...more }),
   ]);
 }
+/** The same with one spell, after which `perMinute` holds stay slow until the minute `end`. */
+function fadingSpell(start: number, perMinute: number, end = Infinity): Line[] {
+  const slow: PerMinute = (now) => (now < start || now >= end ? 0 : now < start + 5 ? 60 : perMinute);
+  return holdLines([
+    { perMinute: slow, use: 0.85, seconds: 1 },
+    healthy(0, { perMinute: (now) => 60 - slow(now) }),
+  ]);
+}
 const massLoss = (from: number) => {
   const { instance: _, resource: __, ...store } = AT_RESOURCE;
   const labels = { ...store, alertname: 'RedisLockMassLost', alertstate: 'firing', page: 'true' };
@@ -121,6 +129,10 @@ const HOLD_NEAR_LEASE: Proof = {
     'a stream of long holds': LONG_STREAM,
     'five slow minutes that come back after an hour': slowSpells([26, 86]),
     'other resources keep losing locks': [...holdLines(stream(100, 50)), massLoss(ONSET - 5)],
+    'five slow minutes, after which 11 % of the holds stay slow': fadingSpell(86, 6.6),
+    'five slow minutes, and then silence': holdLines([
+      { perMinute: (now) => (now >= 86 && now < 91 ? 60 : 0), use: 0.85, seconds: 1 },
+    ]),
     'a batch that is over': holdLines([{ perMinute: fault(0, 30, ONSET + 3), use: 0.85 }]),
     'a slow hold in each of two bursts': holdLines(
       [20, ONSET].flatMap((minute) => [
@@ -130,7 +142,8 @@ const HOLD_NEAR_LEASE: Proof = {
     ),
   },
   silent: {
-    'five slow minutes, and then short holds again': slowSpells([ONSET]),
+    'five slow minutes, and then short holds again': slowSpells([83]),
+    'five slow minutes, after which 9 % of the holds stay slow for a while': fadingSpell(83, 5.4, 101),
     'a second slow spell, in which many resources lose locks': [...slowSpells([26, 86]), massLoss(86)],
     'every hold takes 0.8 of its lease': holdLines([AT_LIMIT]),
     'all of 19 holds in the window': without('redis_lock_release_total', holdLines(stream(1.266, 1.266))),
@@ -167,7 +180,7 @@ const LEASE_NEARLY_USED_UP: Proof = {
   scope: 'resource',
   says: 'the P99 of the largest share of a lease used before it was extended is 85%; a healthy watchdog shows about 35%.',
   silent: {
-    'five slow minutes, and then punctual renewals again': slowSpells([ONSET], OTHERS),
+    'five slow minutes, and then punctual renewals again': slowSpells([83], OTHERS),
     'every hold uses 0.8': holdLines([{ ...AT_LIMIT, ...OTHERS }]),
     'all of 19 holds in the window, beside a busy resource and a busy cluster': [
       ...holdLines(stream(1.266, 1.266, OTHERS)),

@@ -46,6 +46,7 @@ const UNTOLD: Readonly<Record<string, string>> = {
   'evaluation more': WITHIN_A_MINUTE,
   'RedisLockFailover: no and resource:redis_lock_owner:info{page="false"}': EXPLAINED_TOO,
   'RedisLockFailover: no page="false"': EXPLAINED_TOO,
+  'resource:redis_lock_reported:group: by without cluster': 'it is joined only by store and resource',
   'policyWindow more': 'a policy that outlives its exporter for longer changes nothing that fires',
 };
 
