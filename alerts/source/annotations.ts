@@ -18,7 +18,7 @@ const CONTAINER = 'redis-lock-exporter';
 /** Builds all annotations of one alert. */
 export function annotationsOf(
   spec: AlertSpec,
-  { eventWindow, laterEventWindow }: Thresholds['durations'],
+  { eventWindow }: Thresholds['durations'],
   { links }: RuleOptions,
 ): Record<string, string> {
   const { name, signal, lists, events, runbook = name } = spec;
@@ -28,7 +28,7 @@ export function annotationsOf(
   const run =
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
-    summary: summaryOf(spec, laterEventWindow),
+    summary: summaryOf(spec, eventWindow),
     description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}`,
     ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
     ...(namesLibrary(spec) && { library: LIBRARY }),
@@ -51,14 +51,16 @@ export function describesLoss({ events = [] }: AlertSpec): boolean {
 
 /**
  * The title of an alert. Service and cause must not be labels, because a corrected cause would then be a new alert.
- * They are looked up for as long as the alert's condition can hold, because the holder's pod may be gone.
+ * They are looked up for as long as the page stays open, because the holder's pod may be gone. An exporter publishes them
+ * for longer if the loss waits for the page's repeat.
  */
-function summaryOf(spec: AlertSpec, window: number): string {
-  const { summary, scope, events } = spec;
+function summaryOf(spec: AlertSpec, eventWindow: number): string {
+  const { summary, scope, events, keep = 0 } = spec;
   if (!describesLoss(spec)) return summary;
+  const window = eventWindow + keep;
   const latest = (kind: string) =>
     lookUp(
-      `topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{${kind},%s}[${duration(window)}])) > time() - ${window}`,
+      `topk by (resource) (1, last_over_time(redis_lock_recent_loss_rank{${kind},%s}[${duration(window)}]) > time() - ${window} or redis_lock_recent_loss_rank{${kind},%s})`,
       scope,
     );
   const service = '{{ with .Labels.holder_service }} in service {{ . }}{{ end }}';
@@ -109,7 +111,18 @@ function allowMissingLabels(annotations: Record<string, string>): Record<string,
 /** A template's query, in which `%s` stands for the matchers of the alert's own store or resource. */
 function lookUp(query: string, scope: Scope): string {
   const labels = ['cluster', 'namespace', 'job', 'store', ...(scope === 'resource' ? ['resource'] : [])];
-  const text = query.replace('%s', labels.map((label) => `${label}=%q`).join(',')).replaceAll('"', "'");
+  const matchers = (verb: (at: number) => string) =>
+    labels.map((label, at) => `${label}=${verb(at)}`).join(',');
+  const text = query
+    .replace(
+      '%s',
+      matchers(() => '%q'),
+    )
+    .replaceAll(
+      '%s',
+      matchers((at) => `%[${at + 1}]q`),
+    )
+    .replaceAll('"', "'");
   return `query (printf "${text}" ${labels.map((label) => `$labels.${label}`).join(' ')})`;
 }
 

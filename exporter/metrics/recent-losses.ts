@@ -6,7 +6,7 @@ import { causeRow, isDropCause } from '../findings/causes.js';
 import type { KeptFinding } from '../findings/list.js';
 import type { Publication, ShownFinding } from '../findings/shown-finding.js';
 import { MS_PER_SECOND } from '../model/basics.js';
-import { RECENT_MS } from '../model/figures.js';
+import { JOINED_MS } from '../model/paging.js';
 import type { EventKind } from '../model/paging-events.js';
 import { plainText } from '../text/plain.js';
 import type { GaugeRow } from './families.js';
@@ -42,7 +42,7 @@ export class RecentLosses {
   rows({ findings, appOf }: LossSources): GaugeRow[] {
     const { paging, nameOf, wallMs } = this.#options;
     const kindsByName = paging();
-    const sinceMs = wallMs() - RECENT_MS;
+    const sinceMs = wallMs() - JOINED_MS;
     const latest = new Map<string, { name: string; kind: EventKind; atMs: number; kept: KeptFinding }>();
     for (const kept of kindsByName.size > 0 ? findings() : [])
       for (const { resource, kinds, atMs } of eventsOf(kept.recorded)) {

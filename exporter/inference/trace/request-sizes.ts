@@ -9,9 +9,9 @@ export const BLOCKING_BYTES = 2 * MB;
 const BLOCKING_MS = 300;
 /**
  * Commands of this size count as one request if they follow each other without a pause, as in a pipeline. Smaller ones
- * do not, because Redis serves its other clients between them without a noticeable delay.
+ * do not, because Redis serves its other clients between them, and a busy cache of pages must keep its trace.
  */
-export const LARGE_COMMAND_BYTES = 64 * 1024;
+export const LARGE_COMMAND_BYTES = 128 * 1024;
 /** A client can disconnect within a transaction, so the list of open transactions is cleared at this length. */
 const MAX_OPEN_TRANSACTIONS = 1000;
 

@@ -105,7 +105,7 @@ export const LEDGER_FAMILIES = {
     sources: ['client', 'trace', 'watch'],
     unit: 'rank',
     labels: [...RESOURCE, 'kind', 'holder_service', 'cause', 'cause_text'],
-    help: 'Describes the latest loss of the last 15 minutes, for the text of its page. One series for each resource and kind (lost, failover, overrun or overlap). holder_service is the app of the holder’s lock client, and cause is that of the finding. Each is absent if unknown, and so is an app that looks like personal data. The series with the greatest value is the one to show. The value is the loss’s Unix time, plus up to 90 for what this exporter knows about it, and it rises with each correction.',
+    help: 'Describes the latest loss that still pages, for the text of its page. One series for each resource and kind (lost, failover, overrun or overlap). holder_service is the app of the holder’s lock client, and cause is that of the finding. Each is absent if unknown, and so is an app that looks like personal data. The series with the greatest value is the one to show. The value is the loss’s Unix time, plus up to 90 for what this exporter knows about it, and it rises with each correction.',
   },
   // The `hot_*` gauges cover at most ten locks at a time. The help of `hot_busy_ratio` says how they are chosen.
   hot_attempts: {

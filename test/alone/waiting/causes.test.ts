@@ -165,6 +165,8 @@ const CASES: readonly Case[] = [
     stage: async ({ admin }) =>
       outlast(admin.replicaof('127.0.0.1', await freePort()), () => admin.replicaof('NO', 'ONE')),
     ...refused(/READONLY/),
+    // The central exporter has seen the demotion, which begins a failover.
+    renewed: { client: ['renewal_failed', /READONLY/], central: ['failover', /A failover of Redis/] },
   },
   {
     name: 'an ACL change',
