@@ -130,7 +130,8 @@ const HOLD_NEAR_LEASE: Proof = {
     'five slow minutes that come back after an hour': slowSpells([26, 86]),
     'other resources keep losing locks': [...holdLines(stream(100, 50)), massLoss(ONSET - 5)],
     'five slow minutes, after which 11 % of the holds stay slow': fadingSpell(86, 6.6),
-    'five slow minutes, and then silence': holdLines([
+    'five slow minutes, one short hold, and then silence': holdLines([
+      run(0.3, { perMinute: once(1, 93), seconds: 1 }),
       { perMinute: (now) => (now >= 86 && now < 91 ? 60 : 0), use: 0.85, seconds: 1 },
     ]),
     'a batch that is over': holdLines([{ perMinute: fault(0, 30, ONSET + 3), use: 0.85 }]),
