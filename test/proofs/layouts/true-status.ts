@@ -9,6 +9,8 @@ import { isWithin, WORKLOAD } from './workload.js';
 const MEMORY_MS = 15 * MINUTE;
 /** An exporter forgets in steps of a minute. */
 const FORGOTTEN_MS = MEMORY_MS + MINUTE + LAG_MS;
+/** After an outage, the status waits for the next sample, and then for a loss to show. */
+const RECOVERY_MS = MINUTE / 2;
 /** A hold is stuck after this time. */
 const STUCK_MS = MINUTE;
 /** A key is saturated at 80 %. The last minute of a pod is estimated, so either status is right within five points. */
@@ -73,7 +75,10 @@ function problems(calls: readonly Call[], nowMs: number): Reasons {
         failures.some(({ atMs }) => atMs <= nowMs) &&
         earlier(FORGOTTEN_MS).some((atMs) => share(calls, atMs, 'failed')[1] > 0.5),
     },
-    not_read: { must: isWithin(outage, nowMs), may: isWithin(outage, nowMs) },
+    not_read: {
+      must: isWithin(outage, nowMs),
+      may: isWithin({ ...outage, untilMs: outage.untilMs + RECOVERY_MS + LAG_MS }, nowMs),
+    },
     // Only an exporter without the clients' events has these two doubts.
     unknown_ends: { must: false, may: nowMs > outage.untilMs && granted(calls).some(endsInOutage) },
     gap: { must: false, may: nowMs > outage.fromMs },
