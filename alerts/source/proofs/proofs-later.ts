@@ -16,7 +16,7 @@ function events(kind: EventKind, ...minutes: number[]): Line {
   return during(time, (now) => last(now) !== undefined);
 }
 
-/** What an exporter publishes for an event in minute 5, and for one that joins its page in minute 15. */
+/** The exporter's series for an event in minute 5, and for one that joins its page in minute 15. */
 function twice(kind: EventKind): Line[] {
   const joined = gauge(JOINED, { ...AT_RESOURCE, kind }, () => 15 * 60);
   return [events(kind, 5, 15), during(joined, (now) => now >= 15 && now < 15 + JOINED_MS / 60_000)];

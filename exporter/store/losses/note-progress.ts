@@ -73,7 +73,7 @@ export class NoteProgress {
     Object.assign(this.#current, saved);
   }
 
-  /** What is known of the present stream. A reload of the settings may have changed the address. */
+  /** Progress in the current stream. A reload of the settings may have changed the address. */
   get #current(): Known {
     const { redisUrl } = this.#state.settings;
     const stream = `${serverKey(redisUrl)} ${redisUrl.db}`;

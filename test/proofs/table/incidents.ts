@@ -13,7 +13,7 @@ export interface Incident {
   lengthMs(setup: Setup): number;
   /** Default: nobody. */
   readonly notifies?: Notice;
-  /** What the status must say at certain times, whenever the notification comes. */
+  /** The required status at certain times, whenever the notification comes. */
   readonly statuses?: readonly Period[];
   /**
    * The source from which a central exporter learns of it if the events go to a sidecar: Redis itself, the keys that
@@ -26,7 +26,7 @@ export interface Notice {
   readonly by: 'page' | 'ticket';
   /** Whether this alert announces the incident. */
   isAbout(alert: Labels, resource: string): boolean;
-  /** What the status may say when the notification arrives. */
+  /** The allowed statuses when the notification arrives. */
   readonly status: readonly Answer[];
   readonly showsKey?: true;
   /**

@@ -52,7 +52,7 @@ const QUICK = { workMs: 5, leastMs: 15, gapMs: 60 };
 /** One set-up in virtual time: a Redis, its exporters, and the service in which the incident happens. */
 export class World {
   readonly targets: Target[] = [];
-  /** What becomes of the service's events. */
+  /** Whether the service's events are accepted, refused or dropped. */
   events: 'accepted' | 'refused' | 'dropped' = 'accepted';
   readonly #options: WorldOptions;
   readonly #clock = new VirtualClock();

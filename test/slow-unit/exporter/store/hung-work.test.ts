@@ -64,7 +64,7 @@ async function oneService(policy = '', flags: readonly string[] = []) {
   return { ...world, exporter, ...world.startPod(() => exporter) };
 }
 
-/** What an exporter says of hangs: the locks in its status, and their number in the gauge that opens the ticket. */
+/** The hung locks in an exporter's status, and their number in the gauge that opens the ticket. */
 async function hangsAt(exporter: SimulatedExporter) {
   const gauges = (await exporter.scrape()).matchAll(/^redis_lock_troubled_keys\{.*\} (\d+)$/gm);
   return {
