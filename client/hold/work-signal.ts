@@ -1,6 +1,9 @@
 import { getEventListeners } from 'node:events';
 import { LeaseLostError } from '../errors.js';
 
+/** Streams pass an error on by `process.nextTick`, a few times for each stream of a pipeline. */
+const UNWINDING_TICKS = 32;
+
 /**
  * The abort signal of the work under a lease, which also knows whether a loss can have reached the work through it.
  *
@@ -11,7 +14,8 @@ import { LeaseLostError } from '../errors.js';
 export class WorkSignal {
   readonly #controller = new AbortController();
   #isAborted = false;
-  #hasShownLoss = false;
+  #wasRead = false;
+  #isUnwinding = false;
 
   get signal(): AbortSignal {
     return this.#controller.signal;
@@ -21,25 +25,37 @@ export class WorkSignal {
     return this.#isAborted;
   }
 
-  /** True if something was waiting for the signal when a loss aborted it, or has checked the signal since. */
+  /** True if the work has checked the signal since a loss, or while the errors of the aborted steps are on their way. */
   get hasShownLoss(): boolean {
-    return this.#hasShownLoss;
+    return this.#wasRead || this.#isUnwinding;
   }
 
   /** The first reason stays. */
   abort(reason: unknown): void {
     if (this.#isAborted) return;
     this.#isAborted = true;
-    if (reason instanceof LeaseLostError)
-      for (const signal of [this.signal, ...dependentsOf(this.signal)]) this.#watchReaders(signal);
+    const watched = reason instanceof LeaseLostError ? [this.signal, ...dependentsOf(this.signal)] : [];
+    if (watched.some((signal) => getEventListeners(signal, 'abort').length > 0)) void this.#unwind();
     this.#controller.abort(reason);
+    // Listeners read the signal too, so only later reads count.
+    for (const signal of watched) this.#watchReaders(signal);
+  }
+
+  /**
+   * A listener proves nothing, because steps such as `fetch` leave theirs behind when they end. It counts only if the
+   * block ends before the event loop goes on to its next timer or reply.
+   */
+  async #unwind(): Promise<void> {
+    this.#isUnwinding = true;
+    for (let tick = 0; tick < UNWINDING_TICKS; tick++)
+      await new Promise((resolve) => process.nextTick(resolve));
+    this.#isUnwinding = false;
   }
 
   #watchReaders(signal: AbortSignal): void {
-    this.#hasShownLoss ||= getEventListeners(signal, 'abort').length > 0;
     for (const name of ['aborted', 'reason', 'throwIfAborted'] as const) {
       const get = (): unknown => {
-        this.#hasShownLoss = true;
+        this.#wasRead = true;
         return Reflect.get(AbortSignal.prototype, name, signal);
       };
       Object.defineProperty(signal, name, { get, configurable: true });

@@ -1,5 +1,7 @@
 // The end of a block throws a loss only if the block cannot have known of it.
 import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { describe, expect, it } from 'vitest';
 import { type Held, leasesOf, lockOf } from '../../../support/lock-types.js';
 import { makeSite } from '../acquire/site.js';
@@ -26,6 +28,14 @@ const UNAWARE: Record<string, Block> = {
     await Promise.all([once(target, 'end', { signal }), target.dispatchEvent(new Event('end'))]);
     await expire();
   },
+  'passes the signal to a fetch that ends before the loss': async ({ signal }, expire) => {
+    await (await fetch('data:,prices', { signal })).text();
+    await expire();
+  },
+  'passes it to a step that leaves a listener behind': ({ signal }, expire) => {
+    signal.addEventListener('abort', () => signal.reason);
+    return expire();
+  },
   'checks the signal only before the loss': async ({ signal }, expire) => {
     signal.throwIfAborted();
     await expire();
@@ -37,6 +47,8 @@ const AWARE: Record<string, Block> = {
   'has a step that the signal aborts': ({ signal }, expire) => Promise.all([never(signal), expire()]),
   'has a step that AbortSignal.any aborts': ({ signal }, expire) =>
     Promise.all([never(AbortSignal.any([signal])), expire()]),
+  'has a pipeline that the signal aborts': ({ signal }, expire) =>
+    Promise.all([pipeline(new PassThrough(), new PassThrough(), new PassThrough(), { signal }), expire()]),
   'checks the result of AbortSignal.any after the loss': async (lease, expire) => {
     const signal = AbortSignal.any([lease.signal]);
     await expire();
