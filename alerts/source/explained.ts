@@ -177,9 +177,13 @@ function ofStore(sources: readonly StoreSources[], spec: AlertSpec): string {
   return `${explained}\n    unless on (${RESOURCE}) (${OWNERS} unless on (${STORE}, team) ${alerts})`;
 }
 
+/** These alerts have no `for`, so they are never pending. */
+const AT_ONCE = ['Overlap', 'Overrun', 'Lost'];
+
 function firing(names: readonly string[], having?: string, afterS?: number): string {
   const name = names.length > 1 ? `=~"RedisLock(${names.join('|')})"` : `="RedisLock${names[0]}"`;
-  const now = `ALERTS{alertname${name},alertstate="firing"${having ? `,${having}` : ''}}`;
+  const state = names.every((one) => AT_ONCE.includes(one)) ? '' : ',alertstate="firing"';
+  const now = `ALERTS{alertname${name}${state}${having ? `,${having}` : ''}}`;
   return afterS ? `last_over_time(${now}[${duration(afterS)}])` : now;
 }
 
