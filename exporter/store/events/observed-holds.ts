@@ -4,6 +4,7 @@ import { PUNCTUAL_USE } from '../../model/late-renewals.js';
 import type { RefusedAttempt } from '../../model/traced-events.js';
 import { TROUBLE_LIMITS } from '../../model/verdict.js';
 import type { HotKeys } from '../hot/hot-locks.js';
+import { isBusyElsewhere } from '../hot/store-hot-keys.js';
 import type { UnreleasedHolds } from '../losses/unreleased-holds.js';
 import type { StoreState } from '../state.js';
 
@@ -94,6 +95,17 @@ export class ObservedHolds {
     if (event.source === 'sweep' && event.leaseMs === undefined) return;
     hotKeys.applyWatched(event, state.lockOf(event.key), clock.monoMs());
     this.#addToTimeline(event);
+  }
+
+  /**
+   * Counts the busy time of a lock whose resource only some clients report here, as during a move to sidecars. Their
+   * reports alone would leave out the hot locks of the other clients.
+   */
+  countIfPartlyReported(event: ObservedEvent): void {
+    const state = this.#state;
+    const record = state.coverage.of(event.resource);
+    if (event.source === 'watch' && record.hasClient && isBusyElsewhere(state, record))
+      state.hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), state.clock.monoMs());
   }
 
   /** Records that a hold which sidecars measure has ended unread, and drops the hold times that are incomplete now. */

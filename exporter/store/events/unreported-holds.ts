@@ -4,10 +4,8 @@ import type { ObservedEvent } from '../../model/events.js';
 import { RECENT_MS } from '../../model/figures.js';
 import { LONGEST_PAUSE_MS, MISSING_MS } from '../../model/missing-events.js';
 import { MAX_RESOURCES } from '../resources/coverage.js';
+import { REPORT_WAIT_MS } from '../resources/departure.js';
 import type { ClientReports } from './client-reports.js';
-
-/** How long a report may take. It exceeds the backoff of a client whose exporter has just come back. */
-const REPORT_WAIT_MS = 20_000;
 
 interface Check {
   readonly owner: string;
@@ -64,6 +62,14 @@ export class UnreportedHolds {
       const keptMs = checks.isHeardSince ? RECENT_MS : LONGEST_PAUSE_MS;
       if (checks.missed && nowMs - checks.missed.seenMs >= keptMs) this.#forgetMissed(checks);
       if (!checks.pending && !checks.missed) this.#byResource.delete(resource);
+    }
+  }
+
+  clear(): void {
+    for (const [resource, checks] of this.#byResource) {
+      if (checks.pending) this.#reports.stopExpecting(checks.pending.owner);
+      this.#forgetMissed(checks);
+      this.#byResource.delete(resource);
     }
   }
 

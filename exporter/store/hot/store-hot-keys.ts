@@ -2,8 +2,9 @@ import type { StoreMetrics } from '../../metrics/recorder.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { HotLock } from '../../model/figures.js';
 import type { KnownKey } from '../../sources/keys/known-key.js';
+import type { ResourceRecord } from '../resources/record.js';
 import { isHeldByDesign, longestHeld } from '../troubles/running-holds.js';
-import { type SampledState, sampledStore } from '../troubles/sampled-store.js';
+import { mayHaveSidecars, type SampledState, sampledStore } from '../troubles/sampled-store.js';
 import { DEFAULT_HOT_KEYS, type HotContext, HotKeys, type HotReport } from './hot-locks.js';
 import { PublishedKeys } from './published-keys.js';
 
@@ -12,6 +13,8 @@ import { PublishedKeys } from './published-keys.js';
  * Prometheus long after the lock was last used.
  */
 const MAX_REMEMBERED_KEYS = 1000;
+/** Redis and a client's reports give busy ratios for the same holds that differ by less than this. */
+const SAME_BUSY_RATIO = 0.1;
 
 interface HotState extends SampledState {
   readonly metrics: StoreMetrics;
@@ -44,7 +47,7 @@ export class StoreHotKeys extends HotKeys {
     );
     const isUnpublished = ({ resource, facts }: KnownKey) =>
       facts.reports === 'yes' &&
-      coverage.of(resource).showsUnpublished &&
+      isBusyElsewhere(state, coverage.of(resource)) &&
       !coverage.of(resource).delivery.standsIn;
     this.unpublished = new HotKeys(startMs, DEFAULT_HOT_KEYS, contextOf(state, isUnpublished));
     this.#state = state;
@@ -98,15 +101,17 @@ export class StoreHotKeys extends HotKeys {
   }
 
   /**
-   * Adds the locks of {@link unpublished} to a report. For a lock that is in both, the entry with the higher busy ratio
-   * is kept.
+   * Adds the locks of {@link unpublished} to a report. For a lock that is in both, the reported entry is kept because it
+   * has the calls, unless Redis shows that the lock is clearly busier.
    */
   #withUnpublished(report: HotReport): HotReport {
     const { clock, coverage } = this.#state;
     this.unpublished.tick(clock.monoMs());
+    const reported = new Map(report.locks.map(({ lock, busyRatio }) => [lock, busyRatio]));
     const more = this.unpublished
       .report()
-      .locks.filter(({ resource }) => coverage.all.get(resource)?.showsUnpublished)
+      .locks.filter(({ resource }) => isBusyElsewhere(this.#state, coverage.all.get(resource)))
+      .filter(({ lock, busyRatio }) => busyRatio > (reported.get(lock) ?? -Infinity) + SAME_BUSY_RATIO)
       .map((one) =>
         coverage.of(one.resource).hasUntimedHolds(clock.monoMs()) ? { ...one, meanHoldMs: null } : one,
       );
@@ -115,6 +120,11 @@ export class StoreHotKeys extends HotKeys {
     const locks = [...new Map(all.map((one) => [one.lock, one])).values()];
     return { ...report, attempts: report.attempts || null, locks };
   }
+}
+
+/** Whether some or all of a resource's lock clients report elsewhere, so that only Redis shows how busy its locks are. */
+export function isBusyElsewhere(state: SampledState, record: ResourceRecord | undefined): boolean {
+  return record?.delivery.isUnheard === true && (!record.hasClient || mayHaveSidecars(state));
 }
 
 /** Builds the context of one `HotKeys` instance. @param isChosen whether that instance tracks this held key */
