@@ -96,8 +96,8 @@ export const LATER_CALLS = 'later_calls';
  */
 export interface Reporter {
   readonly role: 'client' | 'observer' | 'application';
-  /** Lock clients report the resource to this process. */
-  readonly hasClients: boolean;
+  /** The process is a sidecar or shard of the resource's lock clients. A central exporter sees their losses too. */
+  readonly isSidecar: boolean;
   readonly samples: readonly CountedSample[];
   /** When the process had data; undefined for the whole period. */
   readonly span: Span | undefined;
@@ -136,10 +136,19 @@ export function provesClient({ name, labels, value }: CountedSample): boolean {
   );
 }
 
+/** Whether a sample proves that its process follows all keys of the resource, as a central exporter does. */
+function provesCentral({ name, labels }: CountedSample): boolean {
+  return name === 'resource_source_info' && labels.source !== 'client' && labels.source !== 'application';
+}
+
 /** Divides the samples of one resource by process and role. */
 function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<string, Span>): Reporter[] {
-  return [...groupBy(samples, ({ labels }) => labels.instance ?? '')].flatMap(([instance, own]) => {
+  const processes = [...groupBy(samples, ({ labels }) => labels.instance ?? '')].map(([instance, own]) => {
     const hasClients = own.some(provesClient);
+    return { instance, own, hasClients, isSidecar: hasClients && !own.some(provesCentral) };
+  });
+  const hasSidecars = processes.some(({ isSidecar }) => isSidecar);
+  return processes.flatMap(({ instance, own, hasClients, isSidecar }) => {
     const tracesExpiries =
       own.some(({ labels }) => labels.source?.startsWith('trace')) &&
       own.some(({ name, value }) => name === 'observed_unreported_expired_total' && value > 0);
@@ -153,12 +162,14 @@ function reportersOf(samples: readonly CountedSample[], spans: ReadonlyMap<strin
         labels.mode === 'unknown' ||
         labels.detected_by === 'watch' ||
         labels.detected_by === 'failover' ||
+        // A central exporter reads the notes of the sidecars' clients, even if it has clients of its own.
+        (labels.detected_by === 'note' && hasSidecars && !isSidecar) ||
         mayBeTraced;
       return hasClients && !isObserved ? 'client' : 'observer';
     };
     return [...groupBy(own, roleOf)].map(([role, part]) => ({
       role,
-      hasClients,
+      isSidecar,
       samples: part,
       span: spans.get(instance),
     }));
@@ -259,10 +270,11 @@ export class CountedSeries {
     const countOf = ({ samples }: Reporter) =>
       Math.max(...names.map((name) => totalOf(samples, COUNTS[name])));
     if (!names.includes('lost') && !names.includes('notOwned')) return countOnce(this.#reporters, countOf);
-    // A central exporter also sees the losses that lock clients report to their sidecars, so take the larger of the two
-    // sides.
-    const sides = groupBy(this.#reporters, ({ role, hasClients }) => role === 'observer' && !hasClients);
-    return Math.max(0, ...[...sides.values()].map((side) => countOnce(side, countOf)));
+    // A central exporter also sees the losses that lock clients report to their sidecars, so count with either of the
+    // two, and take the larger result. The losses that are reported to the central exporter are in both.
+    const bySidecars = this.#reporters.filter(({ role, isSidecar }) => isSidecar || role !== 'observer');
+    const byCentral = this.#reporters.filter(({ isSidecar }) => !isSidecar);
+    return Math.max(countOnce(bySidecars, countOf), countOnce(byCentral, countOf));
   }
 
   /**
@@ -270,9 +282,9 @@ export class CountedSeries {
    * to their sidecars as losses, so these losses are subtracted.
    */
   unreportedExpiries(): number {
-    const of = (hasClients: boolean, name: CountName) =>
+    const of = (isSidecar: boolean, name: CountName) =>
       countOnce(
-        this.#reporters.filter((one) => one.role !== 'application' && one.hasClients === hasClients),
+        this.#reporters.filter((one) => one.role !== 'application' && one.isSidecar === isSidecar),
         ({ samples }) => totalOf(samples, COUNTS[name]),
       );
     return Math.max(
