@@ -70,7 +70,7 @@ const REFUSALS: Readonly<Record<string, Refusal>> = {
   no_replicas: ['NOREPLICAS', 'Bring back the replicas that `min-replicas-to-write` asks for.'],
   readonly: [
     'READONLY',
-    'Connect the client through Sentinel or the primary endpoint, because it reached a replica.',
+    'Connect the client through Sentinel or the primary endpoint, because it reached a replica. If it already connects that way, restart it, because a connection can stay with the old master.',
   ],
   out_of_memory: ['OOM', 'Give Redis more memory.'],
   busy: ['BUSY', 'Shorten the script that blocked Redis, which `SLOWLOG GET` shows.'],

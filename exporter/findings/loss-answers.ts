@@ -1,8 +1,8 @@
 // The three answers for a loss that our lock client has reported: why, what may be damaged, and what to change.
 
-import { adviseOnLoss, type LossAdvice } from '../../contract/loss-advice.js';
+import { adviseOnLoss, isUnanswered, type LossAdvice } from '../../contract/loss-advice.js';
 import { causeOfLoss, type LossFacts } from '../../contract/loss-cause.js';
-import { REMEDIES } from '../../contract/remedies.js';
+import { REMEDIES, refusalOf } from '../../contract/remedies.js';
 import type { WorkEnd } from '../../contract/wire/event.js';
 import { US_PER_MS } from '../model/basics.js';
 import { measuredTime as time } from '../model/durations.js';
@@ -55,6 +55,8 @@ export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undef
   const { loss } = finding;
   const advice = loss && (finding.isFreed ? FREED : adviseByCause(loss, finding));
   if (!advice) return undefined;
+  if (!finding.isFreed && finding.cause !== 'renewal_failed' && wasRefused(loss))
+    return withRefusal(advice, loss.renewalError);
   // A key that went early does not excuse work that would have lost it anyway.
   const own = loss.by === 'deadline' && wasSeenRemoved(finding) && causeOfLoss(loss);
   const second =
@@ -64,6 +66,22 @@ export function adviseOnReportedLoss(finding: ReportedFacts): LossAdvice | undef
   return {
     why: `${advice.why} There is a second problem. ${second.why}`,
     change: `${advice.change} For the second problem: ${second.change}`,
+  };
+}
+
+/** Whether Redis refused the renewals in a way that may outlast an incident. LOADING ends by itself. */
+function wasRefused(loss: LossFacts): loss is LossFacts & { readonly renewalError: string } {
+  const { renewalError: error } = loss;
+  if (error === undefined || isUnanswered(error) || error === 'loading') return false;
+  return causeOfLoss(loss) === 'renewal_failed';
+}
+
+/** Puts the remedy of a refusal before the advice for the incident, because no call succeeds while it lasts. */
+function withRefusal({ why, change }: LossAdvice, error: string): LossAdvice {
+  const [words, remedy] = refusalOf(error);
+  return {
+    why: `${why} Redis refused renewals with ${words}.`,
+    change: `If calls still fail with ${words}: ${remedy} If they work again: ${change}`,
   };
 }
 

@@ -49,3 +49,25 @@ it.each([
   const { advice } = judgeFinding({ ...facts, cause: 'slow_work' });
   expect(advice.startsWith('If this work still runs, stop its process')).toBe(isFirst);
 });
+
+it.each([
+  [{ cause: 'failover', failover: 'expired' }, 'readonly', /READONLY.*restart it.*failover takes/],
+  [{ cause: 'failover', failover: 'missing' }, 'readonly', /READONLY.*restart it.*fencing token/],
+  [{ cause: 'failover', failover: 'expired' }, 'cluster_down', /CLUSTERDOWN.*CLUSTER NODES.*failover takes/],
+  [{ cause: 'stall', stallMs: 2000 }, 'master_down', /MASTERDOWN.*to the master.*that outage/],
+  [{ cause: 'eviction' }, 'out_of_memory', /OOM.*more memory.*without a cache/],
+] as const)(
+  'the advice for %j keeps the remedy for renewals refused as %s',
+  (facts, renewalError, change) => {
+    const advice = adviseOnReportedLoss({ ...facts, loss: { ...loss, renewalError } });
+    expect(advice?.why).toContain('refused renewals');
+    expect(advice?.change).toMatch(change);
+  },
+);
+
+it.each(['connection', 'loading'] as const)('a restart needs no further remedy for %s', (renewalError) => {
+  const facts = { cause: 'stall', hasRestarted: true } as const;
+  expect(adviseOnReportedLoss({ ...facts, loss: { ...loss, renewalError } })).toEqual(
+    adviseOnReportedLoss({ ...facts, loss }),
+  );
+});
