@@ -382,15 +382,21 @@ function countedReasons(
       },
     ];
   const { answer, code, statement } = counter;
-  const advice = counter.count === 'expired' ? expiryAdvice(kindOf(resource), status) : counter.advice;
+  const { isMarked = false } = records.get(resource) ?? {};
+  const advice =
+    counter.count === 'expired' ? expiryAdvice(kindOf(resource), status, { isMarked }) : counter.advice;
   if (resource === WHOLE_STORE) return [{ answer, code, statement, advice, store }];
   const isExplained = found.some((one) => one.resource === resource && byAnswer(one, counter) <= 0);
   return isExplained ? [] : [{ answer, code, statement, advice, store, resource }];
 }
 
-function expiryAdvice(kind: ResourcePolicy['kind'], { sampler, trace }: StoreStatus): string {
+function expiryAdvice(
+  kind: ResourcePolicy['kind'],
+  { sampler, trace }: StoreStatus,
+  { isMarked }: Pick<ResourceRecord, 'isMarked'>,
+): string {
   if (kind === 'unknown') return NAME_THE_KIND;
-  const lacksTrace = sampler.mode === 'sweep' && trace.setting === 'off';
+  const lacksTrace = !isMarked && sampler.mode === 'sweep' && trace.setting === 'off';
   return `${REASONS.expired.advice}${lacksTrace ? ' --trace auto shows whether they come back.' : ''}`;
 }
 
