@@ -74,8 +74,6 @@ export interface RunningExporter {
 const REFUSE_MS = 1000;
 const VERDICT_MAX_AGE_MS = 4000;
 const CLOSE_GRACE_MS = 1000;
-const WHAT_THE_TRACE_ADDS =
-  'With --trace auto, late holders also page where connections come and go, and failed calls and "unlock returned 0" are counted.';
 
 /**
  * Builds an exporter from its parts and starts it.
@@ -195,9 +193,6 @@ class Exporter implements RunningExporter {
     const onAllInterfaces = open.filter(Boolean).join(' ') || undefined;
     const names = stores.length > 0 ? { stores: stores.length } : { store };
     this.#context.log.info(MESSAGES.listening, { metrics, local, ...names, onAllInterfaces });
-    const watched = storesOf(this.#settings).filter(({ sampleMode }) => sampleMode === 'watch');
-    if (watched.length > 0 && watched.every(({ trace }) => trace === 'off'))
-      this.#context.log.info(MESSAGES.notTracing, { hint: WHAT_THE_TRACE_ADDS });
   }
 
   reload(reading: ConfigReading): Promise<void> {

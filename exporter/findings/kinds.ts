@@ -337,10 +337,20 @@ function adviceOf(row: KindRow, finding: JudgedFacts): string {
     ...(row.advisesByCause ? steps : [row.advice]),
     row === OVERRUN && isSilent && 'Make sure that every path releases the lock.',
     trace?.isPlainDelete && (!library || isLibraryGuessed) && BY_TOKEN,
-    row === FINDING_KINDS.expired && !trace && '--trace auto shows whether a holder comes back.',
+    row === FINDING_KINDS.expired &&
+      !trace &&
+      !isOfOwnClient(finding) &&
+      '--trace auto shows whether a holder comes back.',
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+/** Whether the holder used our lock client, whose users need no trace. */
+export function isOfOwnClient({ source, hasEmitter, library }: JudgedFacts): boolean {
+  return (
+    source === 'client' || hasEmitter === true || libraryById(library ?? undefined)?.isOwnClient === true
+  );
 }
 
 function isKnown(kind: string): kind is FindingKind {

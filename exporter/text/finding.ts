@@ -2,7 +2,13 @@
 
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { Party } from '../findings/finding.js';
-import { isDropOnOneMaster, judgeFinding, restsOnConnections, rowOf } from '../findings/kinds.js';
+import {
+  isDropOnOneMaster,
+  isOfOwnClient,
+  judgeFinding,
+  restsOnConnections,
+  rowOf,
+} from '../findings/kinds.js';
 import {
   adviseOnReportedLoss,
   describeDamage,
@@ -116,10 +122,10 @@ const NAMELESS =
   ', the digest of its token. The lock stores no name; --trace auto shows the address and name of a late holder’s connection';
 
 function isNameless(finding: ShownFinding): boolean {
-  const { source, trace, holder } = finding;
+  const { trace, holder } = finding;
   const { owner, ownerInfo, address } = holder;
   return (
-    source !== 'client' &&
+    !isOfOwnClient(finding) &&
     !holder.instance &&
     !trace &&
     revealedKeyText(finding) !== '' &&
