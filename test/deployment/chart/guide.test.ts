@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { hashSync } from 'bcryptjs';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { createHttpEmitter, createLockConnection, LockClient } from '../../../client/index.js';
 import { EXPORTER_BIN, startExporterProcess } from '../../support/exporter-process.js';
 import { httpGet } from '../../support/http.js';
 import { seededUuid } from '../../support/ids.js';
@@ -10,12 +11,12 @@ import { spawnChild } from '../../support/processes.js';
 import { startRedis } from '../../support/redis-server.js';
 import { makeTempDir } from '../../support/temp-dir.js';
 import { helm, type KubernetesObject, render } from './helm.js';
-import { inputsOf, type PodTemplate, podOf, readSettings } from './pods.js';
+import { inputsOf, type PodTemplate, podOf, podOfCronJob, readSettings } from './pods.js';
 import { schemaFaults } from './schema-faults.js';
-import { guideValues } from './values.js';
+import { examplesOf, guideValues } from './values.js';
 
 const SECRETS = {
-  'redis-lock-exporter': { 'redis-password': 'of-redis' },
+  'redis-lock-exporter': { 'redis-password': 'of-redis', tokens: `${'a1'.repeat(16)}\n` },
   'redis-lock-web': {
     user: 'oncall',
     password: 'of-web',
@@ -60,8 +61,7 @@ it('the Kubernetes guide’s values render valid objects, and exporter settings 
 async function sidecarPatches(values: object = {}) {
   const objects = await render({ ...guideValues(), sidecar: { enabled: true }, ...values });
   const data = objects.find((one) => one.data?.['patch.yaml'])?.data ?? {};
-  const [patch, ofCronJob] = ['patch.yaml', 'cronjob-patch.yaml'].map((name) => parse(data[name] ?? ''));
-  return { patch, ofCronJob, pod: patch.spec.template as PodTemplate };
+  return { pod: parse(data['patch.yaml'] ?? '').spec.template as PodTemplate };
 }
 
 it('the sidecar patch gives the web login to the sidecar, and only the socket mount to the application', async () => {
@@ -98,9 +98,36 @@ it('the chart adds no web login to a sidecar from a Secret that it does not moun
   expect(JSON.stringify(own.pod).match(/REDIS_LOCK_WEB_(USER|PASSWORD)/g)).toHaveLength(1);
 });
 
-it('the CronJob patch puts the same sidecar into the job template', async () => {
-  const { patch, ofCronJob } = await sidecarPatches();
-  expect(ofCronJob).toEqual({ spec: { jobTemplate: patch } });
+it('the guide’s job, with the variables of cronjob.yaml, reports its run to the central exporter', async () => {
+  const clients = examplesOf('kubernetes').find((values) => 'clients' in values);
+  const objects = await render({ ...guideValues(), ...clients });
+  const { env } = inputsOf(podOfCronJob(), [], SECRETS);
+  const { hostname, port } = new URL(env.LOCK_URL ?? '');
+  expect(
+    objects.find(({ kind, metadata }) => kind === 'Service' && metadata.name === hostname),
+  ).toMatchObject({
+    spec: {
+      ports: expect.arrayContaining([{ name: 'lock-events', port: Number(port), targetPort: 'lock-events' }]),
+    },
+  });
+  const redis = await startRedis({ password: 'other', acl: ['exporter on >of-redis ~* &* +@all'] });
+  const dir = makeTempDir('pod');
+  onTestFinished(() => redis.stop().then(() => dir.remove()));
+  const exporter = await startPod(objects, dir.path, `redis://127.0.0.1:${redis.port}`);
+  const guide = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
+  const [, code] = /## Jobs and CronJobs.*?```js\n(.*?)```/s.exec(guide) ?? [];
+  const connection = createLockConnection(`redis://:other@127.0.0.1:${redis.port}`);
+  onTestFinished(() => connection.disconnect());
+  const names = {
+    LockClient,
+    createHttpEmitter,
+    redis: connection,
+    process: { env: { ...env, LOCK_URL: exporter.localUrl } },
+    sendInvoices: () => {},
+  };
+  await new Function(...Object.keys(names), `return (async () => {${code}})()`)(...Object.values(names));
+  const metrics = async () => (await httpGet(`${exporter.metricsUrl}/metrics`, LOGIN)).body;
+  await expect.poll(metrics).toMatch(/^redis_lock_acquire_total\{.*resource="billing.*mode="(?!unknown)/m);
 });
 
 it('with the Kubernetes guide’s values, an alert’s link shows the lost lock after a login, also after a restart', async () => {

@@ -1,5 +1,6 @@
 import { parse } from 'yaml';
 import { type ConfigReading, loadConfig } from '../../../exporter/config/load.js';
+import { readYaml } from '../../unit/compose/yaml-files.js';
 import type { KubernetesObject } from './helm.js';
 
 /** Stands for the value of a variable that comes from a Secret. */
@@ -65,7 +66,7 @@ export function inputsOf(pod: PodTemplate, objects: readonly KubernetesObject[],
   const env = Object.fromEntries(
     (exporter?.env ?? []).flatMap(({ name, value = URL_IN_SECRET, valueFrom }) => {
       const from = valueFrom?.secretKeyRef;
-      const text = from?.optional ? secrets[from.name]?.[from.key] : value;
+      const text = (from && secrets[from.name]?.[from.key]) ?? (from?.optional ? undefined : value);
       return text === undefined ? [] : [[name, text] as const];
     }),
   );
@@ -135,4 +136,11 @@ function isFields(value: unknown): value is Fields {
 
 function isNamedList(value: unknown): value is Fields[] {
   return Array.isArray(value) && value.every((one) => isFields(one) && 'name' in one);
+}
+
+/** The pod of the example CronJob. */
+export function podOfCronJob(): PodTemplate {
+  const [cronJob] = readYaml('deploy/kubernetes/cronjob.yaml');
+  return (cronJob as unknown as { spec: { jobTemplate: { spec: { template: PodTemplate } } } }).spec
+    .jobTemplate.spec.template;
 }

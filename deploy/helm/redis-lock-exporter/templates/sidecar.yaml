@@ -8,8 +8,4 @@ metadata:
 data:
   patch.yaml: |
     {{- include "rle.sidecarPatch" . | nindent 4 }}
-  cronjob-patch.yaml: |
-    spec:
-      jobTemplate:
-        {{- include "rle.sidecarPatch" . | nindent 8 }}
 {{- end }}
