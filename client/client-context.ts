@@ -24,6 +24,8 @@ export interface OpenCall extends RosterMember {
 /** Parts and settings that all locks of one client share. */
 export interface ClientContext extends CommandContext {
   readonly tokens: TokenSource;
+  /** The emitter's `app` and `instance`, encoded for owner tokens. Empty without them. */
+  readonly senderTag: string;
   readonly random: Random;
   readonly events: EventSink;
   /** Records lost locks in a Redis stream. Undefined with `lossNotes: false`, or if the emitter has no `sender`. */

@@ -1,5 +1,6 @@
 import { createResourceClassifier } from '../contract/resource.js';
 import { REPORTING_MARK } from '../contract/token-mark.js';
+import { senderTag } from '../contract/token-sender.js';
 import { DEFAULT_STORE, STORE_PATTERN } from '../contract/wire/constants.js';
 import { loadLockScripts } from '../lua/scripts.js';
 import { AcquireCall } from './acquire/acquire-call.js';
@@ -221,6 +222,7 @@ function makeContext(options: LockClientOptions, store: string, servers: Servers
     events,
     holds,
     tokens: new TokenSource(options.fillRandom, options.emitter && REPORTING_MARK),
+    senderTag: senderTag(emitter.sender),
     calls: new Roster(),
     lines: new WaitingLines(),
     loopDelay,

@@ -13,9 +13,17 @@ export function isQueued(form: string | undefined): boolean {
 }
 
 /**
- * Returns the suffix after the random part of an owner token, such as `.fair` or `.reentrant.<owner>`. Scripts and
- * exporters read the lock type from it. Callers may hold a read or reentrant lock together if their suffixes are equal.
+ * Returns the rest of an owner token after its random part, such as `.fair` or `.reentrant.<owner>`. Scripts and
+ * exporters read the lock type from it.
+ *
+ * Callers may hold a read or reentrant lock together if their tokens are equal from the first dot on, so there the
+ * sender comes before that dot. In other tokens it comes last, because older exporters recognise the mark of a minimum
+ * hold only if a dot follows the random part.
+ * @param form undefined for the plain lock
+ * @param senderTag the holder's name, as `token-sender.ts` encodes it; empty without one
  */
-export function tokenSuffix(form: LockForm, ownerDigest?: string): string {
-  return ownerDigest === undefined ? `.${form}` : `.${form}.${ownerDigest}`;
+export function tokenSuffix(form: LockForm | undefined, ownerDigest?: string, senderTag = ''): string {
+  const type = (form === undefined ? '' : `.${form}`) + (ownerDigest === undefined ? '' : `.${ownerDigest}`);
+  if (senderTag === '') return type;
+  return isShared(form) ? senderTag + type : `${type}.${senderTag}`;
 }

@@ -22,7 +22,7 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
   const args: AcquireArgs = {
     key: name.key,
     fenceKey: plan.fence ? name.fenceKey : null,
-    token: context.tokens.next(markOf(plan)),
+    token: context.tokens.next(markOf(plan)) + tokenSuffix(plan.form, plan.ownerDigest, context.senderTag),
     leaseMs: plan.leaseMs,
     fenceTtlMs,
     fenceLife:
@@ -30,10 +30,8 @@ export function acquireArgs(context: ClientContext, name: LockName, plan: Acquir
         ? 'auto'
         : undefined,
   };
-  if (plan.form === undefined) return args;
-  args.token += tokenSuffix(plan.form, plan.ownerDigest);
   // Each key of a `multi` lock uses the scripts of the plain lock, so it needs no further arguments.
-  if (plan.form === 'multi') return args;
+  if (plan.form === undefined || plan.form === 'multi') return args;
   args.form = {
     helperKeys: helperKeys(name.fenceKey),
     fenceTtlMs: plan.fence ? fenceTtlMs : 0,

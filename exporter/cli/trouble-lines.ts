@@ -3,7 +3,7 @@ import { shortTime } from '../model/durations.js';
 import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Warning } from '../store/queries/verdict.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
-import { partyText, revealedKeyText } from '../text/names.js';
+import { partyText, revealedKeyText, sharersText } from '../text/names.js';
 import { capital, countText, plainText } from '../text/plain.js';
 import {
   blockingText,
@@ -94,7 +94,7 @@ function commandLines({ kind, store, resource, held, free }: Trouble, commands: 
 }
 
 function heldText(lock: TroubledLock): string {
-  return `${nameOf(lock)} is held by ${partyText(lock) || 'somebody'} for at least ${shortTime(lock.heldMs)}`;
+  return `${nameOf(lock)} is held by ${partyText(lock) || 'somebody'}${sharersText(lock)} for at least ${shortTime(lock.heldMs)}`;
 }
 
 function nameOf(lock: ShownKey & { readonly lock: string }): string {

@@ -10,6 +10,7 @@ import type {
   Stall,
   TimeSpan,
 } from '../model/events.js';
+import { namedHolder } from '../model/named-holder.js';
 import { type EventKind, INCIDENT } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
 import type { Damage } from './damage.js';
@@ -418,8 +419,9 @@ function earliest(shownUs: number | null, us: number | undefined): number | null
  */
 export function observedParty(event: Expiry | (ObservedEvent & { kind: 'acquire' })): Party {
   const { owner, ownerInfo, address, serverId } = event;
+  // The token of an older lock client names nobody, but the name of its connection does.
   const sender = event.reports === 'yes' && senderOf(ownerInfo?.name);
-  const party = { ...NOBODY, ...sender, owner, ownerInfo, address, serverId };
+  const party = { ...NOBODY, ...sender, owner, ...namedHolder(ownerInfo), address, serverId };
   if (event.kind === 'acquire')
     return { ...party, grantUs: event.source === 'sweep' ? undefined : event.serverUs };
   return { ...party, grantUs: event.holdMs === undefined ? undefined : event.sinceUs };

@@ -4,6 +4,7 @@
 import type { LockEvent } from '../../contract/wire/event.js';
 import type { EventSource, ObservedEvent, OwnerInfo } from '../model/events.js';
 import { type Linked, LinkedList } from '../model/linked-list.js';
+import { namedHolder } from '../model/named-holder.js';
 import type { Finding, OverlapOther, Party, SplitBrain } from './finding.js';
 
 /**
@@ -46,7 +47,7 @@ export interface TimelineEntry {
   /** For a loss, the time since the last grant or renewal. */
   readonly leaseAgeMs?: number | undefined;
   readonly producer?: string | undefined;
-  /** The application, or the lock's library if no lock client reported the entry. */
+  /** The application. Without `instance`, it is the lock's library, unless a lock client reported the entry. */
   readonly app?: string | undefined;
   readonly instance?: string | undefined;
   readonly traceId?: string | undefined;
@@ -238,7 +239,7 @@ export function entryOfObserved(
     spanMs,
     app,
     address,
-    ownerInfo,
+    ...namedHolder(ownerInfo),
   };
 }
 

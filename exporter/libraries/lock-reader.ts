@@ -2,6 +2,7 @@ import { ownerDigest } from '../../contract/lock-id.js';
 import { hasMinimumHold, isFiniteWork } from '../../contract/token-mark.js';
 import type { LiveKey } from '../../lua/exporter/sampling-scripts.js';
 import type { OwnerInfo } from '../model/events.js';
+import { namedHolder } from '../model/named-holder.js';
 import type { Holder } from './holders.js';
 import type { Companion } from './library.js';
 import { currentHolders, type KeyRecognizer, leftMsOf, type RecognisedLock } from './recognizer.js';
@@ -59,11 +60,15 @@ export const UNREAD: LockFacts = {
   isTooLarge: false,
 };
 
+/** Limit of shared facts objects. Each process that uses our lock client adds a few. */
+const MAX_SHARED_FACTS = 10_000;
+
 /** Reads locks of all libraries. */
 export class LockReader {
   readonly #recognizer: KeyRecognizer;
   /**
-   * Shared facts objects, to save memory. Most locks store only a token, so within one library their facts are equal.
+   * Shared facts objects, to save memory. Most locks store only a token, and perhaps their client's name, so within one
+   * library and process their facts are equal.
    */
   readonly #plainFacts = new Map<string, LockFacts>();
 
@@ -122,11 +127,14 @@ export class LockReader {
 
   #intern(facts: LockFacts): LockFacts {
     const { library, holders, owner, reports } = facts;
-    if (owner !== undefined || holders !== 1) return facts;
-    const name = `${library} ${reports} ${facts.hasMinimumHold} ${facts.isFiniteWork}`;
+    const { app, instance, ownerInfo } = namedHolder(owner);
+    if (ownerInfo !== undefined || holders !== 1) return facts;
+    const name = `${library} ${reports} ${facts.hasMinimumHold} ${facts.isFiniteWork} ${app}\n${instance}`;
     const shared = this.#plainFacts.get(name);
-    if (shared === undefined) this.#plainFacts.set(name, facts);
-    return shared ?? facts;
+    if (shared) return shared;
+    if (this.#plainFacts.size >= MAX_SHARED_FACTS) this.#plainFacts.clear();
+    this.#plainFacts.set(name, facts);
+    return facts;
   }
 }
 

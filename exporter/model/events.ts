@@ -2,6 +2,7 @@
 // exporter learns about holds from reports of our lock client, from MONITOR ("the trace"), from change notifications
 // ("the watch") and from periodic scans (`sweep`).
 
+import type { Sender } from '../../contract/connection-name.js';
 import type { LockEvent } from '../../contract/wire/event.js';
 
 /**
@@ -24,6 +25,8 @@ export interface OwnerInfo {
   readonly thread?: string;
   readonly job?: string;
   readonly name?: string;
+  /** The `app` and `instance` in a token of our lock client. Responses have them as fields of the holder instead. */
+  readonly sender?: Sender;
   /** Wall time of the grant, by the clock of the holder. */
   readonly startedAtMs?: number;
   /** Wall time at which this hold ends, if the library stores it apart from the key's TTL. */

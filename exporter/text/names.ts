@@ -1,4 +1,5 @@
 import { senderOf } from '../../contract/connection-name.js';
+import { PART_ITEMS } from '../../lua/exporter/collection-limits.js';
 import type { Party } from '../findings/finding.js';
 import type { OwnerInfo } from '../model/events.js';
 import { revealedKey, type ShownKey, showKey } from '../model/revealed.js';
@@ -56,6 +57,12 @@ export function shortPartyText(party: Partial<Party> | null): string {
   const process = party?.ownerInfo?.process;
   if (process === undefined || !/^[0-9a-f-]{32,}$/.test(process)) return partyText(party);
   return partyText({ ...party, ownerInfo: { ...party?.ownerInfo, process: process.slice(0, OWNER_DIGITS) } });
+}
+
+/** The words to put after a holder's name if it shares the lock; empty if it does not. */
+export function sharersText({ holders }: { readonly holders?: number | null }): string {
+  if (!holders || holders === 1) return '';
+  return ` (1 of ${holders >= PART_ITEMS ? 'at least ' : ''}${holders} holders)`;
 }
 
 /** The library of a finding or a resource, ready to print; empty without one. */

@@ -71,7 +71,14 @@ function troublesOf(lock: string, held: ShownLock | undefined, all: readonly Tro
   if (held === undefined) return named;
   const { store, owner, address } = held;
   const ownerInfo = (revealedKeyText(held) && held.ownerInfo) || undefined;
-  const own = { ...held, owner: owner ?? undefined, address: address ?? undefined, ownerInfo, locks: 1 };
+  const own = {
+    ...held,
+    ...held.holder,
+    owner: owner ?? undefined,
+    address: address ?? undefined,
+    ownerInfo,
+    locks: 1,
+  };
   return held.troubles.map((kind) => named.find((one) => one.kind === kind) ?? { kind, store, held: own });
 }
 

@@ -2,7 +2,7 @@ import { shortTime } from '../model/durations.js';
 import { type Answer, blocksWork, type LockTrouble } from '../model/verdict.js';
 import type { LockNow } from '../store/queries/answers.js';
 import type { LocksAnswer, ShownLock } from '../store/queries/locks-answer.js';
-import { revealedKeyText, shortPartyText } from '../text/names.js';
+import { revealedKeyText, sharersText, shortPartyText } from '../text/names.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, NOT_KNOWN, placeLink, type Stores, withCode } from './parts.js';
 import { type TableOptions, table } from './table.js';
@@ -124,5 +124,8 @@ function holderText(lock: ShownLock): string {
   if (tooLarge) return 'too large to read';
   // Where keys are not revealed, the texts of `ownerInfo` are digests, which are of no use to a reader.
   const details = revealedKeyText(lock) && ownerInfo ? { ownerInfo } : {};
-  return shortPartyText({ ...holder, ...details, owner: owner ?? undefined, address: address ?? undefined });
+  return (
+    shortPartyText({ ...holder, ...details, owner: owner ?? undefined, address: address ?? undefined }) +
+    sharersText(lock)
+  );
 }

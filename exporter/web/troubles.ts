@@ -1,7 +1,7 @@
 import { shortTime } from '../model/durations.js';
 import { revealedKey, type ShownKey } from '../model/revealed.js';
 import type { Trouble, TroubledLock } from '../store/troubles/troubles.js';
-import { shortPartyText } from '../text/names.js';
+import { sharersText, shortPartyText } from '../text/names.js';
 import {
   blockingText,
   mayBeLeftOver,
@@ -53,5 +53,5 @@ export function releaseHint(
 }
 
 function heldText(lock: TroubledLock): Html {
-  return html`${lockLink(lock)} is held by <b>${shortPartyText(lock) || 'an unknown holder'}</b> for at least ${shortTime(lock.heldMs)}`;
+  return html`${lockLink(lock)} is held by <b>${shortPartyText(lock) || 'an unknown holder'}</b>${sharersText(lock)} for at least ${shortTime(lock.heldMs)}`;
 }

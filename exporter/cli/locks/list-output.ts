@@ -177,6 +177,10 @@ export class RowFilter {
 
 /** The texts that `--holder` searches. */
 function textsOf({ holders }: FoundLock, { holder }: LockRow): string[] {
-  const ofKey = holders.flatMap(({ token, owner }) => [Buffer.from(token, 'latin1').toString(), owner]);
+  const ofKey = holders.flatMap(({ token, owner, sender }) => [
+    Buffer.from(token, 'latin1').toString(),
+    owner,
+    ...Object.values(sender ?? {}),
+  ]);
   return [...ofKey, ...Object.values(holder ?? {})];
 }

@@ -107,7 +107,7 @@ export function holderText({
 
 export function showHolder(holder: OwnerInfo | undefined, known: KnownLock | undefined): ShownHolder | null {
   const texts = HOLDER_FIELDS.filter((name) => holder?.[name]).map((name) => [name, textOf(holder?.[name])]);
-  const { app, instance } = known?.holder ?? {};
+  const { app, instance } = known?.holder ?? holder?.sender ?? {};
   const { address, ownerInfo } = known ?? {};
   const name = address && revealedKeyText(known ?? {}) && ownerInfo?.name;
   const ofExporter = Object.entries({ app, instance, name, address }).filter(([, text]) => text);
@@ -264,7 +264,8 @@ export function describeHolder(holder: FoundHolder): string {
     const text = holder[field];
     return text ? [`${field} ${keyText(text)}`] : [];
   });
-  return [...known, `owner ${holder.owner}`].join(', ');
+  const sender = holder.sender ? [senderText(holder.sender)] : [];
+  return [...sender, ...known, `owner ${holder.owner}`].join(', ');
 }
 
 function holdLines({ holders, isTooLarge }: FoundLock, row: LockRow): string[] {
@@ -288,11 +289,13 @@ function revealed(waiter: Waiter, known: KnownLock | undefined): Waiter {
 
 function clientLines(client: KnownClient | undefined): string[] {
   if (client === undefined) return [];
-  const { app, instance, fence = 'none', silentInMs } = client;
+  const { fence = 'none', silentInMs } = client;
   const silence = silentInMs === 0 ? '; it has stopped reporting' : '';
-  return [
-    line('client', plainText(`${[app, instance].filter(Boolean).join(' on ')}, fence ${fence}${silence}`)),
-  ];
+  return [line('client', `${senderText(client)}, fence ${fence}${silence}`)];
+}
+
+function senderText({ app, instance }: Pick<KnownClient, 'app' | 'instance'>): string {
+  return plainText([app, instance].filter(Boolean).join(' on '));
 }
 
 function heldText({ heldMs, renewals }: LockRow): string {

@@ -9,7 +9,7 @@ import { askAbout, lockContext } from './known-locks.js';
 import { KEY_FLAGS, readKey, withNamedLock } from './named-lock.js';
 import { lockDetails } from './rows.js';
 
-/** Shows the details of one lock, and how to free it. */
+/** Shows the details of one lock, how to free it, and then its history. */
 export const WHO: Command = {
   name: 'who',
   usage: 'KEY [--exporter ADDRESS] [options]',
@@ -34,10 +34,6 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
         | undefined;
       tools.writeOut(
         [
-          // Print the timeline first, because a long one would push the lock's details off the screen.
-          ...(timeline && timeline.entries.length > 0
-            ? [timelineText(briefTimeline(maskedKey ? withMasks(timeline) : timeline))]
-            : []),
           ...(store === undefined ? [] : [`In store ${store}:`]),
           ...lockDetails(lock, lockContext(lock, knowledge, tools.clock)),
           ...(lock.helper
@@ -48,6 +44,9 @@ Redis is named as for the exporter: --redis-url, REDIS_URL or --config. --store 
                 `  ${releaseCommand(key, releaseOptions(line, store))}`,
               ]),
           '',
+          ...(timeline && timeline.entries.length > 0
+            ? [timelineText(briefTimeline(maskedKey ? withMasks(timeline) : timeline))]
+            : []),
         ].join('\n'),
       );
     });

@@ -3,6 +3,7 @@ import { observedParty, type ShownFinding, showFinding } from '../../findings/sh
 import type { TimelineEntry } from '../../findings/timeline.js';
 import { US_PER_MS } from '../../model/basics.js';
 import type { ExpiredEvent, TimeSpan } from '../../model/events.js';
+import { namedHolder } from '../../model/named-holder.js';
 import type { LateCommand, TracedEvent, UnreleasedEvent } from '../../model/traced-events.js';
 import { STALL_MS } from '../../sources/keys/disturbances.js';
 import { cameBack, type HoldFacts, isDropped, isProvenByCommand } from '../../store/losses/outcome.js';
@@ -206,5 +207,18 @@ function entryOfLate(
   const { kind, source, serverUs, serverId, owner, ownerInfo, address, library: app, holdMs: spanMs } = event;
   const outcome = event.kind === 'lost' ? event.by : event.outcome;
   const reason = kind === 'lost' && !isProven ? 'by_connection' : undefined;
-  return { kind, source, outcome, reason, serverUs, serverId, atMs, spanMs, owner, app, address, ownerInfo };
+  return {
+    kind,
+    source,
+    outcome,
+    reason,
+    serverUs,
+    serverId,
+    atMs,
+    spanMs,
+    owner,
+    app,
+    address,
+    ...namedHolder(ownerInfo),
+  };
 }

@@ -1,8 +1,9 @@
 import { isQueued, isShared, LOCK_FORMS, type LockForm } from '../../../contract/forms.js';
 import { REPORTING_MARK } from '../../../contract/token-mark.js';
+import { SENDER_TAG, senderOfToken } from '../../../contract/token-sender.js';
 import { FENCE_MARKER, fenceKey } from '../../../lua/fence-key.js';
 import { helperKey } from '../../../lua/forms/helper-keys.js';
-import { membersLike, valueLike } from '../holders.js';
+import { membersLike, type ReadHolders, valueLike } from '../holders.js';
 import type { Companion, Library } from '../library.js';
 import { PLAIN, removeMembers, type Unlock } from '../unlock.js';
 
@@ -69,7 +70,7 @@ export const OWN: readonly Library[] = [
     ...COMMON,
     id: 'redis-lock-exporter',
     title: 'The lock client of this package',
-    read: valueLike(new RegExp(`^${REPORTING_MARK}`)),
+    read: withSenders(valueLike(new RegExp(`^${REPORTING_MARK}`))),
     trace: {
       // All lock types except the plain lock use a script whose first argument names the operation, such as `renew`.
       roleOf: ({ keys, args: [verb] }) =>
@@ -81,16 +82,27 @@ export const OWN: readonly Library[] = [
 ];
 
 function libraryOf(form: LockForm): Library {
-  const token = new RegExp(`^(?:${REPORTING_MARK})?[\\w-]{24}\\.${form}(?:\\.[0-9a-f]{16})?$`);
+  const type = `\\.${form}(?:\\.[0-9a-f]{16})?`;
+  const suffix = isShared(form) ? `(?:${SENDER_TAG})?${type}` : `${type}(?:\\.${SENDER_TAG})?`;
+  const token = new RegExp(`^(?:${REPORTING_MARK})?[\\w-]{24}${suffix}$`);
   return {
     ...COMMON,
     id: `rle-${form}`,
     title: `The lock client of this package: ${form}`,
-    read: isShared(form) ? membersLike(token, 'endsAtMs') : valueLike(token),
+    read: withSenders(isShared(form) ? membersLike(token, 'endsAtMs') : valueLike(token)),
     companions: isQueued(form) ? [QUEUE] : [],
     trace: { cleansUp: true },
     isOnManyMasters: form === 'redlock',
     note: NOTES[form],
     unlock: UNLOCKS[form],
   };
+}
+
+/** Adds to each holder the `app` and `instance` that its token names. */
+function withSenders(read: ReadHolders): ReadHolders {
+  return (content) =>
+    read(content)?.map((holder) => {
+      const sender = senderOfToken(holder.token);
+      return sender ? { ...holder, sender } : holder;
+    });
 }

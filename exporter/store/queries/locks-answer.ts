@@ -4,6 +4,7 @@ import type { Party } from '../../findings/finding.js';
 import { UNREAD } from '../../libraries/lock-reader.js';
 import { groupBy } from '../../model/basics.js';
 import type { OwnerInfo } from '../../model/events.js';
+import { namedHolder } from '../../model/named-holder.js';
 import { showKey } from '../../model/revealed.js';
 import type { ClientHold } from '../../sources/client/ledger.js';
 import type { LastSample, SampledLocks, Sampler, SamplerState } from '../../sources/sweep/sampler.js';
@@ -108,10 +109,14 @@ function lockOfHang({ hold }: HungHold): SampledLock {
 
 function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) {
   const { lock, resource, type, leftMs, owner, ...seen } = known;
-  const { ownerInfo, address, waiters, waiting } = partiesOfLock({ key, facts, ...known }, options);
+  const { app, instance, ownerInfo, address, waiters, waiting } = partiesOfLock(
+    { key, facts, ...known },
+    options,
+  );
   const view = options.sampled?.sources.view;
   const read = view?.get(key.toString('latin1'));
-  const holder = owner === null ? undefined : options.holderOf(owner);
+  const reported = owner === null ? undefined : options.holderOf(owner);
+  const holder = reported ?? (app === undefined ? undefined : { app, instance, fence: undefined });
   return {
     lock,
     resource,
@@ -127,7 +132,7 @@ function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) 
         mayBeReleased: true as const,
       }),
     owner,
-    /** `app`, `instance` and `fence` of the holder, if its client reports to this exporter. */
+    /** `app` and `instance` of a holder that uses our lock client, and its `fence` if it reports to this exporter. */
     holder: holder ? { app: holder.app, instance: holder.instance, fence: holder.fence } : null,
     /**
      * `app`, `instance`, `fence` and `owner` of each reported hold. `silentInMs` is the time until a hold's client
@@ -157,7 +162,7 @@ function showLock({ key, facts, ...known }: SampledLock, options: LocksOptions) 
 function partiesOfLock({ key, facts, waiters }: SampledLock, { sampled }: LocksOptions): LockParties {
   const known = sampled?.sources.view.get(key.toString('latin1'));
   if (sampled && known) return partiesOf(known, sampled.sources, sampled.monoMs);
-  return { ownerInfo: facts.owner, address: undefined, waiters, waiting: [] };
+  return { ...namedHolder(facts.owner), address: undefined, waiters, waiting: [] };
 }
 
 /** Replaces the holder's text fields with digests, unless `--reveal-keys` is set. */

@@ -95,7 +95,7 @@ export function heldKeysMatching(
   const names: string[] = [];
   for (const known of sampling?.view.values() ?? []) {
     const { name, resource, owner, facts } = known;
-    const holder = { ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
+    const holder = { ...facts.owner?.sender, ...ledger.holderOf(owner ?? ''), owner: owner ?? undefined };
     const workerName = sampling?.names.ofProcess(facts.owner);
     const ownerInfo = workerName ? { ...facts.owner, name: workerName } : facts.owner;
     const maskedKey = settings.showsSecrets ? undefined : maskedKeyOf(name);

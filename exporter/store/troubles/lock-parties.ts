@@ -1,4 +1,5 @@
 import type { OwnerInfo } from '../../model/events.js';
+import { type NamedHolder, namedHolder } from '../../model/named-holder.js';
 import type { TracedParties, TracedWaiter } from '../../model/source-states.js';
 import { type KnownKey, storedWaiters } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
@@ -10,11 +11,10 @@ const MAX_NAMED = 10;
 const SUBSCRIBING_MS = 2000;
 
 /** A caller that waits for a lock, as seen in MONITOR. */
-export type Waiter = Pick<TracedWaiter, 'owner' | 'ownerInfo' | 'address' | 'waitedMs'>;
+export type Waiter = NamedHolder & Pick<TracedWaiter, 'owner' | 'address' | 'waitedMs'>;
 
 /** A lock's holder and waiters, from its keys and from MONITOR. */
-export interface LockParties {
-  readonly ownerInfo: OwnerInfo | undefined;
+export interface LockParties extends NamedHolder {
   readonly address: string | undefined;
   readonly waiters: number | null;
   readonly waiting: readonly Waiter[];
@@ -66,17 +66,19 @@ export function countWaiters(key: KnownKey, sources: PartySources, monoMs: numbe
 export function partiesOf(key: KnownKey, sources: PartySources, monoMs: number): LockParties {
   const { name, facts, lastSeen } = key;
   const named = (ownerInfo: OwnerInfo | undefined, address: string | undefined) =>
-    sources.names.named({ kind: 'held', key: name, serverId: lastSeen.serverId, ownerInfo, address })
-      .ownerInfo;
+    namedHolder(
+      sources.names.named({ kind: 'held', key: name, serverId: lastSeen.serverId, ownerInfo, address })
+        .ownerInfo,
+    );
   const { address } = tracedHolderOf(key, sources) ?? {};
   const longest = waitersOf(key, sources, monoMs).toSorted((a, b) => b.waitedMs - a.waitedMs);
   return {
-    ownerInfo: named(facts.owner, address),
+    ...named(facts.owner, address),
     address,
     waiters: countWaiters(key, sources, monoMs) ?? null,
     waiting: longest.slice(0, MAX_NAMED).map((waiter) => ({
       owner: waiter.owner,
-      ownerInfo: named(waiter.ownerInfo, waiter.address),
+      ...named(waiter.ownerInfo, waiter.address),
       address: waiter.address,
       waitedMs: Math.round(waiter.waitedMs),
     })),

@@ -1,6 +1,5 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
-import type { Party } from '../../findings/finding.js';
 import { TRACED_MODE } from '../../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
@@ -34,7 +33,7 @@ export interface Trouble {
   /**
    * The longest-held lock with this problem. `held` has `lock`, `key`, `owner`, `ownerInfo`, `address`, `heldMs`,
    * `leftMs`, `waiters` and `waiting` of a held lock, and `usualHoldMs`. `app` and `instance` name a holder that
-   * reports to this exporter. `held.locks` counts the locks with this problem.
+   * uses our lock client, and `holders` counts those of a shared lock. `held.locks` counts the locks with this problem.
    * `held.refused` has the number of `calls` that did not get the lock, with or without waiting, and the
    * last caller's `address`.
    */
@@ -63,9 +62,11 @@ export interface Trouble {
   readonly cause?: RefusalCause;
 }
 
-export interface TroubledLock extends ShownKey, LockParties, Partial<Pick<Party, 'app' | 'instance'>> {
+export interface TroubledLock extends ShownKey, LockParties {
   readonly lock: string;
   readonly owner: string | undefined;
+  /** Number of holders, at most 64. Absent unless there are several. */
+  readonly holders?: number | null;
   readonly heldMs: number;
   /** Remaining TTL; `null` if the key has no expiry. */
   readonly leftMs?: number | null;
@@ -213,12 +214,18 @@ function unmonitored({ store, sources, refusingKeys, monoMs }: SampledStore): Tr
   });
 }
 
-export function showLock(key: KnownKey, { store, sources, refused, monoMs }: SampledStore): TroubledLock {
+export function showLock(
+  key: KnownKey,
+  { store, sources, refused, ledger, monoMs }: SampledStore,
+): TroubledLock {
+  const reported = ledger.holderOf(key.owner ?? '');
   const [expiresMs, callers] = [expiryMonoMs(key), refused.of(key.name)];
   return {
     ...namesOf(key.name, store),
     owner: key.owner ?? undefined,
     ...partiesOf(key, sources, monoMs),
+    ...(reported?.app && { app: reported.app, instance: reported.instance }),
+    ...(key.facts.holders > 1 && { holders: key.facts.holders }),
     heldMs: heldMsOf(key, sources, monoMs),
     leftMs: expiresMs === null ? null : Math.max(0, expiresMs - monoMs),
     ...(callers && { refused: { calls: callers.calls, address: callers.address } }),

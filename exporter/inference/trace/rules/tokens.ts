@@ -21,7 +21,7 @@ const GUESSABLE = /^[\d\s.:TZ+-]*$|^[0-9a-f]*$|\0\0|^[[{][ -~]*$|^[a-zA-Z]:\d+[:
 /**
  * Extracts the 24-character core of a token that has a readable suffix after it, or our lock client's mark before it.
  */
-const BEFORE_SUFFIX = /(?<=^|~)[\w-]{24}(?=[.:]|$(?<=~.*))/;
+const BEFORE_SUFFIX = /(?<=^|~)[\w-]{24}(?=[.:~]|$(?<=~.*))/;
 const PADDED_BASE_64 = /^[\w+/-]{20,}=+$/;
 const PACKED_TOKEN = new RegExp(`(?:${UUID}|[0-9a-f]{32})(?::\\d+)?`, 'g');
 const NOT_ASCII = /[^ -~]/;
