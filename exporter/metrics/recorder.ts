@@ -8,7 +8,7 @@
 import type { Clock } from '../../contract/clock.js';
 import { MS_PER_SECOND } from '../model/basics.js';
 import type { EventSource, ObservedEnd, ObservedEvent, Source } from '../model/events.js';
-import type { MissingReason } from '../model/missing-events.js';
+import type { MissingEventLabels } from '../model/missing-events.js';
 import type { PagingReason } from '../model/paging.js';
 import { type EventKind, JOINED_METRIC, LAST_EVENT_METRIC } from '../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../model/reasons.js';
@@ -257,7 +257,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
      */
     publishVerdict: (all: readonly (readonly [resource: string, reason: ReasonCode])[]) =>
       own.verdict.publish(all.map((values) => ({ values, value: REASONS[values[1]].rank }))),
-    publishMissingEvents: (all: readonly (readonly [resource: string, reason: MissingReason])[]) =>
+    publishMissingEvents: (all: readonly MissingEventLabels[]) =>
       own.missing_events_info.publish(all.map((values) => ({ values, value: 1 }))),
     /** Shows in which databases loss notes are read. Undefined means that the exporter is not meant to read them. */
     publishReadingNotes: (databases: Readonly<Record<'own' | 'others' | 'clients', boolean | undefined>>) =>

@@ -14,6 +14,9 @@ export const LONGEST_PAUSE_MS = 3 * 3_600_000;
  */
 export type MissingReason = RefusalId | 'not_arriving' | 'not_here';
 
+/** The label values of one series of `redis_lock_missing_events_info`. `service` is empty if it is not known. */
+export type MissingEventLabels = readonly [resource: string, reason: MissingReason, service: string];
+
 /** A batch that was refused as a whole. `app` and `store` are what its sender claims, and may be false. */
 export interface RefusedBatch {
   readonly id: RefusalId;

@@ -1,3 +1,4 @@
+import type { Sender } from '../../../contract/connection-name.js';
 import { libraryById } from '../../libraries/all.js';
 import { BoundedMap } from '../../model/bounded-map.js';
 import type { ObservedEvent } from '../../model/events.js';
@@ -9,6 +10,7 @@ import type { ClientReports } from './client-reports.js';
 
 interface Check {
   readonly owner: string;
+  readonly sender: Sender | undefined;
   /** Monotonic time at which Redis showed the hold. */
   readonly seenMs: number;
 }
@@ -27,6 +29,8 @@ export interface UnreportedResource {
   readonly resource: string;
   /** False if the last unreported hold is older than a few minutes, as between the runs of a job. */
   readonly isRecent: boolean;
+  /** The holder of the last unreported hold. Undefined if its token names nobody, as those of older clients. */
+  readonly sender: Sender | undefined;
 }
 
 /**
@@ -43,12 +47,12 @@ export class UnreportedHolds {
   }
 
   /** Takes an event from Redis whose token shows a client that sends reports. */
-  seen({ kind, resource, owner, library }: ObservedEvent, nowMs: number): void {
+  seen({ kind, resource, owner, ownerInfo, library }: ObservedEvent, nowMs: number): void {
     if (owner === undefined || (kind !== 'acquire' && kind !== 'renew')) return;
     const checks = this.#byResource.get(resource) ?? {};
     // A Redlock's key is not reported if the call got no majority.
     if (checks.pending || libraryById(library)?.isOnManyMasters) return;
-    checks.pending = { owner, seenMs: nowMs };
+    checks.pending = { owner, sender: ownerInfo?.sender, seenMs: nowMs };
     this.#byResource.set(resource, checks);
     this.#reports.expect(owner);
   }
@@ -79,7 +83,9 @@ export class UnreportedHolds {
       if (missed === undefined || pauseMs === undefined) return [];
       const agoMs = nowMs - missed.seenMs;
       const isRecent = agoMs < MISSING_MS;
-      return isRecent || (!isHeardSince && agoMs < 2 * pauseMs) ? [{ resource, isRecent }] : [];
+      return isRecent || (!isHeardSince && agoMs < 2 * pauseMs)
+        ? [{ resource, isRecent, sender: missed.sender }]
+        : [];
     });
   }
 

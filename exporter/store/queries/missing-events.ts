@@ -1,15 +1,21 @@
 // Says which events of lock clients a store misses: as reasons of the verdict, and as series for the alert.
 
+import type { Sender } from '../../../contract/connection-name.js';
+import { isPersonal } from '../../../contract/key-ids.js';
 import { REFUSALS } from '../../../contract/wire/refusals.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
-import type { MissingReason } from '../../model/missing-events.js';
+import type { MissingEventLabels, MissingReason } from '../../model/missing-events.js';
+import { plainText } from '../../text/plain.js';
 import type { StoreState } from '../state.js';
 
 const CHECK_EMITTER = 'Check the `url` and `token` of its emitter, and the warnings in its log.';
-const NOT_ARRIVING = {
-  statement: 'the reports of a lock client do not arrive at this exporter, although Redis shows its locks',
-  advice: `${CHECK_EMITTER} If it is not meant to report here, give its resource the setting events: none.`,
-};
+const NOT_ARRIVING_ADVICE = `${CHECK_EMITTER} If it is not meant to report here, give its resource the setting events: none.`;
+
+interface Unreported {
+  readonly resource: string;
+  readonly reason: MissingReason;
+  readonly sender: Sender | undefined;
+}
 
 /** Reports that a sidecar may get are no reason, because the central exporter could then never say "No loss seen". */
 export function missingEventReasons(state: StoreState, nowMs: number) {
@@ -20,26 +26,38 @@ export function missingEventReasons(state: StoreState, nowMs: number) {
     advice: `${REFUSALS[id].meaning} The log of the lock client quotes the exporter’s answer.`,
   }));
   const unheard = unreported(state, nowMs)
-    .filter(([, reason]) => reason === 'not_arriving')
-    .map(([resource]) => ({ ...common, ...NOT_ARRIVING, resource }));
+    .filter(({ reason }) => reason === 'not_arriving')
+    .map(({ resource, sender }) => ({
+      ...common,
+      statement: `the reports of ${sender ? `${sender.app} on ${sender.instance}` : 'a lock client'} do not arrive at this exporter, although Redis shows its locks`,
+      advice: NOT_ARRIVING_ADVICE,
+      resource,
+    }));
   return [...refused, ...unheard];
 }
 
 /** The labels of `redis_lock_missing_events_info`. */
-export function missingEventSeries(state: StoreState, nowMs: number): [resource: string, MissingReason][] {
+export function missingEventSeries(state: StoreState, nowMs: number): MissingEventLabels[] {
   const refused = state.refusedBatches.recent(nowMs).filter(({ isOngoing }) => isOngoing);
   return [
-    ...refused.map(({ id }): [string, MissingReason] => [WHOLE_STORE, id]),
-    ...unreported(state, nowMs),
+    ...refused.map(({ id }): MissingEventLabels => [WHOLE_STORE, id, '']),
+    ...unreported(state, nowMs).map(
+      ({ resource, reason, sender: { app = '' } = {} }): MissingEventLabels => [
+        resource,
+        reason,
+        isPersonal(app) ? '' : plainText(app),
+      ],
+    ),
   ];
 }
 
-function unreported(state: StoreState, nowMs: number): [resource: string, MissingReason][] {
+function unreported(state: StoreState, nowMs: number): Unreported[] {
   const { unreportedHolds, policies, metrics, inference, sampling } = state;
   const isAlone = (inference?.connections?.others ?? sampling?.names.otherExporters) === 'none';
-  const names = unreportedHolds
+  const senders = unreportedHolds
     .resources(nowMs)
     .filter(({ resource, isRecent }) => (isAlone || isRecent) && policies.of(resource).events !== 'none')
-    .map(({ resource }) => metrics.nameOf(resource));
-  return [...new Set(names)].map((name) => [name, isAlone ? 'not_arriving' : 'not_here']);
+    .map(({ resource, sender }) => [metrics.nameOf(resource), sender] as const);
+  const reason = isAlone ? 'not_arriving' : 'not_here';
+  return [...new Map(senders)].map(([resource, sender]) => ({ resource, reason, sender }));
 }

@@ -13,7 +13,7 @@ async function shop(...flags: string[]) {
   return { ...world, verdict, missing };
 }
 
-const ofStock = (reason: string) => [`{store="default",resource="stock",reason="${reason}"}`];
+const ofStock = (reason: string) => [`{store="default",resource="stock",reason="${reason}",service="shop"}`];
 
 describe('a service whose events do not arrive', () => {
   it.each([
@@ -30,6 +30,7 @@ describe('a service whose events do not arrive', () => {
       answer: 'unknown',
       code: 'missing_events',
       resource: 'stock',
+      statement: expect.stringContaining('the reports of shop on 10.2.0.97 do not arrive'),
     });
     expect(verdict('cart').answer).toBe('safe');
     expect(await missing()).toEqual(ofStock('not_arriving'));

@@ -154,7 +154,7 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.publishVerdict([['stock', 'safe']]);
     metrics.publishPaging([['stock', 'ok']]);
     metrics.publishReadingNotes({ own: true, others: false, clients: undefined });
-    metrics.publishMissingEvents([['stock', 'not_here']]);
+    metrics.publishMissingEvents([['stock', 'not_here', 'shop']]);
     metrics.markEvent('joined', 'lost', new FakeClock().wallMs() - 60_000);
     metrics.markEvent('joined', 'lost');
     metrics.publishSaving('ok');
