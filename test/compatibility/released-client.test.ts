@@ -1,6 +1,8 @@
 // Applications upgrade one process at a time, so the released client shares its locks and its exporter with today's.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import * as today from '../../client/index.js';
+import { lockId } from '../../contract/lock-id.js';
+import { runCommand } from '../redis/exporter/cli/run-command.js';
 import { type ExporterProcess, startExporterProcess } from '../support/exporter-process.js';
 import { LOCK_TYPES, type LockType, leasesOf, lockOf } from '../support/lock-types.js';
 import { type RedisServer, startRedis } from '../support/redis-server.js';
@@ -18,7 +20,7 @@ const counted = (metric: string, resource?: string) =>
 
 function connect({ LockClient, Redlock, createHttpEmitter }: typeof today) {
   const options = () => ({
-    emitter: createHttpEmitter({ app: 'shop', url: exporter.localUrl }),
+    emitter: createHttpEmitter({ app: 'shop', instance: 'pod 1.eu:ü', url: exporter.localUrl }),
     commandTimeoutMs: 60_000,
     onWarning() {},
   });
@@ -87,11 +89,43 @@ describe.each(LOCK_TYPES)('a %s lock', (type) => {
     });
   });
 
+  it.each([
+    ['a fencing token', {}],
+    ['no fencing token', { fence: false }],
+    ['a minimum hold', { holdAtLeastMs: 1 }],
+  ])('with %s names its holder in Redis', async (name, options) => {
+    const key = `lock:named-${type}:${name.replaceAll(' ', '-')}`;
+    const { locks, keys } = lock('current', type, key);
+    const held = await locks.acquire(keys, { ...LONG, ...options });
+    const { out } = await runCommand((servers[0] as RedisServer).url, ['who', key]);
+    expect(out).toMatch(/holder +shop on pod 1\.eu:ü, owner [0-9a-f]{16}\n/);
+    await held.release();
+  });
+
   it('of the released client has all its events accepted by the exporter, also from batched commands', async () => {
     const calls = Array.from({ length: 200 }, (_, n) => lock('released', type, `lock:many-${type}:${n}`));
     await Promise.all(calls.map(({ locks, keys }) => locks.withLock(keys, LONG, () => {})));
     await counted('release_total', `many-${type}`).toBe(200 * keyCount);
     await counted('exporter_events_rejected_total').toBe(0);
     await counted('exporter_seq_gaps_total').toBe(0);
+  });
+});
+
+describe.each(['read', 'reentrant'] as const)('a shared %s lock', (type) => {
+  it.each([
+    ['released', 'current'],
+    ['current', 'released'],
+  ] as const)('of the %s client is joined by the %s client, and counts both', async (first, second) => {
+    const key = `lock:shared-${type}-${first}:1`;
+    const options = { ...LONG, ...(type === 'reentrant' && { owner: key }) };
+    const one = (await lock(first, type, key).locks.acquire(key, options)) as today.Lease;
+    const other = (await lock(second, type, key).locks.acquire(key, options)) as today.Lease;
+    expect(other.fence).toBe(one.fence);
+    for (const version of [first, second])
+      expect(await clients[version].one.tryAcquire(key, LONG)).toMatchObject({ outcome: 'contended' });
+    const page = () =>
+      fetch(`${exporter.localUrl}/lock/${lockId('default', key)}`).then((reply) => reply.text());
+    await expect.poll(page, { timeout: 30_000 }).toContain('shop pod 1.eu:ü (1 of 2 holders)');
+    for (const lease of [one, other]) expect(await lease.release()).toMatchObject({ outcome: 'released' });
   });
 });
