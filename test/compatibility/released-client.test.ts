@@ -89,10 +89,10 @@ describe.each(LOCK_TYPES)('a %s lock', (type) => {
     });
   });
 
-  it.each([
+  it.each<[string, today.AcquireOptions]>([
     ['a fencing token', {}],
     ['no fencing token', { fence: false }],
-    ['a minimum hold', { holdAtLeastMs: 1 }],
+    type === 'multi' ? ['a watchdog', { watchdog: true }] : ['a minimum hold', { holdAtLeastMs: 1 }],
   ])('with %s names its holder in Redis', async (name, options) => {
     const key = `lock:named-${type}:${name.replaceAll(' ', '-')}`;
     const { locks, keys } = lock('current', type, key);
