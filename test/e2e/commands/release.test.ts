@@ -59,7 +59,7 @@ it('for a read lock, the who command names each reader’s client, and the relea
   const emitter = endingEmitter({ app: 'shop', url: exporter.localUrl });
   const locks = new LockClient({ redis, emitter, defaults: { leaseMs: 600_000 }, onWarning: () => {} });
   await Promise.all([locks.read.acquire(key), locks.read.acquire(key)]);
-  await untilWho(key, /(holder +owner \w+\s+client +shop.*\s+){2}/);
+  await untilWho(key, /(holder +shop on .*, owner \w+\s+client +shop.*\s+){2}/);
   for (const token of await redis.zrangebyscore(key, '-inf', '+inf'))
     expect(await release(key, token)).toContain('its client still reports this hold');
   await locks.close({ workMs: 0 });

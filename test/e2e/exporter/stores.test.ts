@@ -125,7 +125,7 @@ it('an exporter with two stores keeps them apart in its metrics, API, web UI and
     expect((await exporter.command(command, 'lock:stock:1', '--store', 'shop')).stdout).toContain('shop-app');
   }
   expect((await exporter.command('who', 'lock:mail:1')).stdout).toMatch(
-    /release lock:mail:1 .*--store mail$/,
+    /release lock:mail:1 .*--store mail$/m,
   );
 });
 
