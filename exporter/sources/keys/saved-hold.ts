@@ -11,7 +11,7 @@ const time = z.object({ atMs: number, serverUs: number });
 
 /**
  * An open hold as saved in `--state-dir`. Times are wall times, and the holder appears only as the digest of its
- * token.
+ * token, and as the `app` and `instance` of our lock client.
  */
 export const savedHoldSchema = z.object({
   /** The key as a latin1 string. */
@@ -21,6 +21,7 @@ export const savedHoldSchema = z.object({
   library: z.string().optional(),
   isOwnerReused: z.boolean(),
   isMarked: z.boolean().optional(),
+  sender: z.object({ app: z.string(), instance: z.string() }).optional(),
   leftMs: number,
   leaseMs: number,
   since: time,
@@ -48,7 +49,10 @@ type Clocks = Pick<Clock, 'monoMs' | 'wallMs'>;
  * indicate a loss, or that has no TTL. Those locks are not saved, and the periodic SCAN finds them again after a
  * restart.
  */
-export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks): SavedHold | undefined {
+export function saveHold(
+  { key, interruption }: Pick<InterruptedHold, 'key' | 'interruption'>,
+  clock: Clocks,
+): SavedHold | undefined {
   const { name, owner, type, facts, leftMs, hold } = key;
   const { data, heardMs } = interruption;
   const isPlain =
@@ -70,6 +74,7 @@ export function saveHold({ key, interruption }: InterruptedHold, clock: Clocks):
     since: timeOf(key.heldSince),
     lastSeen: timeOf(key.lastSeen),
     ...(facts.reports === 'yes' && { isMarked: true }),
+    ...(facts.owner?.sender && { sender: facts.owner.sender }),
     watched: hold && { isGrantSeen: hold.state === 'granted', renewals: hold.renewals },
     serverId: key.lastSeen.serverId,
     heardAtMs: wallOf(heardMs),
@@ -86,7 +91,16 @@ export function restoreHold(
   const monoOf = (atMs: number) => clock.monoMs() + Math.min(0, atMs - clock.wallMs());
   const timeOf = ({ atMs, serverUs }: SavedHold['since']) => ({ monoMs: monoOf(atMs), serverUs, serverId });
   const reports = saved.isMarked ? 'yes' : 'no';
-  const facts = { ...UNREAD, library, holders: 1, isOwnerReused, reports, isPartial: true } as const;
+  const details = saved.sender && { sender: saved.sender };
+  const facts = {
+    ...UNREAD,
+    library,
+    holders: 1,
+    owner: details,
+    isOwnerReused,
+    reports,
+    isPartial: true,
+  } as const;
   const key = newKey({ name, ...place, sweep: 0 }, { type, owner, facts, leftMs, time: timeOf(saved.since) });
   const [lastSeen, sinceMs] = [timeOf(saved.lastSeen), key.heldSince.monoMs];
   key.lastSeen = lastSeen;

@@ -30,6 +30,7 @@ function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
   const { kind, resource, maskedKey, holder, hold, suspectFromUs: serverUs } = finding;
   const name = maskedKey === undefined && revealedKey(finding);
   if (kind !== 'expired' || finding.holderSeenAlive || !name || !hold || serverUs === null) return undefined;
+  const { app, instance, ownerInfo } = holder;
   const reports = libraryById(finding.library ?? undefined)?.isOwnClient ? 'yes' : 'no';
   return {
     kind,
@@ -40,7 +41,7 @@ function expiryOf(finding: ShownFinding): ExpiredEvent | undefined {
     resource,
     key: name.toString('latin1'),
     owner: holder.owner,
-    ownerInfo: holder.ownerInfo,
+    ownerInfo: app && instance ? { ...ownerInfo, sender: { app, instance } } : ownerInfo,
     library: finding.library ?? undefined,
     serverUs,
     serverId: finding.serverId ?? undefined,
