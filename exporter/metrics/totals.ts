@@ -29,8 +29,13 @@ export interface ResourceTotals extends Counts, HoldTotals {
   releasedInTime?: number;
   /** Holds seen in Redis whose lock clients report to another exporter. They are not on this exporter's `/metrics`. */
   unpublished?: HoldTotals | undefined;
-  /** `calls` and `failedCalls` of each mode. */
-  byMode?: Record<string, Counts>;
+  byMode?: Record<string, ModeTotals>;
+}
+
+/** The counts of the calls of one acquire mode. */
+export interface ModeTotals extends Counts {
+  /** `failedCalls` by their label `reason`. */
+  failedBy?: Record<string, number>;
 }
 
 /** Reads the true values of each resource's counters, even of new ones that `/metrics` still shows as 0. */
@@ -76,5 +81,8 @@ function addCount(
     const ofMode = totals.byMode[labels.mode] ?? {};
     ofMode[name] = (ofMode[name] ?? 0) + value;
     totals.byMode[labels.mode] = ofMode;
+    if (name !== 'failedCalls' || labels.reason === undefined || value === 0) continue;
+    ofMode.failedBy ??= {};
+    ofMode.failedBy[labels.reason] = value;
   }
 }

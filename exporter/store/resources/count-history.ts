@@ -1,5 +1,5 @@
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
-import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
+import { type ModeTotals, type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { sum, sumBy } from '../../model/basics.js';
 import { COUNT_NAMES, type CountName, type Counts, callOutcomes, LEASE_USE } from '../../model/counts.js';
 import type { Source } from '../../model/events.js';
@@ -213,6 +213,16 @@ function increaseOfCounts(start: Counts, end: Counts): Counts {
   return counts;
 }
 
+function increaseOfMode(start: ModeTotals, end: ModeTotals): ModeTotals {
+  const counts: ModeTotals = increaseOfCounts(start, end);
+  if (!counts.failedCalls) return counts;
+  const reasons = Object.entries(end.failedBy ?? {});
+  counts.failedBy = Object.fromEntries(
+    reasons.map(([reason, calls]) => [reason, grown(calls, start.failedBy?.[reason])]),
+  );
+  return counts;
+}
+
 function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
   const modes = Object.entries(end.byMode ?? {});
   return Object.assign(increaseOfCounts(start, end), {
@@ -222,7 +232,7 @@ function increase(start: ResourceTotals, end: ResourceTotals): ResourceTotals {
     leaseUse: end.leaseUse?.map((holds, at) => grown(holds, start.leaseUse?.[at])) ?? [],
     unpublished: end.unpublished && increase(start.unpublished ?? {}, end.unpublished),
     byMode: Object.fromEntries(
-      modes.map(([mode, counts]) => [mode, increaseOfCounts(start.byMode?.[mode] ?? {}, counts)]),
+      modes.map(([mode, counts]) => [mode, increaseOfMode(start.byMode?.[mode] ?? {}, counts)]),
     ),
   });
 }

@@ -1,10 +1,10 @@
 import { lockId } from '../../../contract/lock-id.js';
 import type { ResourcePolicy } from '../../config/policy.js';
-import { TRACED_MODE } from '../../metrics/catalogue/events.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy, sum } from '../../model/basics.js';
-import { callOutcomes, LEASE_USE } from '../../model/counts.js';
+import { LEASE_USE } from '../../model/counts.js';
+import { type FailureReason, failingCallsText } from '../../model/failed-calls.js';
 import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
 import { adviceOfMinute } from '../../model/hot-advice.js';
 import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
@@ -14,6 +14,7 @@ import { expiryMonoMs, type KnownKey } from '../../sources/keys/known-key.js';
 import type { RedisSources } from '../../sources/redis-sources.js';
 import type { Discovery, Inference } from '../inference-port.js';
 import { leaseUseOf, type RecentCounts, sumOf } from '../resources/count-history.js';
+import { whyCallsFail } from './failing-calls.js';
 import { usualHoldMs } from './hold-limits.js';
 import { heldMsOf, type LockParties, partiesOf } from './lock-parties.js';
 import { findTroubledLocks, type LockJudge, type Troubled } from './troubled-locks.js';
@@ -60,6 +61,8 @@ export interface Trouble {
     Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & { readonly locks: number };
   /** If `kind` is `refusing`: why Redis refuses locks, as the label `reason` of `redis_lock_refusing_seconds`. */
   readonly cause?: RefusalCause;
+  /** If `kind` is `failing_calls`: their commonest `reason` in `redis_lock_acquire_failures_total`. */
+  readonly reason?: FailureReason;
 }
 
 export interface TroubledLock extends ShownKey, LockParties {
@@ -278,11 +281,10 @@ function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Tr
   return [...recent.steps].flatMap(([resource, steps]) => {
     if (resource === WHOLE_STORE) return [];
     const { kind } = policyOf(resource);
+    const suffers = sampled?.refused.suffers(resource, sampled.monoMs) ?? false;
+    const reason = whyCallsFail(steps, { kind, suffers });
     const isPresent: Readonly<Partial<Record<TroubleKind, boolean>>> = {
-      failing_calls: areCallsFailing(steps, {
-        kind,
-        suffers: sampled?.refused.suffers(resource, sampled.monoMs) ?? false,
-      }),
+      failing_calls: reason !== undefined,
       stuck: kind !== 'leader' && sumOf(steps, 'givenUp') > 0,
       near_lease:
         kind !== 'cron' &&
@@ -293,37 +295,8 @@ function countedTroubles({ store, recent, policyOf, sampled }: TroubleInput): Tr
     return KINDS.filter((one) => isPresent[one]).map((one) => ({
       ...troubleOf(one, store, resource),
       ...(one === 'stuck' && GIVEN_UP),
+      ...(one === 'failing_calls' && reason && { reason, ...failingCallsText(reason) }),
     }));
-  });
-}
-
-/**
- * Whether too many acquire calls failed in any period as long as the alert rule's range. Each acquire mode (such as try
- * or wait) is checked separately, so that many try-locks that find the lock busy do not hide failing waits.
- * @param suffers whether the failed calls seen in MONITOR hold up work. If not, as on a leader's lock, they are ignored
- */
-function areCallsFailing(
-  steps: readonly ResourceTotals[],
-  { kind, suffers }: { readonly kind: string; readonly suffers: boolean },
-): boolean {
-  const failedIn = (period: readonly ResourceTotals[]) =>
-    callOutcomes(
-      (name) => sumOf(period, name),
-      (one) => one === kind,
-    ).failed;
-  const { failingWindowMs, failingCalls, failingShare } = TROUBLE_LIMITS;
-  return Object.keys(steps.at(-1)?.byMode ?? {}).some((mode) => {
-    if (mode === TRACED_MODE && !suffers) return false;
-    const ofMode = steps.map(({ byMode }) => byMode?.[mode] ?? {});
-    if (failedIn(ofMode) === 0) return false;
-    const length = failingWindowMs / STEP_MS;
-    // Check only periods of full length where possible, because a shorter one would disagree with the failure rate on
-    // the dashboards.
-    return ofMode.slice(0, Math.max(1, ofMode.length - length + 1)).some((_, at) => {
-      const window = ofMode.slice(at, at + length);
-      const calls = sumOf(window, 'calls');
-      return calls >= failingCalls && failedIn(window) > failingShare * calls;
-    });
   });
 }
 

@@ -143,7 +143,7 @@ it('the verdict describes problems that have ended in the past tense', async () 
   for (let call = 0; call < 30; call += 1) b('lock:stock:1', 100, { waitMs: 500 });
   await pass(9 * MINUTE);
   expect(exporter.answers().verdict().troubles).toMatchObject([
-    { statement: 'most calls to acquire a lock failed', advice: expect.stringMatching(/^If Redis is down/) },
+    { statement: expect.stringMatching(/^most calls to acquire a lock failed, .* was still held/) },
     { statement: 'holds used nearly all of their lease' },
   ]);
 });
