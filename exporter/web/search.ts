@@ -6,6 +6,7 @@ import type { LocksAnswer } from '../store/queries/locks-answer.js';
 import { createMatcher } from '../store/queries/search.js';
 import { cutListText } from '../text/cut-list.js';
 import { REVEAL_HINT, revealedKeyText } from '../text/names.js';
+import { MAY_BE_FORGOTTEN } from '../text/timeline.js';
 import { findingsSection } from './findings.js';
 import { hotSection, SEARCHED_HOT } from './hot.js';
 import { frame, type Html, html, type Part } from './html.js';
@@ -63,7 +64,8 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
       : text.includes(':') && held.matching === 0;
   const body = html`${header(undefined, text)}
 <main>
-<h1>${sections.length > 0 ? 'Results for' : 'Nothing was found for'} <code>${text}</code></h1>
+<h1>${sections.length > 0 ? 'Results for' : 'This exporter remembers nothing of'} <code>${text}</code></h1>
+${sections.length === 0 && html`<p>${MAY_BE_FORGOTTEN}</p>`}
 ${exact.length === 0 && mayBeKey && keyNotes(answers, text, now)}
 ${exact.length === 0 && gapNote(held)}
 ${sections}
@@ -104,7 +106,8 @@ function keyNotes(answers: Answers, text: string, now: readonly LockNow[]): Part
   const watching = all.filter(({ isWatched }) => isWatched);
   const byText = groupBy(watching.length > 0 ? watching : all, ({ store, isWatched, text: sentence }) => {
     const { state, why, db } = now.find((one) => one.store === store) ?? {};
-    if (state === 'free') return `${sentence} If this is the whole key, the lock is free in database ${db}.`;
+    if (state === 'free')
+      return `${sentence} If this is the whole key, the lock is free in database ${db}.`;
     return isWatched && why ? `${sentence} ${why}` : sentence;
   });
   return [...byText].map(([sentence, same]) => {

@@ -149,7 +149,7 @@ it('the web UI’s search escapes its query, and matches no hidden key or holder
   expect(await search(hiding, 'payroll')).not.toMatch(/secret-7|billing/);
   for (const text of ['secret', 'billing-pod']) {
     expect(await search(exporter, text)).toContain('lock:payroll:secret-7');
-    expect(await search(hiding, text)).toContain('Nothing was found');
+    expect(await search(hiding, text)).toContain('remembers nothing of');
   }
   expect(await search(hiding, '"><img src=x>')).not.toContain('<img');
   const forgotten = await httpGet(`${hiding.localUrl}/search?id=gone`);

@@ -154,7 +154,7 @@ it('a sidecar that shows no hold says that it misses short ones', async () => {
   pod('a', 'heard')(KEY, 100);
   await pass(10 * SECOND);
   expect(overviewPage(exporter.answers(), {}, 0)).toMatch(/No lock seen held <small>without short holds/);
-  expect(search(exporter, 'lock:order:1')).toMatch(/Nothing was found.*misses short holds/s);
+  expect(search(exporter, 'lock:order:1')).toMatch(/remembers nothing of.*misses short holds/s);
 });
 
 describe('the search', () => {

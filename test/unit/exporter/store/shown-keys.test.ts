@@ -95,5 +95,5 @@ it('the web UI never shows a session id, and a search for the masked key finds i
   }
   expect(pages[1]).toMatch(/release \S+masked/);
   expect(answers().timelineOfKey(Buffer.from(maskedKey))).toMatchObject({ lock, key: maskedKey });
-  expect(searchPage(answers, ID.slice(0, 8), nowMs)).toContain('Nothing was found');
+  expect(searchPage(answers, ID.slice(0, 8), nowMs)).toContain('remembers nothing of');
 });
