@@ -66,6 +66,11 @@ export interface CountedFigures {
   readonly reportsElsewhere: boolean;
   /** A lock client uses this resource, but its reports do not arrive at this exporter. */
   readonly isUnheard?: true;
+  /**
+   * `all`: no lock client reports its calls here, although Redis shows their locks. `some`: further clients may report
+   * to a sidecar.
+   */
+  readonly callsElsewhere?: 'all' | 'some';
   /** Its healthy holds are not counted now, because the exporter is short of CPU. */
   readonly isUncounted?: true;
   /** The period that the counts cover. */

@@ -278,6 +278,9 @@ export function blocksWork(kind: TroubleKind): boolean {
 }
 
 export const NOT_SEEN = 'Work that runs without a lock is not seen.';
+/** The exporter knows neither address. A notification has the dashboard's, if the rules were given it. */
+export const WHERE_CALLS_ARE =
+  'To see the calls, open the resource’s dashboard, or the web UI of the sidecar in the pod that the notification names.';
 export const UNJUDGED = 'expires by your setting';
 
 /**

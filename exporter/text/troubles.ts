@@ -78,3 +78,8 @@ export function saturationText({
   const more = locks > 1 ? ` The resource has ${countText(locks - 1, 'more such lock')}.` : '';
   return `was held ${percentText(busyRatio)} of the last minute, and ${callers}.${more}`;
 }
+
+/** The rest of a sentence that begins with the name of a lock whose callers this exporter does not see. */
+export function busyText({ busyRatio }: Pick<HotLock, 'busyRatio'>): string {
+  return `was held ${percentText(busyRatio)} of the last minute. If its callers wait or fail, split it into several keys, or shorten the work under it.`;
+}

@@ -78,7 +78,8 @@ nav{display:flex;flex-wrap:wrap;gap:.35rem}
 .counts p{display:flex;flex-direction:column;padding:.45rem .65rem;border-radius:6px;background:var(--ground);color:var(--dim);overflow-wrap:anywhere}
 .counts span{order:-1;font-size:.85rem}.counts span::first-letter{text-transform:uppercase}.counts b{font-size:1.35rem;line-height:2rem;color:var(--text)}
 .verdict .now{margin:.6rem 0;padding:.5rem .7rem;border-radius:6px;background:var(--bad-tint);font-size:1.08rem}.now b{color:var(--bad)}
-.verdict .outage{margin:.6rem 0;padding:.5rem .7rem;border-radius:6px;background:var(--warn-tint)}.outage b{color:var(--warn)}
+.verdict :is(.outage,.busy,.elsewhere){margin:.6rem 0;padding:.5rem .7rem;border-radius:6px;background:var(--warn-tint)}:is(.outage,.busy) b{color:var(--warn)}
+.verdict .elsewhere{background:var(--ground)}
 .verdict ul{margin:.8rem 0 0;padding:.7rem 0 0 1.1rem;border-top:1px solid var(--line);font-size:.88rem}
 .verdict .cycle{margin:.35rem 0 0;padding-left:.7rem;list-style:none;border-left:2px solid}.verdict li p{margin-top:.15rem}
 .verdict li::marker{color:var(--tone)}

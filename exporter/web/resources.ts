@@ -3,6 +3,7 @@ import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { Paging, ResourceFigures, Use } from '../model/figures.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, UNJUDGED } from '../model/verdict.js';
 import { concerns } from '../store/queries/verdict.js';
+import { NOT_HERE } from '../text/counts.js';
 import { libraryText } from '../text/names.js';
 import { capital, percentText } from '../text/plain.js';
 import { type Html, html, type Part } from './html.js';
@@ -142,6 +143,7 @@ function rankedRows({ resources, verdict }: Scene) {
 }
 
 function originText(figures: ResourceFigures): string {
+  if (figures.callsElsewhere === 'all') return 'its lock client does not report here';
   if (figures.sources.includes('client')) return 'reported by the lock client';
   return figures.library === null ? 'library not known' : `library: ${libraryText(figures)}`;
 }
@@ -152,6 +154,11 @@ function figure(value: string, detail?: Part, tone?: 'bad' | 'warn' | 'dim' | fa
 
 function dash(why?: string): Html {
   return figure('–', why, 'dim');
+}
+
+/** The cell of a missing figure, if another exporter may have it. */
+function elsewhereCell({ callsElsewhere }: ResourceFigures): Cell {
+  return callsElsewhere && dash(NOT_HERE);
 }
 
 function lostCell(row: ResourceFigures): Cell {
@@ -198,7 +205,7 @@ function outlivesLeases(row: ResourceFigures): boolean {
 
 function leaseCell(row: ResourceFigures): Cell {
   const { leaseUseP99, holds, expired } = row;
-  if (holds === null) return undefined;
+  if (holds === null) return elsewhereCell(row);
   // The histogram has only holds whose end was measured. It lacks a lost hold whose client reports to another exporter
   // or still works, so after many losses its P99 is that of the healthy holds.
   if ((leaseUseP99?.above ?? 0) < TROUBLE_LIMITS.nearLease && reachesP99(lossesOf(row), row))
@@ -213,14 +220,16 @@ function leaseCell(row: ResourceFigures): Cell {
   return figure(`≤ ${percent(atMost)}`, basis, above >= TROUBLE_LIMITS.nearLease && 'warn');
 }
 
-function renewalsCell({ renewals, periodMs, isUncounted }: ResourceFigures): Cell {
-  if (isUncounted || renewals === null) return undefined;
+function renewalsCell(row: ResourceFigures): Cell {
+  const { renewals, periodMs, isUncounted } = row;
+  if (isUncounted || renewals === null) return elsewhereCell(row);
   const perMinute = (renewals * 60_000) / Math.max(1000, periodMs);
   return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'), renewals > 0 && 'a minute');
 }
 
-function failedCell({ calls, outcomes }: ResourceFigures): Cell {
-  if (calls === null) return undefined;
+function failedCell(row: ResourceFigures): Cell {
+  const { calls, outcomes } = row;
+  if (calls === null) return elsewhereCell(row);
   if (calls === 0 || outcomes === undefined) return dash('no calls');
   const others = CALL_OUTCOMES.filter((outcome) => outcome !== 'failed' && outcomes[outcome] > 0).map(
     (outcome) => html`<small>${percentText(outcomes[outcome] / calls)} ${outcome}</small>`,
@@ -229,7 +238,8 @@ function failedCell({ calls, outcomes }: ResourceFigures): Cell {
   return html`${figure(percentText(share), `of ${amount(calls, 'call')}`, share > TROUBLE_LIMITS.highFailureShare && 'warn')}${others}`;
 }
 
-function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Cell {
+function notOwnedCell(row: ResourceFigures): Cell {
+  const { notOwned, unmatched, sources } = row;
   if (notOwned && unmatched)
     return figure(
       notOwned.toLocaleString('en'),
@@ -237,7 +247,7 @@ function notOwnedCell({ notOwned, unmatched, sources }: ResourceFigures): Cell {
       notOwned > unmatched ? 'bad' : 'warn',
     );
   if (notOwned !== null) return figure(notOwned.toLocaleString('en'), undefined, notOwned > 0 && 'bad');
-  return sources.includes('trace') ? dash('not all holders seen') : undefined;
+  return elsewhereCell(row) ?? (sources.includes('trace') ? dash('not all holders seen') : undefined);
 }
 
 function pagingCell({ pages, text, isInferred }: Paging, state: 'open' | 'closed'): Html {

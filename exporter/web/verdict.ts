@@ -8,9 +8,10 @@ import { RECENT_MS } from '../model/figures.js';
 import { blocksWork, NOT_SEEN, UNJUDGED } from '../model/verdict.js';
 import type { Reason } from '../store/queries/verdict.js';
 import type { Trouble } from '../store/troubles/troubles.js';
-import { type Figure, verdictFigures } from '../text/counts.js';
+import { type Figure, NOT_HERE, verdictFigures } from '../text/counts.js';
 import { libraryText, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital } from '../text/plain.js';
+import { busyText } from '../text/troubles.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, badge, lockLink, periodText, placeLink, type Scene, storesOf, withCode } from './parts.js';
 import { locksOf, releaseHint, troubleDetails } from './troubles.js';
@@ -60,11 +61,27 @@ ${findingLinks(first[0], scene)}${lockDetails(first)}
     .map((group) => html`<li class="${group[0].answer ?? 'trouble'}">${otherText(group, scene)}</li>`);
   return html`<section class="verdict ${answer}">
 ${badge(leadingAnswer(scene.verdict))}
-${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${pastOutages(scene)}${unmonitored}
+${down.map((group) => html`<p class="now"><b>Now:</b> ${lineText(group, scene)}</p>`)}${head}${callsElsewhere(scene)}${pastOutages(scene)}${unmonitored}
 ${tiles.length > 0 && html`<div class="counts">${tiles}</div>`}
 <p class="dim">${tiles.length > 0 && 'Counted over the last 15 minutes, or since the start. '}${NOT_SEEN}</p>
 ${items.length > 0 && html`<ul aria-label="Other reasons">${items}</ul>`}
 </section>`;
+}
+
+/** Says beside any status which calls it does not cover, and names the busiest keys among them. */
+function callsElsewhere(scene: Scene): Part {
+  const { elsewhere = [] } = scene.verdict;
+  const [first] = elsewhere;
+  if (first === undefined) return undefined;
+  const busy = elsewhere.flatMap((one) => one.busy ?? []).sort((a, b) => b.busyRatio - a.busyRatio);
+  const groups = [...groupBy(elsewhere, ({ statement }) => statement).values()];
+  return [
+    busy
+      .slice(0, SHOWN_PLACES)
+      .map((one) => html`<p class="busy"><b>Nearly always held:</b> ${lockLink(one)} ${busyText(one)}</p>`),
+    omitted(busy.length, 'such lock'),
+    html`<p class="elsewhere"><b>Not counted here:</b> ${groups.map((group) => html`${capital(group[0].statement)}. <span class="dim">${whereText(group, scene)}</span><br>`)}${withCode(first.advice)}</p>`,
+  ];
 }
 
 /** Names the recent outages beside any status, except in stores whose ongoing outage is shown already. */
@@ -97,10 +114,11 @@ function silence({ resources }: Scene): Part {
 }
 
 /**
- * Renders one figure, if it is measured. CSS puts the label on top. The HTML is ordered so that it also reads well as
+ * Renders one figure, if any exporter measures it. CSS puts the label on top. The HTML is ordered so that it also reads well as
  * plain text: "3 expired" for a count, and "Oldest hold now 4s" for a time.
  */
-function tile({ label, value, notes }: Figure, kind: 'count' | 'time'): Part {
+function tile({ label, value, notes, isElsewhere }: Figure, kind: 'count' | 'time'): Part {
+  if (isElsewhere) return tile({ label, value: '–', notes: [NOT_HERE] }, kind);
   if (value === undefined) return undefined;
   const parts = [html`<span>${label}</span> `, html`<b>${value}</b> `];
   return html`<p>${kind === 'count' ? parts.reverse() : parts}<small>${notes.join(', ')}</small></p>\n`;

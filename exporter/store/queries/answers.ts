@@ -16,6 +16,7 @@ import { withRunningHolds } from '../troubles/running-holds.js';
 import { sampledStore } from '../troubles/sampled-store.js';
 import { findTroubles } from '../troubles/troubles.js';
 import { blindSpotsOf } from './blind-spots.js';
+import { withCallsElsewhere } from './calls-elsewhere.js';
 import { findLock, type LockName, lockStateOf, missesShortHolds } from './lock-state.js';
 import { answerLocks, createTextDigest, type LocksQuery } from './locks-answer.js';
 import { missingEventReasons } from './missing-events.js';
@@ -182,7 +183,7 @@ export function createAnswers(
         resource,
       });
       const verdict = sampled ? { ...judged, blindSpots: blindSpotsOf(judged, sampled, isTraced) } : judged;
-      return asRevealed(verdict, { revealKeys, showsSecrets });
+      return asRevealed(withCallsElsewhere(verdict, state, hot.locks, monoMs), { revealKeys, showsSecrets });
     },
     hot: (limit: number) => {
       const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();

@@ -7,6 +7,7 @@ import { PAGING_COUNTS } from '../../model/verdict.js';
 import { pagingOf } from '../resources/paging-report.js';
 import type { StoreState } from '../state.js';
 import type { Store } from '../store.js';
+import { callsElsewhere, withoutFalseZeros } from './calls-elsewhere.js';
 
 /**
  * The statistics of each monitored resource. Also lists unmonitored resources that recently had an event that pages,
@@ -17,7 +18,9 @@ export function describeResources(store: Store, monoMs: number): ResourceFigures
   const events = metrics.lastEvents.recent();
   const listed = new Map(coverage.shown());
   for (const resource of events.keys()) listed.set(resource, coverage.of(resource));
-  return history.figures(monoMs, [...listed]).map((figures) => {
+  const elsewhere = callsElsewhere(store.state, monoMs);
+  return history.figures(monoMs, [...listed]).map((counted) => {
+    const figures = withoutFalseZeros(counted, elsewhere.get(counted.resource));
     // Show at least one loss if a loss is paging. The counts miss a loss from before the exporter started.
     const hasLoss = events.get(figures.resource)?.some((kind) => PAGING_COUNTS[kind] === 'lost');
     return describeResource(store, hasLoss ? { ...figures, lost: figures.lost || 1 } : figures);

@@ -14,11 +14,18 @@ import { type CountedFigures, followsHolds, RECENT_MS } from '../../model/figure
 import type { PagingEvent } from '../../model/paging-events.js';
 import { REASONS, type ReasonCode } from '../../model/reasons.js';
 import { GIVEN_UP, type GivenUp } from '../../model/source-states.js';
-import { ANSWERS, type Answer, PAGING_COUNTS, VERDICT_COUNTERS } from '../../model/verdict.js';
+import {
+  ANSWERS,
+  type Answer,
+  PAGING_COUNTS,
+  VERDICT_COUNTERS,
+  WHERE_CALLS_ARE,
+} from '../../model/verdict.js';
 import type { Recovery } from '../outages.js';
 import { type RecentCounts, sumOf } from '../resources/count-history.js';
 import type { ResourceRecord } from '../resources/record.js';
 import { byUrgency, type Trouble } from '../troubles/troubles.js';
+import type { CallsElsewhere } from './calls-elsewhere.js';
 import type { DiscoveryView } from './discovery-view.js';
 import type { StoreStatus } from './status.js';
 
@@ -42,6 +49,8 @@ export interface Verdict {
   readonly warnings: readonly Warning[];
   /** For each store whose Redis could not be read in the last 15 minutes, when and for how long. Absent if none. */
   readonly outages?: readonly Warning[];
+  /** The resources whose calls this exporter does not get, or gets only in part. Absent if none. */
+  readonly elsewhere?: readonly CallsElsewhere[];
   /** Kinds of failure that the exporter could not have detected for the `safe` resources. */
   readonly blindSpots: readonly Warning[];
   /** The `store`, `resource` and `answer` of each resource. */
@@ -150,6 +159,7 @@ const RECOVERING: Readonly<Record<Recovery, ReasonText>> = {
   ),
 };
 const SELECT_THEM = 'Select them with --key-pattern, or leave them out with --ignore.';
+const MAY_HAVE_SIDECAR = `If its service reports to a sidecar, this exporter gets none of its calls, and sees only the keys that its settings select. ${WHERE_CALLS_ARE}`;
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
 
@@ -237,6 +247,7 @@ export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): 
   );
   const all = resource !== undefined && knowing.length > 0 ? knowing : verdicts;
   const outages = all.flatMap((one) => one.outages ?? []);
+  const elsewhere = all.flatMap((one) => one.elsewhere ?? []);
   return {
     answer: worstOf(all.filter(({ resources, reasons }) => resources.length + reasons.length > 0)),
     sinceAtMs: Math.max(...all.map(({ sinceAtMs }) => sinceAtMs)),
@@ -244,6 +255,7 @@ export function mergeVerdicts(verdicts: readonly Verdict[], resource?: string): 
     troubles: all.flatMap(({ troubles }) => troubles).sort(byUrgency),
     warnings: all.flatMap(({ warnings }) => warnings),
     ...(outages.length > 0 && { outages }),
+    ...(elsewhere.length > 0 && { elsewhere }),
     blindSpots: all.flatMap(({ blindSpots }) => blindSpots),
     resources: all.flatMap(({ resources }) => resources),
   };
@@ -441,7 +453,8 @@ function emptyReasons({ resources, resource, discovery, status }: VerdictInput):
   if (resources.length > 0) return [];
   const isSidecar = status.sampler.mode === 'held';
   if (resource !== undefined) {
-    const advice = `Check the name of the resource, and that this is the exporter that ${isSidecar ? 'its lock client reports to' : 'reads its Redis'}.`;
+    const check = `Check the name of the resource, and that this is the exporter that ${isSidecar ? 'its lock client reports to' : 'reads its Redis'}.`;
+    const advice = isSidecar ? check : `${MAY_HAVE_SIDECAR} ${check}`;
     return [unknown('no_lock', 'no lock of this resource has been seen since the exporter started', advice)];
   }
   if (discovery?.guesses.length)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { overviewPage } from '../../../../exporter/web/overview.js';
+import { webTable } from '../../../proofs/layouts/views.js';
 import { MINUTE, SECOND } from '../../../simulation/clock.js';
 import { busyShop } from '../../../unit/exporter/inference/busy-shop.js';
 
@@ -34,7 +35,7 @@ describe.each([[[]], [['--trace', 'auto']]])(
           .resources.map((one) => [one.resource, one]),
       );
       expect(figures).toMatchObject({
-        stock: { holds: truth.released - 1, renewals: 0, leaseUseP99: { atMost: 0.125 }, calls: null },
+        stock: { holds: truth.released - 1, renewals: null, leaseUseP99: { atMost: 0.125 }, calls: null },
         export: { holds: 1, renewals: expect.toSatisfy((count) => count >= 11 && count <= 12) },
       });
       expect(answers().counts().counts).toContainEqual({
@@ -133,7 +134,7 @@ describe('a central exporter beside sidecars, with a new key for each call', () 
         .hot(10)
         .locks.map(({ meanHoldMs }) => meanHoldMs),
     ).toEqual(Array(10).fill(null));
-    expect(page()).not.toContain('Lease used, P99');
+    expect(webTable(page()).order?.['Lease used, P99']).toMatch(/^–\s*not counted here$/);
     expect(page()).toContain('without short holds');
     expect(page()).not.toMatch(/<h2>\d+ locks? held now/);
   });
