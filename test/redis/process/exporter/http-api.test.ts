@@ -154,8 +154,9 @@ describe('the JSON API and its reference documentation', () => {
     });
     const verdict = await get('verdict');
     const [status] = (await get('status')).stores as [StoreStatus];
-    const { outages: _outages, ...withoutOutage } = documentedFields('verdict');
-    expectFields([verdict], withoutOutage);
+    // These fields need an outage and sidecars, and have their own tests.
+    const { outages: _outages, elsewhere: _elsewhere, ...usual } = documentedFields('verdict');
+    expectFields([verdict], usual);
     expectFields(
       [...(verdict.reasons as Json[]), ...reasonsBesideOtherDatabase(status)],
       documentedFields('Reason'),
@@ -165,6 +166,7 @@ describe('the JSON API and its reference documentation', () => {
       free: _free,
       hot: _hot,
       cause: _cause,
+      reason: _reason,
       others: _others,
       ...ofEveryKind
     } = documentedFields('Trouble');
