@@ -106,8 +106,7 @@ function keyNotes(answers: Answers, text: string, now: readonly LockNow[]): Part
   const watching = all.filter(({ isWatched }) => isWatched);
   const byText = groupBy(watching.length > 0 ? watching : all, ({ store, isWatched, text: sentence }) => {
     const { state, why, db } = now.find((one) => one.store === store) ?? {};
-    if (state === 'free')
-      return `${sentence} If this is the whole key, the lock is free in database ${db}.`;
+    if (state === 'free') return `${sentence} If this is the whole key, the lock is free in database ${db}.`;
     return isWatched && why ? `${sentence} ${why}` : sentence;
   });
   return [...byText].map(([sentence, same]) => {

@@ -8,7 +8,7 @@ import { SATURATED_BUSY } from '../../model/hot-choice.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { WHERE_CALLS_ARE } from '../../model/verdict.js';
 import type { StoreState } from '../state.js';
-import type { Verdict } from './verdict.js';
+import type { Trouble } from '../troubles/troubles.js';
 
 type Share = NonNullable<CountedFigures['callsElsewhere']>;
 
@@ -24,6 +24,13 @@ export interface CallsElsewhere {
    * itself, because Redis does not show whether any caller had to wait.
    */
   readonly busy?: ShownKey & Pick<HotLock, 'lock' | 'busyRatio'>;
+}
+
+/** The fields of a verdict that decide its `elsewhere`. */
+interface Judged {
+  readonly resources: readonly Pick<CallsElsewhere, 'store' | 'resource'>[];
+  readonly reasons: readonly { readonly code: string; readonly resource?: string }[];
+  readonly troubles: readonly Trouble[];
 }
 
 const STATEMENTS: Readonly<Record<Share, string>> = {
@@ -63,7 +70,7 @@ export function withoutFalseZeros(figures: CountedFigures, share: Share | undefi
 }
 
 /** Adds `elsewhere` to a verdict, except for resources whose events it already reports as missing. */
-export function withCallsElsewhere(
+export function withCallsElsewhere<Verdict extends Judged>(
   verdict: Verdict,
   state: StoreState,
   hot: readonly HotLock[],
