@@ -92,6 +92,11 @@ export function adviceOfMinute(
   return gaveUpCalls === undefined ? 'calls_unknown' : 'room';
 }
 
+/** Whether many holds kept a lock busy enough to be saturated, but no caller is known to have waited or been refused. */
+export function mayBeSaturated(figures: MinuteFigures): boolean {
+  return figures.busyRatio >= SATURATED_BUSY && adviceOfMinute(figures) === 'nearly_full';
+}
+
 /** The factor by which a key's traffic can grow; undefined unless its advice asks for nothing. */
 export function growthFactor(
   advice: Advice | undefined,

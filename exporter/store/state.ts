@@ -38,6 +38,7 @@ import { Policies } from './resources/policies.js';
 import { usualHoldMs } from './troubles/hold-limits.js';
 import { RefusedCallers } from './usage/refused-callers.js';
 import { ReportedNames } from './usage/reported-names.js';
+import { Turns } from './usage/turns.js';
 import { Uses } from './usage/uses.js';
 import type { Watched } from './watch/watched.js';
 
@@ -103,6 +104,7 @@ export class StoreState {
   // State that is kept for each single lock.
   readonly hotKeys: StoreHotKeys;
   readonly refused = new RefusedCallers();
+  readonly turns = new Turns();
   readonly timelines = new Timelines();
   readonly outages = new Outages();
   readonly noteBudgets = new NoteBudgets();

@@ -71,10 +71,14 @@ export function saturationText({
   busyRatio,
   contendedRatio,
   locks,
-}: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & { readonly locks: number }): string {
+  isInferred,
+}: Pick<HotLock, 'busyRatio' | 'contendedRatio'> & {
+  readonly locks: number;
+  readonly isInferred?: true;
+}): string {
   const callers = contendedRatio
     ? `${percentText(contendedRatio)} of its attempts found it held`
-    : 'callers waited for it';
+    : `callers ${isInferred ? 'probably ' : ''}waited for it`;
   const more = locks > 1 ? ` The resource has ${countText(locks - 1, 'more such lock')}.` : '';
   return `was held ${percentText(busyRatio)} of the last minute, and ${callers}.${more}`;
 }

@@ -123,6 +123,7 @@ export class ObservedHolds {
     if (record.delivery.isUnheard || record.delivery.hasUnreleasedEnd) this.#addToTimeline(event);
     if (!coverage.isUnpublished(event)) return;
     hotKeys.unpublished.applyWatched(event, state.lockOf(event.key), clock.monoMs());
+    if (event.kind === 'acquire') state.turns.granted(state.lockOf(event.key), event, clock.monoMs());
     if (record.hasUntimedHolds(clock.monoMs())) return;
     metrics.unpublished.record(event);
     if (event.kind === 'release' && record.showsUnpublished) leaseUse.add(event, clock.wallMs());

@@ -152,7 +152,11 @@ export function createAnswers(
       const recent = state.history.recent(monoMs);
       const policyOf = (name: string) => state.policies.of(name);
       const sampled = sampledStore(state);
-      const hot = { locks: state.hotKeys.publish().locks, keyOf: (lock: string) => state.keyOf(lock) };
+      const hot = {
+        locks: state.hotKeys.publish().locks,
+        keyOf: (lock: string) => state.keyOf(lock),
+        isTakenInTurns: (lock: string) => state.turns.areTaken(lock, monoMs),
+      };
       const troubles = findTroubles({ store, recent, policyOf, sampled, hot });
       const shedding = state.watched?.shedding;
       const isTraced = (name: string) => state.inference?.reach.seesForcedUnlocks(name) ?? false;

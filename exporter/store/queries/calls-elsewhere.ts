@@ -3,8 +3,7 @@
 
 import { groupBy } from '../../model/basics.js';
 import type { CountedFigures, HotLock } from '../../model/figures.js';
-import { adviceOfMinute } from '../../model/hot-advice.js';
-import { SATURATED_BUSY } from '../../model/hot-choice.js';
+import { mayBeSaturated } from '../../model/hot-advice.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { WHERE_CALLS_ARE } from '../../model/verdict.js';
 import type { StoreState } from '../state.js';
@@ -87,14 +86,10 @@ export function withCallsElsewhere<Verdict extends Judged>(
     if (share === undefined || missing.has(resource)) return [];
     const note = { store, resource, statement: STATEMENTS[share], advice: ADVICE };
     const [busiest] = busy.get(resource) ?? [];
-    if (busiest === undefined) return [note];
+    const isNamed = verdict.troubles.some((one) => one.hot && one.resource === resource);
+    if (busiest === undefined || isNamed) return [note];
     const { lock, busyRatio } = busiest;
     return [{ ...note, busy: { lock, ...keepKey(state.keyOf(lock)), busyRatio } }];
   });
   return elsewhere.length > 0 ? { ...verdict, elsewhere } : verdict;
-}
-
-/** Leaves out a leader's lock, a single long hold, and a lock that is already known to be saturated. */
-function mayBeSaturated(lock: HotLock): boolean {
-  return lock.busyRatio >= SATURATED_BUSY && adviceOfMinute(lock) === 'nearly_full';
 }

@@ -37,15 +37,17 @@ export function publishVerdicts(
  * and gets a series of its own only if it applies to no resource.
  */
 function reasonsByResource(verdict: Verdict, store: Store, monoMs: number): [string, ReasonCode][] {
-  const { reasons, resources } = verdict;
+  const { reasons, resources, troubles } = verdict;
   const ofResources = resources.flatMap(({ resource, answer }) => {
     // Leave `near_lease` to the sidecar exporters that get this resource's reports, because the duration of short holds
     // cannot be measured from Redis.
     const skipped = store.state.coverage.of(resource).showsUnpublished && 'near_lease';
-    const codes = reasons
-      .filter((one) => concerns(one, one.store, resource) && one.code !== skipped)
-      .map(({ code }) => code);
-    if (answer === 'safe') codes.push(isNew(store, resource, monoMs) ? 'safe_since_start' : 'safe');
+    // Leave out an inferred saturation too, because Prometheus has the calls that prove or refute it.
+    const inferred = troubles.find((one) => one.resource === resource && one.hot?.isInferred)?.kind;
+    const own = reasons.filter((one) => concerns(one, one.store, resource) && one.code !== inferred);
+    const codes = own.map(({ code }) => code).filter((code) => code !== skipped);
+    if (answer !== 'unjudged' && own.length === 0)
+      codes.push(isNew(store, resource, monoMs) ? 'safe_since_start' : 'safe');
     if (answer === 'unjudged') codes.push('unjudged');
     return codes.map((code): [string, ReasonCode] => [resource, code]);
   });

@@ -6,7 +6,7 @@ import { groupBy, sum } from '../../model/basics.js';
 import { LEASE_USE } from '../../model/counts.js';
 import { type FailureReason, failingCallsText } from '../../model/failed-calls.js';
 import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
-import { adviceOfMinute } from '../../model/hot-advice.js';
+import { adviceOfMinute, mayBeSaturated } from '../../model/hot-advice.js';
 import { REFUSALS, type RefusalCause } from '../../model/refusals.js';
 import { keepKey, type ShownKey } from '../../model/revealed.js';
 import { blocksWork, TROUBLE_LIMITS, TROUBLES, type TroubleKind } from '../../model/verdict.js';
@@ -55,10 +55,13 @@ export interface Trouble {
   readonly free?: ShownKey & { readonly lock: string; readonly waiters: number; readonly freeMs: number };
   /**
    * For `saturated`: the resource's busiest saturated lock in the last full minute, and the number of its saturated
-   * locks.
+   * locks. With `isInferred`, this exporter sees no calls, but Redis shows that several processes take the lock in turn.
    */
   readonly hot?: ShownKey &
-    Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & { readonly locks: number };
+    Pick<HotLock, 'lock' | 'busyRatio' | 'contendedRatio'> & {
+      readonly locks: number;
+      readonly isInferred?: true;
+    };
   /** If `kind` is `refusing`: why Redis refuses locks, as the label `reason` of `redis_lock_refusing_seconds`. */
   readonly cause?: RefusalCause;
   /** If `kind` is `failing_calls`: their commonest `reason` in `redis_lock_acquire_failures_total`. */
@@ -95,7 +98,12 @@ export interface TroubleInput {
   readonly policyOf: (resource: string) => ResourcePolicy;
   readonly sampled: SampledStore | undefined;
   /** The busiest locks of the last full minute, and a lookup of their keys as latin1 strings. Default none. */
-  readonly hot?: { readonly locks: readonly HotLock[]; readonly keyOf: (lock: string) => string | undefined };
+  readonly hot?: {
+    readonly locks: readonly HotLock[];
+    readonly keyOf: (lock: string) => string | undefined;
+    /** Whether several processes that report elsewhere take the lock in turn. */
+    readonly isTakenInTurns?: (lock: string) => boolean;
+  };
 }
 
 const UNMONITORED = {
@@ -106,6 +114,11 @@ const UNMONITORED = {
 
 /** Text of a `stuck` problem whose hold has already ended, because the lock client gave it up at `maxHoldMs`. */
 const GIVEN_UP = { statement: 'a holder kept its lock until maxHoldMs, and may have hung' };
+
+/** Text of a `saturated` problem whose callers this exporter does not see. */
+const IN_TURNS = {
+  statement: 'a lock is nearly always held, by several processes in turn, so it is probably saturated',
+};
 
 const NO_PARTIES: LockParties = { ownerInfo: undefined, address: undefined, waiters: null, waiting: [] };
 
@@ -265,14 +278,24 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
  */
 function saturated({ store, hot }: TroubleInput, others: readonly Trouble[]): Trouble[] {
   const hanging = new Set(others.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
+  const isLikely = (one: HotLock) =>
+    one.contendedRatio === null && mayBeSaturated(one) && hot?.isTakenInTurns?.(one.lock);
   const full = (hot?.locks ?? [])
-    .filter((one) => adviceOfMinute(one) === 'saturated' && !hanging.has(one.lock))
+    .filter((one) => (adviceOfMinute(one) === 'saturated' || isLikely(one)) && !hanging.has(one.lock))
     .sort((a, b) => b.busyRatio - a.busyRatio);
   return [...groupBy(full, ({ resource }) => resource)].map(([resource, locks]) => {
-    const [{ lock, busyRatio, contendedRatio }] = locks;
+    const { lock, busyRatio, contendedRatio, isSaturated } = locks.find((one) => one.isSaturated) ?? locks[0];
     return {
       ...troubleOf('saturated', store, resource),
-      hot: { lock, ...keepKey(hot?.keyOf(lock)), busyRatio, contendedRatio, locks: locks.length },
+      ...(!isSaturated && IN_TURNS),
+      hot: {
+        lock,
+        ...keepKey(hot?.keyOf(lock)),
+        busyRatio,
+        contendedRatio,
+        locks: locks.length,
+        ...(!isSaturated && { isInferred: true }),
+      },
     };
   });
 }

@@ -45,20 +45,35 @@ describe('a central exporter beside sidecars', () => {
     [[], KEY],
     [['--reveal-keys=false'], '[0-9a-f]{16}'],
   ])('with flags %j names the lock of a sale that is nearly always held', async (flags, name) => {
-    const { a, b, every, pass, answers, box } = await fleet(...flags);
+    const { a, b, every, pass, answers, box, exporter } = await fleet(...flags);
     every(100, (n) => (n % 2 ? a : b)(KEY, 300, { waitMs: 1500 }));
     await pass(130 * SECOND);
     const named = new RegExp(`${name} was held \\d+ ?% of the last minute`);
     const verdict = answers().verdict('event');
     expect(box('event')).toMatch(named);
-    expect(elsewhereLines(verdict.elsewhere ?? []).join('\n')).toMatch(named);
+    expect(verdict).toMatchObject({ answer: 'trouble', troubles: [{ hot: { isInferred: true } }] });
+    expect(box('event')).toMatch(WHERE);
+    exporter.publishVerdict();
+    expect(await exporter.scrape()).toMatch(/^redis_lock_verdict{.*reason="safe_since_start"/m);
+    expect(await exporter.scrape()).not.toContain('reason="saturated"');
     expect(JSON.stringify(verdict).includes(KEY)).toBe(name === KEY);
   });
 
-  it('sees no loss in a worker that takes its own key again and again', async () => {
-    const { a, every, pass, answers } = await fleet();
-    every(SECOND, () => a(KEY, 950));
+  it('sees no loss in a scheduled job that all pods try with holdAtLeastMs', async () => {
+    const { a, b, every, pass, answers } = await fleet();
+    every(10 * SECOND, (n) => {
+      for (const pod of n % 2 ? [a, b] : [b, a])
+        pod(KEY, 500, { leaseMs: MINUTE, holdAtLeastMs: 9 * SECOND });
+    });
     await pass(3 * MINUTE);
+    expect(answers().verdict()).toMatchObject({ answer: 'safe', troubles: [] });
+  });
+
+  it('sees no loss in a worker that takes its own key again and again, also after a deploy', async () => {
+    const { a, b, every, pass, answers } = await fleet();
+    every(SECOND, (n) => (n < 150 ? a : b)(KEY, 950));
+    await pass(3 * MINUTE);
+    expect(elsewhereLines(answers().verdict().elsewhere ?? []).join('\n')).toContain(`${KEY} was held`);
     expect(answers().verdict()).toMatchObject({ answer: 'safe', elsewhere: [{ busy: { key: KEY } }] });
   });
 
