@@ -1,18 +1,15 @@
 // Describes the latest losses of each resource for the text of their page. The description is read from the findings at
 // each scrape, so that it appears together with the loss, and follows every correction of the cause.
 
-import { isPersonal } from '../../contract/key-ids.js';
 import { causeRow, isDropCause } from '../findings/causes.js';
 import type { KeptFinding } from '../findings/list.js';
 import type { Publication, ShownFinding } from '../findings/shown-finding.js';
 import { MS_PER_SECOND } from '../model/basics.js';
-import { JOINED_MS } from '../model/paging.js';
+import { JOINED_PAGE_OPEN_MS } from '../model/paging.js';
 import type { EventKind } from '../model/paging-events.js';
-import { plainText } from '../text/plain.js';
 import type { GaugeRow } from './families.js';
+import { serviceLabel } from './recent-services.js';
 
-/** The longest `app` that a lock client accepts. A name that was read from a connection in Redis may be longer. */
-const MAX_SERVICE_LENGTH = 64;
 /** Exporters learn of one loss some seconds apart, so each known fact outweighs this much time. */
 const FACT_WEIGHT_S = 30;
 
@@ -42,7 +39,7 @@ export class RecentLosses {
   rows({ findings, appOf }: LossSources): GaugeRow[] {
     const { paging, nameOf, wallMs } = this.#options;
     const kindsByName = paging();
-    const sinceMs = wallMs() - JOINED_MS;
+    const sinceMs = wallMs() - JOINED_PAGE_OPEN_MS;
     const latest = new Map<string, { name: string; kind: EventKind; atMs: number; kept: KeptFinding }>();
     for (const kept of kindsByName.size > 0 ? findings() : [])
       for (const { resource, kinds, atMs } of eventsOf(kept.recorded)) {
@@ -70,7 +67,7 @@ export class RecentLosses {
     const { app, owner = '' } = kept.recorded.holder;
     const name = app ?? ofOwner(owner) ?? this.#apps.get(kept) ?? '';
     this.#apps.set(kept, name);
-    return name.slice(0, MAX_SERVICE_LENGTH).toWellFormed();
+    return name;
   }
 }
 
@@ -82,7 +79,7 @@ function eventsOf(finding: ShownFinding): readonly Publication[] {
 }
 
 function describe(name: string, kind: EventKind, atMs: number, cause: string | null, app: string): GaugeRow {
-  const service = isPersonal(app) ? '' : plainText(app);
+  const service = serviceLabel(app);
   const text = causeRow(cause)?.summary ?? '';
   // A sidecar cannot see these causes, and describes the same loss more vaguely.
   const isSeenInRedis = isDropCause(cause) || cause === 'stall' || cause === 'overwritten';

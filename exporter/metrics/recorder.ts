@@ -34,6 +34,7 @@ import {
 import { LastEvents, pagingEventOf } from './last-events.js';
 import { createPublishers } from './publishers.js';
 import { type LossSources, RecentLosses } from './recent-losses.js';
+import { RecentServices } from './recent-services.js';
 import { type Policies, ResourceInfo } from './resource-info.js';
 import { ResourceMetrics } from './resource-metrics.js';
 import { readTotals } from './totals.js';
@@ -78,6 +79,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     nameOf: (resource) => names.shownAs(resource),
     wallMs: () => clock.wallMs(),
   });
+  const services = new RecentServices(clock, (resource) => names.shownAs(resource));
   let lossSources: LossSources = { findings: () => [], appOf: () => undefined };
   const markEvent = (resource: string, kind: EventKind, atWallMs?: number) => {
     const name = names.shownAs(resource);
@@ -120,6 +122,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
       return;
     }
     lastEvents.remove(resource);
+    services.forget(resource);
     info.forget(resource);
     names.release(resource);
   };
@@ -140,6 +143,7 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     readTotals: () =>
       readTotals({ ...options.ofProcess, ...events, ...samples, ...ledger }, unpublished.totals()),
     unpublished,
+    services: services as Pick<RecentServices, 'add' | 'addEvent' | 'setHolders'>,
     setPolicies: (next: Policies) => {
       for (const listed of next.byResource.keys()) names.successors.delete(listed);
       info.replace(next);
@@ -183,10 +187,11 @@ export function createStoreMetrics(options: StoreMetricsOptions) {
     readLossesFrom: (sources: LossSources) => {
       lossSources = sources;
     },
-    /** Describes the recent losses, and finishes the removal of resources whose events no longer page. */
+    /** Describes the recent losses and problems, and finishes the removal of resources whose events no longer page. */
     prepareScrape: () => {
       ledger[JOINED_METRIC].publish(lastEvents.joined());
       ledger.recent_loss_rank.publish(recentLosses.rows(lossSources));
+      ledger.recent_service_rank.publish(services.rows());
       for (const resource of info.kept) if (lastEvents.recentOf(resource).length === 0) remove(resource);
     },
     /** Sets the time of a resource's last event that pages, and counts nothing. @param atWallMs default: now */

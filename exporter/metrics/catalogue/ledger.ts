@@ -107,6 +107,12 @@ export const LEDGER_FAMILIES = {
     labels: [...RESOURCE, 'kind', 'holder_service', 'cause', 'cause_text'],
     help: 'Describes the latest loss that still pages, for the text of its page. One series for each resource and kind (lost, failover, overrun or overlap). holder_service is the app of the holder’s lock client, and cause is that of the finding. Each is absent if unknown, and so is an app that looks like personal data. The series with the greatest value is the one to show. The value is the loss’s Unix time, plus up to 90 for what this exporter knows about it, and it rises with each correction.',
   },
+  recent_service_rank: {
+    ...GAUGE,
+    unit: 'rank',
+    labels: [...RESOURCE, 'kind', 'holder_service', 'holder_instance', 'reason'],
+    help: 'Names the services that have a problem other than a loss, for the text of its alert. At most four series for each resource and kind, of which the greatest is shown first. The kinds are failure (with its reason), wait, near_lease, renewals, duplicate, fence_regression, split_brain and run (the last one of a job with an interval). The kinds hang, early_hang, no_expiry and max_hold also have holder_instance. A name that looks like personal data is absent.',
+  },
   // The `hot_*` gauges cover at most ten locks at a time. The help of `hot_busy_ratio` says how they are chosen.
   hot_attempts: {
     ...HOT,

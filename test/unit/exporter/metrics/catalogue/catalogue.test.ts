@@ -158,6 +158,8 @@ describe('the /metrics response and the metric catalogue', () => {
     metrics.markEvent('joined', 'lost', new FakeClock().wallMs() - 60_000);
     metrics.markEvent('joined', 'lost');
     metrics.publishSaving('ok');
+    metrics.services.add({ resource: 'stock', kind: 'failure', app: 'shop', reason: 'no_auth' });
+    metrics.services.setHolders([{ resource: 'stock', kind: 'hang', app: 'shop', instance: 'a', heldMs: 1 }]);
     const holder = { ...NOBODY, app: 'shop' };
     const loss = showFinding(
       { kind: 'lost', resource: 'stock', lock: '', holder, loss: null, goneUs: undefined, cause: 'pause' },
