@@ -1,10 +1,11 @@
+import type { TroubledHolder } from '../../metrics/recent-services.js';
 import type { StoreMetrics } from '../../metrics/recorder.js';
 import { groupBy, MS_PER_SECOND, sumBy } from '../../model/basics.js';
 import { expiryMonoMs } from '../../sources/keys/known-key.js';
 import { MUCH_LEFT_MS } from './hold-limits.js';
 import { countWaiters, partiesOf } from './lock-parties.js';
 import { findTroubledLocks, type Troubled } from './troubled-locks.js';
-import type { SampledStore } from './troubles.js';
+import { type SampledStore, showLock } from './troubles.js';
 
 /**
  * For this many stuck or otherwise troubled locks, the names of holder and waiters are looked up in advance, so that
@@ -19,17 +20,32 @@ const PREFETCHED_LOCKS = 20;
  */
 export function publishTroubles(
   sampled: SampledStore | undefined,
-  metrics: Pick<StoreMetrics, 'publishBlocked' | 'publishRefusals'>,
+  metrics: Pick<StoreMetrics, 'publishBlocked' | 'publishRefusals' | 'services'>,
 ): void {
+  const troubled = sampled ? findTroubledLocks(sampled) : [];
+  metrics.services.setHolders(sampled ? troubled.flatMap((one) => holderOf(one, sampled)) : []);
   metrics.publishRefusals(sampled?.sources.blocks.refusals() ?? []);
   metrics.publishBlocked(
-    sampled ? [...troubledKeys(sampled), ...waiters(sampled), ...oldestMutexes(sampled)] : [],
+    sampled ? [...troubledKeys(troubled, sampled), ...waiters(sampled), ...oldestMutexes(sampled)] : [],
   );
 }
 
-function troubledKeys(sampled: SampledStore) {
+/** The holder that an alert about this lock names. Another exporter may know more runs, and alert on an early hang. */
+function holderOf(troubled: Troubled, sampled: SampledStore): TroubledHolder[] {
+  const { kind, resource, heldMs } = troubled;
+  if (!('hold' in troubled) && troubled.key.facts.reports === 'no') return [];
+  const holder =
+    'hold' in troubled
+      ? troubled.hold
+      : (sampled.ledger.holderOf(troubled.key.owner ?? '') ?? showLock(troubled.key, sampled));
+  const common = { resource, heldMs, app: holder.app, instance: holder.instance };
+  if (kind === 'no_expiry') return [{ ...common, kind }];
+  return [{ ...common, kind: needsOperator(troubled, sampled) ? 'hang' : 'early_hang' }];
+}
+
+function troubledKeys(locks: readonly Troubled[], sampled: SampledStore) {
   const { sources, monoMs } = sampled;
-  const held = findTroubledLocks(sampled).filter((troubled) => needsOperator(troubled, sampled));
+  const held = locks.filter((troubled) => needsOperator(troubled, sampled));
   for (const { key } of held.slice(0, PREFETCHED_LOCKS)) if (key) partiesOf(key, sources, monoMs);
   const all = [
     ...held,
