@@ -1,7 +1,9 @@
-// Builds the annotations of an alert. The description has a few sentences and a command to run, and the summary of a
-// loss names its service and cause. Other details that a template queries from Prometheus each get their own annotation.
+// Builds the annotations of an alert. The description has a few sentences and a command to run, and the summary names
+// the service, with a cause, reason or pod. Other details that a template queries from Prometheus each get their own
+// annotation.
 
 import { DEFAULT_STORE } from '../../contract/wire/constants.js';
+import { EVENTS_MISSING_RULE } from '../../exporter/model/missing-events.js';
 import { duration, STORE } from './promql.js';
 import { kindIn } from './recent-events.js';
 import type { AlertSpec, RuleOptions, Scope } from './rule.js';
@@ -29,7 +31,7 @@ export function annotationsOf(
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
     summary: summaryOf(spec, eventWindow),
-    description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}`,
+    description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}${sidecarOf(spec, links.grafana)}`,
     ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
     ...(namesLibrary(spec) && { library: LIBRARY }),
     ...(spec.seenBy && { seen_by: seenBy(spec, scope, eventWindow) }),
@@ -44,19 +46,78 @@ export function namesLibrary({ signal, scope, needs, coversStore }: AlertSpec): 
   return signal === 'event' && scope === 'resource' && needs !== 'client' && !coversStore;
 }
 
-/** Whether the alert is the page for a lost lock, whose summary names the resource, the service and the cause. */
-export function describesLoss({ events = [] }: AlertSpec): boolean {
-  return events.some((kind) => kind === 'overlap' || kind === 'overrun' || kind === 'failover');
+/** Whether the summary is a template that names services. That of a resource then begins with the resource. */
+export function namesService({ names, events }: AlertSpec): boolean {
+  return names !== undefined || events !== undefined;
+}
+
+/** The title of an alert. Service and cause must not be labels, because a correction would then be a new alert. */
+function summaryOf(spec: AlertSpec, eventWindow: number): string {
+  const { summary, scope, names } = spec;
+  if (!namesService(spec)) return summary;
+  const resource = scope === 'resource' ? '{{ with $labels.resource }}[{{ . }}] {{ end }}' : '';
+  return `${resource}${summary}${names ? servicesOf(names, scope) : lossOf(spec, eventWindow)}`;
+}
+
+type Names = NonNullable<AlertSpec['names']>;
+
+const servicesIn = ({ window }: Names, kind: string, matchers = '') =>
+  `redis_lock_recent_service_rank{kind="${kind}",${matchers}%s}[${duration(window)}]`;
+
+/** Words for the reasons of failed calls whose names say least. */
+const REASON_WORDS =
+  '{{ if eq . "wait_limit" "deadline" }} (the lock was held){{ else if eq . "no_auth" }} (wrong password){{ else if eq . "readonly" }} (a replica){{ end }}';
+
+/** Template that names the services with the most events first, or the pods whose holds began last. */
+function servicesOf(names: Names, scope: Scope): string {
+  const { kind } = names;
+  const ranked = (query: string) => lookUp(`sort_desc(${query})`, scope);
+  const service = '{{ with .Labels.holder_service }} in service {{ . }}{{ end }}';
+  if (kind === 'missing_events') {
+    const unheard = `last_over_time(redis_lock_missing_events_info{holder_service!="",%s}[${duration(names.window)}])`;
+    // The other resources report to sidecars.
+    const query = `group by (holder_service) (${unheard} and on (resource) ${EVENTS_MISSING_RULE}{%s})`;
+    return eachOf(`${lookUp(query, scope)} | sortByLabel "holder_service"`, service);
+  }
+  if (kind === 'hang' || kind === 'no_expiry' || kind === 'max_hold') {
+    const holders = (of: string) =>
+      `max by (holder_service, holder_instance) (last_over_time(${servicesIn(names, of)}))`;
+    // After a deploy, only the central exporter knows enough runs to alert, and only the sidecar may know the holder.
+    const all = kind === 'hang' ? `${holders(kind)} or on () ${holders('early_hang')}` : holders(kind);
+    return eachOf(ranked(all), `${service}{{ with .Labels.holder_instance }} on {{ . }}{{ end }}`);
+  }
+  const sum = (label: string) =>
+    `sum by (${label}) (sum_over_time(${servicesIn(names, kind, `${label}!="",`)}))`;
+  const services = sum('holder_service');
+  if (kind !== 'failure') return eachOf(ranked(services), service);
+  // One query finds both. The stable sort puts the only series with a reason last.
+  const found = `${ranked(`${services} or topk(1, ${sum('reason')})`)} | sortByLabel "reason"`;
+  return `{{ range $i, $_ := ${found} }}{{ with .Labels.reason }}. Commonest reason: {{ . }}${REASON_WORDS}{{ else }}${clauseOf(service)}{{ end }}{{ end }}`;
+}
+
+/** Template that shows the first series that a query has found, each as a clause that begins with a space. */
+function eachOf(found: string, clause: string): string {
+  return `{{ range $i, $_ := ${found} }}${clauseOf(clause)}{{ end }}`;
+}
+
+function clauseOf(clause: string): string {
+  return `{{ if lt $i ${MAX_NAMED} }}{{ if $i }},{{ end }}${clause}{{ else if eq $i ${MAX_NAMED} }} and more{{ end }}`;
+}
+
+/** Template that says where to look if sidecars count the calls, because the link opens the central exporter. */
+function sidecarOf({ names, scope }: AlertSpec, grafana: string | undefined): string {
+  if (names?.kind !== 'failure' && names?.kind !== 'wait') return '';
+  const sidecars = 'redis_lock_store_info{mode!="sweep",store=%[4]q}';
+  const busiest = `topk(1, sum_over_time(${servicesIn(names, names.kind)}) and on (instance) ${sidecars})`;
+  const sidecar = '{{ with .Labels.pod }}of pod {{ . }}{{ else }}at {{ label "instance" . }}{{ end }}';
+  return `{{ range ${lookUp(busiest, scope)} }} See the calls ${grafana ? 'on the dashboard, or ' : ''}in the sidecar ${sidecar}.{{ end }}`;
 }
 
 /**
- * The title of an alert. Service and cause must not be labels, because a corrected cause would then be a new alert.
- * They are looked up for as long as the page stays open, because the holder's pod may be gone. An exporter publishes them
- * for longer if the loss waits for the page's repeat.
+ * Template that describes the latest loss. It looks back for as long as the page stays open, because the holder's pod may
+ * be gone. An exporter publishes the loss for longer if it waits for the page's repeat.
  */
-function summaryOf(spec: AlertSpec, eventWindow: number): string {
-  const { summary, scope, events, keep = 0 } = spec;
-  if (!describesLoss(spec)) return summary;
+function lossOf({ scope, events, keep = 0 }: AlertSpec, eventWindow: number): string {
   const window = eventWindow + keep;
   const latest = (kind: string) =>
     lookUp(
@@ -64,11 +125,13 @@ function summaryOf(spec: AlertSpec, eventWindow: number): string {
       scope,
     );
   const service = '{{ with .Labels.holder_service }} in service {{ . }}{{ end }}';
-  if (scope === 'store')
-    return `${summary}${firstOf(`${latest(kindIn(['failover']))} | sortByLabel "resource"`, `{{ label "resource" . }}${service}`, ': ')}`;
+  if (scope === 'store') {
+    const kind = events?.includes('failover') ? kindIn(['failover']) : 'kind!="overlap"';
+    return firstOf(`${latest(kind)} | sortByLabel "resource"`, `{{ label "resource" . }}${service}`, ': ');
+  }
   // The page for an overrun also stands for the loss that is proven later.
   const kind = events?.includes('overlap') ? kindIn(events) : 'kind!="overlap"';
-  return `{{ with $labels.resource }}[{{ . }}] {{ end }}${summary}{{ range ${latest(kind)} }}${service}{{ with .Labels.cause_text }}. Likely cause: {{ . }}{{ end }}{{ end }}`;
+  return `{{ range ${latest(kind)} }}${service}{{ with .Labels.cause_text }}. Likely cause: {{ . }}{{ end }}{{ end }}`;
 }
 
 /** Template that lists the first series that a query has found. @param before precedes a list that is not empty */

@@ -28,6 +28,7 @@ export function notAcquired(thresholds: Thresholds): AlertSpec {
     ].join('\n'),
     threshold: `over ${limits.notAcquiredIntervals} intervals`,
     pending: durations.notAcquiredFor,
+    names: { kind: 'run', window: durations.runMemory },
     summary: 'A scheduled job has not taken its Redis lock within its interval',
     says: 'no grant for {{ $value | humanizeDuration }}, longer than the interval of its schedule: the job did not run, or ran without its lock.',
     next: 'Check its scheduler.',

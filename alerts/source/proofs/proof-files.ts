@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { GROUP_NAMES } from '../alert-groups.js';
-import { describesLoss, namesLibrary } from '../annotations.js';
+import { namesLibrary, namesService } from '../annotations.js';
 import type { AlertSpec } from '../rule.js';
 import {
   type Line,
@@ -172,7 +172,7 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
   const found = spec.isReadLater ? REPORT : FINDINGS[scope];
   const command = signal === 'event' ? found?.command : undefined;
   return {
-    summary: `${isOfResource && describesLoss(spec) ? '[stock] ' : ''}${spec.summary}`,
+    summary: `${isOfResource && namesService(spec) ? '[stock] ' : ''}${spec.summary}`,
     description: `${says}: ${proof.says} ${spec.next}${command ? ` Run: ${proof.sidecarCommand ?? command}` : ''}`,
     ...(proof.seenBy === undefined ? {} : { seen_by: proof.seenBy }),
     ...(namesLibrary(spec) && { library: '' }),

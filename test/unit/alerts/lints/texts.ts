@@ -1,10 +1,8 @@
 import { type Lint, withAlert } from './lint.js';
 
-const LOSS = /^RedisLock(Lost|Overrun|Overlap|Failover)$/;
-
 /**
- * Checks the labels and annotations that every alert must have. Values stand only in annotations, and only the `summary`
- * of a loss may be a template.
+ * Checks the labels and annotations that every alert must have. Values stand only in annotations, and a `summary` is a
+ * template only if it names a service.
  */
 export const texts: Lint = {
   name: 'texts',
@@ -18,7 +16,9 @@ export const texts: Lint = {
         // A page about a resource gets the label from its owner.
         ...(['true', 'false'].includes(labels.page ?? '') || labels.severity === 'critical' ? [] : ['page']),
         ...(Object.values(labels).some((value) => value.includes('{{')) ? ['a template in a label'] : []),
-        ...(summary !== '' && summary.includes('{{') === LOSS.test(alert) ? [] : ['summary']),
+        ...(summary !== '' && summary.includes('{{') === summary.includes('holder_service')
+          ? []
+          : ['summary']),
         ...(/\$labels\.(store|job) \}\}| --store=/.test(description)
           ? []
           : ['description without its store or job']),
