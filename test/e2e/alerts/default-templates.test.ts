@@ -1,6 +1,5 @@
 // Pages as they arrive with the manual's route and Alertmanager's default templates.
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { expect, it, type TestContext } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { LOSS_TEXTS } from '../../../alerts/source/alerts-ownership.js';
@@ -8,20 +7,21 @@ import { lockId } from '../../../contract/lock-id.js';
 import { startStillExporter } from '../../support/alert-exporter.js';
 import { AlertScript, type ScriptOptions, series } from '../../support/alert-script.js';
 import { startChatMock } from '../../support/chat-mock.js';
+import { guideBlock } from '../../support/guide-route.js';
 import { httpPost } from '../../support/http.js';
 import { waitFor } from '../../support/wait-for.js';
 import { EXAMPLE_EVENTS, exampleBatch } from '../../unit/contract/examples.js';
 
-const GUIDE = readFileSync(new URL('../../../docs/alerts.md', import.meta.url), 'utf8');
-const [ROUTE, SLACK_LINE] = [/^- matchers: .*RedisLock[^`]+/m, /^text: '.*/m].map((block) =>
-  parse(block.exec(GUIDE)?.[0] ?? ''),
+const [ROUTE, SLACK_LINES, PAGERDUTY_LINE] = ['alertname=~"RedisLock', 'fallback:', 'description: '].map(
+  guideBlock,
 );
 const TELEGRAM_LIMIT = 4096;
 
 interface Message {
   path: string;
   text?: string;
-  attachments?: [{ title: string; text: string }];
+  attachments?: [Record<'title' | 'pretext' | 'text' | 'fallback', string>];
+  payload?: { summary: string };
 }
 
 async function start(context: TestContext, options: ScriptOptions = {}) {
@@ -29,27 +29,31 @@ async function start(context: TestContext, options: ScriptOptions = {}) {
   const pager = {
     name: 'YOUR-PAGER',
     webhook_configs: [{ url: 'http://127.0.0.1:9095/page' }],
-    slack_configs: [{ api_url: `${url}/bare` }, { api_url: `${url}/slack`, ...SLACK_LINE }],
+    slack_configs: [
+      { api_url: `${url}/bare` },
+      { api_url: `${url}/slack`, ...parse(`text: own\n${SLACK_LINES}`) },
+    ],
+    pagerduty_configs: [{ url: `${url}/pagerduty`, routing_key: 'test', ...parse(PAGERDUTY_LINE ?? '') }],
     telegram_configs: [{ api_url: url, bot_token: 'test', chat_id: 1 }],
   };
   const routes = stringify({
-    route: { receiver: 'YOUR-TICKETS', routes: ROUTE },
+    route: { receiver: 'YOUR-TICKETS', routes: parse(ROUTE ?? '') },
     receivers: [pager, { name: 'YOUR-TICKETS' }],
   });
   const script = await AlertScript.start(context, { ...options, routes });
   const sent = (path: string, words: string) =>
     messages
       .filter((message) => message.path.endsWith(path))
-      .map(({ text, attachments }) => text ?? `${attachments?.[0].title}\n${attachments?.[0].text}`)
+      .map(({ text, attachments }) => text ?? `${attachments?.[0].title}\n${attachments?.[0].pretext ?? ''}`)
       .filter((text) => text.includes(words));
   const first = (path: string, words: string) =>
     waitFor(() => sent(path, words)[0], { what: `${words} at ${path}` });
-  return { script, sent, first };
+  return { script, messages, sent, first };
 }
 
 it.concurrent('the first page for a loss names resource, service and cause, and a correction sends no second page', async (context) => {
   const exporter = await startStillExporter(context, 'store: default');
-  const { script, sent, first } = await start(context, { page: () => exporter.metrics() });
+  const { script, messages, sent, first } = await start(context, { page: () => exporter.metrics() });
   const atMs = exporter.clock.wallMs();
   const postPause = async (resource: string, app: string) => {
     const hold = { resource, lock: lockId('default', `lock:${resource}:1`), owner: lockId('', resource) };
@@ -92,6 +96,12 @@ it.concurrent('the first page for a loss names resource, service and cause, and 
   expect(await first('/slack', '[stock]')).toContain(
     `\n${summary('&lt;!here> {{.}} "%s')}Lock resource stock: `,
   );
+  const onPhones = () =>
+    messages.flatMap(({ attachments, payload }) => attachments?.[0].fallback ?? payload?.summary ?? []);
+  await waitFor(() => onPhones().includes(summary('<!here> {{.}} "%s').trim()), {
+    what: 'PagerDuty’s title',
+  });
+  expect(onPhones()).toContain(`[firing] ${summary('&lt;!here> {{.}} "%s').trim()}`);
   const telegram = await first('/sendMessage', '[stock]');
   expect(telegram).toContain(summary('&lt;!here&gt; {{.}} &#34;%s'));
   expect(telegram).not.toMatch(/store default|seen_by = \S/i);
