@@ -3,7 +3,7 @@ import type { Answer } from '../../../exporter/model/verdict.js';
 import { HOUR, MINUTE, SECOND } from '../../simulation/clock.js';
 import type { Labels } from '../../support/alertmanager-model.js';
 import type { Setup } from './setups.js';
-import type { World } from './world.js';
+import { SERVICE, type World } from './world.js';
 
 /** All times count from the moment at which `begin` resolves. */
 export interface Incident {
@@ -26,6 +26,15 @@ export interface Notice {
   readonly by: 'page' | 'ticket';
   /** Whether this alert announces the incident. */
   isAbout(alert: Labels, resource: string): boolean;
+  /** The words that the alert's summary must have. A phone shows nothing else. */
+  names?(pod: string): readonly string[];
+  /** The same for its description. */
+  readonly describes?: RegExp;
+  /**
+   * If a sidecar counts the calls, the description must name its pod. The central exporter must then not be safe, or say
+   * that sidecars have the calls.
+   */
+  readonly isAboutCalls?: true;
   /** The allowed statuses when the notification arrives. */
   readonly status: readonly Answer[];
   readonly showsKey?: true;
@@ -56,7 +65,12 @@ const SHORT_OUTAGE_MS = 20 * SECOND;
 
 const named = (names: RegExp) => (alert: Labels, resource: string) =>
   names.test(alert.alertname ?? '') && alert.resource === resource;
-const LOSS = { by: 'page', isAbout: named(/Lost|Overrun/) } as const;
+const IN_SERVICE = `in service ${SERVICE}`;
+const LOSS = {
+  by: 'page',
+  isAbout: named(/Lost|Overrun/),
+  names: () => [IN_SERVICE, 'Likely cause: the work took longer than the lease'],
+} as const;
 /** Any ticket about the monitoring itself will do, because little may be known of the service. */
 const MISSING_EVENTS = {
   by: 'ticket',
@@ -98,7 +112,12 @@ export const INCIDENTS = {
   'work hangs': {
     begin: (world) => void world.run({ id: 99, work: () => new Promise(() => {}) }),
     lengthMs: ({ history }) => (history < USUAL_RUNS ? 30 * MINUTE : HANG_LIMIT_MS) + 5 * MINUTE,
-    notifies: { by: 'ticket', isAbout: named(/WatchdogRunaway/), status: ['trouble'] },
+    notifies: {
+      by: 'ticket',
+      isAbout: named(/WatchdogRunaway/),
+      names: (pod) => [`${IN_SERVICE} on ${pod}`],
+      status: ['trouble'],
+    },
     statuses: [{ fromMs: HANG_LIMIT_MS + MINUTE, status: ['trouble'] }],
     shownBy: 'keys',
   },
@@ -108,7 +127,13 @@ export const INCIDENTS = {
       world.every(5 * SECOND, () => world.run({ id: 1, waitMs: 200 }));
     },
     lengthMs: () => 10 * MINUTE,
-    notifies: { by: 'page', isAbout: named(/AcquireFailing/), status: NOT_SAFE },
+    notifies: {
+      by: 'page',
+      isAbout: named(/AcquireFailing/),
+      names: () => [IN_SERVICE, 'Commonest reason: wait_limit'],
+      isAboutCalls: true,
+      status: NOT_SAFE,
+    },
     shownBy: 'events',
   },
   'a key is saturated': {
@@ -119,8 +144,15 @@ export const INCIDENTS = {
           void world.run({ id: 1, waitMs: MINUTE, workMs: 6 * SECOND });
       }),
     lengthMs: () => 30 * MINUTE,
-    notifies: { by: 'ticket', isAbout: named(/HotLockSaturated/), status: NOT_SAFE, showsKey: true },
-    shownBy: 'events',
+    notifies: {
+      by: 'ticket',
+      isAbout: named(/HotLockSaturated/),
+      names: () => [IN_SERVICE],
+      isAboutCalls: true,
+      status: NOT_SAFE,
+      showsKey: true,
+    },
+    shownBy: 'keys',
   },
   'events are refused': {
     async begin(world) {
@@ -129,7 +161,7 @@ export const INCIDENTS = {
       world.keepWorking();
     },
     lengthMs: () => TICKETS_MS,
-    notifies: MISSING_EVENTS,
+    notifies: { ...MISSING_EVENTS, describes: /: (batches refused as \w|locks of \w)/ },
     shownBy: 'events',
   },
   'events do not arrive': {
@@ -138,7 +170,7 @@ export const INCIDENTS = {
       world.keepWorking();
     },
     lengthMs: () => TICKETS_MS,
-    notifies: { ...MISSING_EVENTS, needsOneExporter: true },
+    notifies: { ...MISSING_EVENTS, describes: /: locks of \w/, needsOneExporter: true },
     shownBy: 'events',
   },
   'Redis is down': {
@@ -151,6 +183,7 @@ export const INCIDENTS = {
     notifies: {
       by: 'page',
       isAbout: ({ alertname }) => alertname === 'RedisLockRedisDown',
+      describes: /^Store cell-\d+: /,
       status: ['unknown'],
     },
     statuses: [{ fromMs: 0, status: ['unknown'] }],

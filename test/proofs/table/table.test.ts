@@ -65,7 +65,7 @@ describe('the cell', () => {
         setup: setupOf(cell),
         ...(played.get(cell) as PlayedCell),
       };
-      const faults = [...notificationFaults(check), ...statusFaults(check)];
+      const faults = [...notificationFaults(check), ...wordFaults(check), ...statusFaults(check)];
       expect(faults, faults.join('\n')).toEqual([]);
     });
 });
@@ -81,6 +81,7 @@ interface Notification {
   /** Counted from the incident. */
   readonly afterMs: number;
   readonly alert: Labels;
+  readonly minute: number;
 }
 
 const timeOf = (ms: number) => `${Math.round(ms / SECOND)} s`;
@@ -98,6 +99,7 @@ function notificationsIn(messages: readonly Message[], { setup, fromMs }: Check)
         by: path.startsWith('/page') ? 'page' : 'ticket',
         afterMs: minute * MINUTE - fromMs,
         alert,
+        minute,
       })),
   );
 }
@@ -126,6 +128,27 @@ function notificationFaults(check: Check): string[] {
   return [...new Set(faults)];
 }
 
+function wordFaults(check: Check): string[] {
+  const { incident, setup, messages, textsOf, pod } = check;
+  const { names, describes, isAboutCalls } = incident.notifies ?? {};
+  const faults = messages.values().flatMap((all) => {
+    const notice = noticeIn(all, check);
+    if (!notice) return [];
+    const { summary = '', description = '' } = textsOf(notice.alert, notice.minute) ?? {};
+    const lacking = (names?.(pod) ?? []).filter((words) => !summary.includes(words));
+    const needsSidecar = isAboutCalls === true && setup.layout.reportsTo === 'sidecar';
+    const isDescribed =
+      (describes?.test(description) ?? true) &&
+      description.includes(`in the sidecar of pod ${pod}.`) === needsSidecar;
+    return [
+      ...lacking.map((words) => `"${summary}" lacks "${words}"`),
+      ...(summary.split(' in service ').length > 2 ? [`"${summary}" names a healthy service`] : []),
+      ...(isDescribed ? [] : [`wrong description: "${description}"`]),
+    ];
+  });
+  return [...new Set(faults)];
+}
+
 /** Alerts link to the central exporter if there is one. If only the sidecar can know, its status is checked instead. */
 function linkOf({ incident: { shownBy }, setup: { layout, key } }: Check): Layout['reportsTo'] {
   if (layout.lacksCentral) return 'sidecar';
@@ -150,6 +173,9 @@ function statusFaults(check: Check): string[] {
     faults.push(...periodFaults([status], link, { fromMs: 0, status: notifies.status }));
     if (notifies.showsKey && !JSON.stringify(status[link]?.troubles ?? []).includes(key))
       faults.push(`the ${link}'s status after ${timeOf(status.afterMs)} lacks the key ${key}`);
+    const { central } = status;
+    if (notifies.isAboutCalls && central?.answer === 'safe' && !/sidecar/.test(JSON.stringify(central)))
+      faults.push(`the central's status after ${timeOf(status.afterMs)} is safe, and leads to no sidecar`);
   }
   return [...new Set(faults)];
 }

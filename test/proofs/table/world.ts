@@ -34,11 +34,12 @@ interface Run extends AcquireOptions {
 
 /** A pod, and its sidecar if it has one. */
 interface StartedPod {
+  readonly name: string;
   readonly pod: Pod;
   readonly sidecar: Target | undefined;
 }
 
-const SERVICE = 'shop';
+export const SERVICE = 'shop';
 const TICK_MS = 5 * SECOND;
 /** The interval is the longest that the manual allows. */
 const SCRAPES = { intervalMs: 30 * SECOND, tickMs: TICK_MS, hasVerdict: false };
@@ -75,6 +76,10 @@ export class World {
   get pod(): Pod {
     if (!this.#service) throw new Error('the service has not started');
     return this.#service.pod;
+  }
+
+  get podName(): string {
+    return this.#service?.name ?? '';
   }
 
   /** Starts everything, and plays the earlier runs until {@link INCIDENT_MS}. */
@@ -235,7 +240,7 @@ export class World {
         return events === 'refused' ? target.exporter.refuse(body) : target.exporter.receive(body);
       },
     });
-    return { pod, sidecar };
+    return { name, pod, sidecar };
   }
 
   async #addTarget(name: string): Promise<Target> {
