@@ -188,8 +188,8 @@ export const STORE_FAMILIES = {
     ...GAUGE,
     created: 'lazy',
     unit: 'info',
-    labels: ['store', 'resource', 'reason', 'service'],
-    help: 'Always 1, while the events of a lock client are missing. If its batches are refused, reason is their result in redis_lock_exporter_batches_total, and resource is absent. If Redis shows holds that were not reported to this exporter, reason is "not_arriving", or "not_here" if a sidecar may get the reports. Then service is the app in the value of the last such lock.',
+    labels: ['store', 'resource', 'reason', 'holder_service'],
+    help: 'Always 1, while the events of a lock client are missing. If its batches are refused, reason is their result in redis_lock_exporter_batches_total, and resource is absent. If Redis shows holds that were not reported to this exporter, reason is "not_arriving", or "not_here" if a sidecar may get the reports. Then holder_service is the app in the value of the last such lock.',
   },
   verdict: {
     sources: [],

@@ -1,11 +1,10 @@
 // Says which events of lock clients a store misses: as reasons of the verdict, and as series for the alert.
 
 import type { Sender } from '../../../contract/connection-name.js';
-import { isPersonal } from '../../../contract/key-ids.js';
 import { REFUSALS } from '../../../contract/wire/refusals.js';
+import { serviceLabel } from '../../metrics/recent-services.js';
 import { WHOLE_STORE } from '../../metrics/totals.js';
 import type { MissingEventLabels, MissingReason } from '../../model/missing-events.js';
-import { plainText } from '../../text/plain.js';
 import type { StoreState } from '../state.js';
 
 const CHECK_EMITTER = 'Check the `url` and `token` of its emitter, and the warnings in its log.';
@@ -45,7 +44,7 @@ export function missingEventSeries(state: StoreState, nowMs: number): MissingEve
       ({ resource, reason, sender: { app = '' } = {} }): MissingEventLabels => [
         resource,
         reason,
-        isPersonal(app) ? '' : plainText(app),
+        serviceLabel(app),
       ],
     ),
   ];

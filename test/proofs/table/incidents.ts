@@ -152,7 +152,9 @@ export const INCIDENTS = {
       status: NOT_SAFE,
       showsKey: true,
     },
-    shownBy: 'keys',
+    // The callers share one pod, which Redis cannot tell from a healthy worker. So beside sidecars, the central exporter
+    // only names the key, and leads to the sidecar.
+    shownBy: 'events',
   },
   'events are refused': {
     async begin(world) {

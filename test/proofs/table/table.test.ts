@@ -174,6 +174,8 @@ function statusFaults(check: Check): string[] {
     if (notifies.showsKey && !JSON.stringify(status[link]?.troubles ?? []).includes(key))
       faults.push(`the ${link}'s status after ${timeOf(status.afterMs)} lacks the key ${key}`);
     const { central } = status;
+    if (notifies.showsKey && central && check.setup.key.isWatched && !JSON.stringify(central).includes(key))
+      faults.push(`the central's status after ${timeOf(status.afterMs)} lacks the key ${key}`);
     if (notifies.isAboutCalls && central?.answer === 'safe' && !/sidecar/.test(JSON.stringify(central)))
       faults.push(`the central's status after ${timeOf(status.afterMs)} is safe, and leads to no sidecar`);
   }

@@ -13,7 +13,9 @@ async function shop(...flags: string[]) {
   return { ...world, verdict, missing };
 }
 
-const ofStock = (reason: string) => [`{store="default",resource="stock",reason="${reason}",service="shop"}`];
+const ofStock = (reason: string) => [
+  `{store="default",resource="stock",reason="${reason}",holder_service="shop"}`,
+];
 
 describe('a service whose events do not arrive', () => {
   it.each([
