@@ -7,6 +7,8 @@ const SHOWN_LATE_MS = 5000;
 export const REPORT_WAIT_MS = 20_000;
 /** One unreported hold proves nothing, because its process may have been killed. */
 const LEAST_UNREPORTED = 2;
+/** Longer than the pause of a job that runs every minute, and shorter than any alert about calls waits. */
+const SILENT_MS = 120_000;
 
 /**
  * Notices that a resource's lock clients have stopped reporting to this exporter, as after a move to sidecars. Silence
@@ -17,8 +19,10 @@ export class Departure {
   /** Grants and renewals that Redis has shown since the last report. */
   #unreported = 0;
   #dueMs = Number.POSITIVE_INFINITY;
+  #isSilent = true;
 
   reported(nowMs: number): void {
+    this.#isSilent = false;
     this.#reportedMs = nowMs;
     this.#unreported = 0;
     this.#dueMs = Number.POSITIVE_INFINITY;
@@ -30,6 +34,13 @@ export class Departure {
     if (nowMs - this.#reportedMs < (source === 'sweep' ? MISSING_MS : SHOWN_LATE_MS)) return;
     this.#unreported += 1;
     if (this.#unreported === LEAST_UNREPORTED) this.#dueMs = nowMs + REPORT_WAIT_MS;
+  }
+
+  /** Returns true once for each long pause of the reports. */
+  fallsSilent(nowMs: number): boolean {
+    if (this.#isSilent || nowMs - this.#reportedMs < SILENT_MS) return false;
+    this.#isSilent = true;
+    return true;
   }
 
   hasHappened(nowMs: number): boolean {
