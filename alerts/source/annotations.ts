@@ -266,13 +266,13 @@ function findings(spec: AlertSpec, scope: Scope, exporter: string | undefined): 
   const flag = (label: string) => ` --${label}=${shellWord(`$labels.${label}`)}`;
   const parameter = (label: string) => `${label}={{ $labels.${label} | urlquery }}`;
   const incident = spec.labels?.after_incident === 'true' ? '&incident' : '';
-  if (spec.isReadLater)
-    return {
-      command: `redis-lock-exporter report --prometheus=URL --days=2${flag('store')}${flag('resource')}`,
-    };
+  // The web UI shows the last minutes, so it would contradict a ticket that stays open for a day.
+  const hasLink = exporter && !spec.outlastsExporters;
   return {
-    command: `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'), scope)}`,
-    ...(exporter && {
+    command: spec.isReadLater
+      ? `redis-lock-exporter report --prometheus=URL --days=2${flag('store')}${flag('resource')}`
+      : `redis-lock-exporter findings${flag('store')}${ofResource(flag('resource'), scope)}`,
+    ...(hasLink && {
       findings_url: `${exporter}/?${parameter('store')}${ofResource(`&${parameter('resource')}`, spec.scope)}${incident}`,
     }),
   };

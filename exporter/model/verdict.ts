@@ -210,7 +210,7 @@ export const TROUBLES = {
     statement: 'a holder keeps renewing its lock, and may be stuck',
     brief: 'a holder may have hung',
     advice:
-      'Its process is alive, so its work hangs or it never unlocked. Restart it, and look in its log for the call that it waited for. If the lock is meant to be kept, give its resource the kind leader, or a hold-limit.',
+      'Its process is alive, so its work hangs or it never unlocked. Restart it. Then look in its log for the call that it waited for, and in its code for a path that does not release the lock. If the lock is meant to be kept, give its resource the kind leader, or a hold-limit.',
   },
   left_over: {
     statement: 'a holder has stopped renewing its lock, which still has long to live',

@@ -78,7 +78,7 @@ export function saturationText({
 }): string {
   const callers = contendedRatio
     ? `${percentText(contendedRatio)} of its attempts found it held`
-    : `callers ${isInferred ? 'probably ' : ''}waited for it`;
+    : `callers ${isInferred ? 'may have ' : ''}waited for it`;
   const more = locks > 1 ? ` The resource has ${countText(locks - 1, 'more such lock')}.` : '';
   return `was held ${percentText(busyRatio)} of the last minute, and ${callers}.${more}`;
 }

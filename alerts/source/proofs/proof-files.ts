@@ -169,7 +169,9 @@ function annotationsOf(proof: Proof, specs: readonly AlertSpec[]): object {
   const says = isOfResource && signal === 'event' ? 'Lock resource stock' : scopeOf(proof).says;
   const scope = spec.coversStore ? 'store' : proof.scope;
   const { dashboard } = scopeOf({ ...proof, scope });
-  const found = spec.isReadLater ? REPORT : FINDINGS[scope];
+  const found = spec.isReadLater
+    ? { ...(!spec.outlastsExporters && FINDINGS[scope]), ...REPORT }
+    : FINDINGS[scope];
   const command = signal === 'event' ? found?.command : undefined;
   return {
     summary: `${isOfResource && namesService(spec) ? '[stock] ' : ''}${spec.summary}`,

@@ -36,7 +36,8 @@ const STATEMENTS: Readonly<Record<Share, string>> = {
   all: 'the lock clients do not report to this exporter, so failing calls, waits and nearly used leases may be missing from this status',
   some: 'this status has only the calls of the lock clients that report to this exporter, and others may report to a sidecar',
 };
-const ADVICE = `${WHERE_CALLS_ARE} If neither has them, the events reach no exporter: check the \`url\` and \`token\` of the emitter.`;
+const IF_NOWHERE =
+  'If neither has them, the events reach no exporter: check the `url` and `token` of the emitter.';
 
 /** By resource: whether all of its calls are reported to other exporters or to none, or some may be. */
 export function callsElsewhere(state: StoreState, nowMs: number): Map<string, Share> {
@@ -48,7 +49,8 @@ export function callsElsewhere(state: StoreState, nowMs: number): Map<string, Sh
   const shares = new Map<string, Share>();
   for (const [resource, { showsUnpublished, hasClient }] of coverage.shown()) {
     if (showsUnpublished) shares.set(resource, 'all');
-    else if (hasClient && (hasSidecars || unreported.has(resource))) shares.set(resource, 'some');
+    else if (hasClient && (hasSidecars || (others !== 'none' && unreported.has(resource))))
+      shares.set(resource, 'some');
   }
   return shares;
 }
@@ -84,7 +86,8 @@ export function withCallsElsewhere<Verdict extends Judged>(
   const elsewhere = verdict.resources.flatMap(({ store, resource }): CallsElsewhere[] => {
     const share = shares.get(resource);
     if (share === undefined || missing.has(resource)) return [];
-    const note = { store, resource, statement: STATEMENTS[share], advice: ADVICE };
+    const advice = share === 'all' ? `${WHERE_CALLS_ARE} ${IF_NOWHERE}` : WHERE_CALLS_ARE;
+    const note = { store, resource, statement: STATEMENTS[share], advice };
     const [busiest] = busy.get(resource) ?? [];
     const isNamed = verdict.troubles.some((one) => one.hot && one.resource === resource);
     if (busiest === undefined || isNamed) return [note];

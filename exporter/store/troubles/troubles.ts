@@ -3,7 +3,7 @@ import type { ResourcePolicy } from '../../config/policy.js';
 import { PEAK_USE_RATIO } from '../../metrics/catalogue/spec.js';
 import { type ResourceTotals, WHOLE_STORE } from '../../metrics/totals.js';
 import { groupBy, sum } from '../../model/basics.js';
-import { LEASE_USE } from '../../model/counts.js';
+import { EXPECTED_TIMEOUTS, LEASE_USE } from '../../model/counts.js';
 import { type FailureReason, failingCallsText } from '../../model/failed-calls.js';
 import { type HotLock, RECENT_MS, STEP_MS } from '../../model/figures.js';
 import { adviceOfMinute, mayBeSaturated } from '../../model/hot-advice.js';
@@ -117,7 +117,9 @@ const GIVEN_UP = { statement: 'a holder kept its lock until maxHoldMs, and may h
 
 /** Text of a `saturated` problem whose callers this exporter does not see. */
 const IN_TURNS = {
-  statement: 'a lock is nearly always held, by several processes in turn, so it is probably saturated',
+  statement: 'a lock is nearly always held, by several processes in turn, so it may be saturated',
+  advice:
+    'If callers wait for it or fail, split the lock into several keys, or shorten the work under it. If they are meant to be refused, as duplicates are, give its resource the kind try.',
 };
 
 const NO_PARTIES: LockParties = { ownerInfo: undefined, address: undefined, waiters: null, waiting: [] };
@@ -276,10 +278,13 @@ function refusals({ store, sources }: SampledStore): Trouble[] {
  * Reports locks that are nearly always held while other callers want them. A lock that is busy because of a single hold
  * is skipped, because that is long or hung work and not saturation.
  */
-function saturated({ store, hot }: TroubleInput, others: readonly Trouble[]): Trouble[] {
+function saturated({ store, hot, policyOf }: TroubleInput, others: readonly Trouble[]): Trouble[] {
   const hanging = new Set(others.filter(({ kind }) => blocksWork(kind)).map(({ held }) => held?.lock));
   const isLikely = (one: HotLock) =>
-    one.contendedRatio === null && mayBeSaturated(one) && hot?.isTakenInTurns?.(one.lock);
+    one.contendedRatio === null &&
+    mayBeSaturated(one) &&
+    !EXPECTED_TIMEOUTS.kinds.some((kind) => kind === policyOf(one.resource).kind) &&
+    hot?.isTakenInTurns?.(one.lock);
   const full = (hot?.locks ?? [])
     .filter((one) => (adviceOfMinute(one) === 'saturated' || isLikely(one)) && !hanging.has(one.lock))
     .sort((a, b) => b.busyRatio - a.busyRatio);

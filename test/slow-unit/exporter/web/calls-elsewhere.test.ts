@@ -5,14 +5,14 @@ import { overviewPage } from '../../../../exporter/web/overview.js';
 import { searchPage } from '../../../../exporter/web/search.js';
 import { textOf, webTable } from '../../../proofs/layouts/views.js';
 import { MINUTE, SECOND } from '../../../simulation/clock.js';
-import { busyShop } from '../../../unit/exporter/inference/busy-shop.js';
+import { busyShop, shopWith } from '../../../unit/exporter/inference/busy-shop.js';
 
 const KEY = 'lock:event:final';
 const WHERE = /dashboard.*sidecar in the pod/;
 
 /** A central exporter, and two pods with a sidecar each. */
-async function fleet(...flags: string[]) {
-  const world = await busyShop(...flags);
+async function fleet(setup: Parameters<typeof shopWith>[0] = {}) {
+  const world = await shopWith(setup);
   const withSidecar = async (name: string) => world.pod(name, 'heard', await world.sidecar(name));
   const [a, b] = [await withSidecar('a'), await withSidecar('b')];
   const { answers } = world.exporter;
@@ -26,7 +26,7 @@ describe('a central exporter beside sidecars', () => {
   it.each([[[]], [['--trace', 'always']], [['--watch-connections']]])(
     'with flags %j shows dashes for the calls of a healthy resource, and says where they are',
     async (flags) => {
-      const { a, every, pass, answers, page, box } = await fleet(...flags);
+      const { a, every, pass, answers, page, box } = await fleet({ flags });
       every(SECOND, (n) => a(`lock:order:${n}`, 100));
       await pass(2 * MINUTE);
       expect(answers().verdict()).toMatchObject({ answer: 'safe', elsewhere: [{ resource: 'order' }] });
@@ -45,7 +45,7 @@ describe('a central exporter beside sidecars', () => {
     [[], KEY],
     [['--reveal-keys=false'], '[0-9a-f]{16}'],
   ])('with flags %j names the lock of a sale that is nearly always held', async (flags, name) => {
-    const { a, b, every, pass, answers, box, exporter } = await fleet(...flags);
+    const { a, b, every, pass, answers, box, exporter } = await fleet({ flags });
     every(100, (n) => (n % 2 ? a : b)(KEY, 300, { waitMs: 1500 }));
     await pass(130 * SECOND);
     const named = new RegExp(`${name} was held \\d+ ?% of the last minute`);
@@ -57,6 +57,16 @@ describe('a central exporter beside sidecars', () => {
     expect(await exporter.scrape()).toMatch(/^redis_lock_verdict{.*reason="safe_since_start"/m);
     expect(await exporter.scrape()).not.toContain('reason="saturated"');
     expect(JSON.stringify(verdict).includes(KEY)).toBe(name === KEY);
+  });
+
+  it('sees no loss in a busy key of kind try, whose callers drop duplicates', async () => {
+    const { a, b, every, pass, answers } = await fleet({
+      flags: ['--config', 'locks.yml'],
+      settingsFile: 'resources: { event: { kind: try } }',
+    });
+    every(100, (n) => (n % 2 ? a : b)(KEY, 480, { waitMs: 0 }));
+    await pass(130 * SECOND);
+    expect(answers().verdict('event')).toMatchObject({ answer: 'safe', elsewhere: [{ busy: {} }] });
   });
 
   it('sees no loss in a scheduled job that all pods try with holdAtLeastMs', async () => {
@@ -98,7 +108,7 @@ describe('a central exporter beside sidecars', () => {
   });
 
   it('says where to look for a resource whose keys it does not watch', async () => {
-    const { a, every, pass, box } = await fleet('--ignore', 'checkout:*');
+    const { a, every, pass, box } = await fleet({ flags: ['--ignore', 'checkout:*'] });
     every(SECOND, (n) => a(`checkout:${n}`, 100));
     await pass(MINUTE);
     expect(box('checkout')).toMatch(/Not known/);

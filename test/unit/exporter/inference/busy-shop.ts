@@ -13,7 +13,12 @@ import { sumOf } from '../../../support/exporter-process.js';
 export const LEASE_MS = 5000;
 
 /** The real exporter in virtual time, beside a modelled Redis and a shop whose holds the test plays. */
-export async function busyShop(...flags: string[]) {
+export function busyShop(...flags: string[]) {
+  return shopWith({ flags });
+}
+
+/** The same with a settings file. */
+export async function shopWith({ flags = [], settingsFile }: { flags?: string[]; settingsFile?: string }) {
   const clock = new VirtualClock();
   const chance = new Chance('shop');
   const server = new ModelRedis(clock, [RELEASE, RENEW, ...ourClient('heard').scripts]);
@@ -31,6 +36,7 @@ export async function busyShop(...flags: string[]) {
       network,
       chance: own,
       busyMs,
+      settingsFile,
       flags: ['--first-increment-hold', '0s', ...more],
       onLog: (line) => log.push(JSON.parse(line).msg),
       onInternalError: (error) => errors.push(error),
