@@ -88,7 +88,7 @@ export function hotSection(
     { limit, sorting: view && { name: 'hot', view } },
   );
   return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${locks.length > limit && cutNote(limit, view)}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
-${!hasAttempts && html`<p class="note">Not measured: “Contended attempts” needs ${withCode(needOfAttempts(scene))}.</p>`}</section>`;
+${!hasAttempts && html`<p class="note">${withCode(whyNoAttempts(rows, scene))}</p>`}</section>`;
 }
 
 function cutNote(limit: number, view: View | undefined): Part {
@@ -100,6 +100,14 @@ function cutNote(limit: number, view: View | undefined): Part {
 function badge(hot: ShownHotLock): Part {
   const { finding, action } = ADVICE[adviceOfMinute(hot) ?? 'room'];
   return action !== '' && html` <span class="badge trouble">! ${finding}</span>`;
+}
+
+function whyNoAttempts(locks: readonly ShownHotLock[], scene: Scene): string {
+  const isElsewhere = ({ store, resource }: ShownHotLock) =>
+    scene.resources.some((one) => one.store === store && one.resource === resource && one.callsElsewhere);
+  return locks.every(isElsewhere)
+    ? 'Not counted here: “Contended attempts”. The exporter that the lock clients report to has them.'
+    : `Not measured: “Contended attempts” needs ${needOfAttempts(scene)}.`;
 }
 
 function needOfAttempts({ stores }: Scene): string {
