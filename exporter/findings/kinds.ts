@@ -42,6 +42,9 @@ export const SEVERITIES = {
 } as const;
 type Severity = keyof typeof SEVERITIES;
 
+/** Each page and each scrape judges all recent findings. A finding is replaced when it changes. */
+const JUDGED = new WeakMap<JudgedFacts, Judgement>();
+
 const CHECK_WRITES = 'Check what the holder wrote after its lock had ended.';
 const WAS_KILLED = 'Find out whether the holder was killed, as in a deploy. If it was alive:';
 const BY_TOKEN = 'Release locks by their token, because a plain DEL can remove the next holder’s lock.';
@@ -278,9 +281,11 @@ export function kindRow(kind: string): KindRow {
   };
 }
 
+const KINDS = Object.keys(FINDING_KINDS);
+
 /** Orders findings by their kind, the gravest first. */
 export function kindRank(kind: string): number {
-  return Object.keys(FINDING_KINDS).indexOf(kind);
+  return KINDS.indexOf(kind);
 }
 
 /** The row by which one finding is shown and logged. */
@@ -311,6 +316,10 @@ export function isGivenUp({
 
 /** Judges one finding. The web UI and the `findings` command give the same advice. */
 export function judgeFinding(finding: JudgedFacts): Judgement {
+  return JUDGED.getOrInsertComputed(finding, judge);
+}
+
+function judge(finding: JudgedFacts): Judgement {
   const { holderSeenAlive, ...others } = finding;
   const { kind, certain } = finding;
   const own = rowOf(others);
