@@ -146,7 +146,9 @@ function damageOf(
     loss.by === 'max_hold' || (loss.by === 'deadline' && expiry)
       ? Infinity
       : loss.sinceGrantMs + (loss.by === 'deadline' ? grantDelayOf(finding, 'most') : 0);
-  const goneMs = Math.max(confirmedMs, Math.min(leaseEndMs, noticedMs, seenMs));
+  // A saved finding has lost the upper bound of its grant's delay, but its `goneMs` includes that.
+  const latestMs = (!finding.seen && finding.damage?.goneMs) || Math.min(leaseEndMs, noticedMs);
+  const goneMs = Math.max(confirmedMs, Math.min(latestMs, seenMs));
   const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
   const endMs = work && rounded(endOfWorkMs(finding, loss, work.endMs));
   const isAlone = work?.hadOtherHolder === false && !isInDoubt;
