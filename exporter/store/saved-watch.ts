@@ -23,13 +23,10 @@ const resourceSchema = z.object({
   ends: z.object({
     released: count,
     expired: count,
-    cameBack: z.boolean().optional(),
-    longestMs: count.default(0),
+    /** Read only from older files that have no `habits`. */
+    longestMs: count.optional(),
   }),
-  /**
-   * Statistics of how the resource's keys are used. They supersede `ends.cameBack` and `ends.longestMs`, which are
-   * still written because 0.5 would call the file damaged after a rollback.
-   */
+  /** Statistics of how the resource's keys are used. */
   habits: savedHabitsSchema.optional(),
   /** Wall time of the last increase of each counter that decides whether the resource is shown as safe. */
   counts: z.partialRecord(z.enum(COUNT_NAMES), count),
@@ -115,12 +112,7 @@ function saveResources({ settings, coverage, history, inference, clock }: StoreS
   const risen = history.lastRisen();
   const wallOf = (monoMs: number) => Math.floor((clock.wallMs() - clock.monoMs() + monoMs) / 1000) * 1000;
   return [...coverage.all].flatMap(([resource, record]) => {
-    const { library, leaseMs, isMarked, habits, earlierCounts, sources } = record;
-    const ends = {
-      ...record.ends,
-      cameBack: habits.whole.counts.late > 0,
-      longestMs: habits.whole.longestMs,
-    };
+    const { library, leaseMs, isMarked, ends, habits, earlierCounts, sources } = record;
     const counts = Object.fromEntries([
       ...Object.entries(earlierCounts).filter(([, atMs]) => clock.wallMs() - atMs < RECENT_MS),
       ...(risen.get(resource) ?? []).map(([name, monoMs]) => [name, wallOf(monoMs)] as const),
@@ -129,7 +121,9 @@ function saveResources({ settings, coverage, history, inference, clock }: StoreS
     // Save a configured or discovered resource even if none of its locks was seen since the start, so that a rarely
     // used one keeps its history across several restarts.
     const isKept = isListed || sources !== undefined || Object.keys(counts).length > 0;
-    return isKept ? [{ resource, library, leaseMs, isMarked, ends, habits: habits.save(), counts }] : [];
+    return isKept
+      ? [{ resource, library, leaseMs, isMarked, ends: { ...ends }, habits: habits.save(), counts }]
+      : [];
   });
 }
 
@@ -144,7 +138,7 @@ function restoreResources({ coverage, clientNames }: StoreState, saved: Content)
     );
     Object.assign(record.ends, { released: ends.released, expired: ends.expired });
     if (habits) record.habits.restore(habits);
-    else record.habits.inherit(ends);
+    else record.habits.inherit({ ...ends, longestMs: ends.longestMs ?? 0 });
   }
 }
 
