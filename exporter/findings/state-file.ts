@@ -6,7 +6,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../contract/clock.js';
-import { codeOf } from '../model/basics.js';
+import { codeOf, groupBy } from '../model/basics.js';
 import { type Log, logThrottle } from '../model/log.js';
 import type { Revealing } from '../model/revealed.js';
 import { FileClaim } from './file-claim.js';
@@ -14,7 +14,7 @@ import type { Findings } from './findings.js';
 import { kindRow, SEVERITIES } from './kinds.js';
 import { type KeptFinding, wholeFinding } from './list.js';
 import type { ShownFinding } from './shown-finding.js';
-import { HEADER, readFindings, replaceFile, writeDurably, writeFinding } from './state-format.js';
+import { readFindings, replaceFile, writeDurably, writeFinding, writeHeader } from './state-format.js';
 import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 /** `ok`, or why findings are not saved. */
@@ -56,8 +56,10 @@ interface StateFileOptions extends Revealing {
 }
 
 export const DEFAULT_STATE_LIMITS = {
-  /** Size limit of the findings file. A file that would exceed it is compacted to at most half of this size. */
-  maxBytes: 16_000_000,
+  /** Size limit of the findings file. A full list with all its timelines fits into three quarters of it. */
+  maxBytes: 64_000_000,
+  /** The file is rewritten before it has grown by more than this. */
+  growthBytes: 16_000_000,
   /** Limit on the bytes that one call of `save` appends. `save` is called every second. */
   bytesPerSave: 250_000,
 };
@@ -77,6 +79,7 @@ const WATCH_MS = 2000;
  */
 const SAME_FINDING_MS = 10_000;
 const FINDINGS_PER_TURN = 20;
+const NO_TIMELINE = { entries: [], isTimelineCut: true } as const;
 
 /** The version of a finding that the file has. */
 interface Saved {
@@ -95,7 +98,7 @@ interface FileLine {
  * Saves and restores the two files of one store, so that their content survives a restart. A file error only loses
  * history: no method rejects.
  *
- * New and changed findings are appended. The findings file is rewritten atomically from memory at the start, when it is
+ * New and changed findings are appended, and so are evictions, so that a restart lists the same findings. The findings file is rewritten atomically from memory at the start, when it is
  * full, when a finding in it is too old, and after a failed write, which may have left half a line. A file that cannot
  * be read is never written. A file that another exporter is using is taken over once that exporter has exited.
  */
@@ -111,6 +114,9 @@ export class StateFile {
   #state: SavingState | undefined;
   /** Expected size of the findings file. Undefined forces the next write to rewrite the whole file. */
   #bytes: number | undefined;
+  #fullBytes = 0;
+  /** Ids of the findings that were evicted since the last write. */
+  #removed: string[] = [];
   #oldestMs = Number.POSITIVE_INFINITY;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #saving: Promise<void> | undefined;
@@ -173,6 +179,8 @@ export class StateFile {
 
   /** Called when a finding is evicted from memory. Counts it if it was never saved. */
   evicted(kept: KeptFinding): void {
+    // A file that is to be rewritten needs no ids.
+    if (this.#bytes !== undefined) this.#removed.push(kept.shown.id);
     // The state is undefined while the file's own findings are being restored.
     if (this.#state === undefined || this.#saved.has(kept)) return;
     this.#unsaved += 1;
@@ -182,18 +190,28 @@ export class StateFile {
   /** Adds the findings of the file to the list. Returns false if the file must be left alone. */
   async #read(): Promise<boolean> {
     const { findings, log } = this.#options;
-    const own = findings.list.all().map(({ shown }) => shown);
-    let damagedLines = 0;
+    const own = groupBy(
+      findings.list.all().map(({ shown }) => shown),
+      ({ lock }) => lock,
+    );
     try {
-      const result = await readFindings(this.#path, 4 * this.#limits.maxBytes, (finding) => {
-        if (finding === undefined) damagedLines += 1;
-        else if (!this.#isTooOld(finding.foundAtMs) && !own.some((one) => isSameFinding(one, finding)))
-          findings.restore(finding);
-      });
-      if (result !== 'ok') {
-        this.#setState(result);
+      const saved = await readFindings(this.#path);
+      if (typeof saved === 'string') {
+        this.#setState(saved);
         return false;
       }
+      findings.list.restoreEvicted(
+        saved.evicted.filter(({ lastFoundAtMs }) => !this.#isTooOld(lastFoundAtMs)),
+      );
+      for (const finding of saved.findings.values())
+        if (
+          !this.#isTooOld(finding.foundAtMs) &&
+          !own.get(finding.lock)?.some((one) => isSameFinding(one, finding))
+        )
+          findings.restore(finding);
+      const { damagedLines } = saved;
+      if (damagedLines > 0)
+        log.warn('damaged lines of saved findings were skipped', { file: this.#path, damagedLines });
     } catch (error) {
       // A missing file is no error, because there is no content that could be overwritten. The first write shows
       // whether the folder is usable.
@@ -201,8 +219,6 @@ export class StateFile {
       if (!isMissing) this.#setState('not_readable', error);
       return isMissing;
     }
-    if (damagedLines > 0)
-      log.warn('damaged lines of saved findings were skipped', { file: this.#path, damagedLines });
     log.info('findings were restored', { file: this.#path, findings: findings.list.all().length });
     return true;
   }
@@ -238,7 +254,10 @@ export class StateFile {
     this.#logUnsaved(nowMs);
     if (this.#state === 'not_readable' || this.#state === 'newer_format') return;
     if (this.#state === 'in_use' && !(await this.#takeOver())) return;
-    if (!(await this.#claim.keep())) return this.#setState('in_use');
+    if (!(await this.#claim.keep())) {
+      this.#bytes = undefined;
+      return this.#setState('in_use');
+    }
     const isPaused = nowMs < this.#pausedUntilMs;
     if (this.#bytes === undefined && isPaused) return;
     try {
@@ -269,38 +288,46 @@ export class StateFile {
   /** Appends new and changed findings, up to `budgetBytes`. Returns false if the file must be rewritten instead. */
   async #append(budgetBytes: number): Promise<boolean> {
     if (this.#bytes === undefined) return false;
-    const changed = this.#byImportance().filter((kept) => !this.#isSaved(kept));
     const lines: FileLine[] = [];
+    const removed = this.#removed.splice(0);
+    const header = removed.length > 0 ? writeHeader(this.#options.findings.list.evicted(), removed) : '';
     let bytes = 0;
-    for (const kept of changed) {
+    for (const kept of this.#byImportance((one) => !this.#isSaved(one))) {
       if (bytes >= budgetBytes) break;
       const line = this.#lineOf(kept);
       lines.push(line);
       bytes += line.bytes;
     }
-    if (lines.length === 0) return true;
-    if (this.#bytes + bytes > this.#limits.maxBytes) return false;
+    bytes += Buffer.byteLength(header);
+    if (bytes === 0) return true;
+    if (this.#bytes + bytes > this.#fullBytes) return false;
     // Somebody else may have deleted, emptied or rotated the file.
     if ((await stat(this.#path).catch(() => undefined))?.size !== this.#bytes) return false;
-    await writeDurably(this.#path, 'a', textOf(lines));
+    await writeDurably(this.#path, 'a', [header, ...textsOf(lines)]);
     this.#record(lines, this.#bytes + bytes);
     return true;
   }
 
   /**
-   * Rewrites the whole file from memory. Findings that do not fit into half of `maxBytes` are written without their
-   * timelines.
+   * Rewrites the whole file from memory. Findings that do not fit into three quarters of `maxBytes` are written
+   * without their timelines.
    */
   async #rewrite(): Promise<void> {
+    const { maxBytes, growthBytes } = this.#limits;
+    const header = writeHeader(this.#options.findings.list.evicted());
+    this.#removed = [];
     const lines: FileLine[] = [];
-    let bytes = HEADER.length;
+    let bytes = Buffer.byteLength(header);
+    // Evictions during the rewrite are appended afterwards.
+    this.#bytes = bytes;
     for (const kept of this.#byImportance()) {
       const whole = this.#lineOf(kept);
-      const line = bytes + whole.bytes <= this.#limits.maxBytes / 2 ? whole : this.#lineOf(kept, []);
+      const line = bytes + whole.bytes <= 0.75 * maxBytes ? whole : this.#lineOf(kept, NO_TIMELINE);
       bytes += line.bytes;
       if (lines.push(line) % FINDINGS_PER_TURN === 0) await nextTurn();
     }
-    await replaceFile(this.#path, textOf(lines));
+    await replaceFile(this.#path, [header, ...textsOf(lines)]);
+    this.#fullBytes = Math.min(maxBytes, bytes + growthBytes);
     this.#oldestMs = Number.POSITIVE_INFINITY;
     this.#record(lines, bytes);
   }
@@ -314,15 +341,17 @@ export class StateFile {
   }
 
   /** The findings that belong in the file: the gravest first, and among those the latest. */
-  #byImportance(): KeptFinding[] {
+  #byImportance(isWanted = (_: KeptFinding) => true): KeptFinding[] {
     const order = Object.keys(SEVERITIES);
     const rankOf = ({ shown }: KeptFinding) => order.indexOf(kindRow(shown.kind).severity);
-    const young = this.#options.findings.list.all().filter(({ shown }) => !this.#isTooOld(shown.foundAtMs));
+    const young = this.#options.findings.list
+      .all()
+      .filter((kept) => isWanted(kept) && !this.#isTooOld(kept.shown.foundAtMs));
     return young.reverse().sort((a, b) => rankOf(a) - rankOf(b));
   }
 
-  #lineOf(kept: KeptFinding, entries = kept.evidence.entries): FileLine {
-    const text = writeFinding({ ...wholeFinding(kept), entries }, this.#options);
+  #lineOf(kept: KeptFinding, change?: typeof NO_TIMELINE): FileLine {
+    const text = writeFinding({ ...wholeFinding(kept), ...change }, this.#options);
     return { kept, text, bytes: Buffer.byteLength(text), saved: versionOf(kept) };
   }
 
@@ -367,9 +396,9 @@ function isSameFinding(one: ShownFinding, other: ShownFinding): boolean {
   return one.id === other.id || (isSameHold && isAtOnce && one.kind === other.kind);
 }
 
-function textOf(lines: readonly FileLine[]): string {
+function textsOf(lines: readonly FileLine[]): string[] {
   const inOrder = lines.toReversed().sort((a, b) => a.saved.shown.foundAtMs - b.saved.shown.foundAtMs);
-  return inOrder.map(({ text }) => text).join('');
+  return inOrder.map(({ text }) => text);
 }
 
 function versionOf({ shown, evidence }: KeptFinding): Saved {

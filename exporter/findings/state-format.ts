@@ -6,23 +6,39 @@ import { isPersonal } from '../../contract/key-ids.js';
 import { parseJson } from '../../contract/text.js';
 import { workEndSchema } from '../../contract/wire/event.js';
 import { asRevealed, type Revealing } from '../model/revealed.js';
-import type { WholeFinding } from './list.js';
+import type { EvictedFindings, WholeFinding } from './list.js';
 import { resourcesOf } from './shown-finding.js';
 
 /**
  * Version of the format in which findings (detected incidents, such as lost locks) are saved in `--state-dir`. The
- * file's first line is {@link HEADER}. Each further line is a finding as `/api/v1/findings/ID` shows it, and replaces
- * an earlier line with the same id. Adding fields keeps the version. Any other change needs a new version, and code
- * that still reads the old one.
+ * file's first line is a header. Each further line is a finding as `/api/v1/findings/ID` shows it, and replaces an
+ * earlier line with the same id. After evictions the header is repeated, with the ids that are gone. Adding fields keeps
+ * the version. Any other change needs a new version, and code that still reads the old one.
  */
 const FORMAT = 1;
 const CONTENT = 'redis-lock-exporter findings';
-export const HEADER = `${JSON.stringify({ content: CONTENT, format: FORMAT })}\n`;
-
-const headerSchema = z.object({ content: z.literal(CONTENT), format: z.int().min(1) });
+/** A larger file was not written by an exporter. */
+const MAX_READ_BYTES = 128_000_000;
+const LINES_PER_WRITE = 100;
 
 /** A timestamp, limited so that it is valid for `Date`, whose range ends at 8.64e15 ms. */
 const time = z.number().min(0).max(8e15);
+const headerSchema = z.object({ content: z.literal(CONTENT), format: z.int().min(1) });
+const evictionsSchema = headerSchema.extend({
+  removed: z.array(z.string()).default([]),
+  evicted: z
+    .array(
+      z.object({
+        resources: z.array(z.string()),
+        count: z.int().min(1),
+        withOtherHolder: z.int().min(0),
+        lastFoundAtMs: time,
+        lastLossAtMs: time.optional(),
+      }),
+    )
+    .default([]),
+});
+
 const text = z.string().nullish();
 const number = z.number().nullish();
 const party = z.looseObject({
@@ -72,59 +88,81 @@ const findingSchema = z.looseObject({
   entries: z.array(entry),
 });
 
+/** The content of a findings file. */
+export interface SavedFindings {
+  /** The last version of each finding that was not evicted, by id. */
+  readonly findings: Map<string, WholeFinding>;
+  evicted: readonly EvictedFindings[];
+  damagedLines: number;
+}
+
 /**
- * Reads a file, and calls `take` with each finding, or with undefined for a damaged line. Rejects if the file cannot be
- * opened.
+ * Reads a file, and rejects if it cannot be opened.
+ * @param inspect is called with each version of each finding
  */
 export async function readFindings(
   path: string,
-  maxBytes: number,
-  take: (finding: WholeFinding | undefined) => void,
-): Promise<'ok' | 'not_readable' | 'newer_format'> {
+  inspect?: (finding: WholeFinding) => void,
+): Promise<SavedFindings | 'not_readable' | 'newer_format'> {
   // Without O_NONBLOCK, a named pipe at this path would block the exporter's start.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const facts = await file.stat();
-    if (!facts.isFile() || facts.size > maxBytes) return 'not_readable';
+    if (!facts.isFile() || facts.size > MAX_READ_BYTES) return 'not_readable';
+    const saved: SavedFindings = { findings: new Map(), evicted: [], damagedLines: 0 };
     let format: number | undefined;
     for await (const line of file.readLines({ autoClose: false })) {
       if (line.trim() === '') continue;
-      if (format !== undefined) take(readFinding(line));
-      format ??= readFormat(line);
+      format ??= headerSchema.safeParse(parseJson(line.trim())).data?.format;
       if (format !== FORMAT) return format === undefined ? 'not_readable' : 'newer_format';
+      const finding = readFinding(line);
+      if (finding) {
+        inspect?.(finding);
+        saved.findings.set(finding.id, finding);
+      } else readEvictions(line, saved);
     }
-    return 'ok';
+    return saved;
   } finally {
     await file.close();
   }
 }
 
+function readEvictions(line: string, saved: SavedFindings): void {
+  const { data } = evictionsSchema.safeParse(parseJson(line.trim()));
+  for (const id of data?.removed ?? []) saved.findings.delete(id);
+  if (data) saved.evicted = data.evicted;
+  else saved.damagedLines += 1;
+}
+
+/** The header line, with the counts of all evicted findings, and the ids that earlier lines of the file still have. */
+export function writeHeader(evicted: readonly EvictedFindings[], removed: readonly string[] = []): string {
+  const evictions = { ...(evicted.length > 0 && { evicted }), ...(removed.length > 0 && { removed }) };
+  return `${JSON.stringify({ content: CONTENT, format: FORMAT, ...evictions })}\n`;
+}
+
 /** Replaces a file by a rename, so that a crash leaves the old one or the new one. */
-export async function replaceFile(path: string, lines: string, header = HEADER): Promise<void> {
+export async function replaceFile(path: string, lines: readonly string[]): Promise<void> {
   const next = `${path}.new`;
   await mkdir(dirname(next), { recursive: true, mode: 0o700 });
   await rm(next, { force: true });
   try {
-    await writeDurably(next, 'wx', header + lines);
+    await writeDurably(next, 'wx', lines);
     await rename(next, path);
   } finally {
     await rm(next, { force: true });
   }
 }
 
-export async function writeDurably(path: string, flags: 'a' | 'wx', content: string): Promise<void> {
+export async function writeDurably(path: string, flags: 'a' | 'wx', lines: readonly string[]): Promise<void> {
   const file = await open(path, flags, 0o600);
   try {
-    await file.writeFile(content);
+    // One string with all lines would double their memory.
+    for (let at = 0; at < lines.length; at += LINES_PER_WRITE)
+      await file.writeFile(lines.slice(at, at + LINES_PER_WRITE).join(''));
     await file.datasync();
   } finally {
     await file.close();
   }
-}
-
-/** Reads the format version from a header line. Undefined if the line is not the header of a findings file. */
-function readFormat(line: string): number | undefined {
-  return headerSchema.safeParse(parseJson(line.trim())).data?.format;
 }
 
 /** Parses one line as a finding. Undefined if the line is damaged. */
@@ -134,7 +172,7 @@ export function readFinding(line: string): WholeFinding | undefined {
 }
 
 export function writeFinding(finding: WholeFinding, revealing: Revealing): string {
-  // No such name is derived from a key, and those that 0.5 derived are replaced when its findings are restored.
+  // A name that looks personal was chosen by the user. Mark it, so that a restore keeps it.
   const isChosen = resourcesOf(finding).some(isPersonal);
   return `${JSON.stringify({ ...asRevealed(finding, revealing), ...(isChosen && { isResourceChosen: true }) })}\n`;
 }

@@ -7,9 +7,7 @@ import { codeOf } from '../model/basics.js';
 import type { Log } from '../model/log.js';
 import { isRevealedWhole, type Revealing } from '../model/revealed.js';
 import { FileClaim } from './file-claim.js';
-import type { WholeFinding } from './list.js';
-import { DEFAULT_STATE_LIMITS } from './state-file.js';
-import { readFindings, replaceFile, writeFinding } from './state-format.js';
+import { readFindings, replaceFile, writeFinding, writeHeader } from './state-format.js';
 import { readWatchFile, watchFileOf, writeWatchFile } from './watch-file.js';
 
 export type StraySettings = Pick<Settings, 'stateDir' | 'stateMaxAgeMs'> & Revealing;
@@ -105,17 +103,19 @@ export class StrayFiles {
 
   async #tidy(file: string, settings: StraySettings): Promise<number> {
     const sinceMs = this.#clock.wallMs() - settings.stateMaxAgeMs;
-    const kept = new Map<string, WholeFinding>();
     let isOutdated = false;
-    const result = await readFindings(file, 4 * DEFAULT_STATE_LIMITS.maxBytes, (finding) => {
-      const isKept = finding !== undefined && finding.foundAtMs >= sinceMs;
-      if (isKept) kept.set(finding.id, finding);
-      isOutdated ||= !isKept || writeFinding(finding, settings) !== `${JSON.stringify(finding)}\n`;
+    const saved = await readFindings(file, (finding) => {
+      isOutdated ||=
+        finding.foundAtMs < sinceMs || writeFinding(finding, settings) !== `${JSON.stringify(finding)}\n`;
     });
-    if (result !== 'ok') return Number.POSITIVE_INFINITY;
-    const findings = [...kept.values()];
+    if (typeof saved === 'string') return Number.POSITIVE_INFINITY;
+    const findings = [...saved.findings.values()].filter(({ foundAtMs }) => foundAtMs >= sinceMs);
     if (findings.length === 0) await rm(file);
-    else if (isOutdated) await replaceFile(file, findings.map((one) => writeFinding(one, settings)).join(''));
+    else if (isOutdated || saved.damagedLines > 0)
+      await replaceFile(file, [
+        writeHeader(saved.evicted),
+        ...findings.map((one) => writeFinding(one, settings)),
+      ]);
     return findings.reduce((least, one) => Math.min(least, one.foundAtMs), Infinity) + settings.stateMaxAgeMs;
   }
 }

@@ -50,5 +50,5 @@ export async function readWatchFile(path: string): Promise<WatchFileReading> {
 }
 
 export function writeWatchFile(path: string, content: object): Promise<void> {
-  return replaceFile(path, `${JSON.stringify(content)}\n`, HEADER);
+  return replaceFile(path, [HEADER, `${JSON.stringify(content)}\n`]);
 }

@@ -22,6 +22,7 @@ export class MemoryLimits {
   readonly #entries = new Quota();
   readonly #grave = new Quota();
   readonly #expiries = new Quota();
+  readonly #evidence = new Quota();
 
   join({ ledger, timelines, findings }: StoreTables): MemoryShare {
     const holds = this.#holds.join(() => ledger.size().holds, DEFAULT_LEDGER_LIMITS.maxHolds);
@@ -29,14 +30,15 @@ export class MemoryLimits {
     const entries = this.#entries.join(() => timelines.size, DEFAULT_TIMELINE_LIMITS.total);
     const grave = this.#grave.join(() => findings.sizeOf('grave'), DEFAULT_FINDING_LIMITS.grave);
     const expiries = this.#expiries.join(() => findings.sizeOf('expiries'), DEFAULT_FINDING_LIMITS.expiries);
+    const evidence = this.#evidence.join(() => findings.sizeOf('entries'), DEFAULT_FINDING_LIMITS.entries);
     return {
       apply: () => {
         ledger.limitTo({ maxHolds: holds.limit(), maxEnded: ended.limit() });
         timelines.limitTo(entries.limit());
-        findings.limitTo({ grave: grave.limit(), expiries: expiries.limit() });
+        findings.limitTo({ grave: grave.limit(), expiries: expiries.limit(), entries: evidence.limit() });
       },
       leave: () => {
-        for (const share of [holds, ended, entries, grave, expiries]) share.leave();
+        for (const share of [holds, ended, entries, grave, expiries, evidence]) share.leave();
       },
     };
   }

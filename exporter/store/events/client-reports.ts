@@ -28,6 +28,8 @@ export interface LossRecord {
   /** The lock client itself has reported the loss, over HTTP (`post`) or by a record in Redis (`note`). */
   readonly isConfirmed?: true;
   readonly isSampled?: true;
+  /** The finding was evicted, so later evidence lists no other. */
+  readonly isEvicted?: true;
 }
 
 /**

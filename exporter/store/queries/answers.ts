@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import type { Settings } from '../../config/settings.js';
 import { traceUrl } from '../../config/values.js';
 import { kindRow } from '../../findings/kinds.js';
 import { type KeptFinding, wholeFinding } from '../../findings/list.js';
@@ -36,6 +37,9 @@ export type LockNow = ReturnType<StoreAnswers['lockNow']>;
 export type HotAnswer = AboutStores<ReturnType<StoreAnswers['hot']>>;
 export type ShownHotLock = HotAnswer['locks'][number];
 
+/** The listed findings as they may leave the exporter, so that a page copies only those that have changed. */
+const REVEALED = new WeakMap<Settings, WeakMap<ShownFinding, ShownFinding>>();
+
 /**
  * Builds the JSON API's responses about one store (a monitored Redis database), with its current settings. A finding is
  * a detected incident, such as a lost lock.
@@ -57,6 +61,8 @@ export function createAnswers(
     ...asRevealed(answer, { revealKeys, showsSecrets }),
     keysRevealed: revealKeys,
   });
+  const revealed = REVEALED.getOrInsertComputed(state.settings, () => new WeakMap());
+  const revealFinding = (finding: ShownFinding) => asRevealed(linked(finding), { revealKeys, showsSecrets });
   const timeline = (lock: string, name = state.keyOf(lock)) => {
     const kept = findings.list.ofLock(lock);
     const { key, keyBase64, maskedKey }: ShownKey =
@@ -92,7 +98,7 @@ export function createAnswers(
       const saving = of.stateFile?.state ?? ('off' as const);
       const evicted = findings.list.evicted();
       const spentBudgets = state.noteBudgets.spent(clock.monoMs());
-      return reveal({
+      return {
         store,
         /** When the exporter started. */
         sinceAtMs,
@@ -101,8 +107,8 @@ export function createAnswers(
         ...(evicted.length > 0 && {
           /**
            * Present if the list is cut. Each entry counts the evicted findings of one resource: its names in
-           * `resources`, their `count`, how many were known to be `withOtherHolder` when they were evicted, and
-           * `lastFoundAtMs`.
+           * `resources`, their `count`, how many were known to be `withOtherHolder` when they were evicted,
+           * `lastFoundAtMs`, and `lastLossAtMs` if proven losses are among them.
            */
           evicted,
         }),
@@ -118,8 +124,9 @@ export function createAnswers(
          */
         saving,
         /** Newest first. */
-        findings: findings.shown().map(linked),
-      });
+        findings: findings.shown().map((one) => revealed.getOrInsertComputed(one, revealFinding)),
+        keysRevealed: revealKeys,
+      };
     },
     /** One finding by id; undefined if it is unknown or was evicted. */
     finding: (id: string) => {

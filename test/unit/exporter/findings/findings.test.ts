@@ -211,9 +211,18 @@ it('a full list evicts losses without a second holder first, keeps a quiet resou
   expect([listed('quiet', 'none_seen'), listed('storm', 'seen'), listed('storm', 'none_seen')]).toEqual([
     1, 20, 10,
   ]);
-  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 50, withOtherHolder: 50 });
-  for (let n = 0; n < 200; n += 1) add(`small${n}`, 1, { hadOtherHolder: false });
-  expect([listed('storm', 'seen'), listed('worse', 'seen'), findings.shown().length]).toEqual([20, 50, 140]);
+  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 61, withOtherHolder: 61 });
+  expect(findings.shown()).toHaveLength(70);
+});
+
+it('evicts the oldest losses when their timelines together exceed the budget of entries', () => {
+  const findings = makeFindings({ limits: { entries: 250 } });
+  const lost = makeFindings().add(loss(), 0) as ShownFinding;
+  const entries = Array.from({ length: 100 }, () => ({ kind: 'renew', atMs: 0 }) as const);
+  for (const id of ['1', '2', '3', '4']) findings.restore({ ...lost, id, lock: id, entries });
+  findings.list.limitTo({});
+  expect(findings.shown().map(({ id }) => id)).toEqual(['4', '3']);
+  expect(findings.list.evicted()).toMatchObject([{ count: 2 }]);
 });
 
 it('a restored loss gets its damage, and keeps the cause and the suspect time that were saved', () => {

@@ -8,7 +8,7 @@ const LOSS = { by: 'deadline', sinceGrantMs: 1000, leaseMs: 1000 } as const;
 const END = { leaseMs: 1000, holdMs: 4000, committedMs: 3900, settledUs: at(4000), serverUs: at(4001) };
 const NEXT = { latestFence: 101, latestGrantUs: at(2000), hadOtherHolder: true };
 
-/** Plays the reports of one hold. `evict` empties the list, and `saved` has every line that a state file would have. */
+/** Plays the reports of one hold. `evict` empties the list, and `saved` has the findings at `save` and at the end. */
 async function story(order: string) {
   const site = await bench();
   const { clientEvents, state } = site.store;
@@ -23,8 +23,8 @@ async function story(order: string) {
   const saved: ReturnType<typeof wholeFinding>[] = [];
   for (const [name, event] of Object.entries(events))
     site.steps[name] = () => clientEvents.applyEvents([event], BATCH);
+  site.steps.save = () => saved.push(...list.all().map(wholeFinding));
   site.steps.evict = () => {
-    saved.push(...list.all().map(wholeFinding));
     list.limitTo({ grave: 0, expiries: 0 });
     list.limitTo(DEFAULT_FINDING_LIMITS);
   };
@@ -40,26 +40,22 @@ it.each([
   'grant post evict next release',
   'grant post evict unprovenRelease next',
   'grant post unprovenRelease evict next',
-])('an eviction changes no overlap, count or page in the order: %s', async (order) => {
+])('an overlap is listed and pages after its loss was evicted, in the order: %s', async (order) => {
   const [kept, evicted] = [await story(order.replace('evict', 'wait')), await story(order)];
-  expect(evicted.findings()[0]).toMatchObject({
-    kind: 'overlap',
-    loss: LOSS,
-    damage: { commit: 'without_lock', otherHolder: 'seen', endMs: 4000 },
-  });
-  expect(evicted.findings()).toEqual(kept.findings());
+  expect(evicted.findings()).toMatchObject([{ kind: 'overlap', other: kept.findings()[0]?.other }]);
   expect(Object.values(await evicted.counts())).toEqual([1]);
-  expect([await evicted.times(), evicted.lines]).toEqual([await kept.times(), kept.lines]);
+  expect(await evicted.times()).toEqual(await kept.times());
 });
 
-it.each(['trace', 'sample'])(
-  'an overlap has its damage if the finding of a %s was evicted before the client reported',
-  async (source) => {
-    const order = `grant ${source} evict post release`;
-    const [kept, evicted] = [await story(order.replace('evict', 'wait')), await story(order)];
-    expect(evicted.findings()).toMatchObject([
-      { kind: 'overlap', loss: LOSS, damage: { commit: 'without_lock', endMs: 4000 } },
-    ]);
+it.each(['trace post', 'trace note', 'sample post', 'sample note', 'note post', 'post note'])(
+  'an evicted loss is not listed, counted or published again by later evidence: %s',
+  async (sources) => {
+    const [first, second] = sources.split(' ');
+    const [kept, evicted] = [
+      await story(`grant ${first} wait ${second}`),
+      await story(`grant ${first} evict ${second}`),
+    ];
+    expect([kept.findings().length, evicted.findings()]).toEqual([1, []]);
     expect([await evicted.counts(), await evicted.times()]).toEqual([
       await kept.counts(),
       await kept.times(),
@@ -68,9 +64,9 @@ it.each(['trace', 'sample'])(
 );
 
 it.each(['its own', 'another'])(
-  'a restart lists only the overlap of a hold whose evicted loss was saved with %s id',
+  'a restart lists only the overlap of a hold whose evicted loss 0.6 saved with %s id',
   async (which) => {
-    const [{ saved }, next] = [await story('grant post evict release'), await bench({ seed: 2 })];
+    const [{ saved }, next] = [await story('grant post save release'), await bench({ seed: 2 })];
     expect(saved.map(({ kind }) => kind)).toEqual(['lost', 'overlap']);
     for (const [index, one] of saved.entries())
       next.store.state.restoreFinding(which === 'another' ? { ...one, id: `${index}`.repeat(12) } : one);
@@ -79,7 +75,7 @@ it.each(['its own', 'another'])(
   },
 );
 
-it('lists every overlap with its late commit after a storm that overfills the list', async () => {
+it('lists every overlap with its late commit after a storm', async () => {
   const { store, findings, counts } = await bench();
   const holds = Array.from({ length: 800 }, (_, id) => {
     const digest = id.toString(16).padStart(16, '0');
