@@ -163,6 +163,8 @@ export interface ShownFinding extends ShownKey {
   readonly publishedAs?: readonly Publication[];
   /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
+  /** `__other__` if the resource is counted under that name, because there are too many. Added only to API responses. */
+  readonly countedAs?: string;
   /** For an abandoned hold that is `certain`: whether another holder has since got the lock. */
   readonly takenOver: boolean | null;
   /** Set for an abandoned hold whose client has reported about it since. */
@@ -211,8 +213,8 @@ export interface Publication {
 }
 
 /** The finding's own resource, and then any other under which an alert may name it. */
-export function resourcesOf({ resource, publishedAs = [] }: ShownFinding): string[] {
-  return [...new Set([resource, ...publishedAs.map((one) => one.resource)])];
+export function resourcesOf({ resource, countedAs = resource, publishedAs = [] }: ShownFinding): string[] {
+  return [...new Set([resource, countedAs, ...publishedAs.map((one) => one.resource)])];
 }
 
 /** Whether a person freed the lock before its loss could page. */
