@@ -170,3 +170,15 @@ it('the central exporter shows no low lease use after many holds have outlived t
   const page = overviewPage(exporter.answers(), {}, clock.wallMs());
   expect(page).toMatch(/data-title="Lease used, P99"><span class="bad">all of it/);
 });
+
+it('shortens a long name on a phone so that the length of its hold still fits, and keeps the end of the name', () => {
+  const holder = {
+    owner: 'a'.repeat(16),
+    app: 'checkout-service',
+    instance: 'checkout-service-7d9f8b6c5d-x2k4q',
+  };
+  const time = { atMs: 1000, serverUs: 1_000_000, leaseMs: 1000 };
+  const figure = holdsFigure({ entries: [{ ...holder, ...time, kind: 'acquire', outcome: 'acquired' }] }, {});
+  const label = /<text class="who narrow".*?<\/text>/.exec(figure?.text ?? '')?.[0].replace(/<[^>]*>/g, '');
+  expect(label).toBe('checkout-serv…f8b6c5d-x2k4q · no end seen');
+});
