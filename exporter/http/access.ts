@@ -72,11 +72,13 @@ export function checkAccess(
   }
   if (rules.tokens && !isTokenValid(authorization, rules.tokens())) {
     const problem = authorization === undefined ? 'A token is needed' : 'The token is wrong';
-    const message = `${problem}. Give a command the --config or --token-file of the exporter, or send the header Authorization: Bearer TOKEN`;
     // Offer Basic to browsers, because they show no login prompt for Bearer.
     const isBrowser = request.headers.accept?.includes('text/html');
     const scheme = isBrowser ? 'Basic realm="a token as password"' : 'Bearer';
-    throw new RequestRefused('unauthorized', message, { 'www-authenticate': scheme });
+    const advice = isBrowser
+      ? 'Reload the page. Type any user name, and the token as the password'
+      : 'Give a command the --config or --token-file of the exporter, or send the header Authorization: Bearer TOKEN';
+    throw new RequestRefused('unauthorized', `${problem}. ${advice}`, { 'www-authenticate': scheme });
   }
   return undefined;
 }

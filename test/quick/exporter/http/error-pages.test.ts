@@ -44,7 +44,9 @@ it.each(['finding/ab12/', 'lock/ab12/?owner=c'])(
   },
 );
 
-it('still asks a browser for its login', async () => {
-  const { status, headers } = await get('/', BROWSER, { tokens: () => ['t'] });
+it('asks a browser for its login, and says what to type', async () => {
+  const { status, headers, body } = await get('/', BROWSER, { tokens: () => ['t'] });
   expect([status, headers['www-authenticate']]).toEqual([401, expect.stringContaining('Basic')]);
+  expect(body).toContain('Type any user name, and the token as the password.');
+  expect((await get('/', '*/*', { tokens: () => ['t'] })).body).toContain('Authorization: Bearer TOKEN');
 });
