@@ -33,6 +33,8 @@ interface Seen extends Partial<Observation> {
 
 /** Minimum interval between two CLIENT LISTs of a server, two lookups of one process name, and two searches for exporters. */
 const MIN_INTERVAL_MS = { list: 5000, process: 1000, exporters: 60_000 };
+/** After a restart or failover of Redis, other exporters have connected again within this time. */
+const RECONNECT_MS = 10_000;
 const MAX_PROCESSES = 2000;
 const MAX_CLOSED = 5000;
 const MAX_SERVERS = 100;
@@ -49,6 +51,7 @@ export class HolderNames {
   /** Whether other exporters are connected to this Redis, according to the last CLIENT LIST. */
   otherExporters: OtherExporters | undefined;
   #searchedMs = Number.NEGATIVE_INFINITY;
+  #connectedMs = Number.NEGATIVE_INFINITY;
   readonly #options: HolderNamesOptions;
   /** The last CLIENT LIST of each server: names by address, empty for an unnamed connection. */
   readonly #lists = new BoundedMap<
@@ -81,6 +84,11 @@ export class HolderNames {
 
   ofProcess(owner: OwnerInfo | null | undefined): string | undefined {
     return this.#processes.get(owner?.process ?? '')?.name || undefined;
+  }
+
+  /** Call it when a connection to Redis is ready. */
+  connected(): void {
+    this.#connectedMs = this.#options.clock.monoMs();
   }
 
   /** Updates `otherExporters` in the background, by sending CLIENT LIST to the master that has this key. */
@@ -127,7 +135,10 @@ export class HolderNames {
       );
     const listed = Buffer.isBuffer(reply) ? parseClientList(reply.toString('latin1')) : undefined;
     if (listed === undefined) return;
-    this.otherExporters = findOtherExporters(listed, this.#options.connectionName);
+    const others = findOtherExporters(listed, this.#options.connectionName);
+    // Just after a restart of Redis, a sidecar that is missing from the list may only be slower to reconnect.
+    const mayBeEarly = this.otherExporters !== undefined && askedMs - this.#connectedMs < RECONNECT_MS;
+    if (others !== 'none' || !mayBeEarly) this.otherExporters = others;
     const names = new Map(listed.map(({ address, name }) => [address, name.slice(0, MAX_NAME)]));
     for (const address of names.keys()) this.#closed.delete(address);
     for (const [address, name] of list.names)

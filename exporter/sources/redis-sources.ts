@@ -168,7 +168,13 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
       unused.check();
     },
   });
+  const names = new HolderNames({
+    ...asPart('connections', shared),
+    connectionName,
+    isTraced: settings.trace !== 'off',
+  });
   deployment.onReady(() => {
+    names.connected();
     context.onConnected?.();
     // A quick reconnect shows no outage, but may have led to another server. Reading the run id reports that now, and the
     // next sample reuses the reply.
@@ -219,11 +225,7 @@ export function connectSources(settings: Settings, context: SourcesContext): Red
     notes,
     ownNotes: notes ? undefined : stream,
     noteSearch,
-    names: new HolderNames({
-      ...asPart('connections', shared),
-      connectionName,
-      isTraced: settings.trace !== 'off',
-    }),
+    names,
     view,
     holdsReported: sweep.holdsReported,
     selects: (name) => lockKeys.matches(name),

@@ -4,6 +4,7 @@ import { systemClock } from '../../../../contract/clock.js';
 import type { Observation } from '../../../../exporter/model/events.js';
 import { createLog } from '../../../../exporter/model/log.js';
 import type { BatchCommand } from '../../../../exporter/redis/connection.js';
+import { CONNECTION_NAME } from '../../../../exporter/redis/connection-options.js';
 import type { NodeSet } from '../../../../exporter/redis/deployment.js';
 import { HolderNames } from '../../../../exporter/sources/holder-names.js';
 
@@ -112,4 +113,22 @@ it('logs once that sidecars cannot be seen if Redis denies CLIENT LIST', async (
     clock.nowMs += 3_600_000;
   }
   expect(lines).toEqual([expect.stringContaining('+client|list')]);
+});
+
+it('does not take a sidecar for gone while it may still reconnect after a restart of Redis', async () => {
+  const replies = {
+    INFO: 'connected_clients:3\r\n',
+    CLIENT: LIST.replace('shop-pod-1', `${CONNECTION_NAME}:a1`),
+  };
+  const { names, clock } = makeNames(replies);
+  const search = async () => {
+    names.searchExporters('lock:stock:1');
+    await answered();
+    clock.nowMs += 60_000;
+    return names.otherExporters;
+  };
+  expect(await search()).toBe('some');
+  replies.CLIENT = LIST;
+  names.connected();
+  expect([await search(), await search()]).toEqual(['some', 'none']);
 });
