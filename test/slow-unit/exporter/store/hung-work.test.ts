@@ -228,6 +228,30 @@ describe('work with a minimum hold, whose key the exporter discovers after a rel
 });
 
 describe('work that hangs while its exporter restarts', () => {
+  it.each([
+    ['one exporter', false],
+    ['the central exporter beside a sidecar', true],
+  ])('is marked on each of eight equal locks after two restarts of %s', async (_, hasSidecar) => {
+    const { startExporter, startPod, pass } = startWorld();
+    const sidecar = hasSidecar ? await startExporter(SIDECAR) : undefined;
+    let exporter = await startExporter();
+    const { begin, run } = startPod(() => sidecar ?? exporter);
+    const options = { leaseMs: 5000, watchdog: true };
+    await run(25, (n) => `lock:report:${100 + n}`, options);
+    for (let n = 0; n < 8; n += 1) {
+      begin(`lock:report:${n}`, DAY, options);
+      await pass(700);
+    }
+    for (const _ of [1, 2]) {
+      await pass(2 * MINUTE);
+      await exporter.stop();
+      exporter = await startExporter();
+    }
+    await pass(20 * MINUTE);
+    const { locks } = exporter.answers().locks({ limit: 10 });
+    expect(locks.map(({ troubles }) => troubles)).toEqual(Array(8).fill(['stuck']));
+  });
+
   it('keeps its age', async () => {
     const { startExporter, startPod, pass } = startWorld('hold-limit: 5m');
     let exporter = await startExporter();
