@@ -16,17 +16,21 @@ import { resourcesSection } from './resources.js';
 
 const MAX_RESULTS = 20;
 const LOCK_ID = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
+/** The quotes and punctuation that come along when a key is copied from a sentence. */
+const PUNCTUATION = /^["'`“‘(]+|["'`”’).,:;!?]+$/g;
+/** A text that stands for many keys. */
+const PATTERN = /\*|:$/;
 
 /**
  * The lock with exactly this key or id, and then the resources, findings and locks of all stores whose key, resource or
  * holder has the words of the text.
  */
-export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): string {
+export function searchPage(answersOf: AnswersOf, typed: string, nowMs: number): string {
   const answers = answersOf();
+  const { text, now } = readSearch(answers, typed);
   const matches = createMatcher(text);
   const { stores } = answers.status();
   const { findings, keysRevealed, ...cuts } = answers.findings();
-  const now = answers.lockNow(LOCK_ID.test(text) ? { lock: text } : { key: Buffer.from(text) });
   const exact = now.filter(({ isKnown }) => isKnown);
   const isExact = ({ lock }: { readonly lock: string }) => now.some((one) => one.lock === lock);
   const scene: Scene = {
@@ -40,11 +44,14 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
   const hot = answers.hot(SEARCHED_HOT);
   const hotLocks = hot.locks.filter((one) => isExact(one) || matches(one));
   const held = answers.heldLocksMatching(matches, MAX_RESULTS);
+  // No further word can tell the findings of one lock apart, so those of the first lock are never cut.
+  const ofFirstLock = scene.findings.filter(({ lock }) => lock === scene.findings[0]?.lock);
+  const limit = Math.max(MAX_RESULTS, ofFirstLock.length);
   const sections = [
     exact.map((one) => exactSection(one, answersOf(one.store), scene)),
     scene.resources.length > 0 ? [resourcesSection(scene)] : [],
     scene.findings.length > 0
-      ? [findingsSection(scene, { linePer: 'finding', limit: MAX_RESULTS, rest: 'add a word to the search' })]
+      ? [findingsSection(scene, { linePer: 'finding', limit, rest: 'add a word to the search' })]
       : [],
     held.locks.every(isExact)
       ? []
@@ -57,22 +64,39 @@ export function searchPage(answersOf: AnswersOf, text: string, nowMs: number): s
         ],
     hotLocks.length > 0 ? [hotSection({ ...hot, locks: hotLocks }, scene)] : [],
   ].flat();
-  // A bare number is a part of a key. Beside other results, only a text with a colon is taken for a key.
+  // A bare number is a part of a key. Beside other results, only a monitored text with a colon is taken for a key.
   const mayBeKey =
     sections.length === 0
       ? !LOCK_ID.test(text) && /\D/.test(text)
-      : text.includes(':') && held.matching === 0;
+      : text.includes(':') && held.matching === 0 && isWatched(answers, text);
   const body = html`${header(undefined, text)}
 <main>
 <h1>${sections.length > 0 ? 'Results for' : 'This exporter remembers nothing of'} <code>${text}</code></h1>
 ${sections.length === 0 && html`<p>${MAY_BE_FORGOTTEN}</p>`}
-${exact.length === 0 && mayBeKey && keyNotes(answers, text, now)}
+${exact.length === 0 && mayBeKey && keyNotes(answers, text, PATTERN.test(text) ? [] : now)}
 ${exact.length === 0 && gapNote(held)}
 ${sections}
 <p class="note">The search covers resources, findings, and the locks that are held now or were hot in the last minute. Any other lock is found by its whole key. ${cutListText(cuts, undefined, nowMs)}
 ${!keysRevealed && withCode(`${REVEAL_HINT} Until then, a part of a key finds nothing.`)}</p>
 </main>`;
   return frame({ title: 'Search · Redis locks', body });
+}
+
+/** Drops the punctuation around a text, unless a known lock has it in its key, or the text is a pattern. */
+function readSearch(answers: Answers, typed: string): { text: string; now: readonly LockNow[] } {
+  const read = (text: string) => ({
+    text,
+    now: answers.lockNow(LOCK_ID.test(text) ? { lock: text } : { key: Buffer.from(text) }),
+  });
+  const bare = typed.replace(PUNCTUATION, '');
+  if (bare === typed || bare === '') return read(typed);
+  const [asTyped, asBare] = [read(typed), read(bare)];
+  const known = [asTyped, asBare].find(({ now }) => now.some(({ isKnown }) => isKnown));
+  return known ?? (typed.endsWith(':') ? asTyped : asBare);
+}
+
+function isWatched(answers: Answers, text: string): boolean {
+  return answers.explainKey(Buffer.from(text)).some((one) => one.isWatched);
 }
 
 function exactSection(now: LockNow, answers: Answers, scene: Scene): Html {

@@ -13,6 +13,7 @@ interface Searched extends ShownKey {
   readonly lock?: string;
   readonly holder?: Partial<Party> | null;
   readonly other?: Partial<Party> | null;
+  readonly others?: readonly Partial<Party>[];
 }
 
 /** Tests an item against a search. Pass only fields that the API shows, or a search could reveal hidden ones. */
@@ -22,22 +23,24 @@ export type Matcher = (item: Searched) => boolean;
 const MIN_DIGEST_DIGITS = 8;
 const MASKS = new RegExp(MASK, 'g');
 
-/** Matches an item if each word of the text occurs in one of its names, or begins one of its digests. Ignores case. */
+/**
+ * Matches an item if each word of the text occurs in one of its names, or begins one of its digests. Ignores case. A `*`
+ * separates words, so that a pattern such as `lock:order:*` finds its keys.
+ */
 export function createMatcher(text: string): Matcher {
-  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = text
+    .toLowerCase()
+    .split(/[\s*]+/)
+    .filter(Boolean);
   return (item) => {
-    const { resource, id, lock, holder, other } = item;
+    const { resource, id, lock, holder, other, others = [] } = item;
+    const parties = [holder, other, ...others];
     const key = revealedKey(item)?.toString() ?? '';
-    const names = [
-      resource,
-      MASK.test(text) ? key : key.replace(MASKS, '\n'),
-      ...textsOf(holder),
-      ...textsOf(other),
-    ];
+    const names = [resource, MASK.test(text) ? key : key.replace(MASKS, '\n'), ...parties.flatMap(textsOf)];
     const all = names.join('\n').toLowerCase();
     const beginsDigest = (word: string) =>
       word.length >= MIN_DIGEST_DIGITS &&
-      [id, lock, holder?.owner, other?.owner].some((one) => one?.startsWith(word));
+      [id, lock, ...parties.map((party) => party?.owner)].some((one) => one?.startsWith(word));
     return words.every((word) => all.includes(word) || beginsDigest(word));
   };
 }
