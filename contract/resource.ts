@@ -126,6 +126,11 @@ export class ResourceCap {
     return OTHER_RESOURCE;
   }
 
+  /** Whether this resource was refused its own name. Unlike `admit`, it records nothing. */
+  isRefused(resource: string): boolean {
+    return this.#overflow.has(resource) && !this.#admitted.has(resource);
+  }
+
   /** Forgets a resource, so that it no longer counts towards the cap. */
   release(resource: string): void {
     this.#admitted.delete(resource);

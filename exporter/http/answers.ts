@@ -47,6 +47,8 @@ export interface Answers {
   /** The finding with this id; undefined if `findings` does not list it. */
   finding(id: string): FindingAnswer | undefined;
   resources(): { readonly resources: readonly ResourceFigures[] };
+  /** Whether this resource is counted under `__other__`, because there are too many. */
+  isMerged(resource: string): boolean;
   /** The health summary of all locks, or of one resource. @param only selects the findings that it may name */
   verdict(resource?: string, only?: (finding: ShownFinding) => boolean): Verdict;
   hot(limit: number): HotAnswer;
@@ -142,6 +144,7 @@ export function answersFrom(
       findings: () => ask((one) => one.findings(), mergeFindings),
       finding: (id) => each.map((one) => one.finding(id)).find(Boolean),
       resources: () => ({ resources: each.flatMap((one) => one.resources()) }),
+      isMerged: (resource) => chosen.some(({ state }) => state.metrics.names.isMerged(resource)),
       verdict: (resource, only) => {
         const { stores: statuses, listeners } = statusOf(chosen);
         const all = statuses.flatMap(

@@ -228,6 +228,11 @@ export class ResourceNames {
     return this.#labelOf(this.successorOf(resource).toWellFormed());
   }
 
+  /** Whether a resource was counted under `__other__`. It admits nothing, so it is safe for a name that a user typed. */
+  isMerged(resource: string): boolean {
+    return this.#cap.isRefused(resource) && !this.spelledOut.has(resource);
+  }
+
   #labelOf(resource: string): string {
     const name = this.#cap.admit(resource);
     if (name === resource || this.spelledOut.has(resource)) return resource;

@@ -1,6 +1,6 @@
 import { type Html, html } from './html.js';
 
-/** Limits the number of ticks on the axis, so that their labels fit on a phone. */
+/** Limits the number of ticks on the axis. A phone shows only every second label, because they would touch. */
 const MAX_TICKS = 4.5;
 const STEPS_MS = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
@@ -36,7 +36,7 @@ export class TimeAxis {
       // Skip a tick near the edge, because its label would stick out of the picture.
       if (x < EDGE || x > 100 - EDGE) continue;
       ticks.push(
-        html`<line class="axis" x1="${x}%" x2="${x}%" y1="${top}" y2="${bottom + 3}"/><text class="dim" x="${x}%" y="${bottom + 16}" text-anchor="middle">${clockText(ms, digits)}</text>`,
+        html`<line class="axis" x1="${x}%" x2="${x}%" y1="${top}" y2="${bottom + 3}"/><text class="dim${ticks.length % 2 === 1 && ' second'}" x="${x}%" y="${bottom + 16}" text-anchor="middle">${clockText(ms, digits)}</text>`,
       );
     }
     return ticks;

@@ -4,6 +4,8 @@
 import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy, sumBy } from '../model/basics.js';
+import { shortTime } from '../model/durations.js';
+import { STEP_MS } from '../model/figures.js';
 import { TROUBLE_LIMITS } from '../model/verdict.js';
 import { BANDS, bandOf, CHART_MS, type LeaseUse } from '../store/resources/lease-use.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
@@ -57,7 +59,7 @@ ${groupMarks(marks, axis).map((group) => markLink(group, axis))}
   return html`<section>
 <h2>Holds against their lease <small>last ${periodText(nowMs - axis.fromMs)}, UTC</small></h2>
 <figure class="card chart">${picture}<figcaption class="note">${legend(picture, [
-    ['dots work', 'a hold, or several similar ones'],
+    ['dots work', `one dot for all similar holds of ${shortTime(STEP_MS)}`],
     ['dots expiry', `over ${percent(TROUBLE_LIMITS.nearLease)} of its lease`],
     ['dots beyond', 'all of it, or more'],
     ['mark unsafe', 'lost: opens the finding', '✕'],

@@ -35,7 +35,9 @@ export function hotSection(
   if (locks.length === 0) return undefined;
   const limit = ROWS[view?.all ? 'all' : 'short'];
   const hasAttempts = locks.some(({ contendedRatio }) => contendedRatio !== null);
-  const rows = view?.sort?.includes('hot.') ? locks : chooseHot(locks, limit);
+  const isSorted = view?.sort?.includes('hot.');
+  const rows = isSorted ? locks : chooseHot(locks, limit);
+  const [busiest] = chooseHot(locks, 1);
   const notes = [
     ...actionLines(
       rows.map((hot) => adviceOfMinute(hot)),
@@ -51,7 +53,7 @@ export function hotSection(
         title: 'Lock',
         kind: 'wide',
         by: (hot) => revealedKeyText(hot) || hot.lock,
-        cell: (hot) => [lockLink(hot), badge(hot)],
+        cell: (hot) => [lockLink(hot), badge(hot, { isPartial, isBusiest: hot === busiest })],
       },
       { title: 'Resource', by: ({ resource }) => resource, cell: (hot) => placeLink(hot, storesOf(scene)) },
       {
@@ -87,7 +89,7 @@ export function hotSection(
     ],
     { limit, sorting: view && { name: 'hot', view } },
   );
-  return html`<section><h2>Hot locks <small>last full minute</small></h2>${list}${locks.length > limit && cutNote(limit, view)}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
+  return html`<section><h2>Hot locks <small>last full minute${!isSorted && ', busiest first'}</small></h2>${list}${locks.length > limit && cutNote(limit, view)}${notes.map((note) => html`<p class="note">${withCode(note)}</p>`)}
 ${!hasAttempts && html`<p class="note">${withCode(whyNoAttempts(rows, scene))}</p>`}</section>`;
 }
 
@@ -97,9 +99,18 @@ function cutNote(limit: number, view: View | undefined): Part {
   return html`<p class="note">Only ${limit} of the locks of that minute are shown. ${more}</p>`;
 }
 
-function badge(hot: ShownHotLock): Part {
-  const { finding, action } = ADVICE[adviceOfMinute(hot) ?? 'room'];
-  return action !== '' && html` <span class="badge trouble">! ${finding}</span>`;
+/** The advice on a lock. Advice that asks for nothing is shown only for the busiest, so that the rest stands out. */
+function badge(
+  hot: ShownHotLock,
+  { isPartial, isBusiest }: { readonly isPartial: boolean | undefined; readonly isBusiest: boolean },
+): Part {
+  // This explains why such a lock comes last, although it is always busy.
+  if (hot.isHeldByDesign) return html` <small>meant to stay held</small>`;
+  const advice = adviceOfMinute(hot, { isPartial });
+  if (advice === undefined) return undefined;
+  const { finding, action } = ADVICE[advice];
+  if (action !== '') return html` <span class="badge trouble">! ${finding}</span>`;
+  return isBusiest && html` <small>${finding}</small>`;
 }
 
 function whyNoAttempts(locks: readonly ShownHotLock[], scene: Scene): string {

@@ -125,6 +125,7 @@ form,.search{flex-basis:100%}input,.search :first-child{flex:1}.pause{margin-lef
 .group li{display:flex;flex-wrap:wrap;gap:0 .75rem;padding:.3rem 0}
 .facts div{grid-template-columns:6.5rem 1fr}
 svg .who{display:none}svg .narrow{display:inline}svg .who,svg .bad{font-size:10.5px}path.dots{stroke-width:3.5}}
+@media(max-width:30rem){svg .second{display:none}}
 @media(max-width:72rem){
 .list thead{display:none}.list,.list tbody,.sorts thead{display:block;border:0}
 .list.sorts thead tr{padding:.3rem 0;gap:0 .8rem;border-bottom:1px solid var(--line)}.sorts th{padding:.15rem 0;font-size:.75rem}.sorts th:not(.sort){display:none}

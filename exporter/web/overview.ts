@@ -1,6 +1,7 @@
 // The start page of the web UI. Its verdict says whether the locks were safe in the last 15 minutes. A finding is the
 // record of one lock that expired, was lost or had two holders.
 
+import { OTHER_RESOURCE } from '../../contract/resource.js';
 import { isInIncident, resourcesOf } from '../findings/shown-finding.js';
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
@@ -55,14 +56,17 @@ export function overviewPage(
     | 'discoveries'
     | 'leaseUse'
     | 'commandOptions'
+    | 'isMerged'
   >,
   view: View,
   nowMs: number,
 ): string {
   const status = answers.status();
   const { resource } = view;
+  const isChosen = (name: string) =>
+    (resource ?? name) === name || (resource === OTHER_RESOURCE && answers.isMerged(name));
   const chosen = <T extends { readonly resource: string }>(items: readonly T[]) =>
-    items.filter((one) => resource === undefined || one.resource === resource);
+    items.filter((one) => isChosen(one.resource));
   const { findings: allFindings, keysRevealed, saving, ...cuts } = answers.findings();
   const cut = cutListText(cuts, resource, nowMs);
   const { resources: allResources } = answers.resources();
@@ -84,8 +88,14 @@ export function overviewPage(
   const allHot = answers.hot(SEARCHED_HOT);
   const hot = { ...allHot, locks: chosen(allHot.locks) };
   const held = { limit: HELD_LOCKS[view.all ? 'all' : 'short'], sorting: { name: 'held', view } };
-  const locks = answers.locks({ ...(resource !== undefined && { resource }), limit: HELD_LOCKS.all });
+  const locks = answers.locks({
+    ...(resource !== undefined && { resource }),
+    limit: HELD_LOCKS.all,
+    addsReported: true,
+  });
   const isRead = status.stores.some(({ sampler }) => sampler.status === 'ok');
+  // Held locks keep the names of merged resources, so an empty list for `__other__` does not mean that none is held.
+  const showsHeld = isRead && (locks.matching > 0 || (resources.length > 0 && resource !== OTHER_RESOURCE));
   const moreLocks = html`${locks.matching > locks.locks.length && `This list has only the ${locks.locks.length} that are held longest. `}Locks in trouble or with waiters come first. ${!view.all && html`<a href="${overviewUrl({ ...view, all: true }, 'held')}">Show more</a>`}`;
   const links = [foundLink(answers, view), headerLinks(status, view)];
   const body = html`${view.still ? header(links) : refreshingHeader(links, view)}
@@ -94,7 +104,7 @@ ${findings.length < own.length && html`<p class="note">This page leaves out the 
 ${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}
-${isRead && resources.length + locks.matching > 0 && heldSection(locks, stores, moreLocks, held)}
+${showsHeld && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
 <div class="past" id="findings">
 ${(findings.length > 0 || cut !== undefined) && findingsSection(scene, { ...listingOf(view), cut })}

@@ -1,3 +1,4 @@
+import { OTHER_RESOURCE } from '../../contract/resource.js';
 import { CALL_OUTCOMES, LEASE_USE } from '../model/counts.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { Paging, ResourceFigures, Use } from '../model/figures.js';
@@ -93,10 +94,11 @@ export function resourcesSection(scene: Scene, view?: View): Html {
 <h2>Resources <small>last 15 minutes, or since the start</small></h2>
 ${list}
 ${rows.length > limit && html`<p class="note">Only the first ${limit} are shown. <a href="${overviewUrl({ ...view, all: true }, 'resources')}">Show all ${rows.length} resources</a></p>`}
-${rows.some(usesText) && WRONG_GUESS_NOTE}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
+${rows.some(({ resource }) => resource === OTHER_RESOURCE) && MERGED_NOTE}${rows.some(usesText) && WRONG_GUESS_NOTE}${traceNotes(scene.stores)}${rows.some(needsReports) && REPORT_LOSSES}
 </section>`;
 }
 
+const MERGED_NOTE = html`<p class="note">There are too many resources, so <code>${OTHER_RESOURCE}</code> adds up the rest. To give one its own row, name it under <code>resources</code> in the settings file.</p>`;
 const WRONG_GUESS_NOTE = html`<p class="note">If a guess (“seems”) is wrong, set <code>hold-limit</code> or <code>kind: mutex</code> for the resource.</p>`;
 const REPORT_LOSSES = html`<p class="note">Where the trace cannot run, your application can report each loss with <code>POST /v1/losses</code>.</p>`;
 
@@ -224,7 +226,7 @@ function renewalsCell(row: ResourceFigures): Cell {
   const { renewals, periodMs, isUncounted } = row;
   if (isUncounted || renewals === null) return elsewhereCell(row);
   const perMinute = (renewals * 60_000) / Math.max(1000, periodMs);
-  return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'), renewals > 0 && 'a minute');
+  return figure(Number(perMinute.toPrecision(2)).toLocaleString('en'));
 }
 
 function failedCell(row: ResourceFigures): Cell {

@@ -31,6 +31,8 @@ export class StoreHotKeys extends HotKeys {
    * the API, but not in this exporter's metrics.
    */
   readonly unpublished: HotKeys;
+  /** Monotonic end of the first window, if that window began before the exporter. */
+  readonly #partialEndMs: number | undefined;
   #published = this.report();
   readonly #remembered = new BoundedMap<string, string>(MAX_REMEMBERED_KEYS);
 
@@ -51,6 +53,7 @@ export class StoreHotKeys extends HotKeys {
       !coverage.of(resource).delivery.standsIn;
     this.unpublished = new HotKeys(startMs, DEFAULT_HOT_KEYS, contextOf(state, isUnpublished));
     this.#state = state;
+    this.#partialEndMs = intoWindowMs > 0 ? this.endsMonoMs : undefined;
     this.keys = new PublishedKeys({
       patterns: () => state.settings.publishHotKeys,
       keyOf: (lock) => state.keyOf(lock),
@@ -80,6 +83,18 @@ export class StoreHotKeys extends HotKeys {
     metrics.publishHotKeys(this.keys.read());
     this.#published = report;
     return { ...this.#withUnpublished(report), nextMonoMs: this.endsMonoMs };
+  }
+
+  /**
+   * Like {@link publish}, but skips a sidecar's first window, in which a key looks less busy than it was. The metrics
+   * keep that window, because they are summed over all sidecars.
+   */
+  fullMinute(): ReturnType<StoreHotKeys['publish']> {
+    const report = this.publish();
+    const { endedMonoMs, nextMonoMs, windowMs } = report;
+    if (nextMonoMs === this.#partialEndMs) return { ...report, nextMonoMs: nextMonoMs + windowMs };
+    if (endedMonoMs !== this.#partialEndMs || endedMonoMs === undefined) return report;
+    return { ...report, endedMonoMs: undefined, attempts: 0, errorBound: 0, locks: [] };
   }
 
   override waitedFor(lock: string): void {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../contract/clock.js';
+import { OTHER_RESOURCE } from '../../../contract/resource.js';
 import type { Settings } from '../../config/settings.js';
 import { traceUrl } from '../../config/values.js';
 import { kindRow } from '../../findings/kinds.js';
@@ -57,6 +58,8 @@ export function createAnswers(
     const { traceId } = finding.holder;
     return traceLink && traceId ? { ...finding, traceUrl: traceUrl(traceLink, traceId) } : finding;
   };
+  const withCountedAs = <T extends ShownFinding>(finding: T): T =>
+    state.metrics.names.isMerged(finding.resource) ? { ...finding, countedAs: OTHER_RESOURCE } : finding;
   const reveal = <T extends object>(answer: T) => ({
     ...asRevealed(answer, { revealKeys, showsSecrets }),
     keysRevealed: revealKeys,
@@ -124,7 +127,7 @@ export function createAnswers(
          */
         saving,
         /** Newest first. */
-        findings: findings.shown().map((one) => revealed.getOrInsertComputed(one, revealFinding)),
+        findings: findings.shown().map((one) => revealed.getOrInsertComputed(one, revealFinding)).map(withCountedAs),
         keysRevealed: revealKeys,
       };
     },
@@ -142,7 +145,7 @@ export function createAnswers(
       const near = findings.list
         .ofLock(kept.shown.lock)
         .filter(({ shown }) => owners.has(shown.holder.owner));
-      return reveal({ ...linked(wholeFinding(kept)), paging, ...holdEvidence(near) });
+      return reveal({ ...withCountedAs(linked(wholeFinding(kept))), paging, ...holdEvidence(near) });
     },
     timeline: (lock: string) => timeline(lock),
     timelineOfKey: (shown: Buffer) => {
@@ -171,6 +174,7 @@ export function createAnswers(
         status,
         isNotesOnly: state.settings.isNotesOnly,
         isWatchMode: state.settings.sampleMode === 'watch',
+        isMerged: resource !== undefined && state.metrics.names.isMerged(resource),
         outage: state.outages.describe(monoMs),
         recovery: state.outages.recovery,
         missingEvents: missingEventReasons(state, monoMs),
@@ -197,7 +201,7 @@ export function createAnswers(
       return asRevealed(withCallsElsewhere(verdict, state, hot.locks, monoMs), { revealKeys, showsSecrets });
     },
     hot: (limit: number) => {
-      const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.publish();
+      const { endedMonoMs, nextMonoMs, locks, ...report } = state.hotKeys.fullMinute();
       const wallOf = (monoMs: number) => clock.wallMs() - clock.monoMs() + monoMs;
       return reveal({
         store,
@@ -208,9 +212,9 @@ export function createAnswers(
         }),
         /** End of the one-minute window. */
         endedAtMs: endedMonoMs === undefined ? null : wallOf(endedMonoMs),
-        /** False until the exporter's first one-minute window is over. */
+        /** False until the exporter has seen a whole one-minute window. */
         windowComplete: endedMonoMs !== undefined,
-        /** End of the next window. */
+        /** End of the next whole window. */
         nextAtMs: wallOf(nextMonoMs),
         /** Busiest first. */
         locks: chooseHot(locks, limit).map((hot) => ({ store, ...hot, ...keepKey(state.keyOf(hot.lock)) })),

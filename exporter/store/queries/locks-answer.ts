@@ -7,6 +7,7 @@ import type { OwnerInfo } from '../../model/events.js';
 import { namedHolder } from '../../model/named-holder.js';
 import { showKey } from '../../model/revealed.js';
 import type { ClientHold } from '../../sources/client/ledger.js';
+import type { RunningHold } from '../../sources/client/running-holds.js';
 import type { LastSample, SampledLocks, Sampler, SamplerState } from '../../sources/sweep/sampler.js';
 import { type HungHold, judgeHolds } from '../troubles/hung-holds.js';
 import { type LockParties, partiesOf } from '../troubles/lock-parties.js';
@@ -14,7 +15,13 @@ import { lockTroubles, type SampledStore } from '../troubles/troubles.js';
 
 /** Selects locks: up to `limit`, optionally of one resource, or those with the given keys. */
 export type LocksQuery =
-  { readonly resource?: string; readonly limit: number } | { readonly keys: readonly Buffer[] };
+  | {
+      readonly resource?: string;
+      readonly limit: number;
+      /** Also lists the holds that only their clients' reports show. Default false. */
+      readonly addsReported?: true;
+    }
+  | { readonly keys: readonly Buffer[] };
 
 export interface LocksSource extends Pick<Sampler, 'find' | 'findKeys'> {
   state(): Pick<SamplerState, 'status' | 'reason'> & {
@@ -57,7 +64,9 @@ export function answerLocks(
   const { matching, locks: read } = found ?? { matching: 0, locks: [] };
   const { sampled } = options;
   const unsampled = sampled ? unsampledHangs(query, sampled) : [];
-  const locks = [...unsampled.map(lockOfHang), ...read].slice(0, 'limit' in query ? query.limit : undefined);
+  const listed = [...unsampled.map(({ hold }) => lockOfHold(hold)), ...read];
+  const reported = sampled && 'addsReported' in query ? unreadHolds(query.resource, listed, sampled) : [];
+  const locks = [...listed, ...reported.map(lockOfHold)].slice(0, 'limit' in query ? query.limit : undefined);
   const troubled = [...unsampled, ...(sampled ? troublesOf(read, sampled) : [])];
   const troubles = groupBy(troubled, (one) => ('hold' in one ? one.hold.key : one.key.name));
   return {
@@ -71,7 +80,7 @@ export function answerLocks(
     /** Whether the last sample missed keys. */
     truncated: good?.truncated ?? false,
     /** Number of locks that match the query, including those beyond `limit`. */
-    matching: matching + unsampled.length,
+    matching: matching + unsampled.length + reported.length,
     /** The list of held locks, which is empty without a successful sample of Redis. */
     locks: locks.map((lock) => ({
       store,
@@ -100,7 +109,30 @@ function unsampledHangs(query: LocksQuery, sampled: SampledStore): HungHold[] {
   );
 }
 
-function lockOfHang({ hold }: HungHold): SampledLock {
+/**
+ * One running hold of each lock that a client reports, and that no reading of Redis shows. The watch postpones reading
+ * the keys of such clients, so it misses most short holds. The longest held come first.
+ */
+function unreadHolds(
+  resource: string | undefined,
+  listed: readonly SampledLock[],
+  { ledger, sources: { view } }: SampledStore,
+): RunningHold[] {
+  const running = ledger.runningHolds((name) => ((resource ?? name) === name ? 0 : Infinity));
+  if (running.length === 0) return [];
+  // The list may be cut. Its other locks are recognised by their owners, because hashing every key would cost too much.
+  const readOwners = new Set(Array.from(view.values(), ({ owner }) => owner));
+  const readLocks = new Set(
+    [...listed, ...running.filter(({ owner }) => readOwners.has(owner))].map(({ lock }) => lock),
+  );
+  const unread = running
+    .filter(({ lock, leftMs }) => leftMs > 0 && !readLocks.has(lock))
+    .filter(({ lock }) => ledger.heldKeys.holdersOf(lock).length > 0)
+    .sort((a, b) => b.heldMs - a.heldMs);
+  return [...groupBy(unread, ({ lock }) => lock).values()].map(([oldest]) => oldest);
+}
+
+function lockOfHold(hold: RunningHold): SampledLock {
   const { lock, key = '', resource, owner, leftMs, heldMs, grantUs = 0, confirmedUs = 0 } = hold;
   const unread = { type: null, firstSeenUs: grantUs, lastSeenUs: confirmedUs, renewals: null, waiters: null };
   const times = { leftMs: Math.round(leftMs), heldMs: Math.round(heldMs) };

@@ -2,6 +2,7 @@
 // database) and for each of its resources. It is built from findings (detected incidents, such as lost locks),
 // counters, current problems such as stuck locks, and gaps in the monitoring.
 
+import { OTHER_RESOURCE } from '../../../contract/resource.js';
 import type { ResourcePolicy } from '../../config/policy.js';
 import { CAUSES } from '../../findings/causes.js';
 import { hadOtherHolder } from '../../findings/damage.js';
@@ -101,6 +102,8 @@ export interface VerdictInput {
   readonly status: StoreStatus & { readonly address?: string | undefined };
   /** The store runs with `--sample-mode watch`, which `status` reports as `sweep`. Default false. */
   readonly isWatchMode?: boolean;
+  /** The chosen `resource` is counted under `__other__`. Default false. */
+  readonly isMerged?: boolean;
   readonly outage?: Pick<Warning, 'statement' | 'advice'> | undefined;
   readonly recovery?: Recovery | undefined;
   /** The lock clients whose events are refused or do not arrive. Default none. */
@@ -160,6 +163,10 @@ const RECOVERING: Readonly<Record<Recovery, ReasonText>> = {
 };
 const SELECT_THEM = 'Select them with --key-pattern, or leave them out with --ignore.';
 const MAY_HAVE_SIDECAR = `If its service reports to a sidecar, this exporter gets none of its calls, and sees only the keys that its settings select. ${WHERE_CALLS_ARE}`;
+const MERGED = {
+  statement: `this resource is counted under ${OTHER_RESOURCE}, because there are too many resources`,
+  advice: `Open the resource ${OTHER_RESOURCE}. To count this one apart, name it under \`resources\` in the settings file.`,
+};
 const NAME_THE_KIND =
   'Say in the settings what these keys are: kind: mutex if holders should release them, kind: cron if they are meant to expire, or --ignore if they are no locks.';
 
@@ -448,9 +455,10 @@ function otherDatabaseReasons({ status: { store }, resource, discovery }: Verdic
   }));
 }
 
-function emptyReasons({ resources, resource, discovery, status }: VerdictInput): ReasonText[] {
+function emptyReasons({ resources, resource, discovery, status, isMerged }: VerdictInput): ReasonText[] {
   if (discovery?.hasScanned === false) return [unknown('starting', 'the search for locks has just begun')];
   if (resources.length > 0) return [];
+  if (isMerged) return [unknown('no_lock', MERGED.statement, MERGED.advice)];
   const isSidecar = status.sampler.mode === 'held';
   if (resource !== undefined) {
     const check = `Check the name of the resource, and that this is the exporter that ${isSidecar ? 'its lock client reports to' : 'reads its Redis'}.`;

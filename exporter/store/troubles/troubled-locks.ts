@@ -42,7 +42,7 @@ export interface LockJudge {
   readonly sources: PartySources & Pick<RedisSources, 'view'>;
   readonly records: ReadonlyMap<string, ResourceRecord>;
   readonly uses: Pick<Uses, 'ofKey' | 'runsOf'>;
-  readonly ledger: Pick<Ledger, 'runningHolds' | 'hasReturned' | 'holderOf'>;
+  readonly ledger: Pick<Ledger, 'runningHolds' | 'hasReturned' | 'holderOf' | 'heldKeys'>;
   readonly lockOf: (key: string) => string;
   readonly refused: Pick<RefusedCallers, 'of' | 'suffers'>;
   readonly policyOf: (resource: string) => ResourcePolicy;

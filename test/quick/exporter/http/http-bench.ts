@@ -70,6 +70,7 @@ export function serveLocal(
     settingsFiles: () => [],
     finds: () => ({ stores: [] }),
     explainKey: () => [],
+    isMerged: () => false,
     freedByPerson: (owner) => owner.startsWith('a'),
     ...change,
   };

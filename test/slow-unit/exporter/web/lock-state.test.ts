@@ -157,7 +157,88 @@ it('a sidecar that shows no hold says that it misses short ones', async () => {
   expect(search(exporter, 'lock:order:1')).toMatch(/remembers nothing of.*misses short holds/s);
 });
 
+describe('the overview’s list of held locks', () => {
+  const titleOf = ({ answers }: SimulatedExporter, resource?: string) =>
+    /<h2>([^<]* held[^<]*)/.exec(overviewPage(answers(), { resource }, 0))?.[1];
+
+  it.each([[[]], [[HIDING]]])('has a lock with short holds once, with flags %j', async (flags) => {
+    const { pod, pass, every, exporter } = await busyShop(...flags);
+    const pods = [pod('a', 'heard'), pod('b', 'heard')];
+    const stop = every(302, (n) => pods[n % 2]?.(KEY, 299, { leaseMs: 30 * SECOND }));
+    pod('c', 'heard')('lock:seat:1', 2 * MINUTE, LONG);
+    await pass(15 * SECOND);
+    const titles = [];
+    for (let look = 0; look < 60; look += 1) {
+      await pass(213);
+      titles.push(titleOf(exporter));
+      expect(titleOf(exporter, 'seat')).toBe('1 lock held now');
+    }
+    // Between one pod's report of its release and the other's report of its grant, no hold is known.
+    expect(titles.filter((title) => title === '2 locks held now').length).toBeGreaterThan(40);
+    expect(titles).not.toContain('3 locks held now');
+    stop();
+    await pass(2 * SECOND);
+    expect(titleOf(exporter, 'order')).toBe('0 locks held now');
+  });
+
+  it('counts each of 150 reported locks once, and none after Redis has lost them', async () => {
+    const { pod, pass, exporter, restartRedis } = await busyShop();
+    const take = pod('a', 'heard');
+    for (let n = 0; n < 150; n += 1) take(`lock:order:${n}`, 5 * MINUTE, LONG);
+    await pass(20 * SECOND);
+    expect(titleOf(exporter)).toBe('150 locks held now');
+    restartRedis();
+    await pass(20 * SECOND);
+    expect(titleOf(exporter)).toBe('0 locks held now');
+  });
+});
+
 describe('the search', () => {
+  it.each([`${KEY}.`, `"${KEY}",`, `(\`${KEY}\`)`, `${KEY}:`])('for %s finds the held key', async (text) => {
+    const { hold, pass, exporter } = await busyShop(HIDING);
+    hold(KEY, MINUTE, LONG);
+    await pass(20 * SECOND);
+    expect(stateIn(search(exporter, text))).toBe('Held now');
+  });
+
+  it('keeps the full stop of a key that has one', async () => {
+    const { hold, pass, exporter } = await busyShop();
+    for (const key of [KEY, `${KEY}.`]) hold(key, MINUTE, LONG);
+    await pass(20 * SECOND);
+    expect(/href="\/lock\/(\w+)/.exec(search(exporter, `${KEY}.`))?.[1]).toBe(lockId('default', `${KEY}.`));
+  });
+
+  it.each(['lock:order:*', 'lock:order:', 'lock:*:777'])('never calls the pattern %s free', async (text) => {
+    const { hold, pass, exporter, another } = await busyShop();
+    const hiding = await another(HIDING);
+    hold(KEY, MINUTE, LONG);
+    await pass(20 * SECOND);
+    expect(search(exporter, text)).toContain('1 lock held now');
+    expect(search(exporter, text) + search(hiding, text)).not.toContain('is free');
+  });
+
+  it('lists all 25 losses of a key, and does not advise to select a key that it found', async () => {
+    const { pod, pass, exporter } = await busyShop();
+    const take = pod('a', 'heard');
+    for (let n = 0; n < 25; n += 1) {
+      take(KEY, 1500, { leaseMs: SECOND });
+      await pass(2 * SECOND);
+    }
+    await pass(5 * SECOND);
+    for (const text of [KEY, 'order:777']) {
+      const page = search(exporter, text);
+      expect(new Set(page.match(/\/finding\/\w+/g)).size).toBe(25);
+      expect(page).not.toMatch(/add a word|--key-pattern/);
+    }
+  });
+
+  it('matches each of several other holders', () => {
+    const others = [{ instance: 'pod-b' }, { instance: 'pod-c', owner: 'abc999def0123456' }];
+    const item = { resource: 'order', holder: { instance: 'pod-a' }, others };
+    const texts = ['pod-c', 'abc999de', 'pod-d'];
+    expect(texts.map((text) => createMatcher(text)(item))).toEqual([true, true, false]);
+  });
+
   it.each([KEY, '777'])(
     'for %s lists that lock before 120 longer keys, and says that it is cut',
     async (text) => {

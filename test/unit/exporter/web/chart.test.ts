@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { STEP_MS } from '../../../../exporter/model/figures.js';
 import { BANDS, CHART_MS, LeaseUseLog } from '../../../../exporter/store/resources/lease-use.js';
+import { TimeAxis } from '../../../../exporter/web/axis.js';
 import { leaseChart } from '../../../../exporter/web/chart.js';
 import type { Scene } from '../../../../exporter/web/parts.js';
 import { makeStore, redisson, START_MS } from '../store/make-store.js';
@@ -75,4 +76,9 @@ describe('the lease-use chart of the web UI', () => {
     expect(chart).toContain('aria-label="4 lost, 1 not known"');
     for (const { id } of listed) expect(chart).toContain(`href="/finding/${id}"`);
   });
+});
+
+it('marks every second label of a time axis, so that a phone can hide it', () => {
+  const ticks = new TimeAxis(5000, 70_000).ticks(0, 10);
+  expect(ticks.map(({ text }) => text.includes('"dim second"'))).toEqual([false, true, false, true]);
 });
