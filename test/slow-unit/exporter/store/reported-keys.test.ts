@@ -9,6 +9,8 @@ import { makeStore } from '../../../unit/exporter/store/make-store.js';
 /** A pod whose client has learned that its sidecar reads pairs. */
 async function podWithSidecar(...flags: string[]) {
   const shop = await busyShop('--sample-mode', 'off');
+  // A sidecar shows only minutes that it has seen from their start.
+  await shop.pass(MINUTE - (shop.clock.wallMs() % MINUTE));
   const { answers, ...sidecar } = await shop.sidecar('sidecar', ...flags);
   const wishes: unknown[] = [];
   const receive: typeof sidecar.receive = (batch) => {
