@@ -19,20 +19,24 @@ const TROUBLE_MARKS: Readonly<Record<LockTrouble, string>> = {
 /**
  * Renders the locks that are held now. Those with a problem that blocks work come first, then those with waiters.
  * @param rest the note to show below the list if it is truncated
+ * @param options `isInUse`: a lock was taken a moment ago, so an empty list may only lack the next hold
  */
 export function heldSection(
   { matching, locks, omitsShortHolds, truncated }: LocksAnswer,
   stores: Stores,
   rest: Part,
-  options: TableOptions = {},
+  options: TableOptions & { readonly isInUse?: boolean } = {},
 ): Html {
   const urgency = ({ troubles, waiters }: ShownLock) =>
     2 * Number(troubles.some(blocksWork)) + Number(Boolean(waiters));
   const rows = locks.toSorted((a, b) => urgency(b) - urgency(a));
   const title = `${amount(matching, 'lock')} held now`;
   const partialTitle = matching === 0 ? 'No lock seen held' : `At least ${title}`;
+  const caveat = omitsShortHolds
+    ? 'without short holds, which this exporter misses'
+    : matching === 0 && options.isInUse && 'but locks are in use, and a new hold takes a moment to show';
   return html`<section>
-<h2>${omitsShortHolds || truncated ? partialTitle : title}${omitsShortHolds && html` <small>without short holds, which this exporter misses</small>`}</h2>
+<h2>${caveat || truncated ? partialTitle : title}${caveat && html` <small>${caveat}</small>`}</h2>
 ${rows.length > 0 && heldTable(rows, stores, options)}
 ${matching > Math.min(rows.length, options.limit ?? Infinity) && html`<p class="note">${rest}</p>`}
 ${truncated && html`<p class="note">The last sample did not read every key, so locks may be missing.</p>`}

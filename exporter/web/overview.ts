@@ -41,6 +41,8 @@ const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 /** Figures appear in the first seconds after the start, so the page then reloads sooner. */
 const REFRESH = { afterStartS: 2, startS: 10, usualS: 10 } as const;
 const HELD_LOCKS = { short: 5, all: 100 } as const;
+/** For this long after a grant, the next hold may have begun although its report has not arrived. */
+const IN_USE_MS = 2000;
 
 /** The page at `/`: the verdict, what is wrong or held now, the figures of each resource, and then the past. */
 export function overviewPage(
@@ -87,7 +89,8 @@ export function overviewPage(
   const stores = storesOf(scene);
   const allHot = answers.hot(SEARCHED_HOT);
   const hot = { ...allHot, locks: chosen(allHot.locks) };
-  const held = { limit: HELD_LOCKS[view.all ? 'all' : 'short'], sorting: { name: 'held', view } };
+  const isInUse = resources.some(({ sinceGrantMs = Infinity }) => sinceGrantMs < IN_USE_MS);
+  const held = { limit: HELD_LOCKS[view.all ? 'all' : 'short'], sorting: { name: 'held', view }, isInUse };
   const locks = answers.locks({
     ...(resource !== undefined && { resource }),
     limit: HELD_LOCKS.all,

@@ -177,7 +177,9 @@ describe('the overview’s list of held locks', () => {
     expect(titles.filter((title) => title === '2 locks held now').length).toBeGreaterThan(40);
     expect(titles).not.toContain('3 locks held now');
     stop();
-    await pass(2 * SECOND);
+    await pass(SECOND);
+    expect(titleOf(exporter, 'order')).toBe('No lock seen held ');
+    await pass(3 * SECOND);
     expect(titleOf(exporter, 'order')).toBe('0 locks held now');
   });
 
