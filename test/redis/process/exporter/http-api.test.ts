@@ -74,7 +74,13 @@ describe('the JSON API and its reference documentation', () => {
       stalledNode: _node,
       ...others
     } = documentedFields('Finding');
-    const { usualHoldMs: _usual, shortenedToMs: _shortened, stallMs: _stall, ...fields } = others;
+    const {
+      usualHoldMs: _usual,
+      shortenedToMs: _shortened,
+      stallMs: _stall,
+      countedAs: _counted,
+      ...fields
+    } = others;
     const {
       renewalError: _error,
       isServerChanged: _changed,
