@@ -24,9 +24,9 @@ export function keyText(name: string): string {
 export function keysPrintedAs(printed: string): string[] {
   const bytesOf = (text: string) => Buffer.from(text).toString('latin1');
   const literal = bytesOf(printed);
-  // CSV puts an apostrophe before a key that looks like a formula.
+  // CSV puts an apostrophe before a key that looks like a formula or a number.
   const unescaped = literal
-    .replace(/^'(?=[=+\-@])/, '')
+    .replace(/^'/, '')
     .replace(/\\x([89a-f][0-9a-f])|\\u\{([0-9a-f]{1,5})\}/g, (_, byte?: string, point = '') =>
       byte
         ? String.fromCharCode(Number.parseInt(byte, 16))

@@ -1,3 +1,4 @@
+import { stringify } from 'csv-stringify/sync';
 import stringWidth from 'string-width';
 import { sum } from '../model/basics.js';
 
@@ -79,23 +80,19 @@ function fitting(characters: readonly string[], width: number): string[] {
   return characters.slice(0, end < 0 ? undefined : end);
 }
 
-/** Text that a spreadsheet would evaluate as a formula. */
-const FORMULA = /^[=+\-@\t\r]/;
+type CsvRow = readonly (string | number | boolean | null)[];
 
 /** Formats rows as CSV (RFC 4180). Text that resembles a formula is escaped with a leading apostrophe. */
-export function csvText(
-  head: readonly string[],
-  rows: readonly (readonly (string | number | boolean | null)[])[],
-): string {
-  return [head, ...rows].map(csvLine).join('');
+export function csvText(head: CsvRow, rows: readonly CsvRow[]): string {
+  return stringify([head, ...rows], {
+    record_delimiter: 'windows',
+    escape_formulas: true,
+    // Some spreadsheets also split at a semicolon or a tab.
+    quoted_match: /[;\t\r\n]/,
+    cast: { boolean: String },
+  });
 }
 
-export function csvLine(row: readonly (string | number | boolean | null)[]): string {
-  return `${row.map(cellText).join(',')}\r\n`;
-}
-
-function cellText(value: string | number | boolean | null): string {
-  if (typeof value !== 'string') return value === null ? '' : String(value);
-  const text = FORMULA.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+export function csvLine(row: CsvRow): string {
+  return csvText(row, []);
 }

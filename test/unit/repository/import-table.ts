@@ -21,7 +21,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   config: ['fastest-levenshtein', 'node-cron', 'yaml'],
   redis: ['ioredis'],
   findings: ['zod'],
-  text: ['string-width'],
+  text: ['csv-stringify', 'string-width'],
   sources: ['node-cron', 'zod'],
   metrics: ['prom-client'],
   store: ['zod'],
