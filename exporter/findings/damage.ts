@@ -3,10 +3,24 @@
 
 import { isUnanswered } from '../../contract/loss-advice.js';
 import { isFoundByTimer, type LossFacts } from '../../contract/loss-cause.js';
+import type { WorkEnd } from '../../contract/wire/event.js';
 import { US_PER_MS } from '../model/basics.js';
 import { measuredTime } from '../model/durations.js';
+import type { OwnerInfo } from '../model/events.js';
 
 export type Protection = 'under_lock' | 'unconfirmed' | 'without_lock';
+
+/** The storage accepted or refused a fenced write, or the holder committed without reporting a fence. */
+export type WriteOutcome = 'accepted' | 'refused' | 'unfenced';
+
+/** The fields by which a holder is named. */
+export interface NamedHolder {
+  readonly owner?: string | undefined;
+  readonly app?: string | undefined;
+  readonly instance?: string | undefined;
+  readonly ownerInfo?: OwnerInfo | undefined;
+  readonly address?: string | undefined;
+}
 
 /** The phases of a lost hold, in ms since its grant. Between `confirmedMs` and `goneMs`, nobody knows whether it had the lock. */
 export interface Damage {
@@ -24,6 +38,25 @@ export interface Damage {
   readonly endMs?: number;
   /** The last commit that the holder reported. */
   readonly commit?: Protection;
+  /** The outcomes of the reported writes, each once. Absent if none was reported. */
+  readonly writes?: readonly WriteOutcome[];
+  /** Earlier writes of the holder may be unknown to this exporter. */
+  readonly mayLackWrites?: true;
+  /** The holder committed after it had reported the end of its work. */
+  readonly hasCommitAfterEnd?: true;
+  /** The first other holder that was granted the lock after this one. Absent with `none_seen`. */
+  readonly nextHolder?: NamedHolder;
+}
+
+/** What to do about the writes of one lost hold. */
+export interface Repair {
+  readonly action: 'check' | 'repeat' | 'nothing';
+  /** Whether anybody else had the lock during the work. */
+  readonly otherHolder: NonNullable<Damage['otherHolder']>;
+  /** The first other holder that is known. With `unknown`, it may have come only after the work. */
+  readonly other?: NamedHolder;
+  /** The outcomes of the reported writes, each once. Empty if none was reported. */
+  readonly writes: readonly WriteOutcome[];
 }
 
 export interface Granted {
@@ -35,6 +68,19 @@ export interface Granted {
 export function protectionAt({ confirmedMs, goneMs }: Damage, ageMs: number): Protection {
   if (ageMs < confirmedMs) return 'under_lock';
   return ageMs < goneMs ? 'unconfirmed' : 'without_lock';
+}
+
+/** A commit and an accepted fencing token that are reported within this time are taken for the same write. */
+export const SAME_WRITE_MS = 100;
+
+/** Whether the last commit is the write that the storage has accepted. Any other fenced write says nothing about it. */
+export function isCommitFenced(
+  { committedMs, acceptedMs, rejectedMs = -1 }: WorkEnd,
+  damage: Damage,
+): boolean {
+  if (committedMs === undefined || acceptedMs === undefined || rejectedMs > acceptedMs) return false;
+  const isSamePeriod = protectionAt(damage, acceptedMs) === protectionAt(damage, committedMs);
+  return isSamePeriod && Math.abs(committedMs - acceptedMs) <= SAME_WRITE_MS;
 }
 
 /** Redis's clock at an age of the finding's hold. Undefined if the time of its grant is not known. */

@@ -38,6 +38,8 @@ export class Evidence {
   /** Owners of the holds that have their grant here but no end yet, each with its last renewal if that was not kept. */
   readonly #open = new Map<string | undefined, TimelineEntry | undefined>();
   #isWorking = false;
+  /** The grant of the next holder is kept, however late in the work it comes. */
+  #hasNextGrant = false;
   /** A grant or write from the time of the work was not kept. The next {@link collect} may still find it in the timeline. */
   #hasSkipped = false;
   readonly #wasSavedCut: boolean;
@@ -99,6 +101,7 @@ export class Evidence {
 
     const end = known.findIndex((entry) => this.#endsWork(entry));
     this.#isWorking = end < 0 && this.#owner !== undefined;
+    this.#hasNextGrant = next.length > 0;
     const during = known.slice(0, end < 0 ? undefined : end).filter(isSinceGrant);
     const hasForgotten = forgotten > 0 && recent[0] !== undefined && isSinceGrant(recent[0]);
     this.#hasSkipped =
@@ -110,10 +113,15 @@ export class Evidence {
   note(entry: TimelineEntry): void {
     const { kind, owner, outcome } = entry;
     const isOpen = this.#open.has(owner);
+    const isNextGrant = this.#isWorking && !this.#hasNextGrant && isGrant(entry) && !this.#isOwn(entry);
+    this.#hasNextGrant ||= isNextGrant;
     // The next holder may renew for days, so only its last renewal is added, together with its end.
     const isWanted =
-      this.#wanted > 0 || this.#isOwn(entry) || (isOpen && kind !== 'renew' && kind !== 'check');
-    const isReserved = !REPEATED.includes(kind) && (isOpen || this.#isOwn(entry));
+      this.#wanted > 0 ||
+      isNextGrant ||
+      this.#isOwn(entry) ||
+      (isOpen && kind !== 'renew' && kind !== 'check');
+    const isReserved = !REPEATED.includes(kind) && (isOpen || isNextGrant || this.#isOwn(entry));
     const renewal = isEnd(entry) ? this.#open.get(owner) : undefined;
     const added = renewal ? [renewal, entry] : [entry];
     if (isWanted && this.#entries.length + added.length <= MAX_EVIDENCE - (isReserved ? 0 : RESERVED)) {

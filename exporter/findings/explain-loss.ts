@@ -11,11 +11,19 @@ import {
 import { EARLY_END_US } from '../../contract/wire/outcomes.js';
 import { US_PER_MS } from '../model/basics.js';
 import { type Cause, wasSeenRemoved } from './causes.js';
-import { protectionAt, timeAt } from './damage.js';
+import {
+  type Damage,
+  isCommitFenced,
+  type NamedHolder,
+  protectionAt,
+  SAME_WRITE_MS,
+  timeAt,
+  type WriteOutcome,
+} from './damage.js';
 import type { CauseFacts } from './finding.js';
 import { FAILOVER_ERRORS, ofIncident } from './incident-cause.js';
 import type { RecordedFinding, SeenOfLoss, ShownFinding } from './shown-finding.js';
-import type { TimelineEntry } from './timeline.js';
+import { isGrant, type TimelineEntry } from './timeline.js';
 
 /**
  * A key counts as removed early only if it went this long before its holder's deadline. The client counts from its
@@ -26,6 +34,9 @@ export const EARLY_REMOVAL_MS = 500;
 const TWO_MASTERS_MS = 30_000;
 /** A shorter time from the client's request to the grant is an ordinary round trip, and is ignored. */
 const LATE_GRANT_MS = 50;
+/** A timeline with this many commits of one hold may have dropped its first ones. */
+const MANY_COMMITS = 16;
+const WRITE_OUTCOMES: readonly WriteOutcome[] = ['accepted', 'refused', 'unfenced'];
 
 /**
  * Returns the finding as it is shown. One without `seen` keeps its cause and its suspect time, because an earlier run has
@@ -152,8 +163,15 @@ function damageOf(
   const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
   const endMs = work && rounded(endOfWorkMs(finding, loss, work.endMs));
   const isAlone = work?.hadOtherHolder === false && !isInDoubt;
+  // The state file may have a finding without its entries.
+  const saved = entries.length === 0 ? finding.damage : undefined;
+  const next = nextGrant(finding, loss, entries);
   const hasOther =
-    work?.hadOtherHolder || showsOtherHolder(finding, loss, entries, endMs ?? loss.sinceGrantMs);
+    work?.hadOtherHolder ||
+    (!work && finding.damage?.otherHolder === 'seen') ||
+    showsOtherHolder(finding, loss, entries) ||
+    (next !== undefined && isDuringWork(next.ageMs, finding, endMs ?? loss.sinceGrantMs, entries));
+  const nextHolder = (hasOther || !isAlone) && (next ? partyOf(next.entry) : saved?.nextHolder);
   return {
     damage: {
       ...phases,
@@ -162,8 +180,93 @@ function damageOf(
       ...(work?.committedMs !== undefined && { commit: protectionAt(phases, work.committedMs) }),
       otherHolder: hasOther ? 'seen' : isAlone ? 'none_seen' : 'unknown',
       ...(isInDoubt && { isMasterInDoubt: true }),
+      ...(nextHolder && { nextHolder }),
+      ...writesOf(finding, phases, entries),
     },
   };
+}
+
+/** The end of the work has the last write of each kind. The entries also have earlier ones, and those of running work. */
+function writesOf(
+  { work, holder, damage: saved }: RecordedFinding,
+  phases: Damage,
+  entries: readonly TimelineEntry[],
+): Pick<Damage, 'writes' | 'mayLackWrites' | 'hasCommitAfterEnd'> {
+  const own = entries.filter(({ owner }) => owner === holder.owner);
+  const commits = own.filter(({ kind }) => kind === 'commit');
+  const fenced = (outcome: string) => own.filter((one) => one.kind === 'fence' && one.outcome === outcome);
+  const accepted = fenced('accepted');
+  // A refusal of a later write does not undo the fence of the last commit.
+  const isLastUnfenced =
+    work?.committedMs !== undefined && !isCommitFenced({ ...work, rejectedMs: undefined }, phases);
+  const found: Record<WriteOutcome, boolean> = {
+    accepted: work?.acceptedMs !== undefined || accepted.length > 0,
+    refused: work?.rejectedMs !== undefined || fenced('rejected').length > 0,
+    unfenced: isLastUnfenced || hasUnfenced(commits, accepted),
+  };
+  const writes = WRITE_OUTCOMES.filter(
+    (one) => found[one] || (entries.length === 0 && saved?.writes?.includes(one)),
+  );
+  if (writes.length === 0) return {};
+  // An entry that was made from a loss note has no producer, and a note has only the last commit.
+  const isReported = commits.some(
+    ({ producer, spanMs }) => producer !== undefined && spanMs === work?.committedMs,
+  );
+  const isWhole = (isReported || work?.committedMs === undefined) && commits.length < MANY_COMMITS;
+  const { mayLackWrites, hasCommitAfterEnd } =
+    entries.length === 0 && saved?.writes
+      ? saved
+      : {
+          mayLackWrites: !isWhole,
+          hasCommitAfterEnd: commits.some(({ spanMs = 0 }) => spanMs > (work?.endMs ?? Infinity)),
+        };
+  return { writes, ...(mayLackWrites && { mayLackWrites }), ...(hasCommitAfterEnd && { hasCommitAfterEnd }) };
+}
+
+/** Whether a commit has no accepted write of its own at about the same time. */
+function hasUnfenced(commits: readonly TimelineEntry[], accepted: readonly TimelineEntry[]): boolean {
+  const unused = [...accepted];
+  return commits.some(({ atMs }) => {
+    const at = unused.findIndex((one) => Math.abs(one.atMs - atMs) <= SAME_WRITE_MS);
+    if (at >= 0) unused.splice(at, 1);
+    return at < 0;
+  });
+}
+
+/** The earliest later grant that excludes this holder, with the hold's age at that time. */
+function nextGrant(finding: RecordedFinding, { form }: LossFacts, entries: readonly TimelineEntry[]) {
+  const { owner, producer } = finding.holder;
+  // Readers share their lock. With the other lock types, a grant to the same process may be a nested call.
+  const isRival = (entry: TimelineEntry) =>
+    form === undefined || (isOneKey(form) && !!producer && !!entry.producer && entry.producer !== producer);
+  return entries
+    .filter((entry) => isGrant(entry) && entry.owner !== undefined && entry.owner !== owner && isRival(entry))
+    .map((entry) => ({ entry, ageMs: ageOf(entry, finding) ?? 0 }))
+    .filter(({ ageMs }) => ageMs > grantDelayOf(finding))
+    .sort((a, b) => a.ageMs - b.ageMs)[0];
+}
+
+/** In an entry that was seen in Redis, `app` without `instance` names the library. */
+function partyOf({ owner, app, instance, ownerInfo, address }: TimelineEntry): NamedHolder {
+  const known = Object.entries({ owner, app: instance && app, instance, ownerInfo, address });
+  return Object.fromEntries(known.filter(([, value]) => value !== undefined));
+}
+
+/** Whether the holder still worked at this age of its hold. Until the work has ended, a later commit proves that. */
+function isDuringWork(
+  ageMs: number,
+  finding: RecordedFinding,
+  workedMs: number,
+  entries: readonly TimelineEntry[],
+): boolean {
+  if (ageMs < workedMs - EARLY_REMOVAL_MS) return true;
+  if (finding.work) return false;
+  const own = entries.filter(({ owner }) => owner === finding.holder.owner);
+  // A commit's age counts from the request. The grant came at most the whole wait of the call after that.
+  const waitMs = own.find((entry) => isGrant(entry) && entry.source === 'client')?.spanMs;
+  const marginMs = waitMs === undefined ? EARLY_REMOVAL_MS : waitMs - grantDelayOf(finding) + LATE_GRANT_MS;
+  const mostMs = (finding.seen?.grantDelay?.mostMs ?? Infinity) - grantDelayOf(finding) + LATE_GRANT_MS;
+  return own.some(({ kind, spanMs = 0 }) => kind === 'commit' && ageMs < spanMs - Math.min(marginMs, mostMs));
 }
 
 /** Nobody knows when an old master was replaced, so any change that was noticed around the hold counts. */
@@ -182,12 +285,11 @@ function mayHaveNewMaster({ cause, work, damage, seen }: RecordedFinding, loss: 
   return (failover?.untilMs ?? -Infinity) >= sinceMs;
 }
 
-/** Whether a reply during the work, or a grant that this exporter knows, shows another holder before `workedMs`. */
+/** Whether the kind of finding, or a reply during the work, shows another holder. */
 function showsOtherHolder(
   finding: RecordedFinding,
   { form }: LossFacts,
   entries: readonly TimelineEntry[],
-  workedMs: number,
 ): boolean {
   const { kind, other, failover, holder, suspectUntilUs } = finding;
   if (kind === 'overlap') return true;
@@ -195,9 +297,7 @@ function showsOtherHolder(
   if (kind === 'ghost_holder' && other && form === undefined) return true;
   return entries.some((entry) => {
     const { owner, outcome, latestFence = 0, fence = Infinity } = entry;
-    if (owner === holder.owner) return entry.kind === 'lost' && outcome !== 'release' && latestFence > fence;
-    const ageMs = outcome === 'acquired' && owner && form === undefined ? (ageOf(entry, finding) ?? 0) : 0;
-    return ageMs > grantDelayOf(finding) && ageMs < workedMs - EARLY_REMOVAL_MS;
+    return owner === holder.owner && entry.kind === 'lost' && outcome !== 'release' && latestFence > fence;
   });
 }
 

@@ -11,8 +11,8 @@ import { CAUSES, wasSeenRemoved } from './causes.js';
 import {
   type Damage,
   type Granted,
+  isCommitFenced,
   type Protection,
-  protectionAt,
   timeAt,
   timeWithoutLockText,
 } from './damage.js';
@@ -149,6 +149,9 @@ interface OtherHolders {
   readonly since: number;
 }
 
+/** Redis's clock at the holder's last writes, as the timeline shows them. */
+export type WriteTimes = Partial<Record<'commit' | 'accepted' | 'rejected', number | undefined>>;
+
 /**
  * Says how many others had the lock, how long the holder worked without it, and which writes it reported.
  * @param others numbers of other holders that are known to have had the lock during the work, and since its grant
@@ -157,6 +160,7 @@ export function describeDamage(
   loss: LossFacts,
   finding: Granted & ReportedFacts,
   others: OtherHolders,
+  times: WriteTimes = {},
 ): string {
   const { work, damage } = finding;
   if (!damage && loss.by === 'max_hold')
@@ -168,7 +172,7 @@ export function describeDamage(
     return `${other} The end of the work is not known, so the holder may still be writing. Check the storage.`;
   const extent = `${other} The holder worked for ${timeWithoutLockText(damage, damage.endMs, loss)}.`;
   if (loss.isScoped === undefined) return `${extent} Check its writes in the timeline and the storage.`;
-  return `${extent} ${describeWrites(work, damage, finding)}`;
+  return `${extent} ${describeWrites(work, damage, finding, times)}`;
 }
 
 function describeOthers(
@@ -188,38 +192,27 @@ function describeOthers(
   return isSeen && !others[0]?.owner ? `${text} There may have been more.` : text;
 }
 
-/** A commit and an accepted fencing token that are reported within this time are taken for the same write. */
-const SAME_WRITE_MS = 100;
-
-/** Whether the last commit is the write that the storage has accepted. Any other fenced write says nothing about it. */
-function isCommitFenced({ committedMs, acceptedMs, rejectedMs = -1 }: WorkEnd, damage: Damage): boolean {
-  if (committedMs === undefined || acceptedMs === undefined || rejectedMs > acceptedMs) return false;
-  const isSamePeriod = protectionAt(damage, acceptedMs) === protectionAt(damage, committedMs);
-  return isSamePeriod && Math.abs(committedMs - acceptedMs) <= SAME_WRITE_MS;
-}
-
 const COMMITS: Readonly<Record<Protection, string>> = {
   under_lock: 'while it had the lock, which Redis confirmed afterwards',
   unconfirmed: 'when the key may already have been gone',
   without_lock: 'after its lock had ended',
 };
 
-function describeWrites(work: WorkEnd, damage: Damage, finding: Granted): string {
+function describeWrites(work: WorkEnd, damage: Damage, finding: Granted, times: WriteTimes): string {
   const { committedMs, acceptedMs, rejectedMs } = work;
   const { commit, confirmedMs, isMasterInDoubt } = damage;
   const isSuspect = commit !== undefined && commit !== 'under_lock' && !isCommitFenced(work, damage);
-  const at = (ms: number): string => {
-    const us = timeAt(finding, ms);
+  const at = (ms: number, us = timeAt(finding, ms)): string => {
     if (us === undefined) return `${time(ms)} after the grant`;
     return `at ${new Date(us / US_PER_MS).toISOString().slice(11, 23)} UTC`;
   };
   const reported = [
     commit &&
       committedMs !== undefined &&
-      `It reported its last commit ${at(committedMs)}, ${COMMITS[commit]}.`,
+      `It reported its last commit ${at(committedMs, times.commit)}, ${COMMITS[commit]}.`,
     acceptedMs !== undefined &&
-      `The storage accepted a fenced write ${at(acceptedMs)}, so do not undo or repeat it.${isSuspect ? ' That does not clear the commit.' : ''}`,
-    rejectedMs !== undefined && `The storage refused a fenced write ${at(rejectedMs)}.`,
+      `The storage accepted a fenced write ${at(acceptedMs, times.accepted)}, so do not undo or repeat it.${isSuspect ? ' That does not clear the commit.' : ''}`,
+    rejectedMs !== undefined && `The storage refused a fenced write ${at(rejectedMs, times.rejected)}.`,
   ].filter(Boolean);
   if (reported.length === 0) return 'It reported no write, but may have made one. Check the storage.';
   if (!isSuspect) return `${reported.join(' ')} Check for other writes.`;

@@ -13,7 +13,7 @@ import type {
 import { namedHolder } from '../model/named-holder.js';
 import { type EventKind, INCIDENT } from '../model/paging-events.js';
 import type { ShownKey } from '../model/revealed.js';
-import type { Damage } from './damage.js';
+import type { Damage, Repair } from './damage.js';
 import {
   type CauseFacts,
   type Expiry,
@@ -102,7 +102,9 @@ export interface ShownFinding extends ShownKey {
    * by `goneMs`, and the work ended at `endMs`. `commit` judges the last reported commit: `under_lock`, `unconfirmed`
    * or `without_lock`. `otherHolder` says whether anybody else had the lock: `seen`, `none_seen` or `unknown`. With
    * `isMasterInDoubt`, Redis may have changed its master. With `grantDelayMs`, all ages in `loss`, `work` and
-   * `damage` count from a request that Redis granted this much later.
+   * `damage` count from a request that Redis granted this much later. `writes` has the outcomes of the reported
+   * writes: `accepted`, `refused` or `unfenced`. With `mayLackWrites`, earlier ones may be unknown here, and with
+   * `hasCommitAfterEnd`, one came after `endMs`. `nextHolder` got the lock next, during the work or possibly so.
    */
   readonly damage?: Damage;
   /**
@@ -161,6 +163,11 @@ export interface ShownFinding extends ShownKey {
    * `redis_lock_last_event_timestamp_seconds`. It is empty if the lock was freed with `release`.
    */
   readonly publishedAs?: readonly Publication[];
+  /**
+   * Set for a lost hold, and only in API responses: its row in the repair list. `action` is `check`, `repeat` or
+   * `nothing`. `otherHolder` and `writes` are as in `damage`, and `other` is the first other holder that is known.
+   */
+  readonly repair?: Repair;
   /** Link to the holder's distributed trace. Added only to API responses, and only with `--trace-link`. */
   readonly traceUrl?: string;
   /** `__other__` if the resource is counted under that name, because there are too many. Added only to API responses. */

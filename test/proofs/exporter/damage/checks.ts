@@ -19,7 +19,7 @@ const LEASE_END_MS = 500;
 export const EXPORTERS = ['sidecar', 'central'] as const;
 type Exporter = (typeof EXPORTERS)[number];
 
-/** Each is run on every page of the loss. */
+/** Each is run on every page of a loss whose work has ended. */
 export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: Exporter) => void> = {
   'no unprotected write is called protected'({ damage, commit, marks }, played, exporter) {
     if (isFailoverHidden(played, exporter)) return;
@@ -89,7 +89,70 @@ export const PAGE_CHECKS: Record<string, (page: Page, played: Played, exporter: 
   },
 };
 
-/** Each is run once for a hold. */
+/** Each is run on the row of every finding of the loss, also while its work still runs. */
+export const ROW_CHECKS: typeof PAGE_CHECKS = {
+  'a row invents no second holder'({ row }, { truth }) {
+    if (row?.otherHolder === 'seen') expect(truth.otherHolderMs).toBeLessThanOrEqual(truth.endMs);
+    if (row?.other) expect(truth.otherHolderMs).toBeLessThan(Infinity);
+  },
+
+  'a row denies no second holder'({ row }, played, exporter) {
+    const { story, truth } = played;
+    if (story.hangs || (truth.otherHolderMs < truth.endMs - REPLY_MS && !isFailoverHidden(played, exporter)))
+      expect(row?.otherHolder).not.toBe('none_seen');
+  },
+
+  'a second holder of running work is named and drawn, and proven by a later commit'(page, played) {
+    const { story, truth } = played;
+    // Only then do the reports of both holders meet, with times by one clock.
+    if (!story.hangs || story.hasSidecars || story.failover || truth.otherHolderMs === Infinity) return;
+    expect(page.row?.other).toMatchObject({ instance: 'b' });
+    expect(page.bars).toBeGreaterThan(1);
+    const marginMs = DELAY_MS + (story.edges?.before.ms ?? 0);
+    if (truth.commitsMs.some((ms) => ms > truth.otherHolderMs + marginMs))
+      expect(page.row?.otherHolder).toBe('seen');
+  },
+
+  'a row has the outcomes of the writes that its exporter can know'({ row }, { story, truth }, exporter) {
+    const outcomesOf = (writes: typeof truth.writes) => [...new Set(writes.map(({ outcome }) => outcome))];
+    const all = outcomesOf(truth.writes);
+    expect(all).toEqual(expect.arrayContaining([...(row?.writes ?? [])]));
+    if (story.failover) return;
+    // A note has the last fenced writes and the last commit, once the work has ended.
+    const lastCommit = truth.writes.findLast(({ outcome }) => outcome !== 'refused');
+    const noted = truth.writes.filter(
+      (one) => !story.hangs && (one.outcome !== 'unfenced' || one === lastCommit),
+    );
+    const known = story.hasSidecars && exporter === 'central' ? outcomesOf(noted) : all;
+    expect(row?.writes).toEqual(expect.arrayContaining(known));
+  },
+
+  'no row is called safe that is not'({ row }, played, exporter) {
+    const { story, truth } = played;
+    if (row?.action === 'check' || isFailoverHidden(played, exporter)) return;
+    expect(story.hangs).toBeFalsy();
+    const outcomes = new Set(truth.writes.map(({ outcome }) => outcome));
+    if (row?.action === 'repeat') return expect([...outcomes]).toEqual(['refused']);
+    expect([outcomes.size > 0, outcomes.has('refused')]).toEqual([true, false]);
+    // The central exporter cannot know of an earlier commit, which is harmless if nobody else had the lock.
+    const isHarmless = exporter === 'central' && truth.otherHolderMs >= truth.endMs - REPLY_MS;
+    const known = isHarmless ? truth.writes.slice(-1) : truth.writes;
+    expect(known.filter(({ outcome, atMs }) => outcome === 'unfenced' && atMs > truth.goneMs)).toEqual([]);
+  },
+
+  'writes with one certain outcome are not doubted'({ row }, played, exporter) {
+    const { story, truth } = played;
+    if (story.hangs || story.failover || story.edges) return;
+    const outcome = [...new Set(truth.writes.map((one) => one.outcome))].join();
+    const knowsAll =
+      !story.hasSidecars || exporter === 'sidecar' || truth.otherHolderMs > truth.endMs + DELAY_MS;
+    if (outcome === 'refused') expect(row?.action).toBe('repeat');
+    if ((outcome === 'accepted' && knowsAll) || (outcome === 'unfenced' && confirmationOf(played, exporter)))
+      expect(row?.action).toBe('nothing');
+  },
+};
+
+/** Each is run once for a hold whose work has ended. */
 export const HOLD_CHECKS: Record<string, (played: Played) => void> = {
   'a loss has a finding'(played) {
     for (const exporter of EXPORTERS)

@@ -8,16 +8,19 @@ import {
   HOLD_CHECKS,
   isHiddenFromRelease,
   PAGE_CHECKS,
+  ROW_CHECKS,
 } from './checks.js';
 import { COMMITS } from './page.js';
 import { type Played, play } from './play.js';
 import {
   MAX_STORM,
   type Story,
+  storiesThatHang,
   storiesWithEdges,
   storiesWithFailover,
   storiesWithOneMaster,
   storiesWithStorm,
+  storiesWithWrites,
 } from './story.js';
 
 /** Runs every check on these stories, and returns the cases that they have met. */
@@ -28,9 +31,10 @@ async function checkStories(stories: fc.Arbitrary<Story>, count: number): Promis
       for (const played of await play(story)) {
         for (const exporter of EXPORTERS)
           for (const page of played.pages[exporter])
-            for (const [name, check] of Object.entries(PAGE_CHECKS))
+            for (const [name, check] of Object.entries({ ...(!story.hangs && PAGE_CHECKS), ...ROW_CHECKS }))
               run(`${exporter}: ${name}`, () => check(page, played, exporter));
-        for (const [name, check] of Object.entries(HOLD_CHECKS)) run(name, () => check(played));
+        for (const [name, check] of Object.entries(story.hangs ? {} : HOLD_CHECKS))
+          run(name, () => check(played));
         for (const name of casesOf(played)) met.add(name);
       }
     }),
@@ -51,7 +55,7 @@ function* casesOf(played: Played): Generator<string> {
   const { story, truth } = played;
   if (findingOfSeenRemoval(played)) yield 'seen removal';
   for (const exporter of EXPORTERS)
-    for (const { commit, otherHolder, finding } of played.pages[exporter]) {
+    for (const { commit, otherHolder, finding, row } of played.pages[exporter]) {
       if (truth.grantDelayMs > 1000 && truth.goneMs > truth.endMs)
         yield `${exporter}: lost only by a late grant`;
       if (played.pagesBeforeRestart) yield `${exporter}: later restart`;
@@ -59,6 +63,8 @@ function* casesOf(played: Played): Generator<string> {
       if (finding.work?.isServerInDoubt && !isHiddenFromRelease(played))
         yield `${exporter}: shown by the new master`;
       yield `${exporter}: ${commit}`;
+      yield `${exporter}: ${row?.action}, ${row?.writes.join(' and ')}`;
+      if (story.hangs) yield `running: ${row?.otherHolder}${row?.other ? ', named' : ''}`;
       yield `${exporter}: ${otherHolder}`;
       yield `${exporter}: confirmed by ${confirmationOf(played, exporter)}`;
       if (story.failover && truth.otherHolderMs < truth.endMs) yield `second holder: ${story.failover.kind}`;
@@ -96,6 +102,19 @@ test('with two live masters, no view clears an unprotected write or denies a sec
 test('an outage before the grant or after the work invents no holder, and hides none', async () => {
   const cases = ['lost only by a late grant', 'later restart', 'unanswered release', 'seen', 'none_seen'];
   expect(await checkStories(storiesWithEdges, 100)).toEqual(expect.arrayContaining(atBothExporters(cases)));
+});
+
+test('each row of the repair list tells the truth, also while its work runs', async () => {
+  const rows = ['nothing, accepted', 'repeat, refused', 'check, unfenced', 'check, accepted and refused'];
+  expect(await checkStories(storiesWithWrites, 50)).toEqual(
+    expect.arrayContaining([...atBothExporters(rows), 'running: seen, named', 'running: unknown, named']),
+  );
+});
+
+test('work that never ends gets no invented holder from a failover or a late grant', async () => {
+  expect(await checkStories(storiesThatHang, 15)).toEqual(
+    expect.arrayContaining(['running: seen, named', 'running: unknown']),
+  );
 });
 
 test.each([

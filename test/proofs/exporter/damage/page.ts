@@ -1,3 +1,4 @@
+import { repairOf } from '../../../../exporter/findings/repair.js';
 import { findingPage } from '../../../../exporter/web/lock-page.js';
 
 export type Finding = Parameters<typeof findingPage>[0];
@@ -29,6 +30,9 @@ export function readPage(finding: Finding, nowMs: number) {
     .join('');
   return {
     finding,
+    row: repairOf(finding),
+    /** The number of holds in the picture. */
+    bars: page.split('<g>').length - 1,
     damage,
     bar,
     otherHolder: /^At least \d+ other holders had the lock/.test(damage)

@@ -61,6 +61,8 @@ export async function play(story: Story) {
         client.withLock(key, options, async (lease) => {
           truth.beginWork(lease, calledMs);
           await work(story, first, lease, truth);
+          if (story.hangs) await new Promise(() => outcomes.set(truth, 'lost'));
+          truth.endWork();
           if (edges) afterWork(edges);
         }),
       );
@@ -77,6 +79,8 @@ export async function play(story: Story) {
   while (outcomes.size < keys && site.errors.length === 0) await clock.runUntil(clock.monoMs() + SECOND);
   await clock.runUntil(Math.max(clock.monoMs(), quietMs) + AFTER_MS);
 
+  // Work that hangs still runs when the findings are read.
+  if (story.hangs) for (const one of truths) one.endWork();
   for (const error of [...site.errors, ...network.modelErrors]) throw error;
   const [found, nowMs] = [read(), clock.wallMs()];
   return [...outcomes].map(([truth, outcome]) => {
@@ -118,14 +122,18 @@ async function work({ steps, stops }: Story, { process }: Pod, lease: Lease, tru
     if (does === 'pause') process.pause(ms);
     if (does === 'renew') await lease.renew();
     if (does === 'check' && (await lease.check()).outcome === 'held') truth.confirmedMs = nowMs;
-    if (does === 'commit') {
+    if (does === 'accepted' || does === 'refused') {
+      truth.writes.push({ outcome: does, atMs: nowMs });
+      lease.reportFence(does === 'accepted' ? 'accepted' : 'rejected', 1);
+    }
+    if (does === 'commit') truth.writes.push({ outcome: 'unfenced', atMs: nowMs });
+    if (does === 'commit' || does === 'accepted') {
       truth.commitsMs.push(nowMs);
       lease.committed();
     }
     await Promise.race([process.sleep(ms + 5), stopped]);
     if (stops && lease.signal.aborted) break;
   }
-  truth.endWork();
 }
 
 /** Returns the time at which the failover is over. Both masters take writes until the old one is demoted. */

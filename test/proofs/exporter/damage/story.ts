@@ -116,10 +116,32 @@ export const storiesWithStorm = fc.record({
   storm,
 });
 
+/** A commit without a fence, or a fenced write that the storage accepts or refuses. */
+const write = fc.record({
+  does: fc.constantFrom('commit', 'accepted', 'accepted', 'refused'),
+  ms: fc.constant(0),
+});
+
+/** Their work makes fenced writes too, and half of it never ends. Two writes are never taken for the same one. */
+export const storiesWithWrites = fc.record({
+  ...hold,
+  steps: fc
+    .array(fc.tuple(work(150, 500), step, work(150, 4000), write), { minLength: 1, maxLength: 3 })
+    .map((steps) => steps.flat()),
+  hangs: fc.boolean(),
+});
+
+/** Their work never ends, and meets a failover or a late grant. */
+export const storiesThatHang = fc
+  .oneof(storiesWithFailover, storiesWithEdges)
+  .map((story) => ({ ...story, hangs: true }));
+
 type ValueOf<Drawn> = Drawn extends fc.Arbitrary<infer Value> ? Value : never;
 export type Failover = ValueOf<typeof failover>;
 export type Edges = ValueOf<typeof edges>;
-export type Story = ValueOf<typeof storiesWithOneMaster> & {
+export type Story = Omit<ValueOf<typeof storiesWithWrites>, 'hangs'> & {
+  /** After its steps, the work never ends. */
+  readonly hangs?: boolean;
   readonly failover?: Failover;
   readonly edges?: Edges;
   readonly storm?: ValueOf<typeof storm>;

@@ -1,4 +1,5 @@
 import type { Lease } from '../../../../client/index.js';
+import type { WriteOutcome } from '../../../../exporter/findings/damage.js';
 import type { Change, Entry, Value } from '../../../simulation/redis/keyspace.js';
 import type { Server } from '../../../simulation/site/server.js';
 import type { Site } from '../../../simulation/site/site.js';
@@ -25,6 +26,8 @@ export class Truth {
   readonly key: string;
   readonly leaseEndsMs: number[] = [];
   readonly commitsMs: number[] = [];
+  /** Every reported write. */
+  readonly writes: { readonly outcome: WriteOutcome; readonly atMs: number }[] = [];
   readonly #site: Site;
   readonly #grantsMs: number[] = [];
   #hold: { readonly token: Value; readonly lease: Lease } | undefined;
