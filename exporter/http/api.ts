@@ -1,5 +1,7 @@
 import type { Express, Response } from 'express';
 import { DIGEST_DIGITS } from '../../contract/lock-id.js';
+import { repairOf } from '../findings/repair.js';
+import type { ShownFinding } from '../findings/shown-finding.js';
 import type { Answers, AnswersOf } from './answers.js';
 import { type BodyReading, readJsonBody } from './body.js';
 import { RequestRefused, refuseMethod, sendJson } from './refusals.js';
@@ -26,8 +28,12 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
   const gets: Readonly<Record<string, (answers: Answers, query: Query, params: Query) => unknown>> = {
     '/api/v1/status': (answers) => answers.status(),
     '/api/v1/locks': (answers, query) => answers.locks(readLocksQuery(query)),
-    '/api/v1/findings': (answers) => answers.findings(),
-    '/api/v1/findings/:id': (answers, _, { id }) => answers.finding(String(id)) ?? refuseFinding(),
+    '/api/v1/findings': (answers) => {
+      const answer = answers.findings();
+      return { ...answer, findings: answer.findings.map(withRepair) };
+    },
+    '/api/v1/findings/:id': (answers, _, { id }) =>
+      withRepair(answers.finding(String(id)) ?? refuseFinding()),
     '/api/v1/resources': (answers) => answers.resources(),
     '/api/v1/finds': (answers) => answers.finds(),
     '/api/v1/verdict': (answers, query) => answers.verdict(readResource(query)),
@@ -56,6 +62,11 @@ export function addApiRoutes(app: Express, answersOf: AnswersOf, bodies: BodyRea
       path,
       refuseMethod([path in gets && 'GET, HEAD', path in posts && 'POST'].filter(Boolean).join(', ')),
     );
+}
+
+function withRepair(finding: ShownFinding): ShownFinding {
+  const repair = repairOf(finding);
+  return repair ? { ...finding, repair } : finding;
 }
 
 /** Reads the `store` parameter. An empty value, as an HTML form sends it, gives undefined, which selects all stores. */

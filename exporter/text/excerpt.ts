@@ -1,13 +1,14 @@
 import { hadOtherHolder } from '../findings/damage.js';
 import { EARLY_REMOVAL_MS } from '../findings/explain-loss.js';
+import type { Party } from '../findings/finding.js';
 import type { WholeFinding } from '../findings/list.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import type { TimelineEntry } from '../findings/timeline.js';
 import { US_PER_MS } from '../model/basics.js';
 import { isFinding } from './entries.js';
-import { allBars, barAbout, evidenceOf, type HoldBar, lastUsOf } from './hold-bars.js';
+import { allBars, barAbout, evidenceOf, type HoldBar, holderOf, lastUsOf } from './hold-bars.js';
 import { countText } from './plain.js';
-import { barsText, type ShownTimeline } from './timeline.js';
+import type { ShownTimeline } from './timeline.js';
 
 /** A timeline of up to this many entries fits on a screen or two. */
 const BRIEF_ENTRIES = 30;
@@ -38,23 +39,6 @@ export function briefTimeline(timeline: ShownTimeline): ShownTimeline {
   return { ...timeline, entries, omitted: null, hidden: all.length - entries.length };
 }
 
-/** The bars of a finding's hold and of its neighbours, and what they leave out. */
-export function findingBarsText(finding: WholeFinding): string {
-  const [near, evidence] = [holdsAround(finding.entries, finding), evidenceOf(finding)];
-  const notes = leftOutOfPicture(allBars(finding.entries, evidence), allBars(near, evidence), finding);
-  return barsText(near, evidence) + notes.map((note) => `${note}\n`).join('');
-}
-
-/** The entries of a finding's hold and of its neighbours. */
-export function holdsAround(entries: readonly TimelineEntry[], finding: ShownFinding): TimelineEntry[] {
-  const bars = allBars(entries, evidenceOf(finding));
-  const chosen = barAbout(bars, finding);
-  const related = bars.filter((bar) => chosen && isRelated(bar, chosen, finding));
-  const others = bars.filter((bar) => isNamed(bar, finding));
-  const kept = new Set([...around(related, chosen), ...others].flatMap(entriesOf));
-  return entries.filter((entry) => kept.has(entry));
-}
-
 /** A finding, with its timeline if the response has one. */
 export type FindingWithEntries = ShownFinding & Partial<Pick<WholeFinding, 'entries' | 'isTimelineCut'>>;
 
@@ -69,10 +53,22 @@ export function countOtherHolders(finding: FindingWithEntries): number {
 
 /** The number of holders that got the lock after a finding's holder. 0 for a shared lock. */
 export function countLaterHolders(finding: FindingWithEntries): number {
-  const bars = allBars(finding.entries ?? [], evidenceOf(finding));
+  return grantedLater(allBars(finding.entries ?? [], evidenceOf(finding)), finding).length;
+}
+
+function grantedLater(bars: readonly HoldBar[], finding: ShownFinding): HoldBar[] {
   const own = finding.loss?.form === undefined ? barAbout(bars, finding) : undefined;
-  if (own === undefined) return 0;
-  return bars.filter((bar) => bar.grantUs > own.grantUs && bar.grant.owner !== own.grant.owner).length;
+  return own ? bars.filter((bar) => bar.grantUs > own.grantUs && bar.grant.owner !== own.grant.owner) : [];
+}
+
+/** The other holders that a finding names: those during its work, or all later ones while that work may still run. */
+export function otherHolders(finding: FindingWithEntries): Partial<Party>[] {
+  const { entries = [], other, others, damage, work } = finding;
+  const bars = allBars(entries, evidenceOf(finding));
+  const drawn = damage && !work ? grantedLater(bars, finding) : grantedDuring(bars, finding);
+  const all = [other, ...others, ...drawn.map((bar) => holderOf(entriesOf(bar))), damage?.nextHolder];
+  const named = all.flatMap((party) => (party?.owner === undefined ? [] : party));
+  return named.filter(({ owner }, at) => named.findIndex((one) => one.owner === owner) === at);
 }
 
 /** The holds among `bars` that were certainly granted during the work. Shared locks have only those that a finding names. */

@@ -1,7 +1,7 @@
 // Describes a finding in words. A finding is the record of one lock that expired, was lost or had two holders.
 
 import { causeRow, isDropCause } from '../findings/causes.js';
-import type { Party } from '../findings/finding.js';
+import { MAX_OTHERS, type Party } from '../findings/finding.js';
 import {
   isDropOnOneMaster,
   isOfOwnClient,
@@ -14,6 +14,7 @@ import {
   describeDamage,
   mayStillWork,
   STOP_THE_WORK,
+  type WriteTimes,
 } from '../findings/loss-answers.js';
 import {
   type FindingPaging,
@@ -25,7 +26,8 @@ import type { TraceFacts } from '../findings/trace-facts.js';
 import { US_PER_MS } from '../model/basics.js';
 import { leaseTime, measuredTime, shortTime } from '../model/durations.js';
 import type { ConnectionEvidence, FailoverEffect } from '../model/events.js';
-import { countLaterHolders, countOtherHolders, type FindingWithEntries } from './excerpt.js';
+import { orderByServer } from './entries.js';
+import { countLaterHolders, countOtherHolders, type FindingWithEntries, otherHolders } from './excerpt.js';
 import { libraryText, partyText, revealedKeyText, shortOwner } from './names.js';
 import { countText, plainText } from './plain.js';
 
@@ -58,7 +60,8 @@ export function findingFacts(
     Library: library && libraryText(finding),
     Trace: plainText(finding.traceUrl ?? holder.traceId ?? ''),
     Lease: leaseText(finding),
-    ...(finding.hold ? expiryFacts(finding, finding.hold) : { Other: othersText(finding) }),
+    ...(finding.hold ? expiryFacts(finding, finding.hold) : {}),
+    ...othersFact(finding),
     Reported: finding.report && reportText(finding.report),
     'Other’s trace': other?.traceId && plainText(other.traceId),
     'Suspect writes': !answers && (!finding.hold || kind === 'lost') && windowText(finding),
@@ -75,19 +78,45 @@ function answersOf(finding: FindingWithEntries) {
   return {
     First: mayStillWork(finding) && STOP_THE_WORK,
     Why: advice.why,
-    Damage: describeDamage(finding.loss, finding, {
-      during: countOtherHolders(finding),
-      since: countLaterHolders(finding),
-    }),
+    Damage: describeDamage(
+      finding.loss,
+      finding,
+      {
+        during: countOtherHolders(finding),
+        since: countLaterHolders(finding),
+      },
+      writeTimes(finding),
+    ),
     Change: advice.change,
   };
 }
 
-function othersText({ other, others, moreOthers }: ShownFinding): string {
-  const more = others.length + moreOthers - 1;
-  return more > 0
-    ? `${holderWithDigest(other) || 'somebody'}, and at least ${more} more`
-    : holderWithDigest(other);
+/** The timeline's estimates, so that the summary gives a write no second time. */
+function writeTimes({ entries = [], holder, work, isTimelineCut }: FindingWithEntries): WriteTimes {
+  const own = orderByServer(entries)
+    .flatMap(({ timed }) => timed)
+    .filter(({ entry }) => entry.owner === holder.owner);
+  // A fenced write has no age by which the last one could be recognised in a timeline with gaps.
+  const fencedUs = (outcome: string) =>
+    isTimelineCut
+      ? undefined
+      : own.findLast(({ entry }) => entry.kind === 'fence' && entry.outcome === outcome)?.us;
+  return {
+    commit: own.findLast(({ entry }) => entry.kind === 'commit' && entry.spanMs === work?.committedMs)?.us,
+    accepted: fencedUs('accepted'),
+    rejected: fencedUs('rejected'),
+  };
+}
+
+/** Names the other holders, unless the facts of an expiry already name the only one. */
+function othersFact(finding: FindingWithEntries) {
+  const { other, others, moreOthers, hold, damage } = finding;
+  const all = otherHolders(finding);
+  if (hold && all.every(({ owner }) => owner === other?.owner)) return {};
+  const names = all.slice(0, MAX_OTHERS).map(holderWithDigest);
+  const more = Math.max(all.length, others.length + moreOthers) - Math.max(1, names.length);
+  const text = more > 0 ? `${names.join(', ') || 'somebody'}, and at least ${more} more` : names.join(', ');
+  return { [damage?.otherHolder === 'unknown' ? 'Had it since' : 'Other']: text };
 }
 
 /** An overlap's `lengthMs` is not the time with two holders, because the other holder may have left long before. */

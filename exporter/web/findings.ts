@@ -1,12 +1,13 @@
-import { hadOtherHolder } from '../findings/damage.js';
-import { firstToRead, isEndKnown } from '../findings/first-to-read.js';
-import { isGivenUp, judgeFinding, rowOf } from '../findings/kinds.js';
+import { firstToRead } from '../findings/first-to-read.js';
+import { judgeFinding, rowOf } from '../findings/kinds.js';
+import { repairOf } from '../findings/repair.js';
 import type { ShownFinding } from '../findings/shown-finding.js';
 import { groupBy } from '../model/basics.js';
 import { shortTime } from '../model/durations.js';
 import { RECENT_MS } from '../model/figures.js';
 import { byGravity } from '../store/queries/verdict.js';
 import { revealedKeyText, shortPartyText } from '../text/names.js';
+import { otherHolderText, writesText } from '../text/repair.js';
 import { type Html, html, type Part } from './html.js';
 import { amount, placeLink, type Scene, storesOf } from './parts.js';
 
@@ -18,8 +19,6 @@ interface Listing {
   readonly linePer: 'resource' | 'finding';
   /** Maximum number of lines to show for each kind of finding. */
   readonly limit: number;
-  /** The same for findings with a second holder. Default: `limit`. */
-  readonly damageLimit?: number;
   /** Text or link that is shown after "N more:" when lines are left out. */
   readonly rest: Part;
   /** Says which findings the exporter has evicted. */
@@ -41,18 +40,13 @@ ${listing.cut && html`<p class="warn">${listing.cut}</p>`}
 </section>`;
 }
 
-/** The losses with a second holder get a group of their own, because only their data is likely to need repair. */
 function titleOf(finding: ShownFinding): string {
-  const { title } = rowOf(finding);
-  return finding.kind !== 'overlap' && hadOtherHolder(finding)
-    ? `${title}, and another holder had it`
-    : title;
+  return rowOf(finding).title;
 }
 
 function kindGroup(group: Group, scene: Context, listing: Listing): Html {
   const [latest] = group;
-  const { linePer, rest, damageLimit = listing.limit } = listing;
-  const limit = hadOtherHolder(latest) ? damageLimit : listing.limit;
+  const { linePer, rest, limit } = listing;
   const lineOf = ({ id, store, resource }: ShownFinding) =>
     linePer === 'finding' ? id : JSON.stringify([store, resource]);
   const rows = [...groupBy(group, lineOf).values()];
@@ -68,11 +62,14 @@ ${rows.length > shown.length && html`<p class="note">${rows.length - shown.lengt
 
 function findingLine(row: Group, scene: Context): Html {
   const [finding] = row;
-  const { id, lock, holder, foundAtMs, loss } = finding;
-  const isOpen = row.length === 1 && loss !== null && !isGivenUp(finding) && !isEndKnown(finding);
+  const { id, lock, holder, foundAtMs } = finding;
+  const repair = row.length === 1 && repairOf(finding);
+  const answers =
+    repair &&
+    `Other holder: ${otherHolderText(repair, shortPartyText)} · Write: ${writesText({ ...repair, finding })}`;
   return html`<li><span>${placeLink(finding, storesOf(scene))}${row.length > 1 && html` <span class="dim">× ${row.length}</span>`}</span>
 <a class="mono" href="/finding/${id}">${revealedKeyText(finding) || lock}</a>
-<span>${shortPartyText(holder) || 'holder not known'}${isOpen && html` <span class="dim">· end of work not known</span>`}</span>
+<span>${shortPartyText(holder) || 'holder not known'}${answers && html` <span class="dim">· ${answers}</span>`}</span>
 <span class="dim">${shortTime(scene.nowMs - foundAtMs)} ago</span></li>`;
 }
 

@@ -4,7 +4,6 @@ import type { LockEvent } from '../../../../contract/wire/event.js';
 import { MAX_EVIDENCE } from '../../../../exporter/findings/evidence.js';
 import { NOBODY } from '../../../../exporter/findings/finding.js';
 import { judgeFinding } from '../../../../exporter/findings/kinds.js';
-import { findingBarsText } from '../../../../exporter/text/excerpt.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { timelineText } from '../../../../exporter/text/timeline.js';
 import { findingPage } from '../../../../exporter/web/lock-page.js';
@@ -123,17 +122,26 @@ it.each([3, 23, 200])('a finding accounts for %d other holders, and draws each w
   expect(Object.fromEntries(findingFacts(finding, START_MS)).Damage).toContain(
     `At least ${count} other holders`,
   );
-  const [page, bars] = [findingPage(finding, START_MS), findingBarsText(finding)];
+  const page = findingPage(finding, START_MS);
   expect(page).not.toContain('· no end seen');
-  expect(bars).not.toMatch(/\|.*>/);
-  for (const [text, bar] of [
-    [page, /<g>/g],
-    [bars, /\|.*\|/g],
-  ] as const) {
-    const leftOut = Number(/Not drawn: at least (\d+) other/.exec(text)?.[1] ?? 0);
-    expect((text.match(bar)?.length ?? 0) - 1 + leftOut).toBe(count);
-    expect(text.includes('holders and commits may be missing')).toBe(count === 200);
-  }
+  const leftOut = Number(/Not drawn: at least (\d+) other/.exec(page)?.[1] ?? 0);
+  expect((page.match(/<g>/g)?.length ?? 0) - 1 + leftOut).toBe(count);
+  expect(page.includes('holders and commits may be missing')).toBe(count === 200);
+  const other = Object.fromEntries(findingFacts(finding, START_MS)).Other ?? '';
+  expect((other.match(/\(\w{8}\)/g)?.length ?? 0) + Number(/(\d+) more/.exec(other)?.[1] ?? 0)).toBe(count);
+});
+
+it('a finding keeps the next holder, however many commits of the running work came first', () => {
+  const { answers, apply, grant, others } = busyLock();
+  const hold = grant();
+  apply(lost({ ...hold, sinceGrantMs: 1 }));
+  for (let n = 0; n < 2 * MAX_EVIDENCE; n += 1)
+    apply({ ...hold, kind: 'commit', resource: 'stock', atMs: START_MS + 5, sinceGrantMs: 0 });
+  others(1);
+  expect(answers.findings().findings[0]?.damage).toMatchObject({
+    otherHolder: 'unknown',
+    nextHolder: { owner: expect.any(String) },
+  });
 });
 
 it('a hold with more commits than its finding keeps says so, and keeps its end', () => {

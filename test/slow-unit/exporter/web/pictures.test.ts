@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { NOBODY } from '../../../../exporter/findings/finding.js';
 import { showFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
-import { holdsAround } from '../../../../exporter/text/excerpt.js';
 import { evidenceOf } from '../../../../exporter/text/hold-bars.js';
-import { barsText, timelineText } from '../../../../exporter/text/timeline.js';
+import { entriesText, timelineText } from '../../../../exporter/text/timeline.js';
 import { findingPage, lockPage } from '../../../../exporter/web/lock-page.js';
 import { overviewPage } from '../../../../exporter/web/overview.js';
 import { holdsFigure } from '../../../../exporter/web/picture.js';
@@ -56,7 +55,7 @@ describe.each(['this exporter', 'a sidecar'])('two lost holds in a row whose cli
       const phases = phasesIn(timelineText(answers.timeline(first.lock)));
       expect(phases).toHaveLength(2);
       for (const finding of [first, second]) {
-        const bars = phasesIn(barsText(holdsAround(finding.entries, finding), evidenceOf(finding)));
+        const bars = phasesIn(entriesText(finding.entries, evidenceOf(finding)));
         expect(bars.map((bar) => bar.replace('>', ''))).toEqual(phases.map((bar) => bar.replace('>', '')));
       }
     },
@@ -91,12 +90,9 @@ it.each([
       { ...place, id: '1', foundAtMs: 0 },
     );
     expect(holdsFigure({ entries }, { finding })?.text.match(/<svg/g)).toHaveLength(axes);
-    const bars = barsText(holdsAround(entries, finding), []);
-    expect(phasesIn(bars)).toHaveLength(axes);
-    for (const text of [bars, holdsFigure({ entries }, { finding })?.text ?? ''])
-      expect(text.match(/Server \w+(?=, with its own clock)/g)).toEqual(
-        axes > 1 ? ['Server old', 'Server new'] : null,
-      );
+    expect(holdsFigure({ entries }, { finding })?.text.match(/Server \w+(?=, with its own clock)/g)).toEqual(
+      axes > 1 ? ['Server old', 'Server new'] : null,
+    );
   },
 );
 
@@ -118,7 +114,7 @@ describe('a lost hold of one second', () => {
   const losses = [{ holder, suspectFromUs: null, damage: { confirmedMs: 0, goneMs: 500, endMs: 1000 } }];
   const draw = (other: TimelineEntry) => {
     const entries = [grant('aaaa', 'old', 0), other];
-    return { page: holdsFigure({ entries, losses }, {})?.text ?? '', bars: barsText(entries, losses) };
+    return { page: holdsFigure({ entries, losses }, {})?.text ?? '', bars: entriesText(entries, losses) };
   };
 
   it.each(['old', 'new'])('is drawn once if the watch sees its key later on the %s server', (server) => {

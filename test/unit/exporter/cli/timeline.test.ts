@@ -5,7 +5,7 @@ import { NOBODY } from '../../../../exporter/findings/finding.js';
 import type { ShownFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
 import { briefTimeline } from '../../../../exporter/text/excerpt.js';
-import { barsText, timelineText } from '../../../../exporter/text/timeline.js';
+import { entriesText, timelineText } from '../../../../exporter/text/timeline.js';
 import { runCli } from './run-cli.js';
 
 const LOCK = '0123456789abcdef';
@@ -246,7 +246,7 @@ describe('a lock’s timeline as text', () => {
     const losses = [
       { holder: { ...NOBODY, owner: A.owner }, suspectFromUs: null, damage, commitsMs: [1600] },
     ];
-    expect(barsText([granted, found], losses)).toContain(`|${'?'.repeat(30)}${'!'.repeat(30)}|>`);
+    expect(entriesText([granted, found], losses)).toContain(`|${'?'.repeat(30)}${'!'.repeat(30)}|>`);
   });
 
   it('draws a hold as protected until its release when the client gave it up at maxHoldMs', () => {
@@ -480,8 +480,8 @@ it('the timeline extends an expired hold’s bar for as long as its holder is kn
     { ...watched, kind: 'expired', serverUs: START_US + 1e6 },
   ];
   const expired = { holder: { owner: A.owner }, suspectFromUs: START_US + 1e6 } as ShownFinding;
-  expect(barsText(entries, [expired])).toContain(`|${'#'.repeat(60)}|>`);
-  const lost = barsText(entries, [{ ...expired, holderAliveUs: START_US + 4e6 }]);
+  expect(entriesText(entries, [expired])).toContain(`|${'#'.repeat(60)}|>`);
+  const lost = entriesText(entries, [{ ...expired, holderAliveUs: START_US + 4e6 }]);
   expect(lost).toContain(`|${'#'.repeat(15)}${'!'.repeat(45)}|>`);
   expect(lost).toContain('! alive without the lock');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { evidenceOf } from '../../../../exporter/text/hold-bars.js';
-import { barsText, timelineText } from '../../../../exporter/text/timeline.js';
+import { entriesText, timelineText } from '../../../../exporter/text/timeline.js';
 import { makeStore } from './make-store.js';
 
 /** The grant of each next lock shows that the holder of the last was alive. */
@@ -32,9 +32,9 @@ it('a lock’s timeline draws a hold with the same bar as the finding for that h
   const { first, answers } = await withOverruns(500);
   const bar = (text: string) => /\|.*\|/.exec(text)?.[0];
   expect(bar(timelineText(answers.timeline(first.lock)))).toBe(
-    bar(barsText(first.entries, evidenceOf(first))),
+    bar(entriesText(first.entries, evidenceOf(first))),
   );
-  expect(bar(barsText(first.entries, evidenceOf(first)))).toContain('#!');
+  expect(bar(entriesText(first.entries, evidenceOf(first)))).toContain('#!');
 });
 
 it('the alert text of an abandoned hold says that it sends no page itself, and points to the central exporter', async () => {
