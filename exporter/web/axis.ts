@@ -47,3 +47,8 @@ export class TimeAxis {
 export function clockText(ms: number, digits = 8): string {
   return new Date(ms).toISOString().slice(11, 11 + digits);
 }
+
+/** The date and the time of day in UTC, to the second. */
+export function dateText(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 10)} ${clockText(ms)}`;
+}

@@ -16,7 +16,7 @@ import { evidenceOf, type HoldEvidence } from '../text/hold-bars.js';
 import { libraryText, REVEAL_HINT, revealedKeyText, shortPartyText } from '../text/names.js';
 import { capital, plainText } from '../text/plain.js';
 import { entriesText, forgottenLines, timelineText } from '../text/timeline.js';
-import { clockText } from './axis.js';
+import { dateText } from './axis.js';
 import { findingsSection } from './findings.js';
 import { frame, type Html, html, type Part } from './html.js';
 import { stateSection } from './locks.js';
@@ -119,7 +119,7 @@ ${entries.length === 0 ? html`<p>Its timeline was not saved.</p>` : foldedTimeli
 }
 
 function heldBy({ holder, foundAtMs }: ShownFinding, nowMs: number): Html {
-  return html`held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>, at ${clockText(foundAtMs)} UTC, ${shortTime(nowMs - foundAtMs)} ago.`;
+  return html`held by <b>${shortPartyText(holder) || 'an unknown holder'}</b>, at ${dateText(foundAtMs)} UTC, ${shortTime(nowMs - foundAtMs)} ago.`;
 }
 
 function holdsSection(figure: Html | undefined): Part {

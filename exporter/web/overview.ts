@@ -2,7 +2,7 @@
 // record of one lock that expired, was lost or had two holders.
 
 import { OTHER_RESOURCE } from '../../contract/resource.js';
-import { isInIncident, resourcesOf } from '../findings/shown-finding.js';
+import { repairList } from '../findings/repair.js';
 import type { Answers, Status } from '../http/answers.js';
 import { shortTime } from '../model/durations.js';
 import type { FindingAnswer } from '../store/queries/answers.js';
@@ -28,13 +28,14 @@ import {
   withCode,
 } from './parts.js';
 import { holdsFigure } from './picture.js';
+import { findingsOfView, repairSection } from './repair.js';
 import { resourcesSection } from './resources.js';
 import { traceNotes } from './trace.js';
 import { leadingAnswer, verdictSection } from './verdict.js';
 
 /**
  * Maximum number of lines for each kind of finding: with a line per resource, with a line per finding, and after "show
- * more". Findings with a second holder get the last number at once, and no limit after that.
+ * more".
  */
 const ROWS = { resource: 4, finding: 10, all: 100 } as const;
 
@@ -72,9 +73,9 @@ export function overviewPage(
   const { findings: allFindings, keysRevealed, saving, ...cuts } = answers.findings();
   const cut = cutListText(cuts, resource, nowMs);
   const { resources: allResources } = answers.resources();
-  const own = allFindings.filter((one) => resource === undefined || resourcesOf(one).includes(resource));
-  const only = view.incident && own.some(isInIncident) ? isInIncident : undefined;
-  const findings = only ? own.filter(only) : own;
+  const { own, only, findings } = findingsOfView(allFindings, view);
+  const { rows, rest } = repairList(findings);
+  const restCut = rows.length > 0 ? undefined : cut;
   const resources = chosen(allResources);
   const verdict = answers.verdict(resource, only);
   const scene: Scene = {
@@ -107,10 +108,11 @@ ${findings.length < own.length && html`<p class="note">This page leaves out the 
 ${verdictSection(scene, resource === undefined && guessesNote(answers, view))}
 ${stores === 'several' && resource === undefined && storeLinks(status, verdict)}
 ${worst && worstSection(answers.finding(worst.endedId ?? worst.id))}
+${rows.length > 0 && repairSection({ rows, stores, cut }, view)}
 ${showsHeld && heldSection(locks, stores, moreLocks, held)}
 ${resources.length > 0 ? resourcesSection(scene, view) : traceNotes(status.stores)}
 <div class="past" id="findings">
-${(findings.length > 0 || cut !== undefined) && findingsSection(scene, { ...listingOf(view), cut })}
+${(rest.length > 0 || restCut !== undefined) && findingsSection({ ...scene, findings: rest }, { ...listingOf(view), cut: restCut })}
 ${resources.length > 0 && hotSection(hot, scene, view)}
 ${leaseChart(answers.leaseUse(resource), scene, nowMs - status.uptimeS * 1000)}
 </div>
@@ -176,12 +178,11 @@ function listingOf(view: View): Parameters<typeof findingsSection>[1] {
   const linePer = view.resource === undefined ? 'resource' : 'finding';
   if (view.all) {
     const rest = html`<a href="/api/v1/findings">all as JSON</a>`;
-    return { linePer, limit: ROWS.all, damageLimit: Infinity, rest };
+    return { linePer, limit: ROWS.all, rest };
   }
   return {
     linePer,
     limit: ROWS[linePer],
-    damageLimit: linePer === 'finding' ? ROWS.all : ROWS.resource,
     rest: html`<a href="${overviewUrl({ ...view, all: true }, 'findings')}">show more</a>`,
   };
 }

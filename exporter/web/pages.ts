@@ -13,6 +13,7 @@ import { frame, html, relativeTo, SECURITY_POLICY } from './html.js';
 import { findingPage, lockPage } from './lock-page.js';
 import { overviewPage } from './overview.js';
 import { header, MAX_SEARCH, withCode } from './parts.js';
+import { addRepairPages } from './repair.js';
 import { searchPage } from './search.js';
 
 const DIGEST = new RegExp(`^[0-9a-f]{${DIGEST_DIGITS}}$`);
@@ -25,7 +26,7 @@ const MAX_SEARCHES = 200;
 const readForm = urlencoded({ extended: false, inflate: false, limit: '16kb' });
 
 /** The address of a page with a slash added, as some chat programs and proxies do. */
-const WITH_SLASH = /^\/((finding|lock)\/[^/]+|found|search)\/$/;
+const WITH_SLASH = /^\/((finding|lock)\/[^/]+|found|repair|search)\/$/;
 
 const NO_FINDING = 'It was evicted, is from another exporter, or from before a restart without --state-dir.';
 const NO_SEARCH = 'The exporter remembers only its latest searches, and none after a restart.';
@@ -54,6 +55,7 @@ export function addPages(app: Express, answersOf: AnswersOf, clock: Pick<Clock, 
     const answers = answersOf(view.store);
     send(response, overviewPage(answers, view, clock.wallMs()));
   });
+  addRepairPages(app, answersOf, () => clock.wallMs(), send);
   app.get(FOUND_PATH, (request, response) =>
     send(response, foundPage(answersOf(readStore(request.query.store)))),
   );

@@ -61,7 +61,9 @@ it.each<[string, (url: string) => string[]]>([
 
     expect(loaded(/exporter\/store\/store\.js/)).toHaveLength(1);
     expect(
-      loaded(/exporter\/(inference\/|\w+\/(watch|failover)\/|cli\/commands)|node_modules\/yaml\//),
+      loaded(
+        /exporter\/(inference\/|\w+\/(watch|failover)\/|cli\/commands)|node_modules\/(yaml|csv-stringify)\//,
+      ),
     ).toEqual([]);
   },
 );

@@ -45,7 +45,7 @@ const PATHS = [
   ...['verdict', 'findings', 'resources', 'hot', 'locks', 'finds', 'unpublished', 'status'].map(
     (name) => `/api/v1/${name}`,
   ),
-  ...['/?all', '/found', '/locks.yml'],
+  ...['/?all', '/repair', '/repair.csv', '/found', '/locks.yml'],
 ];
 
 function keysOf(forms: readonly string[], kinds: readonly (() => string)[]) {
@@ -148,7 +148,7 @@ it.concurrent.for(
     const ofExporter = {
       ...(await each([...PATHS, ...details], get)),
       search: await get('/search', { method: 'POST', body: new URLSearchParams({ q: 'shop' }) }),
-      ...(await each(['findings', 'findings --json', 'hot --json', 'report --json'], ask)),
+      ...(await each(['findings', 'findings --json', 'findings --csv', 'hot --json', 'report --json'], ask)),
     };
     // These commands do not depend on the exporter's mode, so they run only once.
     const ofRedis = flags.includes('--trace')
