@@ -127,7 +127,10 @@ export function createAnswers(
          */
         saving,
         /** Newest first. */
-        findings: findings.shown().map((one) => revealed.getOrInsertComputed(one, revealFinding)).map(withCountedAs),
+        findings: findings
+          .shown()
+          .map((one) => revealed.getOrInsertComputed(one, revealFinding))
+          .map(withCountedAs),
         keysRevealed: revealKeys,
       };
     },
