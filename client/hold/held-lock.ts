@@ -68,6 +68,9 @@ export interface HeldLock extends RosterMember {
   renewalFailure: FailureFacts | undefined;
   /** The writes that the work has reported. */
   readonly writes: Writes | undefined;
+  readonly commits: number;
+  /** The end of the work as its note has it, until a later write has been noted too. */
+  endOfWork: WorkEnd | undefined;
   /** Set once a note of the loss is left. */
   noteEnd: NoteEnd | undefined;
   now(): number;

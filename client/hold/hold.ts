@@ -1,4 +1,5 @@
 import { RedisLockError } from '../../contract/errors.js';
+import type { WorkEnd } from '../../contract/wire/event.js';
 import type { LostBy } from '../../contract/wire/outcomes.js';
 import type { NotOwned } from '../../lua/replies.js';
 import type { ClientContext } from '../client-context.js';
@@ -19,7 +20,7 @@ import { LeaseTerm } from './lease-term.js';
 import { emitLoss } from './loss-report.js';
 import { abortAfterNotes } from './overdue-holds.js';
 import { runCheck } from './pre-commit-check.js';
-import { releaseHold } from './release.js';
+import { noteLateWrite, releaseHold } from './release.js';
 import { Renewals } from './renewals.js';
 import type { WorkSignal } from './work-signal.js';
 
@@ -64,6 +65,8 @@ export class Hold implements DeadlineItem, HeldLock {
   checkedMs: number | undefined;
   renewalFailure: FailureFacts | undefined;
   writes: Writes | undefined;
+  commits = 0;
+  endOfWork: WorkEnd | undefined;
   noteEnd: NoteEnd | undefined;
   #state: HoldState = 'held';
   #isClientClosed = false;
@@ -337,6 +340,8 @@ export class Hold implements DeadlineItem, HeldLock {
     const sinceGrantMs = duration(this.now() - this.grant.sentMs);
     this.writes ??= {};
     this.writes[kind] = sinceGrantMs;
+    if (kind === 'committedMs') this.commits += 1;
+    noteLateWrite(this);
     return sinceGrantMs;
   }
 

@@ -53,8 +53,22 @@ function withdrawIfOverdue(context: ClientContext, hold: HeldLock, waitedMs: num
   if (isOverdue && context.holds.stopReporting(hold)) context.events.resendHolds();
 }
 
-function workOf({ grant, writes }: HeldLock, settledMs: number): WorkEnd {
-  return { endMs: duration(settledMs - grant.sentMs), ...writes };
+function workOf(hold: HeldLock, settledMs: number): WorkEnd {
+  return { endMs: duration(settledMs - hold.grant.sentMs), ...writesOf(hold) };
+}
+
+function writesOf({ writes, commits }: HeldLock): Partial<WorkEnd> {
+  return { ...writes, ...(commits > 0 && { commits }) };
+}
+
+/**
+ * Adds the first write after the release of a lost hold to its note. An exporter that gets only notes would otherwise
+ * clear the hold by its earlier writes.
+ */
+export function noteLateWrite(hold: HeldLock): void {
+  if (hold.endOfWork === undefined) return;
+  hold.noteEnd?.ended({ ...hold.endOfWork, ...writesOf(hold) });
+  hold.endOfWork = undefined;
 }
 
 /** The facts that the reply to a lost hold's release adds; undefined if there are none. */
@@ -124,7 +138,10 @@ function endHold(
     lost: hold.knownLoss !== undefined,
     loopDelayMs: duration(loopDelayMs),
   } as EventFields;
-  if (hold.knownLoss !== undefined) Object.assign(fields, hold.writes, shown);
+  if (hold.knownLoss !== undefined) {
+    Object.assign(fields, hold.writes, shown);
+    hold.endOfWork = workOf(hold, settledMs);
+  }
   if (result.outcome !== 'released') Object.assign(fields, reasonOf(result), latestGrant(gone));
   // Omit `settledUs` if the reply may come from another server than the grant, and that server's id is unknown. The
   // exporter would compare it with the first server's times. `latestGrantUs` is still sent, because if both times were

@@ -44,13 +44,12 @@ export class LossNotes {
   /**
    * Queues a note. `sendNewNotes` writes it later, together with the other losses that the same stall of the process
    * caused.
-   * @returns undefined if the note already says how the work ended
    */
   leave(
     event: LostEvent,
     name: LockName,
     hold: Pick<Note, 'serverId' | 'grantUs' | 'watchdog' | 'work'>,
-  ): NoteEnd | undefined {
+  ): NoteEnd {
     const group = ownerDigest(resourceGroupOf(name));
     const isResourceGuessed = name.batchKey?.guessedResource !== undefined;
     const note = {
@@ -63,7 +62,6 @@ export class LossNotes {
       ...(name.batchKey?.isResourceChosen && { isResourceChosen: true }),
     } as const;
     const endAdders = this.#writers.map((writer) => writer.add(group, note));
-    if (hold.work) return undefined;
     const addEnd = (work: WorkEnd): void => {
       for (const add of endAdders) add?.(work);
     };

@@ -119,7 +119,7 @@ export class NoteWriter {
 
   /** Sends an end or an answer at once, because the process may exit next. It waits only for its note to be sent. */
   #addEnd(endOf: PendingNote, work: WorkEnd): void {
-    // Each note has at most an end and an answer.
+    // A note usually has at most an end and an answer.
     if (endOf.outcome === 'dropped' || this.#pending.size - this.#waiting >= 2 * MAX_WAITING_NOTES) return;
     const end = this.#queue({ budget: endOf.budget, note: { ...endOf.note, work }, endOf, rank: Infinity });
     if (endOf.outcome || endOf.inFlight) void this.#send([end], this.#connection);

@@ -42,7 +42,7 @@ export interface Damage {
   readonly writes?: readonly WriteOutcome[];
   /** Earlier writes of the holder may be unknown to this exporter. */
   readonly mayLackWrites?: true;
-  /** The holder committed after it had reported the end of its work. */
+  /** The holder reported a write after it had reported the end of its work. */
   readonly hasCommitAfterEnd?: true;
   /** The first other holder that was granted the lock after this one. Absent with `none_seen`. */
   readonly nextHolder?: NamedHolder;

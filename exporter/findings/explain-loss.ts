@@ -162,13 +162,15 @@ function damageOf(
   const goneMs = Math.max(confirmedMs, Math.min(latestMs, seenMs));
   const phases = { confirmedMs: rounded(confirmedMs), goneMs: rounded(goneMs) };
   const endMs = work && rounded(endOfWorkMs(finding, loss, work.endMs));
-  const isAlone = work?.hadOtherHolder === false && !isInDoubt;
+  const writes = writesOf(finding, phases, entries);
+  // The release saw no other holder, but that says nothing about a later write.
+  const isAlone = work?.hadOtherHolder === false && !isInDoubt && !writes.hasCommitAfterEnd;
   // The state file may have a finding without its entries.
   const saved = entries.length === 0 ? finding.damage : undefined;
   const next = nextGrant(finding, loss, entries);
   const hasOther =
     work?.hadOtherHolder ||
-    (!work && finding.damage?.otherHolder === 'seen') ||
+    ((!work || finding.damage?.hasCommitAfterEnd) && finding.damage?.otherHolder === 'seen') ||
     showsOtherHolder(finding, loss, entries) ||
     (next !== undefined && isDuringWork(next.ageMs, finding, endMs ?? loss.sinceGrantMs, entries));
   const nextHolder = (hasOther || !isAlone) && (next ? partyOf(next.entry) : saved?.nextHolder);
@@ -181,17 +183,18 @@ function damageOf(
       otherHolder: hasOther ? 'seen' : isAlone ? 'none_seen' : 'unknown',
       ...(isInDoubt && { isMasterInDoubt: true }),
       ...(nextHolder && { nextHolder }),
-      ...writesOf(finding, phases, entries),
+      ...writes,
     },
   };
 }
 
 /** The end of the work has the last write of each kind. The entries also have earlier ones, and those of running work. */
 function writesOf(
-  { work, holder, damage: saved }: RecordedFinding,
+  finding: RecordedFinding,
   phases: Damage,
   entries: readonly TimelineEntry[],
 ): Pick<Damage, 'writes' | 'mayLackWrites' | 'hasCommitAfterEnd'> {
+  const { work, holder, damage: saved } = finding;
   const own = entries.filter(({ owner }) => owner === holder.owner);
   const commits = own.filter(({ kind }) => kind === 'commit');
   const fenced = (outcome: string) => own.filter((one) => one.kind === 'fence' && one.outcome === outcome);
@@ -212,15 +215,27 @@ function writesOf(
   const isReported = commits.some(
     ({ producer, spanMs }) => producer !== undefined && spanMs === work?.committedMs,
   );
-  const isWhole = (isReported || work?.committedMs === undefined) && commits.length < MANY_COMMITS;
+  const isOnly = work?.committedMs === undefined || work.commits === 1;
+  const isWhole = (isReported || isOnly) && commits.length < MANY_COMMITS;
+  const lastFenceMs = Math.max(work?.acceptedMs ?? 0, work?.rejectedMs ?? 0);
   const { mayLackWrites, hasCommitAfterEnd } =
     entries.length === 0 && saved?.writes
       ? saved
       : {
           mayLackWrites: !isWhole,
-          hasCommitAfterEnd: commits.some(({ spanMs = 0 }) => spanMs > (work?.endMs ?? Infinity)),
+          hasCommitAfterEnd:
+            (work !== undefined && uncoveredCommitsMs(finding, entries).length > 0) ||
+            lastFenceMs > (work?.endMs ?? Infinity),
         };
   return { writes, ...(mayLackWrites && { mayLackWrites }), ...(hasCommitAfterEnd && { hasCommitAfterEnd }) };
+}
+
+/** The hold's ages at the commits that no end of its work covers: those after the end, or all while it runs. */
+function uncoveredCommitsMs({ work, holder }: RecordedFinding, entries: readonly TimelineEntry[]): number[] {
+  const commits = entries.filter(({ kind, owner }) => kind === 'commit' && owner === holder.owner);
+  return [work?.committedMs ?? 0, ...commits.map(({ spanMs = 0 }) => spanMs)].filter(
+    (ageMs) => ageMs > (work?.endMs ?? 0),
+  );
 }
 
 /** Whether a commit has no accepted write of its own at about the same time. */
@@ -252,7 +267,7 @@ function partyOf({ owner, app, instance, ownerInfo, address }: TimelineEntry): N
   return Object.fromEntries(known.filter(([, value]) => value !== undefined));
 }
 
-/** Whether the holder still worked at this age of its hold. Until the work has ended, a later commit proves that. */
+/** Whether the holder still worked at this age of its hold. A later commit proves that, even one after the release. */
 function isDuringWork(
   ageMs: number,
   finding: RecordedFinding,
@@ -260,13 +275,14 @@ function isDuringWork(
   entries: readonly TimelineEntry[],
 ): boolean {
   if (ageMs < workedMs - EARLY_REMOVAL_MS) return true;
-  if (finding.work) return false;
   const own = entries.filter(({ owner }) => owner === finding.holder.owner);
   // A commit's age counts from the request. The grant came at most the whole wait of the call after that.
   const waitMs = own.find((entry) => isGrant(entry) && entry.source === 'client')?.spanMs;
   const marginMs = waitMs === undefined ? EARLY_REMOVAL_MS : waitMs - grantDelayOf(finding) + LATE_GRANT_MS;
   const mostMs = (finding.seen?.grantDelay?.mostMs ?? Infinity) - grantDelayOf(finding) + LATE_GRANT_MS;
-  return own.some(({ kind, spanMs = 0 }) => kind === 'commit' && ageMs < spanMs - Math.min(marginMs, mostMs));
+  return uncoveredCommitsMs(finding, entries).some(
+    (commitMs) => ageMs < commitMs - Math.min(marginMs, mostMs),
+  );
 }
 
 /** Nobody knows when an old master was replaced, so any change that was noticed around the hold counts. */

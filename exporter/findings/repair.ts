@@ -14,7 +14,7 @@ export interface RepairRow extends Repair {
 
 const LOST_KINDS: readonly string[] = ['overlap', 'split_brain', 'lost', 'ghost_holder', 'likely_lost'];
 /** One finding of these lock types does not cover all keys or holders that share the work. */
-const SPREAD_FORMS: readonly (string | undefined)[] = ['read', 'multi', 'redlock'];
+const SPREAD_FORMS: readonly (string | undefined)[] = ['read', 'multi', 'redlock', 'reentrant'];
 
 /** The two answers about a lost hold, and what follows from them. Undefined if the finding shows no lost hold. */
 export function repairOf(finding: ShownFinding): Repair | undefined {
@@ -39,9 +39,8 @@ function actionOf({ damage, loss }: ShownFinding): Repair['action'] {
   if (write === undefined || more.length > 0) return 'check';
   if (write === 'refused') return 'repeat';
   if (damage.commit === 'under_lock') return 'nothing';
-  // An earlier commit that is not known here may have had no fence. It matters only if there was another holder.
-  const mayHideCommit = damage.mayLackWrites && damage.otherHolder !== 'none_seen';
-  return write === 'accepted' && !mayHideCommit ? 'nothing' : 'check';
+  // An earlier commit that is not known here may have had no fence.
+  return write === 'accepted' && !damage.mayLackWrites ? 'nothing' : 'check';
 }
 
 /**

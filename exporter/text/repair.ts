@@ -39,8 +39,10 @@ function answerOf({ otherHolder }: Repair): string {
 export function writesText({ writes, finding: { damage, loss } }: RepairRow): string {
   const outcomes = writes.map((write) => WRITES[write] ?? plainText(write)).join(', and ') || 'none reported';
   if (loss && damage?.endMs === undefined) return `${outcomes}; work may still run`;
-  if (damage?.hasCommitAfterEnd) return `${outcomes}; committed after its release`;
+  if (damage?.hasCommitAfterEnd) return `${outcomes}; wrote after its release`;
   if (damage?.isMasterInDoubt) return `${outcomes}; master may have changed`;
+  if (damage?.mayLackWrites && writes.join() === 'accepted' && damage.commit !== 'under_lock')
+    return `${outcomes}; earlier commits not known here`;
   return writes.join() === 'unfenced' && damage?.commit === 'under_lock'
     ? `${outcomes}, under the lock`
     : outcomes;

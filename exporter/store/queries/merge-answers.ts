@@ -1,8 +1,9 @@
 // Merges API responses from several exporters, or from several stores (monitored Redis databases) of one exporter.
 
 import { isCountedAsLost } from '../../findings/loss-report.js';
+import { repairOf } from '../../findings/repair.js';
 import type { ShownFinding } from '../../findings/shown-finding.js';
-import { sumBy } from '../../model/basics.js';
+import { groupBy, sumBy } from '../../model/basics.js';
 import { chooseHot, SATURATED_BUSY } from '../../model/hot-choice.js';
 import type { ShownTimeline } from '../../text/timeline.js';
 import type { FindingsAnswer, HotAnswer, ShownHotLock } from './answers.js';
@@ -27,7 +28,10 @@ export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswe
     if (one.provenBy === 'note') return postedLosses.has(holdOf(one)) || noted.get(holdOf(one)) !== one;
     return one.source === 'trace' && ofClients.has(holdOf(one));
   };
-  const findings = all.filter((one) => !isRepeat(one));
+  const repeats = groupBy(all.filter(isRepeat), holdOf);
+  const findings = all
+    .filter((one) => !isRepeat(one))
+    .map((one) => withOtherHolder(one, repeats.get(holdOf(one))));
   const evicted = answers.flatMap((one) => one.evicted ?? []);
   const spentBudgets = [...new Set(answers.flatMap((one) => one.spentBudgets ?? []))];
   const savings = answers.map(({ saving }) => saving);
@@ -40,6 +44,22 @@ export function mergeFindings(answers: readonly FindingsAnswer[]): FindingsAnswe
     saving: savings.find((one) => one !== 'ok' && one !== 'off') ?? (savings.includes('off') ? 'off' : 'ok'),
     findings: findings.sort((a, b) => b.foundAtMs - a.foundAtMs),
   };
+}
+
+/** A sidecar does not see the grants of other pods, so it takes the next holder from the central exporter's finding. */
+function withOtherHolder(finding: ShownFinding, repeats: readonly ShownFinding[] = []): ShownFinding {
+  const { damage, repair } = finding;
+  const seen = repeats.find((one) => one.damage?.otherHolder === 'seen')?.damage;
+  const nextHolder = (seen ?? repeats.find((one) => one.damage?.nextHolder)?.damage)?.nextHolder;
+  if (!damage || !(seen || (nextHolder && damage.otherHolder === 'unknown'))) return finding;
+  const other = {
+    ...(nextHolder && { nextHolder }),
+    ...damage,
+    ...(seen && { otherHolder: 'seen' as const }),
+  };
+  const merged = { ...finding, damage: other };
+  const row = repair && repairOf(merged);
+  return row ? { ...merged, repair: row } : merged;
 }
 
 export function mergeHot(answers: readonly HotAnswer[], limit: number): HotAnswer {

@@ -271,10 +271,27 @@ test('the end of lost work and its commit reach Redis, for every lock type', asy
     await lease.release();
   }
   await Promise.all([client.close(), redlock.close()]);
-  const work = { endMs: expect.any(Number), committedMs: expect.any(Number) };
+  const work = { endMs: expect.any(Number), committedMs: expect.any(Number), commits: 1 };
   expect((await endsIn(admin)).map((end) => end.work)).toEqual(Array(7).fill(work));
   expect(await notesIn(admin)).toHaveLength(7);
 });
+
+test.for(['a check', 'the release'])(
+  'the first write after the release is noted, if %s found the loss',
+  async (by) => {
+    const { server, admin } = await setUp();
+    const { client } = realClient(server, CLIENT);
+    const lease = await client.acquire('lock:a:1', LONG);
+    await admin.flushdb();
+    if (by === 'a check') await lease.check();
+    await lease.release();
+    for (let write = 0; write < 3; write += 1) lease.committed();
+    await client.close();
+    const late = (await endsIn(admin)).flatMap(({ work }) => (work?.commits ? work : []));
+    expect(late).toMatchObject([{ commits: 1 }]);
+    expect(late[0]?.committedMs).toBeGreaterThan(Number(late[0]?.endMs));
+  },
+);
 
 /** Loses a lock that a check has confirmed. With `isTaken`, another client holds it before the work ends. */
 async function loseBeside(server: Awaited<ReturnType<typeof startRedis>>, key: string, isTaken: boolean) {

@@ -37,7 +37,7 @@ describe('a central exporter beside sidecars', () => {
       }
       for (const title of ['Failure rate', 'Unlock returned 0', 'Renewals a minute'])
         expect(webTable(page()).order?.[title]).toMatch(/^–\s*not counted here$/);
-      expect(textOf(page())).toMatch(/Hot locks.*Not counted here: “Contended attempts”/);
+      expect(textOf(page())).toMatch(/Hot locks(?!.*--trace).*Contended attempts/);
       expect(countsText(answers().resources().resources)).toContain('failed: not counted here');
     },
   );

@@ -58,7 +58,7 @@ it('explains the resources beyond the limit, and lists their findings under the 
   await pass(20 * SECOND);
   const pageOf = (resource?: string) => overviewPage(exporter.answers(), { resource }, clock.wallMs());
   expect(pageOf()).toContain('<code>__other__</code> adds up the rest');
-  expect(pageOf(OTHER_RESOURCE)).toMatch(/id="findings".*\/finding\/\w+">lock:late:1/s);
+  expect(pageOf(OTHER_RESOURCE)).toMatch(/to check.*\/finding\/\w+">lock:late:1/s);
   expect(pageOf(OTHER_RESOURCE)).not.toContain('0 locks held now');
   expect(pageOf('quiet')).toContain('This resource is counted under __other__');
   expect(pageOf('misspelt')).toContain('No lock of this resource has been seen');

@@ -208,10 +208,10 @@ it('a full list evicts losses without a second holder first, keeps a quiet resou
     { resources: ['storm'], count: 56, withOtherHolder: 0, lastFoundAtMs: 81 },
   ]);
   add('worse', 100, { hadOtherHolder: true });
-  expect([listed('quiet', 'none_seen'), listed('storm', 'seen'), listed('storm', 'none_seen')]).toEqual([
-    1, 20, 10,
-  ]);
-  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 61, withOtherHolder: 61 });
+  expect([listed('quiet', 'none_seen'), listed('storm', 'none_seen')]).toEqual([1, 10]);
+  // Work that still runs is not evicted in favour of them, and the two resources share the rest.
+  expect([listed('storm', 'unknown'), listed('storm', 'seen'), listed('worse', 'seen')]).toEqual([5, 19, 35]);
+  expect(findings.list.evicted()[1]).toMatchObject({ resources: ['worse'], count: 65, withOtherHolder: 65 });
   expect(findings.shown()).toHaveLength(70);
 });
 

@@ -6,6 +6,8 @@ import { NOBODY } from '../../../../exporter/findings/finding.js';
 import { repairList, repairOf } from '../../../../exporter/findings/repair.js';
 import { type ShownFinding, showFinding } from '../../../../exporter/findings/shown-finding.js';
 import type { TimelineEntry } from '../../../../exporter/findings/timeline.js';
+import type { FindingsAnswer } from '../../../../exporter/store/queries/answers.js';
+import { mergeFindings } from '../../../../exporter/store/queries/merge-answers.js';
 import { findingFacts } from '../../../../exporter/text/finding.js';
 import { keysPrintedAs } from '../../../../exporter/text/plain.js';
 import { repairSummary } from '../../../../exporter/text/repair.js';
@@ -48,9 +50,21 @@ const REPORTED = [accepted(4000), commit(4001)];
 it.each<[string, string, Parameters<typeof lost>]>([
   ['an accepted write', 'nothing', [FENCED, REPORTED]],
   ['a commit that Redis confirmed afterwards', 'nothing', [{ committedMs: 500 }, [], { checkedMs: 600 }]],
-  ['a noted accepted write without another holder', 'nothing', [{ ...FENCED, hadOtherHolder: false }]],
+  ['a noted accepted write that was the only commit', 'nothing', [{ ...FENCED, commits: 1 }]],
+  [
+    'a noted accepted write after another commit',
+    'check',
+    [{ ...FENCED, commits: 2, hadOtherHolder: false }],
+  ],
+  ['a noted commit after the release', 'check', [{ acceptedMs: 6000, committedMs: 6001, commits: 1 }]],
+  ['a noted refusal after the release', 'check', [{ rejectedMs: 6000 }]],
+  [
+    'a reentrant lock, whose other entries may have written',
+    'check',
+    [{ rejectedMs: 4000 }, [], { form: 'reentrant' }],
+  ],
   ['a refused write', 'repeat', [{ rejectedMs: 4000 }]],
-  ['a noted accepted write beside another holder', 'check', [FENCED]],
+  ['a noted accepted write of an older client', 'check', [FENCED]],
   ['a late commit, even without another holder', 'check', [{ committedMs: 4000, hadOtherHolder: false }]],
   ['no reported write', 'check', [{ hadOtherHolder: false }]],
   ['an accepted write of running work', 'check', [undefined, REPORTED]],
@@ -83,6 +97,21 @@ it('a holder that came after the last commit of running work is named, but not p
   expect(repairOf(finding)).toMatchObject({ otherHolder: 'unknown', other: { instance: 'pod-b' } });
   const facts = findingFacts({ ...finding, entries: [grant(0), ...entries] }, 0);
   expect(Object.fromEntries(facts)['Had it since']).toContain('shop pod-b');
+});
+
+it('a commit after the release proves a second holder that the release did not see', () => {
+  const ended = { hadOtherHolder: false };
+  expect(repairOf(lost(ended, [rival(5500), commit(6000)]))?.otherHolder).toBe('seen');
+  expect(repairOf(lost(ended, [commit(6000)]))?.otherHolder).toBe('unknown');
+});
+
+it('a merged list keeps the second holder that only the central exporter saw', () => {
+  const posted = lost(undefined, [commit(2100)]);
+  const noted = { ...lost(undefined, [rival(2000), commit(2100)]), id: 'f2', provenBy: 'note' };
+  const answers = [posted, noted].map((one) => ({ findings: [one], total: 1 }) as unknown as FindingsAnswer);
+  expect(repairList(mergeFindings(answers).findings).rows).toMatchObject([
+    { finding: { id: 'f1' }, otherHolder: 'seen', other: { instance: 'pod-b' } },
+  ]);
 });
 
 it('a commit has the same time in the summary and in the timeline', () => {
