@@ -82,6 +82,8 @@ export const REAL_TIME: Required<Mask> = {
       // A random id such as 4821d907315d is no number of days.
       .replace(/(&lt;|<)?(?<![\w:-])(?![0-9a-f]{12}\b)(\d+(\.\d+)? ?(ms|s|min|m|h|d))+\b/g, '<duration>')
       .replace(/((&gt;|≤) \d+%|all of it)(?= +\d+ hold)|\d+% of|[\d.]+ a minute/g, '<rate>')
+      // In the table of resources, the renewals come before the losses, the expiries and the longest hold.
+      .replace(/(?<=\| )(?!0 )[\d.,]+(?= \| \d+ \| \d+ \| <duration>)/g, '<rate>')
       // Resources are named in the order of measured times.
       .replace(/(?<=(now:? <duration>|<duration> ago)\s+\(?in )\w+/g, '<resource>')
       .replace(/\|[#!> ]+\|/g, '|<bar>|')
