@@ -31,7 +31,7 @@ export function annotationsOf(
     signal === 'event' && found.command ? ` Run:${commandPerExporter(found.command, events, scope)}` : '';
   return allowMissingLabels({
     summary: summaryOf(spec, eventWindow),
-    description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}${sidecarOf(spec, links.grafana)}`,
+    description: `${subjectOf(spec)}: ${spec.says} ${spec.next}${run}${sidecarOf(spec)}`,
     ...(lists && { [`${lists.label}s`]: listOf(lists.label, lists.series) }),
     ...(namesLibrary(spec) && { library: LIBRARY }),
     ...(spec.seenBy && { seen_by: seenBy(spec, scope, eventWindow) }),
@@ -105,12 +105,12 @@ function clauseOf(clause: string): string {
 }
 
 /** Template that says where to look if sidecars count the calls, because the link opens the central exporter. */
-function sidecarOf({ names, scope }: AlertSpec, grafana: string | undefined): string {
+function sidecarOf({ names, scope }: AlertSpec): string {
   if (names?.kind !== 'failure' && names?.kind !== 'wait') return '';
   const sidecars = 'redis_lock_store_info{mode!="sweep",store=%[4]q}';
   const busiest = `topk(1, sum_over_time(${servicesIn(names, names.kind)}) and on (instance) ${sidecars})`;
   const sidecar = '{{ with .Labels.pod }}of pod {{ . }}{{ else }}at {{ label "instance" . }}{{ end }}';
-  return `{{ range ${lookUp(busiest, scope)} }} See the calls ${grafana ? 'on the dashboard, or ' : ''}in the sidecar ${sidecar}.{{ end }}`;
+  return `{{ range ${lookUp(busiest, scope)} }} See the calls on the dashboard, or in the sidecar ${sidecar}.{{ end }}`;
 }
 
 /**
