@@ -13,8 +13,8 @@ export type Protection = 'under_lock' | 'unconfirmed' | 'without_lock';
 /** The storage accepted or refused a fenced write, or the holder committed without reporting a fence. */
 export type WriteOutcome = 'accepted' | 'refused' | 'unfenced';
 
-/** The fields by which a holder is named. */
-export interface NamedHolder {
+/** Identifies another holder of a lost lock. */
+export interface OtherHolder {
   readonly owner?: string | undefined;
   readonly app?: string | undefined;
   readonly instance?: string | undefined;
@@ -45,16 +45,16 @@ export interface Damage {
   /** The holder reported a write after it had reported the end of its work. */
   readonly hasCommitAfterEnd?: true;
   /** The first other holder that was granted the lock after this one. Absent with `none_seen`. */
-  readonly nextHolder?: NamedHolder;
+  readonly nextHolder?: OtherHolder;
 }
 
-/** What to do about the writes of one lost hold. */
+/** One row of the repair list: the action for a lost hold, and the two answers that decide it. */
 export interface Repair {
   readonly action: 'check' | 'repeat' | 'nothing';
   /** Whether anybody else had the lock during the work. */
   readonly otherHolder: NonNullable<Damage['otherHolder']>;
   /** The first other holder that is known. With `unknown`, it may have come only after the work. */
-  readonly other?: NamedHolder;
+  readonly other?: OtherHolder;
   /** The outcomes of the reported writes, each once. Empty if none was reported. */
   readonly writes: readonly WriteOutcome[];
 }

@@ -14,7 +14,7 @@ import { type Cause, wasSeenRemoved } from './causes.js';
 import {
   type Damage,
   isCommitFenced,
-  type NamedHolder,
+  type OtherHolder,
   protectionAt,
   SAME_WRITE_MS,
   timeAt,
@@ -262,7 +262,7 @@ function nextGrant(finding: RecordedFinding, { form }: LossFacts, entries: reado
 }
 
 /** In an entry that was seen in Redis, `app` without `instance` names the library. */
-function partyOf({ owner, app, instance, ownerInfo, address }: TimelineEntry): NamedHolder {
+function partyOf({ owner, app, instance, ownerInfo, address }: TimelineEntry): OtherHolder {
   const known = Object.entries({ owner, app: instance && app, instance, ownerInfo, address });
   return Object.fromEntries(known.filter(([, value]) => value !== undefined));
 }

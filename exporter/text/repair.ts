@@ -35,7 +35,7 @@ function answerOf({ otherHolder }: Repair): string {
   return OTHER_HOLDERS[otherHolder] ?? OTHER_HOLDERS.unknown;
 }
 
-/** What became of the holder's writes. */
+/** Describes the outcomes of the holder's writes, and any doubt about them. */
 export function writesText({ writes, finding: { damage, loss } }: RepairRow): string {
   const outcomes = writes.map((write) => WRITES[write] ?? plainText(write)).join(', and ') || 'none reported';
   if (loss && damage?.endMs === undefined) return `${outcomes}; work may still run`;
